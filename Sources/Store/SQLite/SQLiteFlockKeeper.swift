@@ -6,7 +6,7 @@ package import Telemetry
 
 /// Reads and changes the flock ID of a SQLite file.
 package actor SQLiteFlockKeeper: FlockKeeper {
-    private nonisolated let executor = SerialQueueExecutor(label: "starling.sqlite.flock")
+    private nonisolated let executor = SerialQueue("starling.sqlite.flock")
     package nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
     private let path: String

@@ -6,7 +6,7 @@ import Telemetry
 /// Runs all write transactions serially on a dedicated thread. Each method is one transaction without `await`. Larger
 /// jobs make several calls, so that other writes can interleave.
 actor Writer {
-    private nonisolated let executor = SerialQueueExecutor(label: "starling.sqlite.writer")
+    private nonisolated let executor = SerialQueue("starling.sqlite.writer")
     nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
     let path: String

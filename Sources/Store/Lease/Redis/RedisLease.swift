@@ -22,7 +22,7 @@ package actor RedisLease: LeaseKeeper {
     private let key: String
     private let ttlMilliseconds: Int64
     private let patience: Duration
-    private let executor = SerialQueueExecutor(label: "starling.lease")
+    private let executor = SerialQueue("starling.lease")
     /// The connection to the configured server, or to the Redis Cluster node that has the key.
     private var link: RedisLink?
     /// DNS lookups that outlasted their call and are reused by the next. Only a Redis Cluster needs more than one.

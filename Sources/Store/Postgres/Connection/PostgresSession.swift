@@ -6,7 +6,7 @@ import Telemetry
 /// A connection and its dedicated thread. It connects on first use and reconnects after a loss. While the server is
 /// unreachable, calls between connection attempts fail immediately.
 actor PostgresSession {
-    private nonisolated let executor: SerialQueueExecutor
+    private nonisolated let executor: SerialQueue
     nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
     private let purpose: String
@@ -22,7 +22,7 @@ actor PostgresSession {
         self.purpose = purpose
         self.connector = connector
         self.log = log
-        executor = SerialQueueExecutor(label: "starling.postgres.\(purpose)")
+        executor = SerialQueue("starling.postgres.\(purpose)")
     }
 
     func close() {
