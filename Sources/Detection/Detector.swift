@@ -5,7 +5,9 @@ package import Telemetry
 /// The raw value means little, because devices sit in different places and the daily swing exceeds most faults. Each
 /// series is therefore compared with its own forecast (`EWMAResidual`). An isolation forest over (residual, step,
 /// position in the metric's range) then down-weights residuals that were common in training, such as hourly load
-/// spikes. `Detector+Alarms` decides which anomalies become alarms and how long they last.
+/// spikes. Runs, levels and daily or weekly patterns come from `SeriesWatch`.
+///
+/// `assess` makes the verdict. An anomaly opens an alarm (`announce`), unless it is a habit or the series is new.
 package struct Detector: Hashable, Sendable {
     package let id: ModelID
     package let world: MetricBaseline
@@ -48,6 +50,120 @@ package struct Detector: Hashable, Sendable {
             self.reason = reason
         }
     }
+
+    // MARK: The verdict
+
+    /// Scores a reading and updates the state, unless the reading is not newer than the last one.
+    ///
+    /// - Returns: The assessment. A non-finite value is an anomaly and leaves the state unchanged.
+    package func assess(_ value: Double, at time: Instant, state: inout DetectorState) -> Assessment {
+        guard value.isFinite else { return Self.notFinite }
+        var found = judge(EWMAResidual.bounded(value), at: time, &state)
+        guard found.reason != nil else { return found }
+        found.isOfRate = state.counter.isKnown
+        if state.alarm.map({ $0.cause != .early }) ?? !state.watch.isNew(at: time) { found.usual = state.usual }
+        if case .rare = found.reason, let usual = state.routine.contact.usual { found.usual = [usual...usual] }
+        return found
+    }
+
+    private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
+        if let last = state.last, time <= last {
+            return state.counter.isKnown ? Self.usual : late(reading, at: time, state)
+        }
+        guard let value = state.measure(reading, at: time) else {
+            return state.alarm.flatMap { $0.wasOut ? lasting($0, at: time, state) : nil } ?? Self.usual
+        }
+        if state.changeSetPoint(for: value, at: time) { return Self.habit }
+        if let isOut = state.goOn(value, at: time), let alarm = state.alarm {
+            if let peak = peak(value, at: time, &state) { return peak }
+            var found = isOut ? lasting(alarm, at: time, state) : Self.usual
+            found.isStillFar = alarm.cause == .far && isFar(value, state.routine.before(state.watch, at: time), state)
+            return found
+        }
+        let before = state.routine.before(state.watch, at: time)
+        let earlier = state.routine.crept(to: value, at: time, before)
+        let news = state.routine.take(value, at: time, before)
+        let found = evidence(of: value, at: time, before, &state)
+        if before.isNew, !state.counter.isKnown, state.routine.stutter.take(value, at: time, before, state.watch) {
+            let edge = state.routine.stutter.edge
+            let alarm = OpenAlarm(.early, at: time, value: value, offset: value - before.mean, anchor: before.mean)
+            return open(alarm, .unseen(value: value, edge: edge), score: Self.routineScore, before, &state)
+        }
+        if let earlier, news != .rare {
+            let crept = Assessment(score: max(found.score, Self.routineScore), reason: outside(value, earlier, state))
+            return announce(crept, value, at: time, earlier, &state)
+        }
+        let isNews = Self.result(score: found.score) == .anomaly
+        if let news, news == .rare || !isNews { return announce(news, found, value, at: time, before, &state) }
+        return isNews ? announce(found, value, at: time, before, &state) : found
+    }
+
+    /// Scores a reading like `assess(_:at:state:)` without changing the state. Used for late readings.
+    package func assess(_ value: Double, at time: Instant, frozen state: DetectorState) -> Assessment {
+        var copy = state
+        return assess(value, at: time, state: &copy)
+    }
+
+    /// Scores a reading without applying the alarm rules. Training uses this score.
+    func unusualness(of value: Double, at time: Instant, state: inout DetectorState) -> Assessment {
+        guard value.isFinite else { return Self.notFinite }
+        let (isWarm, reach) = (state.residual.isWarm, state.reach)
+        let found = state.take(value, at: time, world: world, isForeign: world.isForeign(value, to: state.residual))
+        guard isWarm else { return assessment(.nothing, found.watched, at: state.watch.local(time)) }
+        let quick = weighted(found.alone, of: value)
+        state.learn(reached: quick)
+        return assessment(alone(found.alone, quick: quick, reach), found.watched, at: state.watch.local(time))
+    }
+
+    private func evidence(
+        of value: Double, at time: Instant, _ before: Routine.Before, _ state: inout DetectorState
+    ) -> Assessment {
+        let (isWarm, reach) = (state.residual.isWarm, state.reach)
+        let found = state.take(value, at: time, world: world, isForeign: world.isForeign(value, to: state.residual))
+        guard isWarm else { return assessment(.nothing, found.watched, at: state.watch.local(time)) }
+        let quick = weighted(found.alone, of: value)
+        state.learn(reached: quick)
+        var alone = alone(found.alone, quick: quick, reach)
+        if alone.raw > Self.quietMax, !before.isBeyond(value, by: SeriesWatch.newsPart),
+            !isJump(value, at: time, before, state)
+        {
+            alone.raw = Self.quietMax
+        }
+        let isFound = found.watched.raw > 1 || found.watched.lasting != nil
+        let watched = isFound && isSlight(found.watched, at: time, state) ? .none : found.watched
+        return assessment(alone, watched, at: state.watch.local(time))
+    }
+
+    /// Whether a finding is improbable but harmless: noise has such runs weekly, and a standstill may recur nightly.
+    private func isSlight(_ found: SeriesWatch.Finding, at time: Instant, _ state: DetectorState) -> Bool {
+        switch found.raw > 1 ? found.reason : found.lasting {
+        case .level(let deviations): abs(deviations) < Self.slightDeviations
+        case .run(let errors, _): abs(errors) < Self.slightDeviations * SeriesWatch.deviationPerError
+        case .stuck: !state.routine.standsStill(at: time)
+        default: false
+        }
+    }
+
+    private static let slightDeviations = 0.9
+
+    /// Whether a reading is far from both the previous and the expected value. An in-range spike alarms only then.
+    private func isJump(
+        _ value: Double, at time: Instant, _ before: Routine.Before, _ state: DetectorState
+    ) -> Bool {
+        guard let last = before.last else { return false }
+        let range = before.youth * before.width
+        return abs(value - last) > max(Self.jumpPart * range, Self.stepsMin * state.watch.resolution.step)
+            && abs(value - state.watch.usual(at: time)) > Self.unusualPart * range
+    }
+
+    /// Cap on the raw score of a reading that must not alarm.
+    private static let quietMax = 0.9
+    private static let jumpPart = 0.25
+    /// Minimum jump in units of the sensor's resolution, so that one quantization step never alarms.
+    private static let stepsMin = 1.5
+    private static let unusualPart = 0.3
+
+    // MARK: Scores
 
     /// The range in which the next reading, arriving at the usual interval, would not alarm on its own.
     ///

@@ -1,4 +1,4 @@
-package import Telemetry
+import Telemetry
 
 /// Decides which anomalies open an alarm and how long it lasts.
 ///
@@ -8,119 +8,9 @@ package import Telemetry
 ///   Learning is suspended meanwhile.
 /// - A counter is scored by its rate (`Counter`), a machine with several set-points by the current one (`SetPoints`).
 extension Detector {
-    /// Scores a reading and updates the state, unless the reading is not newer than the last one.
-    ///
-    /// - Returns: The assessment. A non-finite value is an anomaly and leaves the state unchanged.
-    package func assess(_ value: Double, at time: Instant, state: inout DetectorState) -> Assessment {
-        guard value.isFinite else { return Self.notFinite }
-        var found = judge(EWMAResidual.bounded(value), at: time, &state)
-        guard found.reason != nil else { return found }
-        found.isOfRate = state.counter.isKnown
-        if state.alarm.map({ $0.cause != .early }) ?? !state.watch.isNew(at: time) { found.usual = state.usual }
-        if case .rare = found.reason, let usual = state.routine.contact.usual { found.usual = [usual...usual] }
-        return found
-    }
-
-    private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
-        if let last = state.last, time <= last {
-            return state.counter.isKnown ? Self.usual : late(reading, at: time, state)
-        }
-        guard let value = state.measure(reading, at: time) else {
-            return state.alarm.flatMap { $0.wasOut ? lasting($0, at: time, state) : nil } ?? Self.usual
-        }
-        if state.changeSetPoint(for: value, at: time) { return Self.habit }
-        if let isOut = state.goOn(value, at: time), let alarm = state.alarm {
-            if let peak = peak(value, at: time, &state) { return peak }
-            var found = isOut ? lasting(alarm, at: time, state) : Self.usual
-            found.isStillFar = alarm.cause == .far && isFar(value, state.routine.before(state.watch, at: time), state)
-            return found
-        }
-        let before = state.routine.before(state.watch, at: time)
-        let earlier = state.routine.crept(to: value, at: time, before)
-        let news = state.routine.take(value, at: time, before)
-        let found = evidence(of: value, at: time, before, &state)
-        if before.isNew, !state.counter.isKnown, state.routine.stutter.take(value, at: time, before, state.watch) {
-            let edge = state.routine.stutter.edge
-            let alarm = OpenAlarm(.early, at: time, value: value, offset: value - before.mean, anchor: before.mean)
-            return open(alarm, .unseen(value: value, edge: edge), score: Self.routineScore, before, &state)
-        }
-        if let earlier, news != .rare {
-            let crept = Assessment(score: max(found.score, Self.routineScore), reason: outside(value, earlier, state))
-            return announce(crept, value, at: time, earlier, &state)
-        }
-        let isNews = Self.result(score: found.score) == .anomaly
-        if let news, news == .rare || !isNews { return announce(news, found, value, at: time, before, &state) }
-        return isNews ? announce(found, value, at: time, before, &state) : found
-    }
-
-    /// Scores a reading like `assess(_:at:state:)` without changing the state. Used for late readings.
-    package func assess(_ value: Double, at time: Instant, frozen state: DetectorState) -> Assessment {
-        var copy = state
-        return assess(value, at: time, state: &copy)
-    }
-
-    /// Scores a reading without applying the alarm rules. Training uses this score.
-    func unusualness(of value: Double, at time: Instant, state: inout DetectorState) -> Assessment {
-        guard value.isFinite else { return Self.notFinite }
-        let (isWarm, reach) = (state.residual.isWarm, state.reach)
-        let found = state.take(value, at: time, world: world, isForeign: world.isForeign(value, to: state.residual))
-        guard isWarm else { return assessment(.nothing, found.watched, at: state.watch.local(time)) }
-        let quick = weighted(found.alone, of: value)
-        state.learn(reached: quick)
-        return assessment(alone(found.alone, quick: quick, reach), found.watched, at: state.watch.local(time))
-    }
-
-    private func evidence(
-        of value: Double, at time: Instant, _ before: Routine.Before, _ state: inout DetectorState
-    ) -> Assessment {
-        let (isWarm, reach) = (state.residual.isWarm, state.reach)
-        let found = state.take(value, at: time, world: world, isForeign: world.isForeign(value, to: state.residual))
-        guard isWarm else { return assessment(.nothing, found.watched, at: state.watch.local(time)) }
-        let quick = weighted(found.alone, of: value)
-        state.learn(reached: quick)
-        var alone = alone(found.alone, quick: quick, reach)
-        if alone.raw > Self.quietMax, !before.isBeyond(value, by: SeriesWatch.newsPart),
-            !isJump(value, at: time, before, state)
-        {
-            alone.raw = Self.quietMax
-        }
-        let isFound = found.watched.raw > 1 || found.watched.lasting != nil
-        let watched = isFound && isSlight(found.watched, at: time, state) ? .none : found.watched
-        return assessment(alone, watched, at: state.watch.local(time))
-    }
-
-    /// Whether a finding is improbable but harmless: noise has such runs weekly, and a standstill may recur nightly.
-    private func isSlight(_ found: SeriesWatch.Finding, at time: Instant, _ state: DetectorState) -> Bool {
-        switch found.raw > 1 ? found.reason : found.lasting {
-        case .level(let deviations): abs(deviations) < Self.slightDeviations
-        case .run(let errors, _): abs(errors) < Self.slightDeviations * SeriesWatch.deviationPerError
-        case .stuck: !state.routine.standsStill(at: time)
-        default: false
-        }
-    }
-
-    private static let slightDeviations = 0.9
-
-    /// Whether a reading is far from both the previous and the expected value. An in-range spike alarms only then.
-    private func isJump(
-        _ value: Double, at time: Instant, _ before: Routine.Before, _ state: DetectorState
-    ) -> Bool {
-        guard let last = before.last else { return false }
-        let range = before.youth * before.width
-        return abs(value - last) > max(Self.jumpPart * range, Self.stepsMin * state.watch.resolution.step)
-            && abs(value - state.watch.usual(at: time)) > Self.unusualPart * range
-    }
-
-    /// Cap on the raw score of a reading that must not alarm.
-    private static let quietMax = 0.9
-    private static let jumpPart = 0.25
-    /// Minimum jump in units of the sensor's resolution, so that one quantization step never alarms.
-    private static let stepsMin = 1.5
-    private static let unusualPart = 0.3
-
     // MARK: Opening
 
-    private func announce(
+    func announce(
         _ found: Assessment, _ value: Double, at time: Instant, _ before: Routine.Before,
         _ state: inout DetectorState
     ) -> Assessment {
@@ -154,7 +44,7 @@ extension Detector {
         return open(alarm, reason, score: found.score, before, &state)
     }
 
-    private func open(
+    func open(
         _ alarm: OpenAlarm, _ reason: AnomalyReason?, score: Double, _ before: Routine.Before,
         _ state: inout DetectorState
     ) -> Assessment {
@@ -176,12 +66,12 @@ extension Detector {
     }
 
     /// Whether the value lies outside the usual range by more than that range's width.
-    private func isFar(_ value: Double, _ before: Routine.Before, _ state: DetectorState) -> Bool {
+    func isFar(_ value: Double, _ before: Routine.Before, _ state: DetectorState) -> Bool {
         before.distance(of: value) > max(before.width, 2 * state.watch.resolution.step)
     }
 
     /// The anomaly reason for a value outside the observed range.
-    private func outside(_ value: Double, _ before: Routine.Before, _ state: DetectorState) -> AnomalyReason {
+    func outside(_ value: Double, _ before: Routine.Before, _ state: DetectorState) -> AnomalyReason {
         guard before.width > 0 else { return .rare(value: value) }
         let edge = before.edge(near: value)
         return isFar(value, before, state) ? .unseen(value: value, edge: edge) : .beyond(value: value, edge: edge)
@@ -196,7 +86,7 @@ extension Detector {
 
     private static let newReadingsMin: UInt16 = 60
 
-    private func announce(
+    func announce(
         _ news: Routine.News, _ found: Assessment, _ value: Double, at time: Instant, _ before: Routine.Before,
         _ state: inout DetectorState
     ) -> Assessment {
@@ -229,14 +119,14 @@ extension Detector {
         return open(alarm, reason, score: Self.routineScore, before, &state)
     }
 
-    private static let usual = Assessment(score: 0, reason: nil)
-    private static let habit = Assessment(score: 0.5, reason: nil)
-    private static let routineScore = score(raw: 1.5)
+    static let usual = Assessment(score: 0, reason: nil)
+    static let habit = Assessment(score: 0.5, reason: nil)
+    static let routineScore = score(raw: 1.5)
 
     // MARK: Active alarms and late readings
 
     /// Escalates the active alarm and updates its reason if the reading is far out of range and a new peak.
-    private func peak(_ value: Double, at time: Instant, _ state: inout DetectorState) -> Assessment? {
+    func peak(_ value: Double, at time: Instant, _ state: inout DetectorState) -> Assessment? {
         let before = state.routine.before(state.watch, at: time)
         guard isFar(value, before, state), !state.counter.stands,
             let score = state.alarm?.escalate(distance: before.distance(of: value))
@@ -244,13 +134,13 @@ extension Detector {
         return Assessment(score: score, reason: outside(value, before, state))
     }
 
-    private func lasting(_ alarm: OpenAlarm, at time: Instant, _ state: DetectorState) -> Assessment {
+    func lasting(_ alarm: OpenAlarm, at time: Instant, _ state: DetectorState) -> Assessment {
         let reason = alarm.reason(at: time, stoodSince: state.watch.standstill.since)
         return Assessment(score: Self.score(raw: Self.lastingRaw), reason: reason)
     }
 
     /// Scores a late reading. It is an anomaly only if it belongs to the active alarm or is outside all known ranges.
-    private func late(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
+    func late(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
         if let alarm = state.alarm, time >= alarm.start, alarm.isOut(value, at: time, of: state.watch) {
             return lasting(alarm, at: time, state)
         }
