@@ -45,12 +45,21 @@ package struct DeviceID: ByteName {
 
 /// The measured quantity, such as `temperature` or `humidity`. The API calls it `type`.
 package struct Metric: ByteName {
-    package static let utf8CountMax = 64
+    package static let utf8CountMax = 128
     package let text: String
 
     /// Skips validation, for names read back from the log or the store.
     package init(unchecked text: String) {
         self.text = text
+    }
+
+    /// `cpu` for `cpu[3]`: the instances of a family share one model. Nil for a name of any other form.
+    package var family: Metric? {
+        let bytes = text.utf8
+        guard bytes.last == UInt8(ascii: "]"), let bracket = bytes.firstIndex(of: UInt8(ascii: "[")),
+            bracket != bytes.startIndex
+        else { return nil }
+        return Metric(unchecked: String(decoding: bytes[..<bracket], as: UTF8.self))
     }
 }
 

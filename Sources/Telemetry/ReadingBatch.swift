@@ -23,6 +23,11 @@ package struct ReadingBatch: Hashable, Sendable {
     package let seriesIndices: [UInt32]
     package let times: [Instant]
     package let values: [Double]
+    /// Whether the readings older than `historyAge` are history, which raises no alerts (docs/HISTORY.md).
+    package private(set) var holdsHistory = false
+
+    /// The age at receipt beyond which a reading of a marked batch is history, in microseconds.
+    package static let historyAge: Int64 = 900_000_000
 
     /// - Precondition: the three columns are equally long and every index is within `series`. Decoders check first.
     package init(
@@ -53,6 +58,17 @@ package struct ReadingBatch: Hashable, Sendable {
         Reading(series: series[Int(seriesIndices[index])], time: times[index], value: values[index])
     }
 
+    /// The batch with its old readings marked as history. A batch without old readings stays as it is.
+    package func markedAsHistory() -> ReadingBatch {
+        var marked = self
+        marked.holdsHistory = times.contains(where: isOld)
+        return marked
+    }
+
+    package func isHistory(_ index: Int) -> Bool { holdsHistory && isOld(times[index]) }
+
+    private func isOld(_ time: Instant) -> Bool { receivedAt.microseconds(since: time) > Self.historyAge }
+
     /// The readings of `range`, with only the series they use.
     package func slice(_ range: Range<Int>) -> ReadingBatch {
         if range == 0..<count { return self }
@@ -63,7 +79,8 @@ package struct ReadingBatch: Hashable, Sendable {
             if renumbered[old] == .max { renumbered[old] = builder.add(series[old]) }
             builder.append(series: renumbered[old], time: times[index], value: values[index])
         }
-        return builder.build()
+        let slice = builder.build()
+        return holdsHistory ? slice.markedAsHistory() : slice
     }
 }
 

@@ -60,7 +60,7 @@ package struct Verdict: Hashable, Sendable {
     /// From 0 to 1, higher is more anomalous, with the alarm threshold at 0.5. 0 for `learning` and `unscored`.
     package let score: Double
     package let model: ModelID
-    /// Whether the reading was not newer than the last of its series. It was scored without updating the state.
+    /// Whether the reading was history, or not newer than the last of its series. The live feed leaves it out.
     package let isLate: Bool
     /// A human-readable explanation of an anomaly. Nil for other results or if unknown.
     package let reason: String?

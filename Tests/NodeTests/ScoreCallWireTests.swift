@@ -31,6 +31,17 @@ struct ScoreCallWireTests {
         #expect(decoded == Self.call())
     }
 
+    @Test func historyFlagsFollowWhatOlderNodesRead() throws {
+        var call = Self.call()
+        for index in [0, 5] { call.markAsHistory(index) }
+        var (plain, marked) = (ByteWriter(), ByteWriter())
+        try Self.call().encode(into: &plain)
+        try call.encode(into: &marked)
+        #expect(marked.bytes.starts(with: plain.bytes))
+        let decoded = try ByteReader.read(all: marked.bytes, ScoreCall.init(decoding:))
+        #expect((0..<call.count).filter(decoded.isHistory) == [0, 5])
+    }
+
     @Test func aCallThatIsCutAnywhereIsAnErrorAndNoTrap() throws {
         var writer = ByteWriter()
         try Self.call().encode(into: &writer)

@@ -88,6 +88,7 @@ extension IngestCore {
                 slot: Slot(key.slot), series: key.series, time: entry.readings.times[reading],
                 value: entry.readings.values[reading], receivedAt: entry.readings.receivedAt,
                 position: entry.position + reading)
+            if entry.readings.isHistory(reading) { call.markAsHistory(call.count - 1) }
             refs.append(Ref(position: entry.position, reading: key.reading))
         }
         if !detours.isEmpty {

@@ -40,6 +40,8 @@ package struct ScoreCall: Hashable, Sendable {
     package private(set) var values: [Double] = []
     package private(set) var receivedAt: [Instant] = []
     package private(set) var positions: [LogPosition] = []
+    /// Which readings are history. The column ends with the last one that is, so it is usually empty.
+    package private(set) var history: [Bool] = []
 
     package init(origin: LogID, writer: WriterID, number: CallNumber) {
         self.origin = origin
@@ -61,6 +63,13 @@ package struct ScoreCall: Hashable, Sendable {
 
     package mutating func note(moves count: UInt8, of slot: Slot) {
         if count > 0 { moves[slot] = count }
+    }
+
+    package func isHistory(_ index: Int) -> Bool { index < history.count && history[index] }
+
+    package mutating func markAsHistory(_ index: Int) {
+        while history.count <= index { history.append(false) }
+        history[index] = true
     }
 
     /// Appends a batch's series and returns the offset to add to its readings' series indices.

@@ -12,6 +12,7 @@ package struct SeriesState: Hashable, Sendable {
     package private(set) var rhythm = Rhythm()
     package private(set) var detector = DetectorState()
     private(set) var limits = LimitWatch()
+    @BoxedOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
     package internal(set) var panel: DevicePanel?
     /// Whether the state changed since it was last written to the store.
@@ -62,11 +63,13 @@ package struct SeriesState: Hashable, Sendable {
         let time: Instant
         let value: Double
         let receivedAt: Instant
+        var isHistory: Bool
 
-        package init(time: Instant, value: Double, receivedAt: Instant) {
+        package init(time: Instant, value: Double, receivedAt: Instant, isHistory: Bool = false) {
             self.time = time
             self.value = value
             self.receivedAt = receivedAt
+            self.isHistory = isHistory
         }
     }
 
@@ -90,14 +93,26 @@ package struct SeriesState: Hashable, Sendable {
         }
         let isFirst = time == nil
         let isLate = age.map { !ReadingAge(time: reading.time, heard: reading.receivedAt).isNewer(than: $0) } ?? false
-        var verdict = assess(reading, of: series, isLate: isLate, &models)
+        var reading = reading
+        if reading.isHistory {
+            var known = past.take() ?? SeriesPast()
+            defer { past = known }
+            if isLate {
+                return Judged(verdict: known.replay(reading, of: series, &models), isNewest: false, isFirst: false)
+            }
+            reading.isHistory = !known.isOfSlowClock(reading)
+        } else if !isLate, let over = past, over.isOver(at: reading.receivedAt) {
+            detector = over.successor(of: detector, for: reading) ?? detector
+            past = nil
+        }
+        var verdict = detector.verdict(on: reading, of: series, isLate: isLate, &models)
         if !isLate, let broken = breaks(models.limits.limits(of: series), by: reading) {
             verdict = Verdict(
-                result: .anomaly, score: broken.score(reading.value), model: broken.model, isLate: false,
+                result: .anomaly, score: broken.score(reading.value), model: broken.model, isLate: reading.isHistory,
                 reason: detector.addingUsual(to: broken.reason(reading.value), at: reading.time))
         } else if verdict.result == .learning, AlarmLimit.priority(of: self.verdict.model) != nil {
             // The metric has no model yet that could return `normal`, so end the limit alarm here.
-            verdict = Verdict(result: .normal, score: 0, model: self.verdict.model, isLate: isLate)
+            verdict = Verdict(result: .normal, score: 0, model: self.verdict.model, isLate: verdict.isLate)
         }
         hear(reading, now)
         guard !isLate else { return Judged(verdict: verdict, isNewest: false, isFirst: false) }
@@ -119,36 +134,16 @@ package struct SeriesState: Hashable, Sendable {
         self.verdict = verdict
     }
 
-    private mutating func assess(
-        _ reading: Arrival, of series: Series, isLate: Bool, _ models: inout ModelRegistry
-    ) -> Verdict {
-        detector.use(models.clock.offset(at: reading.time), acceptAfter: models.acceptAfter)
-        guard let model = models.model(for: series.metric) else {
-            if !isLate {
-                detector.learn(reading.value, at: reading.time)
-                _ = models.observe(reading.value, at: reading.time, series: series)
-            }
-            return Verdict(result: .learning, score: 0, model: .none, isLate: isLate)
-        }
-        if !isLate {
-            models.scoreInShadow(Reading(series: series, time: reading.time, value: reading.value), frozen: detector)
-        }
-        let found =
-            isLate
-            ? model.assess(reading.value, at: reading.time, frozen: detector)
-            : model.assess(reading.value, at: reading.time, state: &detector)
-        return model.verdict(found, isLate: isLate)
-    }
-
     /// Whether the reading shows that the series is alive. A late reading with an old receive time does not: a log can
-    /// replay one days later.
+    /// replay one days later. Neither does late history.
     func isHeard(by reading: Arrival) -> Bool {
-        time.map { $0 < reading.time } ?? true || reading.receivedAt > lastHeard
+        time.map { $0 < reading.time } ?? true || (reading.receivedAt > lastHeard && !reading.isHistory)
     }
 
     private mutating func hear(_ reading: Arrival, _ now: Moment) {
         guard isHeard(by: reading) else { return }
-        let wasAwaited = isAwaited
+        // The pauses before and after history are not the device's own.
+        let wasAwaited = isAwaited || reading.isHistory || verdict.isLate
         isSilenceNoticed = false
         isAwaited = false
         isHeard = true
@@ -191,6 +186,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = Rhythm()
         detector = DetectorState()
         limits = LimitWatch()
+        past = nil
         panel = nil
         isChanged = true
     }

@@ -34,7 +34,10 @@ extension SlotCore {
                 given[told].asker = known[told].asker.following(asker)
                 continue
             }
-            let verdict = judge(reading, receivedAt: call.receivedAt[index], &open, &models, &ended, now)
+            let arrival = SeriesState.Arrival(
+                time: reading.time, value: reading.value, receivedAt: call.receivedAt[index],
+                isHistory: call.isHistory(index))
+            let verdict = judge(reading, arrival, &open, &models, &ended, now)
             verdicts.append(verdict)
             given.append(CachedVerdict(position: position, reading: reading, verdict: verdict, asker: asker))
         }
@@ -47,12 +50,11 @@ extension SlotCore {
     }
 
     private func judge(
-        _ reading: Reading, receivedAt: Instant, _ open: inout Open, _ models: inout ModelRegistry,
+        _ reading: Reading, _ arrival: SeriesState.Arrival, _ open: inout Open, _ models: inout ModelRegistry,
         _ ended: inout [SilenceEnd], _ now: Moment
     ) -> Verdict {
         let series = reading.series
-        let arrival = SeriesState.Arrival(time: reading.time, value: reading.value, receivedAt: receivedAt)
-        if let deleted = tombstones[series.device], receivedAt <= deleted {
+        if let deleted = tombstones[series.device], arrival.receivedAt <= deleted {
             var stranger = SeriesState()
             return stranger.judge(arrival, of: series, &models, now: now).verdict
         }

@@ -110,8 +110,8 @@ extension SlotCore.Open {
         guard known?.isHeard(by: reading) ?? true, let heard = hearing(of: name.device) else { return [] }
         let isAwaited = known?.isAwaited ?? false
         let pause = reading.receivedAt.microseconds(since: heard.instant)
-        // Ignore the first reading of a series if it is an old one replayed from a log.
-        guard known != nil || pause > 0 else { return [] }
+        // Ignore the first reading of a series if it is an old one replayed from a log, or history.
+        guard known != nil || (pause > 0 && !reading.isHistory) else { return [] }
         var ended: [SilenceEnd] = []
         if heard.isSilenceNoticed || pause > (isAwaited ? SeriesState.noticedMin : heard.silentAfter ?? .max) {
             ended.append(SilenceEnd(series: heard.series, start: heard.time, end: max(reading.time, heard.time)))

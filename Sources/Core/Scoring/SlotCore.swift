@@ -36,6 +36,7 @@ package import Telemetry
 ///    supersedes it (`ReadingAge`), and it counts again if it is then resent.
 /// 6. A reading received before its device was deleted never changes `latest`, however late a log replays it, because
 ///    tombstones are loaded with the rows and transferred with the state.
+/// 7. History is scored in its own order and marked late, so that it raises no alerts (`SeriesPast`).
 package struct SlotCore: Hashable, Sendable {
     package let slot: Slot
     package internal(set) var state = State.cold

@@ -40,9 +40,15 @@ package struct ModelRegistry: Hashable, Sendable {
         entries.filter { if case .active = $0.value { true } else { false } }.keys.sorted()
     }
 
-    /// The model of a metric; nil while its readings are `learning`.
+    /// The name under which a metric's model is kept: its family's, unless the full name has a model of its own.
+    package func modelName(of metric: Metric) -> Metric {
+        guard let family = metric.family, entries[metric] == nil else { return metric }
+        return family
+    }
+
+    /// The model that scores a metric; nil while its readings are `learning`.
     package func model(for metric: Metric) -> Model? {
-        guard case .active(let model) = entries[metric] else { return nil }
+        guard case .active(let model) = entries[modelName(of: metric)] else { return nil }
         return model
     }
 
@@ -53,7 +59,8 @@ package struct ModelRegistry: Hashable, Sendable {
 
     /// Scores a reading with the metric's shadow model, if any, using the series' state before the reading.
     package mutating func scoreInShadow(_ reading: Reading, frozen state: DetectorState) {
-        guard !shadows.isEmpty, let shadow = shadows[reading.series.metric],
+        guard !shadows.isEmpty,
+            let shadow = shadows[reading.series.metric] ?? shadows[modelName(of: reading.series.metric)],
             shadowScores.count < Self.shadowScoresMax
         else { return }
         var copy = state
@@ -114,20 +121,21 @@ package struct ModelRegistry: Hashable, Sendable {
     }
 
     package mutating func observe(_ value: Double, at time: Instant, series: Series) -> Bool {
-        switch entries[series.metric] {
+        let name = modelName(of: series.metric)
+        switch entries[name] {
         case .active:
             return false
         case .learning(var trainer):
             guard !trainer.isReady else { return false }
-            entries[series.metric] = nil  // avoids copy-on-write of the trainer's arrays
+            entries[name] = nil  // avoids copy-on-write of the trainer's arrays
             trainer.append(value, at: time, series: series)
-            entries[series.metric] = .learning(trainer)
+            entries[name] = .learning(trainer)
             return trainer.isReady
         case nil:
             guard entries.count < Self.metricsCountMax else { return false }
             var trainer = DetectorTrainer()
             trainer.append(value, at: time, series: series)
-            entries[series.metric] = .learning(trainer)
+            entries[name] = .learning(trainer)
             return trainer.isReady
         }
     }

@@ -50,7 +50,7 @@ struct ModelReplay: Sendable {
     private mutating func trainFirst(_ models: inout ModelRegistry, at now: Instant) {
         for (metric, trainer) in models.metricsToTrain {
             models.activate(.detector(trainer.trainFirst(of: metric)), for: metric)
-            for index in histories.indices where histories[index].series.metric == metric {
+            for index in histories.indices where models.modelName(of: histories[index].series.metric) == metric {
                 histories[index].trainedAt = now
                 histories[index].version = 1
             }
@@ -63,7 +63,7 @@ struct ModelReplay: Sendable {
         let sample = ModelTrial.Sample(
             series: history.series, times: history.times.suffix(ModelTrial.seriesReadings),
             values: history.values.suffix(ModelTrial.seriesReadings))
-        let metric = history.series.metric
+        let metric = models.modelName(of: history.series.metric)
         let id = ModelID(name: metric.text, version: history.version + 1)
         let serving = models.model(for: metric)
         guard let trial = ModelTrial(training: [sample], id: id, serving: serving, seed: random.next()) else { return }

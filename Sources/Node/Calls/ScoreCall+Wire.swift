@@ -3,7 +3,7 @@ package import Telemetry
 import Transport
 
 /// Layout: origin, writer, number, series names; then per reading its slot, series, time, value, receipt time and
-/// position; finally the redirected slots with their redirect counts.
+/// position; then the redirected slots with their redirect counts; finally the history flags, if any is set.
 extension ScoreCall: WireValue {
     package static let readingsCountMax = 16_384
 
@@ -36,6 +36,9 @@ extension ScoreCall: WireValue {
             writer.write(slot.number)
             writer.write(count)
         }
+        guard !history.isEmpty else { return }
+        writer.writeVarint(history.count)
+        for isHistory in history { writer.write(isHistory) }
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
@@ -70,6 +73,10 @@ extension ScoreCall: WireValue {
             let slot = try reader.readUInt16()
             guard slot < Slot.count else { throw .invalid(what: "slot") }
             note(moves: try reader.readUInt8(), of: Slot(slot))
+        }
+        guard !reader.isAtEnd else { return }
+        for index in 0..<(try reader.readCount(of: "history flags", max: count)) where try reader.readFlag() {
+            markAsHistory(index)
         }
     }
 }

@@ -16,7 +16,10 @@ extension Node: ModelService {
         let active = try await store.servingVersions().first { $0.metric == metric && $0.role == .active }
         // Fall back to the newest version if none has been activated.
         let newest = try await store.modelVersions(of: metric, limit: 1).first
-        guard let shown = active ?? newest else { return nil }
+        guard let shown = active ?? newest else {
+            guard let family = metric.family else { return nil }
+            return try await model(of: family, version: nil)
+        }
         return try await store.model(of: metric, version: shown.model.version)
     }
 

@@ -138,7 +138,7 @@ struct TrainingWatch {
         _ part: ScoreCall.Part, of call: ScoreCall, _ models: ModelRegistry
     ) -> (ScoreCall.Part, ScoreCall.Part?) {
         for (count, index) in part.readings.enumerated() {
-            let metric = call.series[Int(call.seriesIndices[index])].metric
+            let metric = models.modelName(of: call.series[Int(call.seriesIndices[index])].metric)
             guard let left = missing[metric] ?? (models.isNew(metric) ? DetectorTrainer.readingsCount : nil) else {
                 continue
             }

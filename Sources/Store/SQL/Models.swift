@@ -101,7 +101,7 @@ extension SQLStore {
                 FROM shadow_scores \(connection.dialect.indexed(by: "shadow_scores_by_time"))
                 CROSS JOIN series CROSS JOIN devices
                 WHERE series.id = shadow_scores.series AND devices.id = series.device
-                    AND series.metric = $1 AND shadow_scores.version = $2
+                    AND \(FamilySQL.contains("$1")) AND shadow_scores.version = $2
                 ORDER BY shadow_scores.time DESC, devices.name LIMIT $3
                 """
             return try connection.select(sql, ModelTable.key(metric, version) + [.limit(limit)]) { row in

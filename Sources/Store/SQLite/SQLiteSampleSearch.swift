@@ -13,10 +13,10 @@ struct SQLiteSampleSearch: Sendable {
             ORDER BY time, value
             """)
         var samples: [SampledSeries] = []
-        for (id, device) in try drawn(connection) {
+        for (id, series) in try drawn(connection) {
             try select.bind(id, 1)
             try select.bind(Int64(query.readings), 2)
-            var sample = SampledSeries(Series(device: device, metric: query.metric))
+            var sample = SampledSeries(series)
             while try select.step() {
                 sample.append(select.double(1), at: Instant(microseconds: select.int64(0)))
             }
@@ -27,17 +27,21 @@ struct SQLiteSampleSearch: Sendable {
     }
 
     /// Picks series by a multiplicative hash of ID plus seed (Knuth, "The Art of Computer Programming", 6.4).
-    private func drawn(_ connection: SQLiteConnection) throws(StoreError) -> [(Int64, DeviceID)] {
+    private func drawn(_ connection: SQLiteConnection) throws(StoreError) -> [(Int64, Series)] {
         let select = try connection.prepare(
             """
-            SELECT series.id, devices.name FROM series JOIN devices ON devices.id = series.device
-            WHERE series.metric = ?1 ORDER BY (((series.id + ?2) & 0x7FFFFFFF) * 2654435761) % 4294967296, series.id LIMIT ?3
+            SELECT series.id, devices.name, series.metric FROM series JOIN devices ON devices.id = series.device
+            WHERE \(FamilySQL.contains("?1"))
+            ORDER BY (((series.id + ?2) & 0x7FFFFFFF) * 2654435761) % 4294967296, series.id LIMIT ?3
             """)
         try select.bind(query.metric.text, 1)
         try select.bind(Int64(query.seed), 2)
         try select.bind(Int64(query.series), 3)
-        var found: [(Int64, DeviceID)] = []
-        while try select.step() { found.append((select.int64(0), DeviceID(unchecked: select.text(1)))) }
+        var found: [(Int64, Series)] = []
+        while try select.step() {
+            let series = Series(device: DeviceID(unchecked: select.text(1)), metric: Metric(unchecked: select.text(2)))
+            found.append((select.int64(0), series))
+        }
         return found
     }
 }

@@ -131,7 +131,7 @@ extension SimulateOptions {
         }
         let name = givenDevice(environment) ?? ReplayName.device(ofFile: path) ?? "replay"
         guard let metric = Metric(type ?? "value") else {
-            throw ValidationError("--type must be 1 to 64 bytes without control characters")
+            throw ValidationError("--type must be 1 to \(Metric.utf8CountMax) bytes without control characters")
         }
         guard let device = DeviceID(name) else {
             throw ValidationError(

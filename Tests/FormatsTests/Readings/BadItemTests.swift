@@ -89,7 +89,7 @@ struct BadItemTests {
             Case(
                 message: Bodies.message(metrics: #"{"value":1}"#), field: "metrics[0].type", reason: "is missing"),
             type("null", "not null"), type("1", "not a number"), type("\"\"", "is empty"),
-            type("\"\(String(repeating: "m", count: 65))\"", "65 bytes"), type(#""\t""#, "control character"),
+            type("\"\(String(repeating: "m", count: 129))\"", "129 bytes"), type(#""\t""#, "control character"),
             type("\"\(long)\"", "1000000 bytes"), type(#""\udfff""#, "surrogate"),
             value("null", "not null"), value("\"1\"", "not a string"), value("true", "not a boolean"),
             value("[1]", "not an array"), value("{}", "not an object"), value("1e400", "1.8e308"),

@@ -14,6 +14,7 @@ extension ConformanceCase {
         .init(stores: "nodes that change roles at once leave one active model", twoChangers),
         .init("shadow scores are kept once, of known series, and go with their device", shadowScores),
         .init("a sample is drawn from all series of a metric, each with its newest readings", samples),
+        .init("a family's sample holds its instances", familySamples),
     ]
 
     private static func row(_ metric: String, _ version: UInt32 = 1, _ byte: UInt8 = 1, rate: Double? = nil) -> ModelRow
@@ -193,6 +194,17 @@ extension ConformanceCase {
         #expect(try await store.shadowScores(of: Metric(unchecked: "x"), version: 2, limit: 9) == [])
         _ = try await store.delete(series.device)
         #expect(try await store.shadowScores(of: metric, version: 2, limit: 9) == [score(other, now, 0.25)])
+    }
+
+    private static func familySamples(_ store: any Store) async throws {
+        let members = ["°_", "°_[a]", "°_[b[1]]"].map { Make.series("d", $0) }
+        for series in members + ["°_[a", "°x[a]", "°__[a]", "°[a]"].map({ Make.series("d", $0) }) {
+            try await store.append(Make.readings(series, 0..<2))
+        }
+        for (name, wanted) in [("°_", members), ("°_[a]", [members[1]])] {
+            let query = SampleQuery(metric: Metric(unchecked: name), series: 9, readings: 9, seed: 1)
+            #expect(try await store.sample(query).map(\.series).sorted() == wanted)
+        }
     }
 
     private static func samples(_ store: any Store) async throws {

@@ -13,9 +13,9 @@ package enum LogLimits {
     package static let modelNameUTF8CountMax = 128
     /// Maximum reasons per record, enough for every reading of a full readings record.
     package static let reasonsCountMax = readingsCountMax
-    /// Bytes of a record's payload. 4,096 readings of as many series with the longest names need 872 KiB; 16,384
+    /// Bytes of a record's payload. 4,096 readings of as many series with the longest names need 1,132 KiB; 16,384
     /// verdicts of 1,024 models with the longest names need 322 KiB; 4,096 with the longest reasons, too, 994 KiB.
-    package static let payloadBytesMax = 1 << 20
+    package static let payloadBytesMax = 1_152 << 10
     /// The largest valid position. Adding a count to it cannot overflow.
     package static let positionMax = LogPosition(1 << 62)
 }

@@ -4,12 +4,14 @@ package import Telemetry
 ///
 /// - Series: one varint, then any new names. Bit 0 means the same device as before. The other bits are 0 for a new
 ///   metric, or the 1-based ordinal of an earlier one.
-/// - Indices: a 0 byte if reading i belongs to series i, otherwise a 1 byte and one varint per reading.
+/// - Indices: a 0 byte if reading i belongs to series i, otherwise a 1 byte and one varint per reading. The byte
+///   also has `historyBit`.
 /// - Times: signed varint deltas from the previous time, starting at `receivedAt`.
 /// - Values: 8 bytes each, because they rarely repeat.
 extension ReadingBatch {
     /// Number of recent metrics searched for a back-reference. Older ones are rewritten, which keeps encoding linear.
     private static let metricsSearchedMax = 64
+    private static let historyBit: UInt8 = 0x80
 
     /// - Throws: If the batch exceeds `LogLimits` or holds a name or value that the decoder would reject. The caller
     ///   must truncate the partial output.
@@ -75,7 +77,7 @@ extension ReadingBatch {
             && seriesIndices.indices.allSatisfy { index in
                 Int(seriesIndices[index]) == index
             }
-        writer.write(UInt8(areOrdinals ? 0 : 1))
+        writer.write(UInt8(areOrdinals ? 0 : 1) | (holdsHistory ? Self.historyBit : 0))
         if areOrdinals { return }
         writer.withRoom(count * ByteWriter.varintBytesMax) { room in
             var filled = 0
@@ -122,10 +124,13 @@ extension ReadingBatch {
         let count = try reader.readCount(of: "readings", max: LogLimits.readingsCountMax)
         let seriesCount = try reader.readCount(of: "series", max: LogLimits.seriesCountMax)
         let series = try Self.decodeSeries(count: seriesCount, from: &reader)
-        let indices = try Self.decodeIndices(count: count, seriesCount: seriesCount, from: &reader)
+        let form = try reader.readUInt8()
+        let indices = try Self.decodeIndices(
+            form: form & ~Self.historyBit, count: count, seriesCount: seriesCount, from: &reader)
         let times = try Self.decodeTimes(count: count, after: receivedAt, from: &reader)
         let values = try Self.decodeValues(count: count, from: &reader)
         self.init(receivedAt: receivedAt, series: series, seriesIndices: indices, times: times, values: values)
+        if form & Self.historyBit != 0 { self = markedAsHistory() }
     }
 
     private static func decodeSeries(count: Int, from reader: inout ByteReader) throws(FormatError) -> [Series] {
@@ -149,9 +154,9 @@ extension ReadingBatch {
     }
 
     private static func decodeIndices(
-        count: Int, seriesCount: Int, from reader: inout ByteReader
+        form: UInt8, count: Int, seriesCount: Int, from reader: inout ByteReader
     ) throws(FormatError) -> [UInt32] {
-        switch try reader.readUInt8() {
+        switch form {
         case 0:
             guard count == seriesCount else { throw .invalid(what: "omission of the series indices") }
             return (0..<UInt32(count)).map { $0 }
@@ -164,7 +169,7 @@ extension ReadingBatch {
                 indices.append(UInt32(index))
             }
             return indices
-        case let form:
+        default:
             throw .invalid(what: "form \(form) of the series indices")
         }
     }

@@ -10,17 +10,22 @@ struct PostgresSampleSearch: Sendable {
     }
 
     private let query: SampleQuery
-    private var drawn: [(id: Int64, device: String)]
+    private var drawn: [(id: Int64, series: Series)]
     private var found: [Int64: Found] = [:]
 
     init(_ query: SampleQuery, _ link: Link) throws(Failure) {
         self.query = query
         let rows = try link.query(
             """
-            SELECT series.id, devices.name FROM series JOIN devices ON devices.id = series.device
-            WHERE series.metric = $1 ORDER BY hashint8extended(series.id, $2), series.id LIMIT $3
+            SELECT series.id, devices.name, series.metric FROM series JOIN devices ON devices.id = series.device
+            WHERE \(FamilySQL.contains("$1")) ORDER BY hashint8extended(series.id, $2), series.id LIMIT $3
             """, [.text(query.metric.text), .int64(Int64(query.seed)), .int64(Int64(query.series))])
-        drawn = rows.indices.map { (rows.int64($0, 0), rows.text($0, 1)) }
+        drawn = rows.indices.map {
+            (
+                rows.int64($0, 0),
+                Series(device: DeviceID(unchecked: rows.text($0, 1)), metric: Metric(unchecked: rows.text($0, 2)))
+            )
+        }
     }
 
     private func left(of id: Int64) -> Int { query.readings - (found[id]?.points.count ?? 0) }
@@ -56,9 +61,9 @@ struct PostgresSampleSearch: Sendable {
 
     /// The sampled series sorted by device name, each in time order.
     var samples: [SampledSeries] {
-        drawn.sorted { $0.device.utf8.lexicographicallyPrecedes($1.device.utf8) }.compactMap { one in
+        drawn.sorted { $0.series < $1.series }.compactMap { one in
             guard let points = found[one.id]?.points, !points.isEmpty else { return nil }
-            var sample = SampledSeries(Series(device: DeviceID(unchecked: one.device), metric: query.metric))
+            var sample = SampledSeries(one.series)
             for point in points.reversed() { sample.append(point.value, at: point.time) }
             return sample
         }

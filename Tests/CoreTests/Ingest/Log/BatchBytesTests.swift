@@ -98,7 +98,7 @@ import Testing
         }
         let refused: [LogRecord] = [
             batch(device: ""), batch(metric: ""), batch(device: "a\nb"), batch(metric: "\u{85}"),
-            batch(device: String(repeating: "x", count: 129)), batch(metric: String(repeating: "x", count: 65)),
+            batch(device: String(repeating: "x", count: 129)), batch(metric: String(repeating: "x", count: 129)),
             batch(value: .nan), batch(value: .infinity), batch(value: -0.0), batch(count: 0), batch(count: 4097),
             verdict(score: -0.1), verdict(score: 1.1), verdict(score: .nan), verdict(score: 1, model: ""),
             verdict(score: 1, model: String(repeating: "x", count: 129)), verdict(score: 1, count: 0),

@@ -1,0 +1,22 @@
+import Detection
+import Telemetry
+
+extension DetectorState {
+    /// Scores a reading with its metric's model, or adds it to the training set of the first one.
+    /// - Parameter isLate: The reading is not newer than this state, and so teaches nothing.
+    mutating func verdict(
+        on reading: SeriesState.Arrival, of series: Series, isLate: Bool, _ models: inout ModelRegistry
+    ) -> Verdict {
+        use(models.clock.offset(at: reading.time), acceptAfter: models.acceptAfter)
+        guard let model = models.model(for: series.metric) else {
+            if !isLate {
+                learn(reading.value, at: reading.time)
+                _ = models.observe(reading.value, at: reading.time, series: series)
+            }
+            return Verdict(result: .learning, score: 0, model: .none, isLate: isLate || reading.isHistory)
+        }
+        if isLate { return model.verdict(model.assess(reading.value, at: reading.time, frozen: self), isLate: true) }
+        models.scoreInShadow(Reading(series: series, time: reading.time, value: reading.value), frozen: self)
+        return model.verdict(model.assess(reading.value, at: reading.time, state: &self), isLate: reading.isHistory)
+    }
+}
