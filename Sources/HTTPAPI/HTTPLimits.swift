@@ -73,6 +73,8 @@ package enum HTTPLimits {
     /// Number of devices in each list of the pruner's plan.
     package static let pruneLimitDefault = 100
     package static let pruneLimitMax = 10_000
+    /// Room for `pruneLimitMax` of the longest device ids.
+    package static let refusalBodyBytesMax = 2 << 20
     /// Maximum number of model versions in one response.
     package static let modelVersionsMax = 10_000
     package static let shadowScoresDefault = 100

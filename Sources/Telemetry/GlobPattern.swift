@@ -10,6 +10,27 @@ package struct GlobPattern: Hashable, Sendable {
         parts = text.utf8.split(separator: UInt8(ascii: "*"), omittingEmptySubsequences: false).map(Array.init)
     }
 
+    /// Reads `\*` as a star and `\\` as a backslash, so that a pattern can name any one device. Any other backslash
+    /// matches itself.
+    package init(escaped text: String) {
+        self.text = text
+        let (star, backslash) = (UInt8(ascii: "*"), UInt8(ascii: "\\"))
+        var parts: [[UInt8]] = [[]]
+        var rest = Array(text.utf8)[...]
+        while let byte = rest.popFirst() {
+            if byte == star {
+                parts.append([])
+            } else {
+                let isEscape = byte == backslash && (rest.first == star || rest.first == backslash)
+                parts[parts.count - 1].append(isEscape ? rest.removeFirst() : byte)
+            }
+        }
+        self.parts = parts
+    }
+
+    /// The text without its escapes.
+    package var unescaped: String { parts.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "*") }
+
     /// Matches each literal part at its first occurrence. That leaves the most input, so no backtracking is needed.
     package func matches(_ name: String) -> Bool {
         var name = name

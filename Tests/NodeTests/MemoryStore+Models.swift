@@ -77,6 +77,7 @@ extension MemoryStore {
         }
     }
 
+    func rollbackTargets() async throws(StoreError) -> [Metric: UInt32] { [:] }
     func rollBack(_ metric: Metric) async throws(StoreError) -> UInt32? { nil }
 
     func sample(_ query: SampleQuery) async throws(StoreError) -> [SampledSeries] {

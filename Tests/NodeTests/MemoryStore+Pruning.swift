@@ -80,3 +80,9 @@ extension MemoryStore {
 
     func job() async throws(StoreError) -> JobRow? { try prune { $0.job } }
 }
+
+/// Keeps no device. The conformance cases and `ProgramTests` cover refusals on the real stores.
+extension MemoryStore: KeepStore {
+    func setKept(_ isKept: Bool, _ devices: [DeviceID], by name: String) async throws(StoreError) -> [DeviceID] { [] }
+    func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID] { [] }
+}

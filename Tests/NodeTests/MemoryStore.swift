@@ -117,6 +117,10 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         return try access { $0.latest.values.filter { wanted.contains(Slot(of: $0.series.device)) } }
     }
 
+    func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]] {
+        try access { $0.latest.filter { series.contains($0.key) }.mapValues(\.state) }
+    }
+
     private func hang() async {
         await withCheckedContinuation { continuation in
             let hangs = content.withLock { content in

@@ -9,10 +9,10 @@ extension Alarm {
     package static func listed(_ alarms: [Alarm], _ shelvings: [Shelving]) -> [Alarm] {
         let shelved = Dictionary(grouping: shelvings, by: \.device)
         let all = alarms.map { alarm in
-            let until = (shelved[alarm.alert.episode.series.device] ?? []).filter { $0.covers(alarm.alert) }.map(
-                \.until)
             var alarm = alarm
-            alarm.shelvedUntil = (until + [alarm.shelvedUntil].compactMap(\.self)).max()
+            for shelving in shelved[alarm.alert.episode.series.device] ?? [] where shelving.covers(alarm.alert) {
+                alarm.extendShelving(to: shelving.until, shelving.remark)
+            }
             return alarm
         }
         var listed: [Alarm] = []
@@ -29,6 +29,10 @@ extension Alarm {
         // The first devices of an outage raise individual alarms before there are enough for an incident.
         let outages = listed.filter { !$0.isOver && Line($0.alert).series == nil }
         return listed.filter { alarm in !outages.contains { $0.alert.includes(alarm.alert.episode) } }
+    }
+
+    private mutating func extendShelving(to until: Instant, _ remark: Remark?) {
+        if until > shelvedUntil ?? .distantPast { (shelvedUntil, shelved) = (until, remark) }
     }
 
     /// Maximum gap, in microseconds, between two records of one incident whose senders saw different devices.
@@ -63,7 +67,7 @@ extension Alarm {
             alarm.acknowledgement = seen
             if alarm.acknowledgement(at: seen.at) != nil { break }
         }
-        alarm.shelvedUntil = [shelvedUntil, other.shelvedUntil].compactMap(\.self).max()
+        if let until = other.shelvedUntil { alarm.extendShelving(to: until, other.shelved) }
         return alarm
     }
 
@@ -74,5 +78,24 @@ extension Alarm {
             return (isSeen ? 1 : 0, -Int(alarm.alert.priority.rawValue), alarm.alert.episode.start, alarm.id)
         }
         return alarms.map { (key($0), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+    }
+}
+
+extension AnomalyEpisode {
+    /// Sets `alarm` to the listed alarm of the same series and time, or else to the incident that the episode is part of.
+    package static func linked(_ episodes: [AnomalyEpisode], to alarms: [Alarm]) -> [AnomalyEpisode] {
+        let bySeries = Dictionary(grouping: alarms.map(\.alert.episode), by: \.series)
+        let incidents = alarms.map(\.alert).filter { $0.episode.kind == .fleet }
+        return episodes.map { episode in
+            let own = bySeries[episode.series] ?? []
+            let found = own.first { $0.id == episode.id } ?? own.last(where: episode.overlaps)
+            var linked = episode
+            linked.alarm = found?.id ?? incidents.first { $0.includes(episode) }?.id
+            return linked
+        }
+    }
+
+    private func overlaps(_ other: AnomalyEpisode) -> Bool {
+        kind == other.kind && start < other.end ?? .distantFuture && other.start < end ?? .distantFuture
     }
 }

@@ -18,7 +18,7 @@ package struct Alarm: Hashable, Sendable {
     }
 
     package struct Acknowledgement: Hashable, Sendable {
-        /// The name of the operator's access key.
+        /// See `AlarmAct.by`.
         package let by: String
         package let at: Instant
         package let note: String
@@ -42,25 +42,42 @@ package struct Alarm: Hashable, Sendable {
         }
     }
 
+    /// The author, time and note of an operator's action.
+    package struct Remark: Hashable, Sendable {
+        package let by: String
+        package let at: Instant
+        package let note: String
+
+        package init(by: String, at: Instant, note: String) {
+            self.by = by
+            self.at = at
+            self.note = note
+        }
+    }
+
     package var alert: Alert
     package var acknowledgement: Acknowledgement?
-    package var shelvedAt: Instant?
+    package var shelved: Remark?
     package var shelvedUntil: Instant?
     /// The revision. Increases with every operator action, and when the priority or device count rises.
     package var rev: Int64
+    /// The usual range for the hour of the peak, and the devices of an incident. `OperatorService.detailed` adds them.
+    package var usualAtPeak: ClosedRange<Double>?
+    package var members: [DeviceID]?
 
     package init(
-        _ alert: Alert, acknowledgement: Acknowledgement? = nil, shelvedAt: Instant? = nil,
+        _ alert: Alert, acknowledgement: Acknowledgement? = nil, shelved: Remark? = nil,
         shelvedUntil: Instant? = nil, rev: Int64 = 1
     ) {
         self.alert = alert
         self.acknowledgement = acknowledgement
-        self.shelvedAt = shelvedAt
+        self.shelved = shelved
         self.shelvedUntil = shelvedUntil
         self.rev = rev
     }
 
     package var id: AlertID { alert.id }
+    package var shelvedAt: Instant? { shelved?.at }
     package var isOver: Bool { alert.episode.end != nil }
     package var isAccepted: Bool { acknowledgement?.acceptedThrough == alert.through }
 
@@ -125,6 +142,8 @@ package struct AlarmQuery: Hashable, Sendable {
     package var id: AlertID?
     /// Selects only alarms whose state may differ from `ended` at this time; nil selects all.
     package var currentAt: Instant?
+    /// Selects only alarms that an operator accepted at or after this time.
+    package var acceptedSince: Instant?
     package var limit: Int
 
     package init(
@@ -146,8 +165,10 @@ package struct Shelving: Hashable, Sendable {
     package let device: DeviceID
     package let since: Instant
     package let until: Instant
+    package let remark: Alarm.Remark?
 
-    package init(device: DeviceID, since: Instant, until: Instant) {
+    package init(device: DeviceID, since: Instant, until: Instant, remark: Alarm.Remark? = nil) {
+        self.remark = remark
         self.device = device
         self.since = since
         self.until = until

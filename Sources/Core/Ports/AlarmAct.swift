@@ -5,6 +5,8 @@ package struct AlarmAct: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
         /// Marks the alarm as seen. This never ends it.
         case acknowledge
+        /// Takes an acknowledgement back.
+        case unacknowledge
         /// Shelves the alarm, and any new alarms on the same device, until the given time.
         case shelve(until: Instant)
         /// Returns the device to service by unshelving all its alarms.
@@ -19,13 +21,13 @@ package struct AlarmAct: Hashable, Sendable {
             switch self {
             case .accept: .accept
             case .reopen: .reopen
-            case .acknowledge, .shelve, .unshelve: nil
+            case .acknowledge, .unacknowledge, .shelve, .unshelve: nil
             }
         }
     }
 
     package let kind: Kind
-    /// The name of the operator's access key.
+    /// The name of the operator's access key, after the person's own name if the request gave one.
     package let by: String
     package let at: Instant
     package let note: String
@@ -48,6 +50,7 @@ package struct AlarmAct: Hashable, Sendable {
     package var decision: AuditRow.Decision {
         switch kind {
         case .acknowledge: .acknowledge
+        case .unacknowledge: .unacknowledge
         case .shelve: .shelve
         case .unshelve: .unshelve
         case .accept: .accept
@@ -105,13 +108,15 @@ extension Alarm {
                 by: act.by, at: act.at, note: act.note, priority: alert.priority, value: alert.episode.value,
                 acceptedThrough: act.kind == .accept ? alert.through : nil)
         case .shelve(let until):
-            alarm.shelvedAt = act.at
+            alarm.shelved = Remark(by: act.by, at: act.at, note: act.note)
             alarm.shelvedUntil = until
         case .unshelve:
             guard shelvedUntil != nil else { return .done(self) }
-            alarm.shelvedAt = nil
+            alarm.shelved = nil
             alarm.shelvedUntil = nil
-        case .reopen:
+        case .unacknowledge where isAccepted: return .refused("this alarm was accepted as normal: reopen it instead")
+        case .unacknowledge where acknowledgement(at: act.at) == nil: return .done(self)
+        case .reopen, .unacknowledge:
             alarm.acknowledgement = nil
         }
         alarm.rev = rev == .max ? 1 : rev + 1

@@ -2,11 +2,7 @@ package import Telemetry
 
 /// Alarm properties derived from the verdict on the alarm's worst reading.
 extension Alert {
-    package var what: AlarmSign {
-        if cause == .silence { return .silence }
-        if AlarmLimit.priority(of: episode.model) != nil { return .limit }
-        return episode.model.name == "device-watch" ? .together : ReasonText.sign(of: episode.reason)
-    }
+    package var what: AlarmSign { cause == .silence ? .silence : episode.what }
 
     /// The longest off-delay, in microseconds.
     package static let offDelayMax: Int64 = 1_800_000_000
@@ -37,6 +33,13 @@ extension Alert {
 }
 
 extension AnomalyEpisode {
+    /// The category of the worst reading. An incident of silent devices has no reading, and so no model.
+    package var what: AlarmSign {
+        if kind == .silence || (kind == .fleet && model == .none) { return .silence }
+        if AlarmLimit.priority(of: model) != nil { return .limit }
+        return model.name == "device-watch" ? .together : ReasonText.sign(of: reason)
+    }
+
     /// The usual ranges when the episode began, starting with the one the series left; empty if unknown.
     package var usual: [ClosedRange<Double>] { kind == .anomaly ? ReasonText.usual(in: reason) : [] }
 

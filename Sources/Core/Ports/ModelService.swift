@@ -28,6 +28,9 @@ package protocol ModelService: Sendable {
     /// Up to `limit` scores of the metric's shadow model, newest first; nil if it has no shadow model.
     func shadowScores(of metric: Metric, limit: Int) async throws(StoreError) -> [ShadowScore]?
 
+    /// The version that `rollBack` would reactivate, for each metric that has one.
+    func rollbackTargets() async throws(StoreError) -> [Metric: UInt32]
+
     /// Reactivates the previously active version.
     func rollBack(_ metric: Metric) async throws(ModelRefusal) -> ModelVersion
 }

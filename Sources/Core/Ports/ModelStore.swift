@@ -31,6 +31,9 @@ package protocol ModelStore: Sendable {
     /// - Returns: false, changing nothing, if the version does not exist or would lose the active role.
     func give(_ role: ModelRole, to version: UInt32, of metric: Metric) async throws(StoreError) -> Bool
 
+    /// The version that `rollBack` would reactivate, for each metric that has one.
+    func rollbackTargets() async throws(StoreError) -> [Metric: UInt32]
+
     /// Reactivates the previously active version. Later rollbacks never return to the version rolled back from.
     /// - Returns: the reactivated version; nil, changing nothing, if there is none.
     func rollBack(_ metric: Metric) async throws(StoreError) -> UInt32?

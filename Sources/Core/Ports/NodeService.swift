@@ -1,7 +1,7 @@
 package import Telemetry
 
 /// The operations that a node offers to clients. `HTTPAPI` uses the node only through this protocol.
-package protocol NodeService: ModelService {
+package protocol NodeService: ModelService, OperatorService {
     /// Appends to the ingest log and returns when the batch is synced to this node's disk.
     func accept(_ batch: ReadingBatch) async throws(AcceptError)
 
@@ -148,6 +148,8 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package var types: [Metric] = []
     /// More than one reading is known to be anomalous.
     package var hasSeveralReadings = false
+    /// The alarm that covers this episode. `OperatorService.linked` adds it.
+    package var alarm: AlertID?
 
     package init(
         id: AlertID, kind: Kind, series: Series, start: Instant, peak: Instant, end: Instant?, score: Double,

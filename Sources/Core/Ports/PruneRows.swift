@@ -190,6 +190,7 @@ package struct AuditRow: Hashable, Sendable {
     package enum Decision: String, Hashable, Sendable, CaseIterable {
         case hide, delete, restore, wait, approve, revoke, drop, acknowledge, shelve, unshelve, accept, reopen, relearn,
             limit
+        case unacknowledge, keep, release
     }
 
     /// - Parameter member: the name and incarnation of a member that was confirmed gone.
@@ -246,6 +247,8 @@ package struct PrunePlan: Hashable, Sendable {
     package let delete: [SilentDevice]
     /// The devices that an approval would confirm as gone.
     package let silent: [SilentDevice]
+    /// The devices that an operator keeps from the pruner. They are in no other list.
+    package var kept: [DeviceID] = []
     /// The node that currently reports itself as leader, if any.
     package var leader: String?
     /// The lease backend error that prevents this node from leading, if any.

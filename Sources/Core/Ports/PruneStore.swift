@@ -8,6 +8,8 @@ package import Telemetry
 /// stalled transaction, so a frozen leader cannot block other nodes.
 /// - Throws: `.fenced` if the token is not the newest. Nothing was done, and the token must not be used again.
 ///
+/// `silentDevices`, `hide` and `delete` skip the devices that an operator keeps (`KeepStore`); `census` counts them.
+///
 /// Times use the store's clock unless stated otherwise. Silence is never measured by that clock alone: see `Tick`.
 package protocol PruneStore: Sendable {
     /// Issues a token larger than all earlier ones. `holder` is the node's name, for display.
@@ -93,4 +95,14 @@ extension PruneStore {
     package func silentDevices(heardThrough time: Instant, limit: Int) async throws(StoreError) -> [SilentDevice] {
         try await silentDevices(heardThrough: time, isHidden: nil, limit: limit)
     }
+}
+
+/// Stores the devices whose removal an operator refused. A device's next report ends the refusal.
+package protocol KeepStore: Sendable {
+    /// Keeps devices from the pruner, or releases them, with an audit row for each.
+    /// - Returns: the devices that changed, sorted. Unknown ones are skipped.
+    func setKept(_ isKept: Bool, _ devices: [DeviceID], by name: String) async throws(StoreError) -> [DeviceID]
+
+    /// Up to `limit` kept devices, sorted.
+    func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID]
 }

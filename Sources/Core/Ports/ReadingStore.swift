@@ -57,6 +57,9 @@ package protocol ReadingStore: Sendable {
     /// The `latest` rows of these slots, from which a new owner warms up.
     func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow]
 
+    /// The `LatestRow.state` of each of these series that has one.
+    func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]]
+
     /// Up to `limit` of the newest tombstones in these slots. They keep a new owner from mistaking a deleted device's
     /// replayed readings for new activity.
     func tombstones(in slots: [Slot], limit: Int) async throws(StoreError) -> [Tombstone]

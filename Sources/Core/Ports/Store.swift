@@ -1,2 +1,2 @@
 /// The protocols that a store implements.
-package typealias Store = ReadingStore & PruneStore & SilenceStore & ModelStore & AlertStore & LimitStore
+package typealias Store = ReadingStore & PruneStore & KeepStore & SilenceStore & ModelStore & AlertStore & LimitStore

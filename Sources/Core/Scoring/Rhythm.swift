@@ -77,6 +77,16 @@ package struct Rhythm: Hashable, Sendable {
 
     // MARK: Learning
 
+    /// A live device may repeat this many of its past readings in each message.
+    private static let repeatedMax: Int64 = 100
+
+    /// Whether a reading belongs to an upload of history, whose pace is not the device's reporting interval. Timestamps
+    /// then advance much faster than receive times, or lie far back and arrive in quick succession.
+    /// - Parameter step: The reading's timestamp minus the newest one, in microseconds.
+    static func isUpload(step: Int64, pause: Int64) -> Bool {
+        step / 2 > pause || (pause < learnedFor && step / repeatedMax < -pause)
+    }
+
     /// - Parameter start: Receive time of the reading before the pause.
     package mutating func take(_ pause: Int64, from start: Instant) {
         guard pause > 0, pause <= Self.silenceMax else { return }

@@ -156,9 +156,7 @@ package struct SeriesState: Hashable, Sendable {
         heardAt = now
         let pause = reading.receivedAt.microseconds(since: lastHeard)
         guard pause > 0 else { return }
-        // If timestamps advance much faster than receive times, the device is uploading an offline backlog. That rate
-        // is not its reporting interval.
-        if let time, !wasAwaited, reading.time.microseconds(since: time) / 2 <= pause {
+        if let time, !wasAwaited, !Rhythm.isUpload(step: reading.time.microseconds(since: time), pause: pause) {
             rhythm.take(pause, from: lastHeard)
         }
         lastHeard = reading.receivedAt

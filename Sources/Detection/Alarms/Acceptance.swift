@@ -60,9 +60,16 @@ extension DetectorState {
         return .done
     }
 
+    /// How long an acceptance can be undone, in microseconds.
+    package static let reopenWithin = Acceptance.keptFor
+
+    package func canReopen(at time: Instant) -> Bool {
+        acceptance.map { time.microseconds(since: $0.time) <= Acceptance.keptFor } ?? false
+    }
+
     /// Undoes an acceptance: restores the previous baseline and reactivates the alarm.
     package mutating func reopen(at time: Instant) -> Accepted {
-        guard let acceptance, time.microseconds(since: acceptance.time) <= Acceptance.keptFor else { return .nothing }
+        guard let acceptance, canReopen(at: time) else { return .nothing }
         self.acceptance = nil
         resume(acceptance)
         return .done

@@ -45,6 +45,9 @@ struct Counter: Hashable, Sendable {
     private static let gapIntervals = 4.0
     private static let hour = 3.6e9
 
+    /// Whether the series has behaved like a counter so far, if only for minutes.
+    var isLikely: Bool { falls <= Self.fallsMax && rises >= Self.risesOfRunMin }
+
     var stands: Bool { isKnown && rate == 0 }
 
     /// - Parameters:

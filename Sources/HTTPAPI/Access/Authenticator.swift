@@ -88,6 +88,9 @@ extension Route {
         case .data: .ingest
         case .device where method == .delete, .restore, .approve, .trainModel, .activateModel, .rollBackModel: .admin
         case .model where method == .put, .shadowModel where method == .post: .admin
+        // Keeping a device loses nothing, but releasing it lets the pruner delete its history.
+        case .refuse: method == .delete ? .admin : .operate
+        case .unacknowledgeAlarm: .operate
         case .mute: .admin
         case .acknowledgeAlarm, .shelveAlarm, .unshelveAlarm, .acceptAlarm, .reopenAlarm, .limit, .relearn: .operate
         default: .read

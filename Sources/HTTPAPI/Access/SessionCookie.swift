@@ -4,7 +4,8 @@ import HTTPTypes
 /// The cookie that stores the key a user signed in with.
 ///
 /// It holds the key itself, so every node can verify it without shared session state. Scripts cannot read it
-/// (`HttpOnly`), cross-site requests omit it (`SameSite=Strict`), and under TLS it is never sent in clear text.
+/// (`HttpOnly`), and under TLS it is never sent in clear text. Of the requests that another site causes, only a
+/// followed link carries it (`SameSite=Lax`), and a `GET` changes nothing.
 enum SessionCookie {
     private static let name = "starling_key"
     /// The name under TLS. Browsers accept it only from this host and with `Secure` (RFC 6265bis, 4.1.3.2).
@@ -32,7 +33,7 @@ enum SessionCookie {
     static func removing(isSecure: Bool) -> String { attributes("", isSecure, seconds: 0) }
 
     private static func attributes(_ value: String, _ isSecure: Bool, seconds: Int) -> String {
-        "\(isSecure ? secureName : name)=\(value); Path=/; HttpOnly; SameSite=Strict; Max-Age=\(seconds)"
+        "\(isSecure ? secureName : name)=\(value); Path=/; HttpOnly; SameSite=Lax; Max-Age=\(seconds)"
             + (isSecure ? "; Secure" : "")
     }
 

@@ -30,6 +30,15 @@ struct JSONObject {
         return number.doubleValue
     }
 
+    func devices(_ name: String, countMax: Int) throws(Problem) -> [DeviceID]? {
+        guard let value = members[name] else { return nil }
+        let texts = value as? [String]
+        guard let devices = texts?.compactMap({ DeviceID($0) }), devices.count == texts?.count,
+            devices.count <= countMax
+        else { throw Self.bad(name, "must be a list of at most \(countMax) device ids") }
+        return devices
+    }
+
     func metric(_ name: String) throws(Problem) -> Metric? {
         guard let text = try text(name) else { return nil }
         guard let metric = Metric(text) else {

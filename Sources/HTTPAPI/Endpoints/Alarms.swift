@@ -14,6 +14,7 @@ extension Handlers {
         var query = AlarmQuery(
             from: from, to: to, device: try parameters.device(), limit: HTTPLimits.alarmsMax)
         query.kind = cause?.kind
+        query.acceptedSince = try acceptedSince(parameters)
         var alarms: [Alarm]
         do {
             alarms = try await node.alarms(query, in: states)
@@ -21,6 +22,7 @@ extension Handlers {
             throw problem(of: error)
         }
         if let cause { alarms.removeAll { $0.alert.causeName != cause.rawValue } }
+        alarms = await node.detailed(alarms)
         let now = node.receiptTime()
         var json = JSONWriter(capacity: 64 + alarms.count * 400)
         json.array(alarms) { $0.write($1, at: now) }
@@ -28,6 +30,7 @@ extension Handlers {
     }
 
     private static func states(_ parameters: Query) throws(Problem) -> Set<Alarm.State> {
+        if parameters.text("state") == nil, try parameters.flag("accepted") { return Set(Alarm.State.allCases) }
         guard let text = parameters.text("state") else { return Set(Alarm.State.allCases).subtracting([.ended]) }
         var states: Set<Alarm.State> = []
         for name in text.split(separator: ",", omittingEmptySubsequences: false) {
@@ -103,36 +106,11 @@ extension JSONWriter {
             json.array(episode.usual) { $0.write(usual: $1) }
             json.key("reason")
             json.value(episode.reason)
-            json.key("acknowledged")
-            if let seen = alarm.acknowledgement(at: now) { json.write(seen) } else { json.null() }
-            json.key("shelved_until")
-            json.value(alarm.isShelved(at: now) ? alarm.shelvedUntil : nil)
-            json.key("accepted")
-            json.value(alarm.isAccepted)
+            json.writeDetails(of: alarm, at: now)
             json.key("muted")
             json.value(alert.fate == .muted)
             json.key("rev")
             json.value(alarm.rev)
-        }
-    }
-
-    private mutating func write(usual range: ClosedRange<Double>) {
-        object { json in
-            json.key("low")
-            json.value(range.lowerBound)
-            json.key("high")
-            json.value(range.upperBound)
-        }
-    }
-
-    private mutating func write(_ seen: Alarm.Acknowledgement) {
-        object { json in
-            json.key("by")
-            json.value(seen.by)
-            json.key("at")
-            json.value(seen.at)
-            json.key("note")
-            json.value(seen.note)
         }
     }
 }

@@ -91,15 +91,17 @@ extension Handlers {
     func postRelearn(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)
         var metric: Metric?
+        var author = call.caller.name
         if !call.body.isAtEnd {
             let body = try JSONObject(
-                try await jsonBody(call, bytesMax: HTTPLimits.alarmBodyBytesMax), members: ["type"],
+                try await jsonBody(call, bytesMax: HTTPLimits.alarmBodyBytesMax), members: ["type", "by"],
                 example: #"{"type":"temperature"}"#)
             metric = try body.metric("type")
+            author = try call.author(body.text("by"))
         }
         let isKnown: Bool
         do {
-            isKnown = try await node.relearn(device, metric, by: call.caller.name)
+            isKnown = try await node.relearn(device, metric, by: author)
         } catch {
             throw problem(of: error)
         }

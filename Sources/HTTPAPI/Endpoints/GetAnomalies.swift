@@ -19,7 +19,7 @@ extension Handlers {
             throw problem(of: error)
         }
         var json = JSONWriter(capacity: 256 + episodes.count * 320)
-        json.array(episodes) { $0.write($1) }
+        json.array(await node.linked(episodes)) { $0.write($1) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 }
@@ -49,6 +49,7 @@ extension JSONWriter {
             json.value(episode.reason)
             json.key("model")
             json.value(episode.model.description)
+            json.writeDetails(of: episode)
             if !episode.types.isEmpty {
                 json.key("types")
                 json.array(episode.types) { $0.value($1.text) }

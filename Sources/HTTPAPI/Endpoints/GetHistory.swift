@@ -5,7 +5,7 @@ import Telemetry
 
 /// `GET /history`: one series, downsampled for charts or complete for export.
 extension Handlers {
-    private struct Range {
+    struct Range {
         let series: Series
         let from: Instant
         let to: Instant
@@ -38,7 +38,7 @@ extension Handlers {
         return answer
     }
 
-    private func range(of query: Query) throws(Problem) -> Range {
+    func range(of query: Query) throws(Problem) -> Range {
         guard let device = try query.device() else { throw .badParameter("device_id", "is missing") }
         guard let metric = try query.metric() else { throw .badParameter("type", "is missing") }
         let now = node.receiptTime()

@@ -63,8 +63,8 @@ extension Handlers {
 extension AlarmLimit {
     fileprivate init(_ id: String, _ body: JSONObject) throws(Problem) {
         guard let metric = try body.metric("type") else { throw JSONObject.bad("type", "is missing") }
-        let devices = try body.text("devices") ?? "*"
-        guard DeviceID(devices) != nil else {
+        let devices = GlobPattern(escaped: try body.text("devices") ?? "*")
+        guard DeviceID(devices.unescaped) != nil else {
             throw JSONObject.bad("devices", "must be a device id, or a pattern in which * matches any text")
         }
         let (low, high) = (try body.number("low"), try body.number("high"))
@@ -84,7 +84,7 @@ extension AlarmLimit {
             throw JSONObject.bad("priority", "must be low, medium or high")
         }
         self.init(
-            id: id, metric: metric, devices: GlobPattern(devices), low: low, high: high, hysteresis: hysteresis,
+            id: id, metric: metric, devices: devices, low: low, high: high, hysteresis: hysteresis,
             patience: patience, priority: priority)
     }
 }

@@ -11,10 +11,11 @@ extension Handlers {
         let versions = try await asking { () async throws(StoreError) in
             try await node.modelVersions(of: nil, limit: HTTPLimits.modelVersionsMax)
         }
+        let targets = try await asking { () async throws(StoreError) in try await node.rollbackTargets() }
         var seen: Set<Metric> = []
         let shown = versions.filter { $0.role != .none || seen.insert($0.metric).inserted }
         var json = JSONWriter(capacity: 64 + shown.count * 200)
-        json.array(shown) { $0.write($1) }
+        json.array(shown) { $0.write($1, rollbackTo: targets[$1.metric]) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -157,7 +158,7 @@ extension Handlers {
 
     // MARK: Mapping errors to responses
 
-    private func asking<Found>(_ call: () async throws(StoreError) -> Found) async throws(Problem) -> Found {
+    func asking<Found>(_ call: () async throws(StoreError) -> Found) async throws(Problem) -> Found {
         do throws(StoreError) { return try await call() } catch { throw problem(of: error) }
     }
 
@@ -209,6 +210,14 @@ private struct VersionBody {
 extension JSONWriter {
     fileprivate mutating func write(_ version: ModelVersion) {
         object { $0.writeMembers(of: version) }
+    }
+
+    fileprivate mutating func write(_ version: ModelVersion, rollbackTo target: UInt32?) {
+        object { json in
+            json.writeMembers(of: version)
+            json.key("rollback_to")
+            json.value(target)
+        }
     }
 
     fileprivate mutating func writeMembers(of version: ModelVersion) {

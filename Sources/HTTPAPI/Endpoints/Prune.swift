@@ -2,7 +2,7 @@ import Core
 import HTTPTypes
 import Telemetry
 
-/// `/audit`, `/prune` and `/prune/approve`: the pruner's past decisions, its plan, and its pending approval.
+/// `/audit`, `/prune` and its subpaths: the pruner's past decisions, its plan, and an operator's answer to it.
 extension Handlers {
     func getAudit(_ call: Call) async throws -> Answer {
         let limit =
@@ -29,6 +29,27 @@ extension Handlers {
         }
         var json = JSONWriter(capacity: 512 + (plan.hide.count + plan.delete.count) * 160)
         json.write(plan)
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// `POST /prune/refuse` keeps devices from the pruner, and `DELETE` releases them. Both list those that changed.
+    func changeRefusal(_ call: Call) async throws -> Answer {
+        var body: JSONObject?
+        if !call.body.isAtEnd {
+            body = try JSONObject(
+                try await jsonBody(call, bytesMax: HTTPLimits.refusalBodyBytesMax), members: ["devices", "by"],
+                example: #"{"devices":["press-7"]}"#)
+        }
+        let devices = try body?.devices("devices", countMax: HTTPLimits.pruneLimitMax)
+        let author = try call.author(body?.text("by"))
+        let changed = try await asking { () async throws(StoreError) in
+            try await node.setKept(call.method == .post, devices, by: author)
+        }
+        var json = JSONWriter(capacity: 64 + changed.count * 32)
+        json.object { json in
+            json.key("devices")
+            json.array(changed) { $0.value($1.text) }
+        }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -101,6 +122,8 @@ extension JSONWriter {
             json.array(plan.hide) { $0.write($1) }
             json.key("delete")
             json.array(plan.delete) { $0.write($1) }
+            json.key("kept")
+            json.array(plan.kept) { $0.value($1.text) }
             json.key("leader")
             json.value(plan.leader)
             json.key("keeper_trouble")

@@ -6,6 +6,7 @@ package enum Route: Int, CaseIterable, Sendable {
     case dashboard, asset, data, rejected, latest, history, anomalies, devices, device, restore, audit, prune, approve,
         mute
     case alarms, alarmLoad, acknowledgeAlarm, shelveAlarm, unshelveAlarm, acceptAlarm, reopenAlarm
+    case unacknowledgeAlarm, usual, refuse
     case limits, limit, relearn
     case mutes, models, model, trainModel, activateModel, shadowModel, rollBackModel, stream
     case cluster, health, livez, readyz, metrics, openAPI, session
@@ -35,6 +36,9 @@ package enum Route: Int, CaseIterable, Sendable {
         case .alarms: "/alarms"
         case .alarmLoad: "/alarms/load"
         case .acknowledgeAlarm: "/alarms/{id}/acknowledge"
+        case .unacknowledgeAlarm: "/alarms/{id}/unacknowledge"
+        case .usual: "/usual"
+        case .refuse: "/prune/refuse"
         case .shelveAlarm: "/alarms/{id}/shelve"
         case .unshelveAlarm: "/alarms/{id}/unshelve"
         case .acceptAlarm: "/alarms/{id}/accept"
@@ -60,6 +64,8 @@ package enum Route: Int, CaseIterable, Sendable {
         switch self {
         case .data, .restore, .approve, .trainModel, .activateModel, .rollBackModel: [.post]
         case .acknowledgeAlarm, .shelveAlarm, .unshelveAlarm, .acceptAlarm, .reopenAlarm, .relearn: [.post]
+        case .unacknowledgeAlarm: [.post]
+        case .refuse: [.post, .delete]
         case .limit: [.put, .delete]
         case .shadowModel: [.get, .head, .post]
         case .model: [.get, .head, .put]
@@ -99,6 +105,8 @@ struct RouteMatch {
         case "/audit": self.init(.audit)
         case "/prune": self.init(.prune)
         case "/prune/approve": self.init(.approve)
+        case "/prune/refuse": self.init(.refuse)
+        case "/usual": self.init(.usual)
         case "/models": self.init(.models)
         case "/alarms": self.init(.alarms)
         case "/alarms/load": self.init(.alarmLoad)
@@ -147,6 +155,7 @@ struct RouteMatch {
         let id = parameter[..<slash]
         switch parameter[slash...] {
         case "/acknowledge": return RouteMatch(.acknowledgeAlarm, parameter: id)
+        case "/unacknowledge": return RouteMatch(.unacknowledgeAlarm, parameter: id)
         case "/shelve": return RouteMatch(.shelveAlarm, parameter: id)
         case "/unshelve": return RouteMatch(.unshelveAlarm, parameter: id)
         case "/accept": return RouteMatch(.acceptAlarm, parameter: id)

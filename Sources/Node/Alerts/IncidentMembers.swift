@@ -39,7 +39,7 @@ struct IncidentMembers {
                 continue
             }
             found += try await episodes(of: incident.alert).map {
-                Shelving(device: $0.series.device, since: $0.start, until: until)
+                Shelving(device: $0.series.device, since: $0.start, until: until, remark: incident.shelved)
             }
         }
         return found

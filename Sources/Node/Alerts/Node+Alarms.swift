@@ -22,6 +22,7 @@ extension Node {
         if let device = query.device, query.kind ?? .fleet == .fleet {
             found += try await members.incidents(of: device, query)
         }
+        if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
         let shelvings = try await store.shelvings(at: now, limit: Self.shelvingsMax) + members.shelvings()
         let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
         return Alarm.inOrder(alarms, at: now)
@@ -32,7 +33,13 @@ extension Node {
     ) async throws(StoreError) -> AlarmAnswer {
         var act = AlarmAct(kind, by: name, at: clock.instant, note: note, rev: rev)
         guard var known = try await store.alarms(AlarmQuery(id: alarm, limit: 1)).first else { return .unknown }
-        guard case .done = known.after(act) else { return .changed(known) }
+        let trial = known.after(act)
+        guard case .done = trial else { return trial }
+        if kind == .unshelve, known.shelvedUntil == nil,
+            try await IncidentMembers(store: store, now: act.at).shelvings().contains(where: { $0.covers(known.alert) })
+        {
+            return .refused("this device was shelved as part of a fleet incident: unshelve that incident")
+        }
         if let joined = try await mergeDuplicates(of: known) {
             known.alert = joined
             act = AlarmAct(kind, by: name, at: act.at, note: note)
@@ -43,6 +50,8 @@ extension Node {
         switch try await teach(lesson, about: known.alert) {
         case .done: return try await store.act(act, on: alarm)
         case .moving: return .refused("the value is still changing: wait until it is steady, or shelve the alarm")
+        case .nothing where lesson == .accept && known.alert.what == .together:
+            return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")
         case .nothing where lesson == .accept:
             return .refused("the device is back to normal: there is nothing to accept")
         case .nothing: return .refused("this alarm was not accepted in the last 30 days")

@@ -48,6 +48,8 @@ extension Node: ModelService {
         return row
     }
 
+    package func rollbackTargets() async throws(StoreError) -> [Metric: UInt32] { try await store.rollbackTargets() }
+
     package func rollBack(_ metric: Metric) async throws(ModelRefusal) -> ModelVersion {
         let row = try await registrar.rollBack(metric)
         await takeModels()

@@ -14,6 +14,8 @@ extension Node {
     static let refusalsKept: Int64 = 60_000_000
     /// Timeout for a member to flush its device activity to the store.
     static let settlePatience = Duration.seconds(10)
+    /// Maximum number of devices that one request without a list keeps or releases.
+    static let keptAtOnceMax = 100_000
 
     /// Competes for the lease once the node is ready and knows its cluster id.
     func runScheduler() async {
@@ -47,10 +49,25 @@ extension Node {
         try await store.approve(reason)
     }
 
-    package func prunePlan(limit: Int) async throws(StoreError) -> PrunePlan {
+    package func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID]
+    {
+        if let devices { return try await store.setKept(isKept, devices, by: name) }
+        guard isKept else {
+            return try await store.setKept(false, store.keptDevices(limit: Self.keptAtOnceMax), by: name)
+        }
+        let plan = try await storedPlan(limit: Self.keptAtOnceMax)
+        return try await store.setKept(true, (plan.delete + plan.silent).map(\.device), by: name)
+    }
+
+    private func storedPlan(limit: Int) async throws(StoreError) -> PrunePlan {
         let idle = PruneRules(
             period: .max, inactiveAfter: settings.inactiveAfter.microseconds, deleteAfter: nil, retention: nil)
-        var plan = try await PrunePlan(scheduling?.rules ?? idle, store, limit: limit)
+        return try await PrunePlan(scheduling?.rules ?? idle, store, limit: limit)
+    }
+
+    package func prunePlan(limit: Int) async throws(StoreError) -> PrunePlan {
+        var plan = try await storedPlan(limit: limit)
+        plan.kept = try await store.keptDevices(limit: limit)
         await askStatuses()
         plan.leader = leader?.name
         plan.keeperTrouble = schedulers.keeperTrouble

@@ -10,7 +10,8 @@ extension SQLStore {
             try connection.select(sql, [.limit(AlarmLimit.countMax)]) { row in
                 guard let metric = Metric(row.text(1)) else { return nil }
                 return AlarmLimit(
-                    id: row.text(0), metric: metric, devices: GlobPattern(row.text(2)), low: row.doubleIfAny(3),
+                    id: row.text(0), metric: metric, devices: GlobPattern(escaped: row.text(2)),
+                    low: row.doubleIfAny(3),
                     high: row.doubleIfAny(4), hysteresis: row.doubleIfAny(5), patience: row.int64(6),
                     priority: row.enumeration(7) ?? .medium)
             }

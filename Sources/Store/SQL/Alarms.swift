@@ -17,15 +17,18 @@ extension SQLStore {
                 return .unknown
             }
             let answer = alarm.after(act)
-            guard case .done(let changed) = answer, changed != alarm else { return answer }
+            guard case .done(let changed) = answer else { return answer }
             let device = alarm.alert.episode.kind == .fleet ? nil : alarm.alert.episode.series.device
+            // An alarm can be shelved through another alarm of its device, while its own row is not.
+            var unshelved = 0
             if act.kind == .unshelve, let device {
-                try connection.run(
+                unshelved = try connection.run(
                     """
                     UPDATE alerts SET shelved_at = NULL, shelved_until = NULL, rev = rev + 1
                     WHERE device = $1 AND kind <> 'fleet' AND shelved_until IS NOT NULL
                     """, [.text(device.text)])
             }
+            guard changed != alarm || unshelved > 0 else { return answer }
             try AlarmTable.update(changed, connection)
             try connection.audit(act.decision, job: AuditRow.operatorJob, of: device, act.reason(for: id), nil)
             return answer
@@ -39,6 +42,10 @@ extension SQLStore {
             var conditions = values.add(filters: [
                 "device": query.device?.text, "kind": query.kind?.rawValue, "id": query.id?.text,
             ])
+            if let since = query.acceptedSince {
+                let accepted = "accepted_through IS NOT NULL AND seen_at >= \(values.add(.time(since)))"
+                conditions += " AND " + connection.dialect.any(of: [("alerts_accepted", accepted)], in: "alerts")
+            }
             if let now = query.currentAt {
                 conditions += " AND " + AlarmTable.current(at: now, &values, connection.dialect)
             }
@@ -53,11 +60,14 @@ extension SQLStore {
     package func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving] {
         try await read("reading what is shelved") { connection in
             let sql = """
-                SELECT device, shelved_at, shelved_until FROM alerts \(connection.dialect.indexed(by: "alerts_shelved"))
+                SELECT device, shelved_at, shelved_until, shelved_by, shelved_note
+                FROM alerts \(connection.dialect.indexed(by: "alerts_shelved"))
                 WHERE shelved_until > $1 AND kind <> 'fleet' ORDER BY shelved_until DESC, id LIMIT $2
                 """
             return try connection.select(sql, [.time(time), .limit(limit)]) { row in
-                Shelving(device: DeviceID(unchecked: row.text(0)), since: row.time(1), until: row.time(2))
+                Shelving(
+                    device: DeviceID(unchecked: row.text(0)), since: row.time(1), until: row.time(2),
+                    remark: AlarmTable.remark(row, at: 1, by: 3))
             }
         }
     }
@@ -67,7 +77,7 @@ extension SQLStore {
 private enum AlarmTable {
     static let columns = """
         \(AlertTable.columns), seen_by, seen_at, seen_note, seen_priority, shelved_at, shelved_until, rev,
-        seen_value, accepted_through
+        seen_value, accepted_through, shelved_by, shelved_note
         """
 
     /// Selects the candidates for current alarms through three indexes.
@@ -86,18 +96,28 @@ private enum AlarmTable {
         try connection.run(
             """
             UPDATE alerts SET seen_by = $2, seen_at = $3, seen_note = $4, seen_priority = $5, shelved_at = $6,
-                shelved_until = $7, rev = $8, seen_value = $9, accepted_through = $10 WHERE id = $1
+                shelved_until = $7, rev = $8, seen_value = $9, accepted_through = $10, shelved_by = $11,
+                shelved_note = $12 WHERE id = $1
             """,
             [
                 .text(alarm.id.text), .text(seen?.by), .time(seen?.at), .text(seen?.note),
                 .int64(seen.map { Int64($0.priority.rawValue) }), .time(alarm.shelvedAt), .time(alarm.shelvedUntil),
                 .int64(alarm.rev), .double(seen?.value ?? 0), .time(seen?.acceptedThrough),
+                .text(alarm.shelved?.by), .text(alarm.shelved?.note),
             ])
+    }
+
+    /// Reads the remark on a shelving. Its note is in the column after its author.
+    static func remark(_ row: some SQLRow, at time: Int32, by author: Int32) -> Alarm.Remark? {
+        row.timeIfAny(time).map {
+            Alarm.Remark(by: row.textIfAny(author) ?? "", at: $0, note: row.textIfAny(author + 1) ?? "")
+        }
     }
 
     static func row(_ row: some SQLRow) -> Alarm? {
         guard let alert = AlertTable.row(row) else { return nil }
-        var alarm = Alarm(alert, shelvedAt: row.timeIfAny(22), shelvedUntil: row.timeIfAny(23), rev: row.int64(24))
+        var alarm = Alarm(
+            alert, shelved: remark(row, at: 22, by: 27), shelvedUntil: row.timeIfAny(23), rev: row.int64(24))
         if let by = row.textIfAny(18), let at = row.timeIfAny(19), !row.isNull(21),
             let priority: AlarmPriority = row.enumeration(21)
         {

@@ -15,3 +15,29 @@ enum LatestTable {
             lastHeard: row.time(9), usualInterval: row.int64(10), state: row.bytes(11))
     }
 }
+
+extension SQLStore {
+    package func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]] {
+        guard !series.isEmpty else { return [:] }
+        return try await read("reading what is usual") { connection in
+            var states: [Series: [UInt8]] = [:]
+            for start in stride(from: 0, to: series.count, by: SQLLimits.listedNames) {
+                var values: [SQLValue] = []
+                let pairs = (start..<start + SQLLimits.listedNames).map { index -> String in
+                    let one = index < series.count ? series[index] : nil
+                    return "(\(values.add(.text(one?.device.text))), \(values.add(.text(one?.metric.text))))"
+                }
+                let sql = """
+                    WITH asked (name, metric) AS (VALUES \(pairs.joined(separator: ", ")))
+                    SELECT devices.name, series.metric, latest.state
+                    FROM asked CROSS JOIN devices CROSS JOIN series CROSS JOIN latest
+                    WHERE devices.name = asked.name AND series.device = devices.id AND series.metric = asked.metric
+                        AND latest.series = series.id
+                    """
+                let rows = try connection.select(sql, values) { ($0.series(0, 1), $0.bytes(2)) }
+                states.merge(rows) { first, _ in first }
+            }
+            return states
+        }
+    }
+}

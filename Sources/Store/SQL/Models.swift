@@ -72,14 +72,25 @@ extension SQLStore {
         }
     }
 
+    package func rollbackTargets() async throws(StoreError) -> [Metric: UInt32] {
+        let sql = """
+            SELECT metric, version FROM models WHERE \(ModelTable.former) LIMIT $1
+            """
+        return try await read("reading former models") { connection in
+            let rows = try connection.select(sql, [.limit(.max)]) { row in
+                (Metric(unchecked: row.text(0)), UInt32(clamping: row.int64(1)))
+            }
+            return Dictionary(rows) { newest, _ in newest }
+        }
+    }
+
     /// Reactivates the previously active version and returns it.
     package func rollBack(_ metric: Metric) async throws(StoreError) -> UInt32? {
         try await write("rolling the model of \(metric) back") { connection in
             try connection.lockModels(of: metric)
             let found = try connection.int64(
                 """
-                SELECT version FROM models WHERE metric = $1 AND NOT active AND activated IS NOT NULL
-                ORDER BY activated DESC, version DESC LIMIT 1
+                SELECT version FROM models WHERE metric = $1 AND \(ModelTable.former) LIMIT 1
                 """, [.text(metric.text)])
             guard let version = found.map(UInt32.init(clamping:)) else { return nil }
             // Keep a later rollback from returning to the version being rolled back.
@@ -116,6 +127,8 @@ extension SQLStore {
 /// The table `models`.
 private enum ModelTable {
     static let columns = "metric, version, name, active, shadow, trained_at, readings, alarm_rate"
+    /// Selects the versions that were active before, in the order in which rollbacks return to them.
+    static let former = "NOT active AND activated IS NOT NULL ORDER BY activated DESC, version DESC"
 
     static func key(_ metric: Metric, _ version: UInt32) -> [SQLValue] { [.text(metric.text), .int64(Int64(version))] }
 

@@ -2,6 +2,8 @@
 enum SQLLimits {
     /// Maximum number of rows that one call returns, regardless of the requested limit.
     static let answerRowsMax = 100_000
+    /// The length of a list of names in one statement. Shorter lists are filled with NULL, so that it is prepared once.
+    static let listedNames = 100
     static let flushRowsPerTransaction = 2_000
     /// Maximum number of ticks deleted per call.
     static let forgottenTicksMax: Int64 = 10_000

@@ -283,5 +283,6 @@ enum SQLiteMigrations {
             ) WITHOUT ROWID;
             """
         ),
+        shelvingAuthors, keptDevices,
     ]
 }

@@ -2,7 +2,7 @@ package import Core
 package import Telemetry
 
 /// The pruner's store methods.
-extension SQLiteStore: PruneStore {
+extension SQLiteStore: PruneStore, KeepStore {
     package func census(_ query: CensusQuery) async throws(StoreError) -> Census {
         try await read("counting devices") { connection in
             try SilentDevices.census(query, connection)

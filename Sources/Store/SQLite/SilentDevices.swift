@@ -39,9 +39,9 @@ enum SilentDevices {
         return census
     }
 
-    /// - Parameter rest: The SQL that follows `WHERE`.
+    /// - Parameter rest: The SQL that follows `WHERE`. Kept devices are never selected.
     private static func select(_ rest: String) -> String {
-        "SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(rest)"
+        "SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(KeptDevices.notKept) AND \(rest)"
     }
 
     static func search(

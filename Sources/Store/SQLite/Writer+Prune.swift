@@ -9,7 +9,8 @@ extension Writer {
         try fenced(token, "hiding devices") { connection in
             let select = try connection.statement(
                 """
-                SELECT id, name FROM devices WHERE hidden = 0 AND \(SilentDevices.heard) <= ? ORDER BY id LIMIT ?
+                SELECT id, name FROM devices WHERE hidden = 0 AND \(SilentDevices.heard) <= ?
+                AND \(KeptDevices.notKept) ORDER BY id LIMIT ?
                 """)
             try select.bind(time.microseconds, 1)
             try select.bind(Int64(min(max(0, limit), SQLiteLimits.hiddenAtOnceMax)), 2)

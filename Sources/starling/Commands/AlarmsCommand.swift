@@ -42,8 +42,14 @@ struct AlarmsCommand: AsyncParsableCommand {
     @Option(help: .init("List only this cause: unusual, limit, silence or fleet.", valueName: "cause"))
     var cause: String?
 
+    @Flag(help: "List the accepted alarms that can still be reopened.")
+    var accepted = false
+
     @Option(help: .init("Mark this alarm as seen.", valueName: "alarm"))
     var acknowledge: String?
+
+    @Option(help: .init("Undo --acknowledge.", valueName: "alarm"))
+    var unacknowledge: String?
 
     @Option(help: .init("Shelve this alarm, and new alarms on its device, for a while.", valueName: "alarm"))
     var shelve: String?
@@ -66,6 +72,12 @@ struct AlarmsCommand: AsyncParsableCommand {
         help: .init("How long to shelve, such as 30m; at most 7d. (default: 8h)", valueName: "duration"))
     var length: String?
 
+    @Option(help: .init("When the shelving ends, such as 2026-11-23T06:00:00+01:00.", valueName: "time"))
+    var until: String?
+
+    @Option(help: .init("Your name, recorded beside the name of the key.", valueName: "name"))
+    var by: String?
+
     @Option(help: .init("A note to record with the action.", valueName: "text"))
     var note: String?
 
@@ -78,6 +90,7 @@ struct AlarmsCommand: AsyncParsableCommand {
     /// The requested action and the ID of its alarm.
     private var act: (name: String, id: String)? {
         if let acknowledge { return ("acknowledge", acknowledge) }
+        if let unacknowledge { return ("unacknowledge", unacknowledge) }
         if let shelve { return ("shelve", shelve) }
         if let unshelve { return ("unshelve", unshelve) }
         if let accept { return ("accept", accept) }
@@ -87,17 +100,26 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     func validate() throws {
         let count =
-            [acknowledge, shelve, unshelve, accept, reopen, relearn].compactMap(\.self).count + (load ? 1 : 0)
+            [acknowledge, unacknowledge, shelve, unshelve, accept, reopen, relearn].compactMap(\.self).count
+            + (load ? 1 : 0)
         guard count <= 1 else {
             throw ValidationError(
-                "pass only one of --acknowledge, --shelve, --unshelve, --accept, --reopen, --relearn and --load")
+                "pass only one of --acknowledge, --unacknowledge, --shelve, --unshelve, --accept, "
+                    + "--reopen, --relearn and --load")
         }
-        guard count == 0 || (device == nil && state == nil && cause == nil) else {
-            throw ValidationError("--device, --state and --cause apply only when listing alarms")
+        guard count == 0 || (device == nil && state == nil && cause == nil && !accepted) else {
+            throw ValidationError("--device, --state, --accepted and --cause apply only when listing alarms")
         }
         guard length == nil || shelve != nil else { throw ValidationError("--for needs --shelve") }
+        guard until == nil || (shelve != nil && length == nil) else {
+            throw ValidationError("--until needs --shelve, and cannot be combined with --for")
+        }
+        guard by == nil || act != nil || relearn != nil else {
+            throw ValidationError("--by needs an action, such as --acknowledge")
+        }
         guard note == nil || act != nil else {
-            throw ValidationError("--note needs --acknowledge, --shelve, --unshelve, --accept or --reopen")
+            throw ValidationError(
+                "--note needs --acknowledge, --unacknowledge, --shelve, --unshelve, --accept or --reopen")
         }
         if let length {
             guard let length = Mute.length(length), length <= AlarmAct.shelvedMax else {
@@ -113,7 +135,9 @@ struct AlarmsCommand: AsyncParsableCommand {
         if load { return try await showLoad() }
         if let relearn { return try await forget(relearn) }
         if let act { return try await perform(act.name, on: act.id) }
-        let query = NodeClient.query([("device_id", device), ("state", state), ("cause", cause)])
+        let query = NodeClient.query([
+            ("device_id", device), ("state", state), ("cause", cause), ("accepted", accepted ? "true" : nil),
+        ])
         let (status, body) = try await NodeClient.get("/alarms\(query)", from: url)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         if json { return StandardOutput.put(exactly: body) }
@@ -122,7 +146,7 @@ struct AlarmsCommand: AsyncParsableCommand {
     }
 
     private func perform(_ name: String, on id: String) async throws {
-        let members = ["note": note, "for": length].compactMapValues(\.self)
+        let members = ["note": note, "for": length, "until": until, "by": by].compactMapValues(\.self)
         let json = [UInt8](try JSONSerialization.data(withJSONObject: members, options: .sortedKeys))
         let address = AlertID(address: id)?.address ?? id
         let (status, body) = try await NodeClient.post("/alarms/\(address)/\(name)", to: url, json: json)
@@ -136,7 +160,8 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     private func forget(_ device: String) async throws {
         let query = NodeClient.query([("device_id", device)])
-        let (status, body) = try await NodeClient.post("/devices/-/relearn\(query)", to: url)
+        let author = try by.map { [UInt8](try JSONEncoder().encode(["by": $0])) }
+        let (status, body) = try await NodeClient.post("/devices/-/relearn\(query)", to: url, json: author)
         guard status == 204 else { throw NodeClient.failure(status, body, from: url) }
         if !json { StandardOutput.put("The baseline of \(device) was reset.") }
     }
@@ -197,6 +222,7 @@ struct AlarmText: Decodable {
     let reason: String
     let acknowledged: Acknowledgement?
     let shelved_until: String?
+    let shelved: Acknowledgement?
 
     static func table(_ alarms: [AlarmText]) -> ShownText {
         let header = ["STATE", "PRIORITY", "DEVICE", "TYPE", "SINCE", "REASON", "ID"]
@@ -205,7 +231,8 @@ struct AlarmText: Decodable {
 
     private var cells: [String] {
         let seen = state == "acknowledged" ? acknowledged.map { " by \($0.by)" } : nil
-        let detail = shelved_until.map { " until \($0)" } ?? seen ?? ""
+        let author = shelved.map { " by \($0.by)" } ?? ""
+        let detail = shelved_until.map { " until \($0)\(author)" } ?? seen ?? ""
         let device = devices > 1 ? "\(devices) devices" : device_id
         return [state + detail, priority, device, type, start, reason + (times > 1 ? " (\(times) times)" : ""), id]
     }

@@ -34,7 +34,8 @@ struct LimitsCommand: AsyncParsableCommand {
     @Option(help: .init("The type of the readings.", valueName: "type"))
     var type: String?
 
-    @Option(help: .init("Devices the limit applies to; * matches any text. (default: *)", valueName: "pattern"))
+    @Option(
+        help: .init("Devices the limit applies to; * matches any text, \\* a star. (default: *)", valueName: "pattern"))
     var devices: String?
 
     @Option(parsing: .unconditional, help: .init("Lowest allowed value.", valueName: "value"))

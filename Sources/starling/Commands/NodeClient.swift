@@ -27,8 +27,10 @@ enum NodeClient {
         try await ask(.PUT, path, of: url, json: json)
     }
 
-    static func delete(_ path: String, from url: String) async throws -> (status: Int, body: [UInt8]) {
-        try await ask(.DELETE, path, of: url)
+    static func delete(_ path: String, from url: String, json: [UInt8]? = nil) async throws -> (
+        status: Int, body: [UInt8]
+    ) {
+        try await ask(.DELETE, path, of: url, json: json)
     }
 
     /// Builds a query string including the `?`, or an empty string if all values are nil.

@@ -7,7 +7,7 @@ import Telemetry
 struct PruneCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "prune",
-        abstract: "Previews the pruner's next run, or approves a run that is on hold.",
+        abstract: "Previews the pruner's next run, and approves or refuses removals.",
         discussion: """
             The leader prunes automatically, every --prune-every: it hides silent devices and later deletes them. If \
             more than half of the devices fall silent together, or a node dies, it waits for an operator's approval.
@@ -18,6 +18,7 @@ struct PruneCommand: AsyncParsableCommand {
               starling prune --dry-run
               starling prune --dry-run --url http://127.0.0.1:8081 --json
               starling prune --approve
+              starling prune --refuse --device press-7
             """)
 
     @Option(help: "URL of a node.")
@@ -29,16 +30,28 @@ struct PruneCommand: AsyncParsableCommand {
     @Flag(help: "Approve the work on hold. The pruner resumes at its next run.")
     var approve = false
 
+    @Flag(help: "Keep the devices that await deletion or approval, until they report again.")
+    var refuse = false
+
+    @Flag(help: "Undo --refuse.")
+    var release = false
+
+    @Option(help: .init("Refuse or release only this device. Can be repeated.", valueName: "id"))
+    var device: [String] = []
+
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
     func validate() throws {
-        guard isDryRun != approve else {
-            throw ValidationError("pass either --dry-run or --approve; the leader does the pruning itself")
+        guard device.isEmpty || refuse || release else { throw ValidationError("--device needs --refuse or --release") }
+        guard [isDryRun, approve, refuse, release].count(where: { $0 }) == 1 else {
+            throw ValidationError(
+                "pass one of --refuse, --release, --dry-run or --approve; the leader does the pruning itself")
         }
     }
 
     func run() async throws {
+        if refuse || release { return try await changeRefusal() }
         let (status, body) =
             approve
             ? try await NodeClient.post("/prune/approve\(try await expected())", to: url)
@@ -57,6 +70,23 @@ struct PruneCommand: AsyncParsableCommand {
         let isWhole = answer.status == 200 && Self.reportsLeader(answer.body)
         let plan = isWhole ? try NodeClient.decode(PrunePlanText.self, answer.body, from: url) : nil
         StandardOutput.put(approval.text(plan))
+    }
+
+    private func changeRefusal() async throws {
+        struct List: Codable { let devices: [String] }
+        let list = device.isEmpty ? nil : [UInt8](try JSONEncoder().encode(List(devices: device)))
+        let (status, body) =
+            refuse
+            ? try await NodeClient.post("/prune/refuse", to: url, json: list)
+            : try await NodeClient.delete("/prune/refuse", from: url, json: list)
+        guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+        if json { return StandardOutput.put(exactly: body) }
+        let changed = try NodeClient.decode(List.self, body, from: url).devices
+        guard !changed.isEmpty else {
+            return StandardOutput.put("Nothing changed. 'starling prune --dry-run' lists the due and the kept devices.")
+        }
+        let title = refuse ? PrunePlanText.keptTitle : "Left to the pruner again"
+        StandardOutput.put(PrunePlanText.list(title, changed).joined(separator: "\n"))
     }
 
     /// A query that pins the currently pending reason, so that a newer one is not approved by accident.
@@ -93,6 +123,7 @@ struct PrunePlanText: Decodable {
     let delete_after_seconds: Double?
     let hide: [Device]
     let delete: [Device]
+    let kept: [String]?
     let leader: String?
     let keeper_trouble: String?
     let approval: Approval?
@@ -139,7 +170,15 @@ struct PrunePlanText: Decodable {
         lines.append("Watched:   \(Self.words(watched_seconds)) in all; silence counts only while the flock listens")
         lines += table("Due to be hidden", after: inactive_after_seconds, hide)
         lines += table("Due to be deleted", after: delete_after_seconds, delete)
+        if let kept, !kept.isEmpty { lines += Self.list(Self.keptTitle, kept) }
         return lines.joined(separator: "\n")
+    }
+
+    static let keptTitle = "Kept until they report again"
+
+    static func list(_ title: String, _ devices: [String]) -> [ShownText] {
+        let lines: [ShownText] = devices.map { "  \($0)" }
+        return ["\(title): \(devices.count)"] + lines
     }
 
     private func table(_ title: String, after seconds: Double?, _ devices: [Device]) -> [ShownText] {

@@ -2,7 +2,7 @@ package import Core
 package import Telemetry
 
 /// The pruner's store methods. Fenced ones use their own connection, so waiting for the job row blocks no other work.
-extension PostgresStore: PruneStore {
+extension PostgresStore: PruneStore, KeepStore {
     package func census(_ query: CensusQuery) async throws(StoreError) -> Census {
         try await use(pruner, "counting devices", isRead: true) { link throws(Failure) in
             try SilentDeviceSQL.census(query, link)

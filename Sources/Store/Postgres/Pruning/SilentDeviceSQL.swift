@@ -44,7 +44,7 @@ enum SilentDeviceSQL {
         let wanted = isHidden.map { " AND hidden = \($0)" } ?? ""
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(heard) <= $1\(wanted)
-            ORDER BY heard, name LIMIT $2
+            AND \(KeptDevices.notKept) ORDER BY heard, name LIMIT $2
             """
         let rows = try counted(page, [.time(time), .int64(Int64(limit))], link)
         return rows.indices.map { device(rows, $0) }
@@ -56,7 +56,8 @@ enum SilentDeviceSQL {
     ) throws(Failure) -> [(id: Int64, device: SilentDevice, now: Instant)] {
         var asked: [DeviceID: SilentDevice] = [:]
         for one in devices { asked[one.device] = one }
-        let page = "SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE name = ANY ($1)"
+        let page =
+            "SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE name = ANY ($1) AND \(KeptDevices.notKept)"
         let rows = try counted(page, [.texts(asked.keys.map(\.text))], link)
         return rows.indices.compactMap { row in
             let found = device(rows, row)
@@ -95,7 +96,8 @@ enum SilentDeviceSQL {
             let rows = try link.query(
                 """
                 WITH silent AS MATERIALIZED (
-                    SELECT id FROM devices WHERE NOT hidden AND \(heard) <= $1 ORDER BY id LIMIT $2 FOR NO KEY UPDATE),
+                    SELECT id FROM devices WHERE NOT hidden AND \(heard) <= $1 AND \(KeptDevices.notKept)
+                    ORDER BY id LIMIT $2 FOR NO KEY UPDATE),
                 gone AS (
                     UPDATE devices SET hidden = true FROM silent WHERE devices.id = silent.id RETURNING devices.name)
                 SELECT name FROM gone ORDER BY name

@@ -274,5 +274,6 @@ enum PostgresMigrations {
             )
             """
         ),
+        shelvingAuthors, keptDevices,
     ]
 }

@@ -1,0 +1,17 @@
+package import Telemetry
+
+/// The operations that explain alarms to an operator, and that overrule the pruner.
+package protocol OperatorService: Sendable {
+    /// What the detector takes as usual during `from..<to`; empty while that is unknown.
+    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan]
+
+    /// Adds `usualAtPeak` and `members` to the first alarms, as far as the store answers.
+    func detailed(_ alarms: [Alarm]) async -> [Alarm]
+
+    /// Adds `alarm` to the episodes that belong to one, as far as the store answers.
+    func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode]
+
+    /// See `KeepStore.setKept`.
+    /// - Parameter devices: nil keeps all that await deletion or approval, or releases all that are kept.
+    func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID]
+}

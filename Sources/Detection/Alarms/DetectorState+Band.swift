@@ -1,0 +1,62 @@
+package import Telemetry
+
+/// The usual values of a series, as charts and alarm texts show them. No verdict depends on this file.
+extension DetectorState {
+    /// Half the width of a band, in mean absolute errors. Five are four standard deviations of Gaussian noise.
+    private static let bandErrors = 5.0
+    /// The least half-width of an hour's band, as a part of the whole range. A profile mostly reflects its last pass,
+    /// and other days differ from that one.
+    private static let bandPartMin = 0.15
+    /// A profile is a pattern if its error is below these multiples of the errors of the mean and of the moving level.
+    private static let patternOfMean = 0.6
+    private static let patternOfLevel = 1.2
+
+    /// The usual ranges regardless of the hour, the current set-point first. Empty before the series is scored, and for
+    /// a counter, whose total has no usual value.
+    package var usualRanges: [ClosedRange<Double>] {
+        guard !counter.isKnown, watch.count > 0 else { return [] }
+        guard watch.isNew(at: watch.lastTime) else { return usual }
+        return youngRange.map { [$0] + setPoints.ranges } ?? []
+    }
+
+    /// A new series learns from its anomalies too, so its range is cut down to the bulk of its readings.
+    private var youngRange: ClosedRange<Double>? {
+        guard residual.isWarm, !counter.isLikely else { return nil }
+        let (mean, error) =
+            watch.count < SeriesWatch.startCount
+            ? (residual.slowLevel, Double(residual.slowDeviation)) : (watch.slowLevel, watch.slowDeviation)
+        guard let range = band(from: mean, to: mean, margin: Self.bandErrors * error) else { return nil }
+        if let alarm, range.contains(alarm.value) { return nil }
+        return range
+    }
+
+    /// The usual range in the hour that begins at the local time `start`; nil without a daily or weekly pattern.
+    package func usualRange(inHourFrom start: Instant) -> ClosedRange<Double>? {
+        let forecast = watch.forecast
+        guard !counter.isKnown, watch.hasSeen(days: 2), forecast.daysCount >= SeasonForecast.dayCount else {
+            return nil
+        }
+        func error(_ predictor: SeasonForecast.Predictor) -> Double { forecast.deviations[predictor.rawValue] }
+        let isWeekly = watch.hasSeen(days: 8) && error(.week) * SeasonForecast.weekHandicap < error(.day)
+        let own = error(isWeekly ? .week : .day)
+        guard own < Self.patternOfMean * watch.slowDeviation, own < Self.patternOfLevel * error(.level) else {
+            return nil
+        }
+        // A profile smooths a step over the hours beside it, so the band spans their middles too.
+        let half = SeasonProfile.binWidth / 2
+        let values = [-half, half, 3 * half].compactMap { offset -> Double? in
+            let places = SeasonProfile.places(of: start.advanced(byMicroseconds: offset))
+            return isWeekly ? forecast.week.value(at: places.week) : forecast.day.value(at: places.day)
+        }
+        guard let low = values.min(), let high = values.max() else { return nil }
+        let level = forecast.origin + (isWeekly ? forecast.weekLevel : forecast.dayLevel)
+        let margin = max(Self.bandErrors * own, Self.bandPartMin * watch.width)
+        return band(from: level + low, to: level + high, margin: margin)
+    }
+
+    private func band(from low: Double, to high: Double, margin: Double) -> ClosedRange<Double>? {
+        let margin = max(margin, watch.resolution.step)
+        guard low - margin <= high + margin else { return nil }
+        return ((low - margin)...(high + margin)).clamped(to: watch.range)
+    }
+}

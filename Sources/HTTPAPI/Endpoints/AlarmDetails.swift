@@ -1,0 +1,66 @@
+import Core
+import Telemetry
+
+extension Handlers {
+    /// Turns `accepted=true` into `AlarmQuery.acceptedSince`.
+    func acceptedSince(_ parameters: Query) throws(Problem) -> Instant? {
+        try parameters.flag("accepted") ? node.receiptTime().advanced(byMicroseconds: -AlarmAct.reopenWithin) : nil
+    }
+}
+
+/// The members of alarms and episodes that tell what is usual and what operators did.
+extension JSONWriter {
+    mutating func writeDetails(of alarm: Alarm, at now: Instant) {
+        let seen = alarm.acknowledgement.map { Alarm.Remark(by: $0.by, at: $0.at, note: $0.note) }
+        key("acknowledged")
+        write(remark: alarm.acknowledgement(at: now) == nil ? nil : seen)
+        key("shelved_until")
+        value(alarm.isShelved(at: now) ? alarm.shelvedUntil : nil)
+        key("shelved")
+        write(remark: alarm.isShelved(at: now) ? alarm.shelved : nil)
+        key("accepted")
+        write(remark: alarm.isAccepted ? seen : nil)
+        if let range = alarm.usualAtPeak {
+            key("usual_now")
+            write(usual: range)
+        }
+        if let members = alarm.members {
+            key("members")
+            array(members) { $0.value($1.text) }
+        }
+    }
+
+    mutating func writeDetails(of episode: AnomalyEpisode) {
+        key("what")
+        value(episode.what.rawValue)
+        key("usual")
+        array(episode.usual) { $0.write(usual: $1) }
+        if let alarm = episode.alarm {
+            key("alarm_id")
+            value(alarm.address)
+        }
+    }
+
+    mutating func write(usual range: ClosedRange<Double>) {
+        object { $0.writeBounds(of: range) }
+    }
+
+    mutating func writeBounds(of range: ClosedRange<Double>) {
+        key("low")
+        value(range.lowerBound)
+        key("high")
+        value(range.upperBound)
+    }
+
+    private mutating func write(remark: Alarm.Remark?) {
+        guard let remark else { return null() }
+        object { json in
+            json.key("by")
+            json.value(remark.by)
+            json.key("at")
+            json.value(remark.at)
+            json.key("note")
+            json.value(remark.note)
+        }
+    }
+}

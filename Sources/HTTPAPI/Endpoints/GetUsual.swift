@@ -1,0 +1,27 @@
+import Core
+import HTTPTypes
+import Telemetry
+
+/// `GET /usual`: the band of usual values for a chart of `/history`, which takes the same parameters.
+extension Handlers {
+    func getUsual(_ call: Call) async throws -> Answer {
+        let range = try range(of: call.query())
+        let spans = try await asking { () async throws(StoreError) in
+            try await node.usual(of: range.series, from: range.from, to: range.to)
+        }
+        var json = JSONWriter(capacity: 64 + spans.count * 128)
+        json.object { json in
+            json.key("ranges")
+            json.array(spans) { json, span in
+                json.object { json in
+                    json.key("from")
+                    json.value(span.from)
+                    json.key("to")
+                    json.value(span.to)
+                    json.writeBounds(of: span.values)
+                }
+            }
+        }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+}

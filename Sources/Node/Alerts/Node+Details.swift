@@ -1,0 +1,71 @@
+package import Core
+import Platform
+package import Telemetry
+
+/// Explains alarms and episodes. Baselines come from the states that owners save, so they are a few seconds old.
+extension Node {
+    /// Maximum number of alarms in one answer that get the range of their hour, and of incidents that get members.
+    private static let detailedAlarmsMax = 200
+    private static let detailedIncidentsMax = 10
+    /// Maximum number of alarms searched for the episodes of one answer.
+    private static let linkedAlarmsMax = 10_000
+
+    package func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan] {
+        try await baselines(of: [series])[series]?.spans(from: from, to: to) ?? []
+    }
+
+    package func detailed(_ alarms: [Alarm]) async -> [Alarm] {
+        var detailed = alarms
+        let ranged = Array(alarms.indices.lazy.filter { alarms[$0].hasOwnBaseline }.prefix(Self.detailedAlarmsMax))
+        guard let known = try? await baselines(of: ranged.map { alarms[$0].alert.episode.series }) else {
+            return alarms
+        }
+        for index in ranged {
+            let episode = alarms[index].alert.episode
+            detailed[index].usualAtPeak = known[episode.series]?.range(atPeakOf: episode)
+        }
+        let members = IncidentMembers(store: store, now: clock.instant)
+        let incidents = alarms.indices.filter { alarms[$0].alert.episode.kind == .fleet }
+        for index in incidents.prefix(Self.detailedIncidentsMax) {
+            guard let episodes = try? await members.episodes(of: alarms[index].alert) else { break }
+            let affected = episodes.filter { alarms[index].isOver || $0.end == nil }
+            detailed[index].members = Set(affected.map(\.series.device)).sorted()
+        }
+        return detailed
+    }
+
+    package func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {
+        guard let from = episodes.map(\.start).min(), let to = episodes.map({ $0.end ?? .distantFuture }).max() else {
+            return episodes
+        }
+        var queries = [AlarmQuery(from: from, to: to, limit: Self.linkedAlarmsMax)]
+        let devices = Set(episodes.map(\.series.device))
+        if devices.count == 1 {
+            queries[0].device = devices.first
+            queries.append(AlarmQuery(from: from, to: to, kind: .fleet, limit: Self.linkedAlarmsMax))
+        }
+        var rows: [Alarm] = []
+        for query in queries { rows += (try? await store.alarms(query)) ?? [] }
+        return AnomalyEpisode.linked(episodes, to: Alarm.listed(rows, []))
+    }
+
+    /// The accepted alarms that `reopen` can undo. A series remembers only its last acceptance, until it is relearned.
+    /// - Parameter alarms: latest start first.
+    func reopenable(_ alarms: [Alarm], at now: Instant) async throws(StoreError) -> [Alarm] {
+        var known = try await baselines(of: alarms.map(\.alert.episode.series))
+        return alarms.filter { alarm in
+            let episode = alarm.alert.episode
+            let isRemembered = known.removeValue(forKey: episode.series)?.canReopen(at: now) == true
+            return alarm.isAccepted && (isRemembered || episode.kind == .fleet)
+        }
+    }
+
+    private func baselines(of series: [Series]) async throws(StoreError) -> [Series: Baseline] {
+        try await store.states(of: series).mapValues { Baseline(state: $0, clock: settings.wallClock) }
+    }
+}
+
+extension Alarm {
+    /// Whether the alarm is measured against the baseline of one series, and no acceptance has moved that since.
+    fileprivate var hasOwnBaseline: Bool { !isAccepted && alert.what != .together && !alert.episode.usual.isEmpty }
+}

@@ -1,0 +1,30 @@
+import Core
+import Telemetry
+
+extension FakeNode {
+    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan] {
+        if let error = now.storeError { throw error }
+        return []
+    }
+
+    func detailed(_ alarms: [Alarm]) async -> [Alarm] { alarms }
+
+    func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {
+        AnomalyEpisode.linked(episodes, to: now.alarms)
+    }
+
+    func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID] {
+        if let error = now.storeError { throw error }
+        let plan = now.plan
+        let asked = devices ?? (isKept ? (plan.delete + plan.silent).map(\.device) : plan.kept)
+        let changed = Set(asked).filter { plan.kept.contains($0) != isKept }
+        change { $0.plan.kept = changed.symmetricDifference(plan.kept).sorted() }
+        return changed.sorted()
+    }
+
+    /// `rollBack` always returns to version 1.
+    func rollbackTargets() async throws(StoreError) -> [Metric: UInt32] {
+        let later = now.models.filter { $0.version.role == .active && $0.model.version > 1 }
+        return Dictionary(later.map { ($0.metric, 1) }) { first, _ in first }
+    }
+}
