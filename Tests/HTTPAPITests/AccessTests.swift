@@ -42,6 +42,7 @@ import Testing
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
         switch (route, method) {
         case (.health, _), (.livez, _), (.readyz, _), (.session, .post), (.session, .delete): nil
+        case (.unacknowledgeAlarm, _), (.refuse, .post): .operate
         case (.data, _): .ingest
         case (.acknowledgeAlarm, _), (.shelveAlarm, _), (.unshelveAlarm, _), (.acceptAlarm, _), (.reopenAlarm, _),
             (.relearn, _), (.limit, _):

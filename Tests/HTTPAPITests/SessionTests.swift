@@ -33,7 +33,7 @@ import Testing
         let response = try await signIn("key=reader")
         #expect(response.status == .seeOther && response.headers[.location] == "/")
         let header = try #require(response.headers[.setCookie])
-        for attribute in ["HttpOnly", "SameSite=Strict", "Path=/"] { #expect(header.contains(attribute)) }
+        for attribute in ["HttpOnly", "SameSite=Lax", "Path=/"] { #expect(header.contains(attribute)) }
         #expect(!header.contains("reader") && !header.contains("Secure"))
         let cookie = try cookie(response)
         let page = try await AccessTests.ask(.get, "/", [.cookie: "other=1; \(cookie)", .accept: "text/html"])
