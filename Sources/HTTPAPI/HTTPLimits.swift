@@ -65,6 +65,15 @@ package enum HTTPLimits {
     package static let alarmsMax = 10_000
     /// Maximum size of small bodies such as `{"note","for","rev"}`.
     package static let alarmBodyBytesMax = 16 << 10
+    /// Fits a name, a place and all labels with every character escaped.
+    static let namesBodyBytesMax = 128 << 10
+    /// Maximum number of errors, and of previewed devices, in the answer to a sheet of names.
+    static let sheetErrorsMax = 100
+    static let sheetPreviewMax = 20
+    /// Maximum number of words in `q`. Each takes one bit of a `UInt64`.
+    static let searchWordsMax = 32
+    /// Maximum number of texts whose result one search remembers.
+    static let searchTextsKeptMax = 50_000
     package static let rejectedDefault = 100
     package static let rejectedMax = 10_000
     package static let auditLimitDefault = 100

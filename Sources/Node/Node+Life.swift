@@ -58,6 +58,7 @@ extension Node {
         do {
             let flock = try await store.prepare()
             await loadModels(try await store.models())
+            try? await takeNames()
             remember(flock)
             return flock
         } catch {

@@ -57,7 +57,7 @@ extension Node: NodeService {
             query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
         let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await store.anomalies(rows)))
         let silences = try await store.silences(query)
-        let incidents = try await store.incidents(query).map(\.episode)
+        let incidents = try await IncidentMembers(store: store, now: clock.instant).incidents(query).map(\.episode)
         return await store.typed(
             AnomalyEpisode.newest(of: episodes + incidents, silences, limit: query.limit, at: clock.instant))
     }
@@ -76,6 +76,7 @@ extension Node: NodeService {
         guard let time = try await store.delete(device, isKnown: isKnown) else { return false }
         await forget([Tombstone(device: device, time: time)])
         await forgetRejected(device)
+        try? await takeNames()
         // Sweep only after notifying the owners, so that further readings count as a new device's.
         await store.sweep(for: Self.sweepOnDelete)
         return true
@@ -92,6 +93,7 @@ extension Node: NodeService {
     }
 
     private func isKnown(_ device: DeviceID) async -> Bool {
+        if !names[device].isEmpty { return true }
         if let own = try? await scoring.knows(device), own.isTrue { return true }
         let peers = peers
         let answers = await peers.ask(peers.owners, within: Self.peerTimeout) { owner in

@@ -107,6 +107,7 @@ package final class Node: Service {
     let incidentNews = Mutex<[AnomalyEpisode]>([])
     let fills: StoreFallback
     let latestCache = Mutex(LatestCache())
+    let catalogue = Mutex(NameCatalogue())
     let rejected: Rejected
     let farewells: LeaveNotices
     let state = Mutex(State.starting("starting"))
@@ -212,6 +213,7 @@ package final class Node: Service {
             group.addTask { await self.runScheduler() }
             group.addTask { await self.runAlerts() }
             group.addTask { await self.watchIncidents() }
+            group.addTask { await self.watchNames() }
             group.addTask { await self.fills.run() }
             group.addTask { await self.storeLeaveNotices() }
             group.addTask {

@@ -19,7 +19,7 @@ struct Starling: AsyncParsableCommand {
         subcommands: [
             NodeCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self, ModelsCommand.self,
             TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self, AlarmsCommand.self,
-            LimitsCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
+            LimitsCommand.self, NamesCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
         ])
 
     static let version = "0.1.0"

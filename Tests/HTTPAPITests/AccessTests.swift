@@ -41,6 +41,7 @@ import Testing
     /// Deliberately duplicates the server's scope table, to catch a route that is missing there.
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
         switch (route, method) {
+        case (.device, .patch), (.metricNames, _), (.names, .post): .operate
         case (.health, _), (.livez, _), (.readyz, _), (.session, .post), (.session, .delete): nil
         case (.unacknowledgeAlarm, _), (.refuse, .post): .operate
         case (.data, _): .ingest

@@ -27,6 +27,8 @@ final class FakeNode: NodeService {
         var anomalies: [AnomalyEpisode] = []
         var anomalyQueries: [AnomalyQuery] = []
         var rows: [DeviceRow] = []
+        var names = NameCatalogue().applying([], reaching: NameStamp(revision: 0, digest: 0))
+        var nameEntries: [NameEntry] = []
         var deleted: [DeviceID] = []
         var restored: [DeviceID] = []
         var audit: [AuditRow] = []

@@ -16,7 +16,7 @@ import Testing
     @Test(
         arguments: [
             ("/data", HTTPRequest.Method.get, "POST, OPTIONS"), ("/latest", .post, "GET, HEAD, OPTIONS"),
-            ("/devices/a", .put, "GET, HEAD, DELETE, OPTIONS"), ("/", .delete, "GET, HEAD, OPTIONS"),
+            ("/devices/a", .put, "GET, HEAD, PATCH, DELETE, OPTIONS"), ("/", .delete, "GET, HEAD, OPTIONS"),
         ])
     func otherMethodsAre405(path: String, method: HTTPRequest.Method, allow: String) async throws {
         let response = try await answer(FakeNode(), method, path)

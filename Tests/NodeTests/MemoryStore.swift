@@ -4,7 +4,7 @@ import Synchronization
 import Telemetry
 
 /// An in-memory store that can simulate outages and lose the reply to a successful commit.
-final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, AlertStore, LimitStore {
+final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, AlertStore, LimitStore, NameStore {
     struct Content: Sendable {
         var flock = FlockID(high: 1, low: 2)
         var rows: [LogID: Checkpoint] = [:]
@@ -16,6 +16,8 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var tombstones: [DeviceID: Instant] = [:]
         var deletions: Int64 = 0
         var silences: [Series: [Silence]] = [:]
+        /// Every entry ever written; its position is its revision.
+        var names: [NameEntry] = []
         var isAway = false
         var answersLost = 0
         /// Makes `latest` hang until the test releases it.

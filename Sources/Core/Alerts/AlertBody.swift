@@ -1,11 +1,18 @@
-import Telemetry
+package import Telemetry
 
 /// The JSON body of a delivery. It is encoded once and stored, so that every attempt is identical.
 package struct AlertBody {
     private var bytes: [UInt8] = []
 
+    /// Maximum number of device names, and of places, in the message of a fleet incident.
+    private static let listedMax = 20
+
     /// - Parameter event: the alert event to report.
-    package static func bytes(of alert: Alert, _ event: AlertDelivery.Event, flock: String, node: String) -> [UInt8] {
+    /// - Parameter members: the devices of a fleet incident.
+    package static func bytes(
+        of alert: Alert, _ event: AlertDelivery.Event, flock: String, node: String,
+        names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = []
+    ) -> [UInt8] {
         let episode = alert.episode
         var body = AlertBody()
         body.bytes.reserveCapacity(512)
@@ -24,10 +31,25 @@ package struct AlertBody {
         body.add("model", text: episode.model.description)
         body.add("priority", text: alert.priority.name)
         if !episode.types.isEmpty { body.add("types", texts: episode.types.map(\.text)) }
+        body.add(names.of(episode), of: episode.series.metric)
+        body.add("device_names", listing: members.compactMap { names[$0].name })
+        body.add("places", listing: members.compactMap { names[$0].place })
         body.add("flock", text: flock)
         body.add("node", text: node)
         body.bytes.append(UInt8(ascii: "}"))
         return body.bytes
+    }
+
+    private mutating func add(_ names: DeviceNames, of metric: Metric) {
+        if let name = names.name { add("device_name", text: name) }
+        if let place = names.place { add("place", text: place) }
+        if let labels = names.labelsJSON { add("labels", raw: String(decoding: labels, as: UTF8.self)) }
+        if let name = names.metrics[metric]?.name { add("type_name", text: name) }
+        if let unit = names.metrics[metric]?.unit { add("unit", text: unit) }
+    }
+
+    private mutating func add(_ key: String, listing texts: [String]) {
+        if !texts.isEmpty { add(key, texts: Array(Set(texts).sorted().prefix(Self.listedMax))) }
     }
 
     private mutating func add(_ key: String, raw: String) {

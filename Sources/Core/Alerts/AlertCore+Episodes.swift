@@ -177,7 +177,7 @@ extension AlertCore {
 
     /// Whether there are targets and the filter accepts the episode.
     func isWanted(_ episode: AnomalyEpisode) -> Bool {
-        hasTargets && settings.filter.accepts(episode)
+        hasTargets && settings.filter.accepts(episode, names: names)
     }
 
     /// Stores the alert and, unless it is suppressed, queues a delivery to every target.
@@ -185,7 +185,9 @@ extension AlertCore {
         write(alert)
         guard alert.fate == .told else { return }
         step.effects.append(.note(.told(alert, event)))
-        let body = AlertBody.bytes(of: alert, event, flock: settings.flock, node: settings.node)
+        let body = AlertBody.bytes(
+            of: alert, event, flock: settings.flock, node: settings.node, names: names,
+            members: fleets[alert.id]?.devices ?? [])
         for target in settings.targets {
             let key = AlertDelivery.Key(alert: alert.id, event: event, target: target.id)
             push(AlertDelivery(key: key, body: body, created: step.time, next: step.time), &step)

@@ -17,7 +17,7 @@ extension AlertCore {
 
     /// Adds a member; the worst one sets the peak. Mutates in place, since an incident can be very large.
     mutating func join(_ id: AlertID, _ entry: AlertEntry, in line: AlertLine, _ step: inout Step) {
-        let isWanted = settings.filter.accepts(entry.episode)
+        let isWanted = settings.filter.accepts(entry.episode, names: names)
         let limits = limits
         fleets[id]?.join(entry, in: line, isWanted: isWanted, step.moment, limits)
         raise(id, to: entry.alert.priority, &step)

@@ -57,6 +57,8 @@ package struct AlertCore: Hashable, Sendable {
     }
 
     package var settings: AlertSettings
+    /// The names for messages and for the filter. The driver keeps them current.
+    package var names = NameCatalogue()
     package internal(set) var isSender = false
     var random: SeededGenerator
 

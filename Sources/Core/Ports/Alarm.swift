@@ -137,6 +137,8 @@ package struct AlarmQuery: Hashable, Sendable {
     package var from: Instant
     package var to: Instant
     package var device: DeviceID?
+    /// Selects only the alarms of these series. A store then returns no fleet incidents.
+    package var among: SeriesSelection?
     package var kind: AnomalyEpisode.Kind?
     /// Selects only the alarm with this id.
     package var id: AlertID?

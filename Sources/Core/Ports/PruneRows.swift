@@ -188,6 +188,7 @@ package struct AuditRow: Hashable, Sendable {
     package let token: FencingToken?
 
     package enum Decision: String, Hashable, Sendable, CaseIterable {
+        case name
         case hide, delete, restore, wait, approve, revoke, drop, acknowledge, shelve, unshelve, accept, reopen, relearn,
             limit
         case unacknowledge, keep, release

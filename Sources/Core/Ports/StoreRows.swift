@@ -61,6 +61,8 @@ package struct AnomalyQuery: Hashable, Sendable {
     package var to: Instant
     package var device: DeviceID?
     package var metric: Metric?
+    /// Selects only these series. `AlertStore.incidents` ignores it, because incidents have no series of their own.
+    package var among: SeriesSelection?
     package var limit: Int
 
     package init(from: Instant, to: Instant, device: DeviceID? = nil, metric: Metric? = nil, limit: Int) {

@@ -85,6 +85,7 @@ extension Route {
         case .health, .livez, .readyz: nil
         // A client that signs in or out has no key yet, or one that is no longer valid.
         case .session where method == .post || method == .delete: nil
+        case .device where method == .patch, .names where method == .post, .metricNames: .operate
         case .data: .ingest
         case .device where method == .delete, .restore, .approve, .trainModel, .activateModel, .rollBackModel: .admin
         case .model where method == .put, .shadowModel where method == .post: .admin

@@ -35,7 +35,7 @@ struct Origins: Sendable {
     }
 
     private static let preflightSeconds = 600
-    private static let methods = "GET, HEAD, POST, PUT, DELETE"
+    private static let methods = "GET, HEAD, POST, PUT, PATCH, DELETE"
     /// Request headers that the node reads and that CORS does not safelist, or safelists only for some values.
     private static let requestHeaders =
         "accept, authorization, content-encoding, content-type, if-none-match, last-event-id, x-request-id"

@@ -5,13 +5,20 @@ import Telemetry
 /// A small JSON object from a request. Unknown members are errors, so that a typo is not silently ignored.
 struct JSONObject {
     private let members: [String: Any]
+    /// The names of all members, also of those that are null.
+    let names: [String]
+
+    private init(_ members: [String: Any]) {
+        self.members = members.filter { !($0.value is NSNull) }
+        names = members.keys.sorted()
+    }
 
     /// - Parameter example: A valid body to show in the error message.
     init(_ body: ByteBuffer, members known: [String], example: String) throws(Problem) {
         guard let members = try? JSONSerialization.jsonObject(with: Data(body.readableBytesView)) as? [String: Any]
         else { throw .badRequest("send an object such as \(example)") }
-        self.members = members.filter { !($0.value is NSNull) }
-        if let name = members.keys.sorted().first(where: { !known.contains($0) }) {
+        self.init(members)
+        if let name = names.first(where: { !known.contains($0) }) {
             throw Self.bad(name, "is not a known field; use \(known.joined(separator: ", "))")
         }
     }
@@ -20,6 +27,15 @@ struct JSONObject {
         guard let value = members[name] else { return nil }
         guard let text = value as? String else { throw Self.bad(name, "must be a string") }
         return text
+    }
+
+    /// Whether the member is null or an empty string, which a merge patch reads as a removal.
+    func isRemoval(_ name: String) -> Bool { members[name].map { $0 as? String == "" } ?? names.contains(name) }
+
+    func object(_ name: String) throws(Problem) -> JSONObject? {
+        guard let value = members[name] else { return nil }
+        guard let object = value as? [String: Any] else { throw Self.bad(name, "must be an object") }
+        return JSONObject(object)
     }
 
     func number(_ name: String) throws(Problem) -> Double? {

@@ -15,6 +15,9 @@ extension Handlers {
             from: from, to: to, device: try parameters.device(), limit: HTTPLimits.alarmsMax)
         query.kind = cause?.kind
         query.acceptedSince = try acceptedSince(parameters)
+        let limit = try parameters.integer("limit", in: 1...HTTPLimits.alarmsMax)
+        let (names, wantsCSV) = (node.names, try call.wantsCSV())
+        query.among = try await selection(parameters, names: names)
         var alarms: [Alarm]
         do {
             alarms = try await node.alarms(query, in: states)
@@ -22,21 +25,31 @@ extension Handlers {
             throw problem(of: error)
         }
         if let cause { alarms.removeAll { $0.alert.causeName != cause.rawValue } }
+        if let limit { alarms = Self.cut(alarms, to: limit, keepingNewest: states.contains(.ended)) }
         alarms = await node.detailed(alarms)
         let now = node.receiptTime()
+        if wantsCSV { return Answer(csvOf: alarms, names: names, at: now) }
         var json = JSONWriter(capacity: 64 + alarms.count * 400)
-        json.array(alarms) { $0.write($1, at: now) }
+        json.array(alarms) { $0.write($1, at: now, names: names) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// A list of current alarms keeps the most urgent. A history keeps the newest, so that `to` can page through it.
+    private static func cut(_ alarms: [Alarm], to limit: Int, keepingNewest: Bool) -> [Alarm] {
+        guard keepingNewest else { return Array(alarms.prefix(limit)) }
+        let newest = Set(alarms.sorted { $0.alert.episode.start > $1.alert.episode.start }.prefix(limit).map(\.id))
+        return alarms.filter { newest.contains($0.id) }
     }
 
     private static func states(_ parameters: Query) throws(Problem) -> Set<Alarm.State> {
         if parameters.text("state") == nil, try parameters.flag("accepted") { return Set(Alarm.State.allCases) }
         guard let text = parameters.text("state") else { return Set(Alarm.State.allCases).subtracting([.ended]) }
+        if text == "all" { return Set(Alarm.State.allCases) }
         var states: Set<Alarm.State> = []
         for name in text.split(separator: ",", omittingEmptySubsequences: false) {
             guard let state = Alarm.State(rawValue: String(name)) else {
                 let names = Alarm.State.allCases.map(\.rawValue).joined(separator: ", ")
-                throw .badParameter("state", "must be one of \(names), or a comma-separated list of them")
+                throw .badParameter("state", "must be one of \(names), a comma-separated list of them, or all")
             }
             states.insert(state)
         }
@@ -66,14 +79,14 @@ extension Handlers {
 }
 
 extension Alert {
-    fileprivate var causeName: String {
+    var causeName: String {
         guard episode.kind == .anomaly else { return episode.kind.rawValue }
         return what == .limit ? "limit" : "unusual"
     }
 }
 
 extension JSONWriter {
-    mutating func write(_ alarm: Alarm, at now: Instant) {
+    mutating func write(_ alarm: Alarm, at now: Instant, names: NameCatalogue) {
         let (alert, episode) = (alarm.alert, alarm.alert.episode)
         object { json in
             json.key("id")
@@ -90,6 +103,7 @@ extension JSONWriter {
             json.value(episode.series.device.text)
             json.key("type")
             json.value(episode.series.metric.text)
+            json.writeSeriesNames(names.of(episode), episode.series.metric)
             json.key("devices")
             json.value(alert.devices)
             json.key("start")

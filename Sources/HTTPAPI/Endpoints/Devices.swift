@@ -11,7 +11,9 @@ extension Handlers {
         let query = try call.query()
         let limit = try query.integer("limit", in: 1...HTTPLimits.devicesLimitMax) ?? Int.max
         let after = try query.device("after")
-        let first = try await page(after: after, limit: limit)
+        let names = node.names
+        let filter = try NameFilter(query, names: names)
+        let first = try await page(after: after, limit: filter == nil ? limit : .max)
         return Answer(
             headers: [.contentType: MediaType.json, .cacheControl: "no-store"],
             body: .stream { stream in
@@ -19,20 +21,23 @@ extension Handlers {
                 json.beginArray()
                 var page = first
                 var left = limit
+                var filter = filter
                 while true {
-                    for device in page { json.write(device) }
-                    left -= page.count
+                    for row in page where left > 0 && filter?.accepts(row.device, row.metrics) ?? true {
+                        json.object { $0.writeMembers(of: row, names: names[row.device]) }
+                        left -= 1
+                    }
                     guard page.count >= HTTPLimits.devicesPageMax, left > 0, let last = page.last else { break }
                     try await stream.write(json.takeBuffer())
                     try Task.checkCancellation()
-                    page = try await self.page(after: last.device, limit: left)
+                    page = try await self.page(after: last.device, limit: filter == nil ? left : .max)
                 }
                 json.endArray()
                 try await stream.write(json.takeBuffer())
             })
     }
 
-    private func page(after: DeviceID?, limit: Int) async throws(Problem) -> [DeviceRow] {
+    func page(after: DeviceID?, limit: Int) async throws(Problem) -> [DeviceRow] {
         do {
             return try await node.devices(after: after, limit: min(limit, HTTPLimits.devicesPageMax))
         } catch {
@@ -53,7 +58,7 @@ extension Handlers {
         guard let row else { throw rejected.map(Self.neverAccepted) ?? Self.unknownDevice }
         var json = JSONWriter()
         json.object { json in
-            json.writeMembers(of: row)
+            json.writeMembers(of: row, names: node.names[device])
             if let rejected {
                 json.key("rejected")
                 json.object { $0.writeMembers(of: rejected, withDevice: false) }
@@ -118,7 +123,7 @@ extension Handlers {
     }
 
     /// The device ID in the path. This is the only place that percent-decodes it.
-    private static func device(of call: Call) throws(Problem) -> DeviceID {
+    static func device(of call: Call) throws(Problem) -> DeviceID {
         let named = try call.query().device()
         if call.namesInQuery, let named { return named }
         guard let text = PercentCoding.decode(call.parameter, plusIsSpace: false) else {
@@ -132,11 +137,7 @@ extension Handlers {
 }
 
 extension JSONWriter {
-    mutating func write(_ row: DeviceRow) {
-        object { $0.writeMembers(of: row) }
-    }
-
-    mutating func writeMembers(of row: DeviceRow) {
+    mutating func writeMembers(of row: DeviceRow, names: DeviceNames) {
         key("device_id")
         value(row.device.text)
         key("types")
@@ -149,5 +150,7 @@ extension JSONWriter {
         value(row.isHidden ? "hidden" : "active")
         key("readings")
         value(row.readings)
+        writeMembers(of: names)
+        if !names.metrics.isEmpty { writeMetrics(of: names) }
     }
 }

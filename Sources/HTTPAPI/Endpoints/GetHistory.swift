@@ -1,4 +1,5 @@
 import Core
+import Formats
 import HTTPTypes
 import NIOCore
 import Telemetry
@@ -18,12 +19,14 @@ extension Handlers {
         let range = try range(of: query)
         let points = try query.integer("points", in: 1...HTTPLimits.pointsMax) ?? HTTPLimits.pointsDefault
         let offered = [MediaType.json, "text/csv", MediaType.ndjson]
-        let type = MediaType.preferred(of: offered, by: call.headers[.accept])
+        let csv: ExportFormat = try query.flag("names") ? .namedCSV : .csv
+        let type =
+            query.text("format") == "csv" ? "text/csv" : MediaType.preferred(of: offered, by: call.headers[.accept])
         // Fetch the first page before responding, so that an unknown series or an unavailable store gives an error
         // status instead of a truncated body.
         var answer =
             switch type {
-            case "text/csv": Answer(body: .stream(export(range, try await page(of: range, after: nil), as: .csv)))
+            case "text/csv": Answer(body: .stream(export(range, try await page(of: range, after: nil), as: csv)))
             case MediaType.ndjson:
                 Answer(body: .stream(export(range, try await page(of: range, after: nil), as: .ndjson)))
             default: Answer(json: try await reduced(range, points: points))
@@ -98,6 +101,7 @@ extension Handlers {
             json.value(range.series.device.text)
             json.key("type")
             json.value(range.series.metric.text)
+            json.writeSeriesNames(node.names[range.series.device], range.series.metric)
             json.key("points")
             json.array(reducer.finish()) { $0.write($1) }
         }
@@ -106,18 +110,26 @@ extension Handlers {
 
     // MARK: Export
 
-    private enum ExportFormat { case csv, ndjson }
+    private enum ExportFormat { case csv, namedCSV, ndjson }
 
     private func export(
         _ range: Range, _ first: [HistoryPoint], as format: ExportFormat
     ) -> @Sendable @concurrent (inout AnswerStream) async throws -> Void {
         { stream in
             var text = JSONWriter(capacity: 64 << 10)
-            if format == .csv { text.writeLine("timestamp,value,score,result") }
+            var (header, cells) = ("timestamp,value,score,result", "")
+            if format == .namedCSV {
+                var csv = CSVWriter()
+                csv.write(range.series, node.names[range.series.device])
+                cells = "," + String(decoding: csv.bytes, as: UTF8.self)
+                // Excel needs the byte order mark to read the names as UTF-8.
+                header = "\u{FEFF}\(header),\(CSVWriter.seriesHeadings.joined(separator: ","))"
+            }
+            if format != .ndjson { text.writeLine(header) }
             try await self.forEachPage(of: range, from: first) { page in
                 for point in page {
                     switch format {
-                    case .csv: text.writeCSV(point)
+                    case .csv, .namedCSV: text.writeCSV(point, followedBy: cells)
                     case .ndjson: text.writeNDJSON(point)
                     }
                 }
@@ -146,14 +158,14 @@ extension JSONWriter {
         endLine()
     }
 
-    /// Writes one CSV row. None of its fields ever needs quoting.
-    mutating func writeCSV(_ point: HistoryPoint) {
+    /// Writes one CSV row. No field of a point ever needs quoting.
+    mutating func writeCSV(_ point: HistoryPoint, followedBy cells: String) {
         writeTime(point.time)
         writeRaw(",")
         writeNumber(point.value)
         writeRaw(",")
         writeNumber(point.score)
         writeRaw(",")
-        writeLine(point.result.name)
+        writeLine(point.result.name + cells)
     }
 }

@@ -12,26 +12,34 @@ extension Handlers {
         query.device = try parameters.device()
         query.metric = try parameters.metric()
         query.result = try parameters.result()
-        query.limit = try parameters.integer("limit", in: 1...HTTPLimits.latestLimitMax)
+        let limit = try parameters.integer("limit", in: 1...HTTPLimits.latestLimitMax)
         query.after = try parameters.device("after")
+        let names = node.names
+        let filter = try NameFilter(parameters, names: names)
+        if filter == nil { query.limit = limit }
 
         let answer = await node.latest(query)
-        let tag = entityTag(of: answer, for: call.queryText)
+        let tag = entityTag(of: answer, names: names, for: call.queryText)
         var headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
         if !answer.missing.isEmpty { headers[.partial] = Self.headerList(answer.missing) }
         if Self.matches(tag, call.headers[.ifNoneMatch]) { return Answer(.notModified, headers: headers) }
 
+        var devices = answer.devices[...]
+        if var filter {
+            devices = answer.devices.filter { filter.accepts($0.device, $0.metrics.lazy.map(\.metric)) }.prefix(
+                limit ?? .max)
+        }
         let bytesPerDevice = 320
-        var json = JSONWriter(capacity: 64 + answer.devices.count * bytesPerDevice)
-        json.array(answer.devices) { $0.write($1) }
+        var json = JSONWriter(capacity: 64 + devices.count * bytesPerDevice)
+        json.array(devices) { $0.write($1, names: names[$1.device]) }
         return Answer(json: json, headers: headers)
     }
 
     /// The ETag is weak because gzipped and uncompressed responses share it. It covers the query, since a client may
     /// compare the tags of two URLs. It contains nothing node-specific, since a load balancer may send the next request
     /// to another node.
-    private func entityTag(of answer: LatestAnswer, for query: Substring) -> String {
-        var hash = FNV1a()
+    private func entityTag(of answer: LatestAnswer, names: NameCatalogue, for query: Substring) -> String {
+        var hash = FNV1a(seed: names.digest)
         hash.combine(query.utf8)
         for name in answer.missing { hash.combine(name.utf8) }
         return "W/\"\(String(answer.revision, radix: 16))-\(String(hash.value, radix: 16))\""
@@ -68,7 +76,7 @@ extension Substring {
 }
 
 extension JSONWriter {
-    mutating func write(_ device: LatestDevice) {
+    mutating func write(_ device: LatestDevice, names: DeviceNames) {
         object { json in
             json.key("device_id")
             json.value(device.device.text)
@@ -76,13 +84,17 @@ extension JSONWriter {
             json.value(device.time)
             json.key("status")
             json.value(device.isSilent ? "silent" : "online")
+            json.writeMembers(of: names)
             json.key("metrics")
-            json.array(device.metrics) { $0.write($1) }
+            json.array(device.metrics) { $0.write($1, names: names) }
         }
     }
 
-    private mutating func write(_ metric: LatestMetric) {
-        object { $0.writeMembers(of: metric) }
+    private mutating func write(_ metric: LatestMetric, names: DeviceNames) {
+        object { json in
+            json.writeMembers(of: metric)
+            json.writeMembers(of: metric.metric, in: names)
+        }
     }
 
     mutating func writeMembers(of metric: LatestMetric) {

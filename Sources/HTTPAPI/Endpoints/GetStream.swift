@@ -64,7 +64,7 @@ extension Handlers {
                     if events.isFull { try await stream.write(events.take()) }
                 }
                 for episode in batch.anomalies where filter.accepts(episode) {
-                    events.anomaly(episode, id: batch.time)
+                    events.anomaly(episode, names: node.names, id: batch.time)
                     if events.isFull { try await stream.write(events.take()) }
                 }
             }

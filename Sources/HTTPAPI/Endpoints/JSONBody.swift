@@ -2,11 +2,15 @@ import Formats
 import HTTPTypes
 import NIOCore
 
-/// Reads complete `application/json` bodies, gzipped or not, for routes other than `POST /data`.
+/// Reads complete bodies, gzipped or not, for routes other than `POST /data`.
 extension Handlers {
     func jsonBody(_ call: Call, bytesMax: Int) async throws -> ByteBuffer {
-        guard let type = call.headers[.contentType], MediaType.isEssence(MediaType.json, of: type) else {
-            throw Problem(kind: .mediaType, detail: "send Content-Type: application/json")
+        try await body(call, of: [MediaType.json], bytesMax: bytesMax)
+    }
+
+    func body(_ call: Call, of types: [String], bytesMax: Int) async throws -> ByteBuffer {
+        guard let type = call.headers[.contentType], types.contains(where: { MediaType.isEssence($0, of: type) }) else {
+            throw Problem(kind: .mediaType, detail: "send Content-Type: \(types.first ?? MediaType.json)")
         }
         let isPacked = try Self.isPacked(call.headers)
         let tooLarge = Problem(kind: .tooLarge, detail: "the body must be at most \(bytesMax >> 10) KiB")

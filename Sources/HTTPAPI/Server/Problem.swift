@@ -3,7 +3,8 @@ import NIOCore
 
 /// An RFC 9457 error response (`application/problem+json`) that explains the error and its remedy.
 ///
-/// Handlers throw it. Its texts never include client input except parameter names, which the JSON writer escapes.
+/// Handlers throw it. Its texts never include client input except names of parameters and devices, which the JSON
+/// writer escapes.
 struct Problem: Error, Sendable {
     /// One rejected item of a request.
     struct Item: Sendable {
@@ -11,6 +12,8 @@ struct Problem: Error, Sendable {
         var index: Int?
         let field: String
         let reason: String
+        /// The line of a file as an editor counts it, from 1.
+        var line: Int?
     }
 
     enum Kind: String, Sendable {
@@ -133,6 +136,10 @@ extension JSONWriter {
             if let index = item.index {
                 json.key("index")
                 json.value(index)
+            }
+            if let line = item.line {
+                json.key("line")
+                json.value(line)
             }
             json.key("field")
             json.value(item.field)

@@ -9,6 +9,7 @@ package enum Route: Int, CaseIterable, Sendable {
     case unacknowledgeAlarm, usual, refuse
     case limits, limit, relearn
     case mutes, models, model, trainModel, activateModel, shadowModel, rollBackModel, stream
+    case names, metricNames
     case cluster, health, livez, readyz, metrics, openAPI, session
 
     /// The path, with parameters in braces.
@@ -23,6 +24,8 @@ package enum Route: Int, CaseIterable, Sendable {
         case .anomalies: "/anomalies"
         case .devices: "/devices"
         case .device: "/devices/{device_id}"
+        case .metricNames: "/devices/{device_id}/metrics/{type}"
+        case .names: "/names"
         case .restore: "/devices/{device_id}/restore"
         case .audit: "/audit"
         case .prune: "/prune"
@@ -70,7 +73,9 @@ package enum Route: Int, CaseIterable, Sendable {
         case .shadowModel: [.get, .head, .post]
         case .model: [.get, .head, .put]
         case .mute: [.post, .delete]
-        case .device: [.get, .head, .delete]
+        case .device: [.get, .head, .patch, .delete]
+        case .metricNames: [.patch]
+        case .names: [.get, .head, .post]
         case .session: [.get, .head, .post, .delete]
         default: [.get, .head]
         }
@@ -85,6 +90,8 @@ package enum Route: Int, CaseIterable, Sendable {
 struct RouteMatch {
     let route: Route
     var parameter: Substring = ""
+    /// The second parameter of `Route.metricNames`.
+    var metric: Substring = ""
 
     init(_ route: Route, parameter: Substring = "") {
         self.route = route
@@ -102,6 +109,7 @@ struct RouteMatch {
         case "/history": self.init(.history)
         case "/anomalies": self.init(.anomalies)
         case "/devices": self.init(.devices)
+        case "/names": self.init(.names)
         case "/audit": self.init(.audit)
         case "/prune": self.init(.prune)
         case "/prune/approve": self.init(.approve)
@@ -145,7 +153,13 @@ struct RouteMatch {
         switch parameter[slash...] {
         case "/restore": return RouteMatch(.restore, parameter: parameter[..<slash])
         case "/relearn": return RouteMatch(.relearn, parameter: parameter[..<slash])
-        default: return nil
+        default:
+            guard let metric = rest(of: parameter[slash...], after: "/metrics/"), !metric.utf8.contains(0x2F) else {
+                return nil
+            }
+            var match = RouteMatch(.metricNames, parameter: parameter[..<slash])
+            match.metric = metric
+            return match
         }
     }
 

@@ -27,9 +27,9 @@ struct EventWriter {
         end()
     }
 
-    mutating func anomaly(_ episode: AnomalyEpisode, id: Instant) {
+    mutating func anomaly(_ episode: AnomalyEpisode, names: NameCatalogue, id: Instant) {
         begin("anomaly", id)
-        json.write(episode)
+        json.write(episode, names: names)
         end()
     }
 

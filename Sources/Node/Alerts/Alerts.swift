@@ -17,6 +17,7 @@ actor Alerts {
         var isSender: @Sendable () -> Bool
         var activeDevices: @Sendable () async -> Int
         var subscribe: @Sendable (any LiveSink) -> Void
+        var names: @Sendable () -> NameCatalogue
     }
 
     private enum Order: Sendable {
@@ -119,6 +120,7 @@ actor Alerts {
     // MARK: Driving the core
 
     private func step(_ event: AlertCore.Event) {
+        core.names = node.names()
         for effect in core.handle(event, now: node.clock.moment, at: node.clock.instant) {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))

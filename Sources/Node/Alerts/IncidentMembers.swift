@@ -8,11 +8,16 @@ struct IncidentMembers {
 
     /// Maximum number of incidents whose members one query looks up.
     private static let incidentsMax = 50
+    /// The same for a search by names, which may cover weeks.
+    private static let searchedMax = 1_000
 
     /// - Parameter device: nil selects all devices.
-    func episodes(of incident: Alert, device: DeviceID? = nil) async throws(StoreError) -> [AnomalyEpisode] {
+    func episodes(of incident: Alert, device: DeviceID? = nil, among: SeriesSelection? = nil) async throws(StoreError)
+        -> [AnomalyEpisode]
+    {
         var query = AlertPoll.Followed(incident).query
         query.device = device
+        query.among = among
         let found =
             incident.cause == .silence
             ? try await store.silences(query).map { AnomalyEpisode($0, at: now) }
@@ -20,13 +25,28 @@ struct IncidentMembers {
         return found.filter(incident.includes)
     }
 
-    /// The incidents in the query's time range that include the device.
-    func incidents(of device: DeviceID, _ query: AlarmQuery) async throws(StoreError) -> [Alarm] {
-        var query = query
-        (query.device, query.kind, query.limit) = (nil, .fleet, Self.incidentsMax)
+    /// The incidents in the query's time range that have a member among its series.
+    func incidents(_ query: AlarmQuery) async throws(StoreError) -> [Alarm] {
+        var all = query
+        (all.device, all.among, all.kind) = (nil, nil, .fleet)
+        all.limit = query.among == nil ? Self.incidentsMax : Self.searchedMax
         var found: [Alarm] = []
-        for incident in try await store.alarms(query) {
-            if try await !episodes(of: incident.alert, device: device).isEmpty { found.append(incident) }
+        for incident in try await store.alarms(all) {
+            if try await !episodes(of: incident.alert, device: query.device, among: query.among).isEmpty {
+                found.append(incident)
+            }
+        }
+        return found
+    }
+
+    /// Like `AlertStore.incidents`, but applies the query's selection to their members.
+    func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert] {
+        guard let among = query.among else { return try await store.incidents(query) }
+        var all = query
+        all.limit = Self.searchedMax
+        var found: [Alert] = []
+        for incident in try await store.incidents(all) where found.count < query.limit {
+            if try await !episodes(of: incident, among: among).isEmpty { found.append(incident) }
         }
         return found
     }

@@ -19,8 +19,8 @@ extension Node {
         if !states.contains(.ended) { query.currentAt = now }
         let members = IncidentMembers(store: store, now: now)
         var found = try await store.alarms(query)
-        if let device = query.device, query.kind ?? .fleet == .fleet {
-            found += try await members.incidents(of: device, query)
+        if query.device != nil || query.among != nil, query.kind ?? .fleet == .fleet {
+            found += try await members.incidents(query)
         }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
         let shelvings = try await store.shelvings(at: now, limit: Self.shelvingsMax) + members.shelvings()

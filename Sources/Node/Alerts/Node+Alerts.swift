@@ -28,7 +28,8 @@ extension Node {
                 settings: settings, poster: telling.poster,
                 node: Alerts.Surroundings(
                     store: store, clock: clock, isSender: { self.isAlertSender },
-                    activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) }),
+                    activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
+                    names: { self.names }),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return

@@ -46,6 +46,12 @@ extension SQLStore {
                 let accepted = "accepted_through IS NOT NULL AND seen_at >= \(values.add(.time(since)))"
                 conditions += " AND " + connection.dialect.any(of: [("alerts_accepted", accepted)], in: "alerts")
             }
+            if let among = query.among {
+                conditions += " AND kind <> 'fleet'"
+                conditions += connection.dialect.among(among, device: "device", metric: "metric") {
+                    values.add(.text($0))
+                }
+            }
             if let now = query.currentAt {
                 conditions += " AND " + AlarmTable.current(at: now, &values, connection.dialect)
             }

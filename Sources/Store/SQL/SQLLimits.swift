@@ -5,6 +5,7 @@ enum SQLLimits {
     /// The length of a list of names in one statement. Shorter lists are filled with NULL, so that it is prepared once.
     static let listedNames = 100
     static let flushRowsPerTransaction = 2_000
+    static let namesPerStatement = 5_000
     /// Maximum number of ticks deleted per call.
     static let forgottenTicksMax: Int64 = 10_000
     /// The rows kept in `audit`, the excess tolerated before the oldest are deleted, and the rows deleted per call.

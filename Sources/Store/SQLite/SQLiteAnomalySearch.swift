@@ -25,6 +25,7 @@ struct SQLiteAnomalySearch: Sendable {
 
     /// Searches by the time index. The joins exclude deleted series that have not been swept yet.
     private func everywhere(_ connection: SQLiteConnection) throws(StoreError) -> [Found] {
+        let among = SQLiteSelection(query.among, from: 6)
         let select = try connection.prepare(
             """
             SELECT series.id, devices.name, series.metric, readings.time, readings.value, readings.score,
@@ -34,7 +35,7 @@ struct SQLiteAnomalySearch: Sendable {
             CROSS JOIN devices ON devices.id = series.device
             LEFT JOIN model_ids ON model_ids.id = readings.model
             WHERE readings.result = 1 AND readings.time >= ?1 AND readings.time < ?2
-                AND (?3 OR series.metric = ?4)
+                AND (?3 OR series.metric = ?4)\(among.condition)
             ORDER BY readings.time DESC LIMIT ?5
             """)
         try select.bind(query.from.microseconds, 1)
@@ -42,6 +43,7 @@ struct SQLiteAnomalySearch: Sendable {
         try select.bind(query.metric == nil ? 1 : 0 as Int64, 3)
         try select.bind(query.metric?.text ?? "", 4)
         try select.bind(Int64(limit), 5)
+        try among.bind(to: select)
         var found: [Found] = []
         while try select.step() {
             found.append(
@@ -88,12 +90,14 @@ struct SQLiteAnomalySearch: Sendable {
     }
 
     private func seriesOf(_ device: DeviceID, _ connection: SQLiteConnection) throws(StoreError) -> [(Int64, Metric)] {
+        let among = SQLiteSelection(query.among, from: 2)
         let select = try connection.prepare(
             """
             SELECT series.id, series.metric FROM devices JOIN series ON series.device = devices.id
-            WHERE devices.name = ? ORDER BY series.metric
+            WHERE devices.name = ?1\(among.condition) ORDER BY series.metric
             """)
         try select.bind(device.text, 1)
+        try among.bind(to: select)
         var series: [(Int64, Metric)] = []
         while try select.step() { series.append((select.int64(0), Metric(unchecked: select.text(1)))) }
         return series

@@ -250,6 +250,7 @@ enum SQLiteMigrations {
     /// Backward-compatible changes, each detected by the last column that it adds. They keep the schema version,
     /// because older nodes refuse a newer one and share the store during a rolling upgrade.
     static let additions: [(table: String, column: String, script: String)] = [
+        SQLDialect.sqlite.nameTables,
         (
             "alerts", "shelved_until",
             // Alarm state: operator actions are stored in the alert's row.

@@ -70,7 +70,10 @@ struct SilenceSearch: Sendable {
     func run(_ connection: SQLiteConnection) throws(StoreError) -> [Silence] {
         let limit = min(query.limit, SQLLimits.answerRowsMax)
         guard limit > 0, query.from < query.to else { return [] }
-        let select = try connection.prepare(query.device == nil ? everywhere : ofDevice)
+        let among = SQLiteSelection(query.among, from: 6)
+        let ofSeries = ofMetric + among.condition
+        let select = try connection.prepare(query.device == nil ? everywhere(ofSeries) : ofDevice(ofSeries))
+        try among.bind(to: select)
         try select.bind(query.from.microseconds, 1)
         try select.bind(query.to.microseconds, 2)
         try select.bind(Int64(limit), 3)
@@ -84,7 +87,7 @@ struct SilenceSearch: Sendable {
     private var ofMetric: String { query.metric == nil ? "" : "AND series.metric = ?5" }
 
     /// Uses one time index each for open silences, those that began in the range, and earlier ones that reach into it.
-    private var everywhere: String {
+    private func everywhere(_ ofSeries: String) -> String {
         let kinds = [
             ("silences_open", "silences.ended IS NULL AND silences.start < ?2"),
             ("silences_by_start", "silences.ended IS NOT NULL AND silences.start >= ?1 AND silences.start < ?2"),
@@ -97,19 +100,19 @@ struct SilenceSearch: Sendable {
                 FROM silences INDEXED BY \(index)
                 CROSS JOIN series ON series.id = silences.series
                 CROSS JOIN devices ON devices.id = series.device
-                WHERE \(condition) \(ofMetric) \(Self.order))
+                WHERE \(condition) \(ofSeries) \(Self.order))
             """
         }
         return parts.joined(separator: "\nUNION ALL\n") + "\n" + Self.order
     }
 
     /// Searches by primary key, since a device has few series.
-    private var ofDevice: String {
+    private func ofDevice(_ ofSeries: String) -> String {
         """
         SELECT \(SilenceTable.columns) FROM devices
         CROSS JOIN series ON series.device = devices.id
         CROSS JOIN silences ON silences.series = series.id
-        WHERE devices.name = ?4 AND silences.start < ?2 AND (silences.ended IS NULL OR silences.ended >= ?1) \(ofMetric)
+        WHERE devices.name = ?4 AND silences.start < ?2 AND (silences.ended IS NULL OR silences.ended >= ?1) \(ofSeries)
         \(Self.order)
         """
     }

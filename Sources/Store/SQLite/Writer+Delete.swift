@@ -18,6 +18,7 @@ extension Writer {
             if let id {
                 try Self.forget(device, id: id, connection)
             } else {
+                try connection.forgetNames(of: [device])
                 try connection.statement(Self.countDeletion).run()
             }
             try connection.audit(.delete, job: AuditRow.operatorJob, of: device, "an operator asked for it", nil)
@@ -42,6 +43,7 @@ extension Writer {
             try statement.bind(id, 1)
             try statement.run()
         }
+        try connection.forgetNames(of: [device])
         for sql in ["DELETE FROM quarantine WHERE device = ?"] + SQLiteAlerts.forgetDevice {
             let statement = try connection.statement(sql)
             try statement.bind(device.text, 1)

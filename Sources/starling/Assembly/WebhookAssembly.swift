@@ -18,6 +18,7 @@ enum WebhookAssembly {
         var filter = AlertFilter(
             types: settings.webhookTypes.map { GlobPattern($0) },
             devices: settings.webhookDevices.map { GlobPattern($0) })
+        filter.places = settings.webhookPlaces.map(Place.init)
         for priority in AlarmPriority.allCases {
             filter.after[priority] = settings.webhookAfter.delays[priority.name]?.microseconds
         }

@@ -16,6 +16,7 @@ struct AlarmsCommand: AsyncParsableCommand {
             Examples:
               starling alarms
               starling alarms --device press-7 --state ended
+              starling alarms --place "Hall 1" --search "milk tank"
               starling alarms --cause silence --json
               starling alarms --acknowledge press-7:temperature:1795359845000000 \\
                 --note "on my way"
@@ -34,7 +35,7 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "List only this state: open, acknowledged, shelved, unseen or ended. (default: all that have "
+            "List only this state: open, acknowledged, shelved, unseen, ended or all. (default: all that have "
                 + "not ended)",
             valueName: "state"))
     var state: String?
@@ -44,6 +45,8 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     @Flag(help: "List the accepted alarms that can still be reopened.")
     var accepted = false
+
+    @OptionGroup var filter: NameOptions
 
     @Option(help: .init("Mark this alarm as seen.", valueName: "alarm"))
     var acknowledge: String?
@@ -110,6 +113,9 @@ struct AlarmsCommand: AsyncParsableCommand {
         guard count == 0 || (device == nil && state == nil && cause == nil && !accepted) else {
             throw ValidationError("--device, --state, --accepted and --cause apply only when listing alarms")
         }
+        guard count == 0 || filter.isEmpty else {
+            throw ValidationError("--place, --label and --search apply only when listing alarms")
+        }
         guard length == nil || shelve != nil else { throw ValidationError("--for needs --shelve") }
         guard until == nil || (shelve != nil && length == nil) else {
             throw ValidationError("--until needs --shelve, and cannot be combined with --for")
@@ -135,9 +141,10 @@ struct AlarmsCommand: AsyncParsableCommand {
         if load { return try await showLoad() }
         if let relearn { return try await forget(relearn) }
         if let act { return try await perform(act.name, on: act.id) }
-        let query = NodeClient.query([
-            ("device_id", device), ("state", state), ("cause", cause), ("accepted", accepted ? "true" : nil),
-        ])
+        let query = NodeClient.query(
+            [
+                ("device_id", device), ("state", state), ("cause", cause), ("accepted", accepted ? "true" : nil),
+            ] + filter.query)
         let (status, body) = try await NodeClient.get("/alarms\(query)", from: url)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         if json { return StandardOutput.put(exactly: body) }
@@ -216,6 +223,10 @@ struct AlarmText: Decodable {
     let state: String
     let device_id: String
     let type: String
+    let device_name: String?
+    let place: String?
+    let type_name: String?
+    let unit: String?
     let devices: Int
     let start: String
     let times: Int
@@ -233,7 +244,8 @@ struct AlarmText: Decodable {
         let seen = state == "acknowledged" ? acknowledged.map { " by \($0.by)" } : nil
         let author = shelved.map { " by \($0.by)" } ?? ""
         let detail = shelved_until.map { " until \($0)\(author)" } ?? seen ?? ""
-        let device = devices > 1 ? "\(devices) devices" : device_id
+        let device = devices > 1 ? "\(devices) devices" : (device_name ?? device_id) + (place.map { ", \($0)" } ?? "")
+        let type = (type_name ?? type) + (unit.map { " (\($0))" } ?? "")
         return [state + detail, priority, device, type, start, reason + (times > 1 ? " (\(times) times)" : ""), id]
     }
 }

@@ -6,6 +6,8 @@ import NIOSSL
 
 /// Sends single HTTP requests to a running node.
 enum NodeClient {
+    typealias Body = (type: String, bytes: [UInt8])
+
     static let secondsMax: Int64 = 5
     static let answerBytesMax = 64 << 20
     static let defaultURL = "http://127.0.0.1:8080"
@@ -75,8 +77,14 @@ enum NodeClient {
     static func ask(
         _ method: HTTPMethod, _ path: String, of url: String, json: [UInt8]? = nil, seconds: Int64 = secondsMax
     ) async throws -> (status: Int, body: [UInt8]) {
+        try await ask(method, path, of: url, body: json.map { ("application/json", $0) }, seconds: seconds)
+    }
+
+    static func ask(
+        _ method: HTTPMethod, _ path: String, of url: String, body: Body?, seconds: Int64
+    ) async throws -> (status: Int, body: [UInt8]) {
         let answer = try await ask(
-            method, path, of: url, json: json, seconds: seconds, key: try ClientAccess.key(),
+            method, path, of: url, body: body, seconds: seconds, key: try ClientAccess.key(),
             tls: try ClientAccess.tls())
         if answer.status == 401 {
             let names = "\(ClientAccess.keyVariable) or \(ClientAccess.keyVariable)_FILE"
@@ -89,7 +97,7 @@ enum NodeClient {
     }
 
     private static func ask(
-        _ method: HTTPMethod, _ path: String, of url: String, json: [UInt8]? = nil, seconds: Int64 = secondsMax,
+        _ method: HTTPMethod, _ path: String, of url: String, body sent: Body? = nil, seconds: Int64 = secondsMax,
         key: String?, tls: TLSConfiguration?
     ) async throws -> (status: Int, body: [UInt8]) {
         var base = url.contains("://") ? url : "http://" + url
@@ -102,9 +110,9 @@ enum NodeClient {
             var request = HTTPClientRequest(url: base + path)
             request.method = method
             if let key { request.headers.add(name: "authorization", value: "Bearer \(key)") }
-            if let json {
-                request.headers.add(name: "content-type", value: "application/json")
-                request.body = .bytes(ByteBuffer(bytes: json))
+            if let sent {
+                request.headers.add(name: "content-type", value: sent.type)
+                request.body = .bytes(ByteBuffer(bytes: sent.bytes))
             }
             let response = try await client.execute(request, timeout: .seconds(seconds))
             let body = try await response.body.collect(upTo: answerBytesMax)

@@ -53,6 +53,7 @@ package struct NodeSettings: Hashable, Sendable {
     /// Patterns of the metrics and devices for which alerts are sent.
     package var webhookTypes = ["*"]
     package var webhookDevices = ["*"]
+    package var webhookPlaces: [String] = []
     package var webhookAfter = PriorityDelays()
     /// Base64 of 32 bytes each. The first encrypts and all decrypt. If empty, traffic is unencrypted and loopback-only.
     package var clusterKeys: [Secret] = []

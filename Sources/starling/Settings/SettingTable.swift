@@ -87,6 +87,9 @@ package struct SettingTable: Sendable {
     package let webhookDevices = Setting(
         "webhook-devices", \.webhookDevices, .list(SettingValues.patterns),
         help: "Send alerts only for these devices; `*` matches any text.")
+    package let webhookPlaces = Setting(
+        "webhook-places", \.webhookPlaces, .list(SettingValues.places),
+        help: "Send alerts only for devices in these places or below them. Without it, the place does not matter.")
     package let webhookAfter = Setting(
         "webhook-after", \.webhookAfter, .priorityDelays,
         help: """

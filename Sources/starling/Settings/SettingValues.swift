@@ -120,6 +120,14 @@ package enum SettingValues {
         return patterns
     }
 
+    package static func places(_ text: String) throws(ValueError) -> [String] {
+        guard let places = try? patterns(text), !text.contains("*") else {
+            throw ValueError(
+                expected: "at most \(patternsMax) comma-separated places without *, such as Yard,Hall 1/Line 2")
+        }
+        return places
+    }
+
     /// Origins as browsers send them: scheme, host, port, no path; or `*`.
     package static func origins(_ text: String) throws(ValueError) -> [String] {
         var origins: [String] = []

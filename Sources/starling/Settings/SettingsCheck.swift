@@ -10,7 +10,9 @@ enum SettingsCheck {
         }
         if settings.webhooks.isEmpty {
             let table = Setting.table
-            for setting in [table.webhookSecret, table.webhookTypes, table.webhookDevices, table.webhookAfter]
+            for setting in [
+                table.webhookSecret, table.webhookTypes, table.webhookDevices, table.webhookPlaces, table.webhookAfter,
+            ]
             where given[setting] != nil {
                 throw SettingsError("\(setting.flag) needs --webhook")
             }

@@ -23,6 +23,7 @@ extension Setting {
     static let webhook = table.webhook
     static let webhookSecret = table.webhookSecret
     static let webhookTypes = table.webhookTypes
+    static let webhookPlaces = table.webhookPlaces
     static let webhookDevices = table.webhookDevices
     static let clusterKey = table.clusterKey
     static let apiKeys = table.apiKeys

@@ -43,7 +43,8 @@ import starling
                 "--prune-every 1m", "--retention never", "--train-every 1d", "--device-rate none", "--key-rate none",
                 "--series-max 200000", "--time-zone \(NamedTimeZone.ofMachine.name)", "--accept-after 7d",
                 "--webhook none",
-                "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-after 0",
+                "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-places none",
+                "--webhook-after 0",
                 "--cluster-key none", "--api-keys none", "--insecure-open false", "--tls-cert none", "--tls-key none",
                 "--cors none", "--log-level info", "--log-format json",
             ])
@@ -113,6 +114,8 @@ import starling
         (.tlsCertificate, "c.pem", "--tls-cert needs --tls-key"), (.tlsKey, "k.pem", "--tls-key needs --tls-cert"),
         (.webhookSecret, "s", "--webhook-secret needs --webhook"),
         (.webhookTypes, "t*", "--webhook-types needs --webhook"),
+        (.webhookPlaces, "Hall 1", "--webhook-places needs --webhook"),
+        (.webhookPlaces, "Hall*", "--webhook-places: 'Hall*'"),
         (.webhookDevices, "d*,e", "--webhook-devices needs --webhook"),
         (.webhookDevices, "d,", "--webhook-devices: 'd,'"),
         (.webhook, "ftp://h/", "--webhook: "), (.webhook, "http://h/,", "--webhook: "),

@@ -51,6 +51,6 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
     static let all =
         identity + keepers + commits + aside + writers + ledgers + deletions + latestRows + histories + anomalies
         + devices
-        + models
+        + models + naming
         + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + mutes + names
 }

@@ -83,11 +83,12 @@ enum PostgresSilences {
         guard limit > 0, query.from < query.to else { return [] }
         var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(limit)]
         let conditions = values.add(filters: ["devices.name": query.device?.text, "series.metric": query.metric?.text])
+        let among = link.dialect.among(query.among) { values.add(.text($0)) }
         return try link.select(
             """
             SELECT \(SilenceTable.columns)
             FROM silences JOIN series ON series.id = silences.series JOIN devices ON devices.id = series.device
-            WHERE silences.start < $2 AND (silences.ended IS NULL OR silences.ended >= $1)\(conditions)
+            WHERE silences.start < $2 AND (silences.ended IS NULL OR silences.ended >= $1)\(conditions)\(among)
             ORDER BY silences.start DESC, devices.name, series.metric LIMIT $3
             """, values, SilenceTable.row)
     }

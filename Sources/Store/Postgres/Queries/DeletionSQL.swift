@@ -20,7 +20,12 @@ enum DeletionSQL {
                 "SELECT clock_timestamp(), (SELECT id FROM devices WHERE name = $1)", [.text(device.text)])
             let isHere = !found.isNull(0, 1)
             guard isHere || isKnown else { return nil }
-            if isHere { try forget([(found.int64(0, 1), device)], link) } else { try link.query(countDeletion) }
+            if isHere {
+                try forget([(found.int64(0, 1), device)], link)
+            } else {
+                try link.forgetNames(of: [device])
+                try link.query(countDeletion)
+            }
             try link.audit(.delete, job: AuditRow.operatorJob, of: device, "an operator asked for it", nil)
             return try leave([Tombstone(device: device, time: found.time(0, 0))], link)[device]
         }
@@ -47,6 +52,7 @@ enum DeletionSQL {
             "DELETE FROM series WHERE device = ANY ($1)",
             "DELETE FROM devices WHERE id = ANY ($1)",
         ]
+        try link.forgetNames(of: devices.map(\.name))
         let ids = devices.map(\.id)
         _ = try link.pipeline(
             ofDevices.map { .init($0, [.int64s(ids)]) } + [

@@ -35,8 +35,14 @@ struct PostgresAnomalySearch: Sendable {
             parameters.append(one)
             return "$\(parameters.count)"
         }
-        let metric = query.metric.map { "AND series.metric = \(parameter(.text($0.text)))" } ?? ""
-        let chosen = query.device.map { Self.ofDevice(parameter(.text($0.text)), metric) } ?? Self.everywhere(metric)
+        var ofSeries = query.metric.map { "AND series.metric = \(parameter(.text($0.text)))" } ?? ""
+        if query.among != nil {
+            let among = link.dialect.among(query.among) { parameter(.text($0)) }
+            ofSeries +=
+                " AND series.id IN (SELECT series.id FROM series, devices WHERE devices.id = series.device\(among))"
+        }
+        let chosen =
+            query.device.map { Self.ofDevice(parameter(.text($0.text)), ofSeries) } ?? Self.everywhere(ofSeries)
         let rows = try link.query(
             """
             SELECT devices.name, found.metric, found.time, found.value, found.score, model_ids.name, model_ids.version,
@@ -92,23 +98,23 @@ struct PostgresAnomalySearch: Sendable {
         "series.id, series.device, series.metric, one.time, one.value, one.score, one.model, one.reason"
 
     /// Searches by the time index. The join excludes deleted series that have not been swept yet.
-    private static func everywhere(_ metric: String) -> String {
+    private static func everywhere(_ ofSeries: String) -> String {
         """
         SELECT \(columns) FROM readings AS one JOIN series ON series.id = one.series
-        WHERE one.result = 1 AND one.time >= $1 AND one.time < $2 \(metric)
+        WHERE one.result = 1 AND one.time >= $1 AND one.time < $2 \(ofSeries)
         ORDER BY one.time DESC, series.id, one.value LIMIT $3
         """
     }
 
     /// Searches each series by the (series, time) index: a device has few, and other devices may have many anomalies.
-    private static func ofDevice(_ device: String, _ metric: String) -> String {
+    private static func ofDevice(_ device: String, _ ofSeries: String) -> String {
         """
         SELECT \(columns) FROM devices JOIN series ON series.device = devices.id
         CROSS JOIN LATERAL (
             SELECT time, value, score, model, reason FROM readings
             WHERE result = 1 AND series = series.id AND time >= $1 AND time < $2
             ORDER BY time DESC, value LIMIT $3) AS one
-        WHERE devices.name = \(device) \(metric)
+        WHERE devices.name = \(device) \(ofSeries)
         ORDER BY one.time DESC, series.id, one.value LIMIT $3
         """
     }

@@ -9,7 +9,7 @@ enum PostgresMigrations {
     static let tables = [
         "devices", "series", "reading_counts", "deleted_series", "model_ids", "readings", "outlines", "latest",
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
-        "alerts", "deliveries", "mutes", "shadow_scores",
+        "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -247,6 +247,7 @@ enum PostgresMigrations {
     /// Backward-compatible changes, each detected by a column that it adds. They keep the schema version, because older
     /// nodes refuse a newer one and share the store during a rolling upgrade.
     static let additions: [(table: String, column: String, script: String)] = [
+        SQLDialect.postgres.nameTables,
         (
             "alerts", "shelved_until",
             // Alarm state: operator actions are stored in the alert's row.

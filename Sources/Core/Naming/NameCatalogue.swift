@@ -1,0 +1,77 @@
+package import Telemetry
+
+/// What a device and its metrics are called.
+package struct DeviceNames: Hashable, Sendable {
+    package struct OfMetric: Hashable, Sendable {
+        package var name: String?
+        package var unit: String?
+    }
+
+    package private(set) var name: String?
+    package private(set) var place: String?
+    package private(set) var labels: [LabelKey: String] = [:]
+    package private(set) var metrics: [Metric: OfMetric] = [:]
+
+    package init() {}
+
+    package var isEmpty: Bool { name == nil && place == nil && labels.isEmpty && metrics.isEmpty }
+    package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
+
+    /// The labels as a JSON object; nil if there are none.
+    package var labelsJSON: [UInt8]? {
+        guard !labels.isEmpty else { return nil }
+        var bytes: [UInt8] = []
+        for (key, value) in sortedLabels {
+            bytes.append(UInt8(ascii: bytes.isEmpty ? "{" : ","))
+            JSONString.append(key.text, to: &bytes)
+            bytes.append(UInt8(ascii: ":"))
+            JSONString.append(value, to: &bytes)
+        }
+        bytes.append(UInt8(ascii: "}"))
+        return bytes
+    }
+
+    /// - Returns: the field's former text.
+    fileprivate mutating func set(_ field: NameField, to text: String?) -> String? {
+        var text = text
+        switch field {
+        case .name: swap(&name, &text)
+        case .place: swap(&place, &text)
+        case .label(let key): swap(&labels[key], &text)
+        case .metricName(let metric): swap(&metrics[metric, default: OfMetric()].name, &text)
+        case .unit(let metric): swap(&metrics[metric, default: OfMetric()].unit, &text)
+        }
+        if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }
+        return text
+    }
+}
+
+/// A node's copy of all names (docs/decisions/0032).
+package struct NameCatalogue: Hashable, Sendable {
+    package private(set) var devices: [DeviceID: DeviceNames] = [:]
+    /// The sum of the entries' digests. Equal catalogues have the same on every node.
+    package private(set) var digest: UInt64 = 0
+    /// The state of the store that this copy has reached; nil until the store has answered once.
+    package private(set) var stamp: NameStamp?
+
+    package init() {}
+
+    package subscript(device: DeviceID) -> DeviceNames { devices[device] ?? DeviceNames() }
+
+    /// The names of the episode's device. A fleet incident has none, even if a real device is called `*`.
+    package func of(_ episode: AnomalyEpisode) -> DeviceNames {
+        episode.kind == .fleet ? DeviceNames() : self[episode.series.device]
+    }
+
+    package func applying(_ entries: [NameEntry], reaching stamp: NameStamp) -> NameCatalogue {
+        var next = self
+        next.stamp = stamp
+        for entry in entries {
+            var names = next.devices.removeValue(forKey: entry.device) ?? DeviceNames()
+            let old = names.set(entry.field, to: entry.value.isEmpty ? nil : entry.value)
+            next.digest &+= entry.digest &- NameEntry(entry.device, entry.field, old ?? "").digest
+            if !names.isEmpty { next.devices[entry.device] = names }
+        }
+        return next
+    }
+}

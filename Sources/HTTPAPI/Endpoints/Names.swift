@@ -1,0 +1,71 @@
+import Core
+import Formats
+import Gate
+import HTTPTypes
+import NIOCore
+import Telemetry
+
+/// `/names`: the names of all devices at once, as JSON or as a sheet.
+extension Handlers {
+    func getNames(_ call: Call) async throws -> Answer {
+        let names = node.names
+        guard names.stamp != nil else { throw Problem.namesUnread }
+        var filter = try NameFilter(try call.query(), names: names)
+        if try call.wantsCSV() {
+            let devices = try await knownAndNamed(names).sorted { $0.key < $1.key }
+            return Answer(csv: NameSheet.headings) { csv in
+                for (device, metrics) in devices where filter?.accepts(device, metrics) ?? true {
+                    csv.writeSheetRows(of: device, names[device], metrics: metrics.sorted())
+                }
+            }
+        }
+        let tag = "W/\"\(String(FNV1a.hash(String(call.queryText), seed: names.digest), radix: 16))\""
+        let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache", .vary: "Accept"]
+        if Self.matches(tag, call.headers[.ifNoneMatch]) { return Answer(.notModified, headers: headers) }
+        let devices = names.devices.keys.filter { filter?.accepts($0, names[$0].metrics.keys) ?? true }
+        var json = JSONWriter(capacity: 64 + devices.count * 200)
+        json.array(devices.sorted()) { $0.write(names[$1], of: $1) }
+        return Answer(json: json, headers: headers)
+    }
+
+    /// Windows gives `.csv` files Excel's type.
+    private static let sheetTypes = ["text/csv", "text/tab-separated-values", "application/vnd.ms-excel"]
+
+    func postNames(_ call: Call) async throws -> Answer {
+        let isDryRun = try call.query().flag("dry_run")
+        let body = try await body(call, of: Self.sheetTypes, bytesMax: HTTPLimits.bodyBytesMax)
+        let sheet = try NameSheet(Array(body.readableBytesView), by: .person(call.caller.name))
+        var change = sheet.change
+        change.isDryRun = isDryRun
+        let unknown = change.devices.subtracting(try await knownDevices().keys)
+        try await rename(change)
+        var json = JSONWriter()
+        json.object { json in
+            json.key("devices")
+            json.value(change.devices.count)
+            json.key("metrics")
+            json.value(change.values.values.reduce(0) { $0 + Set($1.keys.compactMap(\.metric)).count })
+            json.key("unknown")
+            json.array(unknown.sorted()) { $0.value($1.text) }
+            json.key("ignored_columns")
+            json.array(sheet.ignored) { $0.value($1) }
+            guard isDryRun else { return }
+            json.key("preview")
+            json.array(preview(of: change)) { $0.write($1.names, of: $1.device) }
+        }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// The first devices that a person's change would alter, as they would be afterwards.
+    private func preview(of change: NameChange) -> [(device: DeviceID, names: DeviceNames)] {
+        let before = node.names
+        guard let stamp = before.stamp else { return [] }
+        let removed = change.relabelled.flatMap { device in
+            before[device].labels.keys.map { NameEntry(device, .label($0), "") }
+        }
+        let given = change.values.flatMap { device, fields in fields.map { NameEntry(device, $0.key, $0.value) } }
+        let after = before.applying(removed + given, reaching: stamp)
+        let altered = change.devices.filter { before[$0] != after[$0] }
+        return altered.sorted().prefix(HTTPLimits.sheetPreviewMax).map { ($0, after[$0]) }
+    }
+}

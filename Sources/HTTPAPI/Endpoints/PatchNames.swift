@@ -1,0 +1,90 @@
+import Core
+import Gate
+import HTTPTypes
+import Telemetry
+
+/// `PATCH /devices/{id}` and `PATCH /devices/{id}/metrics/{type}`: JSON merge patches (RFC 7396) of names.
+extension Handlers {
+    func patchDevice(_ call: Call) async throws -> Answer {
+        let device = try Self.device(of: call)
+        let patch = try await patch(
+            call, members: ["name", "place", "labels"],
+            example: #"{"name":"Milk tank 3","place":"Hall 1","labels":{"line":"2"}}"#)
+        var fields = [("name", NameField.name), ("place", .place)]
+        var values = try Self.values(of: fields, in: patch)
+        var change = NameChange(by: .person(call.caller.name))
+        if patch.isRemoval("labels") {
+            change.relabelled = [device]
+        } else if let labels = try patch.object("labels") {
+            fields = try labels.names.map { name in
+                guard let key = LabelText.key(name) else {
+                    throw JSONObject.bad("labels", "must each have \(LabelText.keyRule)")
+                }
+                return (name, .label(key))
+            }
+            values.merge(try Self.values(of: fields, in: labels)) { $1 }
+        }
+        change.values[device] = values
+        try await rename(change)
+        var json = JSONWriter()
+        json.write(node.names[device], of: device)
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    func patchMetric(_ call: Call) async throws -> Answer {
+        let (device, metric) = (try Self.device(of: call), try Self.metricOfDevice(in: call))
+        let patch = try await patch(
+            call, members: ["name", "unit"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
+        let values = try Self.values(of: [("name", .metricName(metric)), ("unit", .unit(metric))], in: patch)
+        try await rename(NameChange(by: .person(call.caller.name), [device: values]))
+        var json = JSONWriter()
+        json.object { json in
+            json.member("device_id", device.text)
+            json.member("type", metric.text)
+            json.writeMembers(of: metric, in: node.names[device])
+        }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    func rename(_ change: NameChange) async throws(Problem) {
+        let outcome: NameChange.Outcome
+        do { outcome = try await node.rename(change) } catch { throw problem(of: error) }
+        switch outcome {
+        case .done: return
+        case .tooManyLabels(let device):
+            throw .badRequest("\(device) would have more than \(NameLimits.labelsMax) labels: remove some first")
+        case .full:
+            let limit = "at most \(change.entriesMax) names, places, labels and units"
+            throw Problem(kind: .conflict, detail: "the store holds \(limit): remove some, or delete unused devices")
+        }
+    }
+
+    private func patch(_ call: Call, members: [String], example: String) async throws -> JSONObject {
+        let types = [MediaType.json, "application/merge-patch+json"]
+        let body = try await body(call, of: types, bytesMax: HTTPLimits.namesBodyBytesMax)
+        return try JSONObject(body, members: members, example: example)
+    }
+
+    private static func values(of fields: [(String, NameField)], in patch: JSONObject) throws(Problem) -> [NameField:
+        String]
+    {
+        var values: [NameField: String] = [:]
+        for (name, field) in fields {
+            guard let text = patch.isRemoval(name) ? "" : try patch.text(name)?.withoutOuterBlanks else { continue }
+            if let fault = field.fault(of: text) { throw JSONObject.bad(name, fault) }
+            values[field] = text
+        }
+        return values
+    }
+
+    /// The metric in the path, or in the query if the path has `-` (see `Call.namesInQuery`).
+    private static func metricOfDevice(in call: Call) throws(Problem) -> Metric {
+        let part = call.request.match?.metric ?? ""
+        if part == "-", let named = try call.query().metric() { return named }
+        guard let text = PercentCoding.decode(part, plusIsSpace: false), let metric = Metric(text) else {
+            throw .badRequest(
+                "a type must be 1 to \(Metric.utf8CountMax) bytes of percent-encoded UTF-8 without control characters")
+        }
+        return metric
+    }
+}
