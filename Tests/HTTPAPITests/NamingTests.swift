@@ -100,6 +100,11 @@ import Testing
         }
     }
 
+    @Test func aWrappedCellBecomesOneLine() async throws {
+        try await send("id,name\na,\"Milk\r\ntank\t3\"")
+        #expect(node.names[DeviceID(unchecked: "a")].name == "Milk tank 3")
+    }
+
     @Test func anExportedSheetGivesTheSameNames() async throws {
         var change = NameChange(by: .person("anna"))
         for text in [

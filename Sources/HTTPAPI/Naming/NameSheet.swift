@@ -99,6 +99,8 @@ struct NameSheet {
     private mutating func set(
         _ field: NameField, of device: DeviceID, to text: String, _ row: Table.Row, _ column: NameColumn
     ) {
+        // A cell may be wrapped over several lines.
+        let text = text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\t" }.joined(separator: " ")
         if let fault = field.fault(of: text) { return fail(row, column, fault) }
         if let line = lines[device]?[field] {
             if change.values[device]?[field] != text {
