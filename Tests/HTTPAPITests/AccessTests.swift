@@ -41,7 +41,9 @@ import Testing
     /// Deliberately duplicates the server's scope table, to catch a route that is missing there.
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
         switch (route, method) {
+        case (.device, .patch), (.metricNames, _), (.names, .post): .operate
         case (.health, _), (.livez, _), (.readyz, _), (.session, .post), (.session, .delete): nil
+        case (.unacknowledgeAlarm, _), (.refuse, .post): .operate
         case (.data, _): .ingest
         case (.acknowledgeAlarm, _), (.shelveAlarm, _), (.unshelveAlarm, _), (.acceptAlarm, _), (.reopenAlarm, _),
             (.relearn, _), (.limit, _):

@@ -6,8 +6,10 @@ package enum Route: Int, CaseIterable, Sendable {
     case dashboard, asset, data, rejected, latest, history, anomalies, devices, device, restore, audit, prune, approve,
         mute
     case alarms, alarmLoad, acknowledgeAlarm, shelveAlarm, unshelveAlarm, acceptAlarm, reopenAlarm
+    case unacknowledgeAlarm, usual, refuse
     case limits, limit, relearn
     case mutes, models, model, trainModel, activateModel, shadowModel, rollBackModel, stream
+    case names, metricNames
     case cluster, health, livez, readyz, metrics, openAPI, session
 
     /// The path, with parameters in braces.
@@ -22,6 +24,8 @@ package enum Route: Int, CaseIterable, Sendable {
         case .anomalies: "/anomalies"
         case .devices: "/devices"
         case .device: "/devices/{device_id}"
+        case .metricNames: "/devices/{device_id}/metrics/{type}"
+        case .names: "/names"
         case .restore: "/devices/{device_id}/restore"
         case .audit: "/audit"
         case .prune: "/prune"
@@ -35,6 +39,9 @@ package enum Route: Int, CaseIterable, Sendable {
         case .alarms: "/alarms"
         case .alarmLoad: "/alarms/load"
         case .acknowledgeAlarm: "/alarms/{id}/acknowledge"
+        case .unacknowledgeAlarm: "/alarms/{id}/unacknowledge"
+        case .usual: "/usual"
+        case .refuse: "/prune/refuse"
         case .shelveAlarm: "/alarms/{id}/shelve"
         case .unshelveAlarm: "/alarms/{id}/unshelve"
         case .acceptAlarm: "/alarms/{id}/accept"
@@ -60,11 +67,15 @@ package enum Route: Int, CaseIterable, Sendable {
         switch self {
         case .data, .restore, .approve, .trainModel, .activateModel, .rollBackModel: [.post]
         case .acknowledgeAlarm, .shelveAlarm, .unshelveAlarm, .acceptAlarm, .reopenAlarm, .relearn: [.post]
+        case .unacknowledgeAlarm: [.post]
+        case .refuse: [.post, .delete]
         case .limit: [.put, .delete]
         case .shadowModel: [.get, .head, .post]
         case .model: [.get, .head, .put]
         case .mute: [.post, .delete]
-        case .device: [.get, .head, .delete]
+        case .device: [.get, .head, .patch, .delete]
+        case .metricNames: [.patch]
+        case .names: [.get, .head, .post]
         case .session: [.get, .head, .post, .delete]
         default: [.get, .head]
         }
@@ -79,6 +90,8 @@ package enum Route: Int, CaseIterable, Sendable {
 struct RouteMatch {
     let route: Route
     var parameter: Substring = ""
+    /// The second parameter of `Route.metricNames`.
+    var metric: Substring = ""
 
     init(_ route: Route, parameter: Substring = "") {
         self.route = route
@@ -96,9 +109,12 @@ struct RouteMatch {
         case "/history": self.init(.history)
         case "/anomalies": self.init(.anomalies)
         case "/devices": self.init(.devices)
+        case "/names": self.init(.names)
         case "/audit": self.init(.audit)
         case "/prune": self.init(.prune)
         case "/prune/approve": self.init(.approve)
+        case "/prune/refuse": self.init(.refuse)
+        case "/usual": self.init(.usual)
         case "/models": self.init(.models)
         case "/alarms": self.init(.alarms)
         case "/alarms/load": self.init(.alarmLoad)
@@ -137,7 +153,13 @@ struct RouteMatch {
         switch parameter[slash...] {
         case "/restore": return RouteMatch(.restore, parameter: parameter[..<slash])
         case "/relearn": return RouteMatch(.relearn, parameter: parameter[..<slash])
-        default: return nil
+        default:
+            guard let metric = rest(of: parameter[slash...], after: "/metrics/"), !metric.utf8.contains(0x2F) else {
+                return nil
+            }
+            var match = RouteMatch(.metricNames, parameter: parameter[..<slash])
+            match.metric = metric
+            return match
         }
     }
 
@@ -147,6 +169,7 @@ struct RouteMatch {
         let id = parameter[..<slash]
         switch parameter[slash...] {
         case "/acknowledge": return RouteMatch(.acknowledgeAlarm, parameter: id)
+        case "/unacknowledge": return RouteMatch(.unacknowledgeAlarm, parameter: id)
         case "/shelve": return RouteMatch(.shelveAlarm, parameter: id)
         case "/unshelve": return RouteMatch(.unshelveAlarm, parameter: id)
         case "/accept": return RouteMatch(.acceptAlarm, parameter: id)
