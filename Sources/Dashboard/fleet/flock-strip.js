@@ -1,4 +1,4 @@
-// The cluster summary on the overview: ingest rate, ledger, members and the pruning leader.
+// The cluster summary on the System page: ingest rate, ledger, members and the pruning leader.
 
 import { Sparkline } from "../charts/sparkline.js";
 import { element, lastChild, mark, say } from "../parts/dom.js";
@@ -34,7 +34,7 @@ export class FlockStrip {
       { "aria-label": "The flock" },
       element("div.fact.rate", {}, element("span.fact-name", { text: "readings a second" }), this.#part.rate, canvas),
       element("div.fact.stored", {}, element("span.fact-name", { text: "stored" }), this.#part.stored, this.#part.ledger),
-      element("div.fact.nodes", {}, element("a.fact-name", { href: "#/cluster", text: "nodes and their share" }), this.#part.members, this.#part.pruner),
+      element("div.fact.nodes", {}, element("span.fact-name", { text: "nodes and their share" }), this.#part.members, this.#part.pruner),
     );
     this.#stop = watch.onChange(() => this.#show());
     this.#show();
@@ -47,14 +47,13 @@ export class FlockStrip {
     this.#draw();
     say(this.#part.stored, count(ledger?.stored));
     say(this.#part.ledger, balance(ledger, view.partial));
-    this.#part.ledger.title = ledger && ledger.rejected > 0 ? "The page Cluster lists the devices and the reasons." : "";
     mark(this.#part.ledger, "bad", isLossy(ledger));
     this.#showMembers(view.members.filter((member) => member.status !== "left"));
     this.#showPruner(view.pruner ?? {});
   }
 
   /**
-   * The cluster page shows why the pruner waits. An operator may have to approve the run.
+   * A waiting pruner is marked, because an operator may have to approve the run.
    * @param {Pruner} pruner
    */
   #showPruner({ leader, last_result: result }) {
@@ -80,7 +79,7 @@ export class FlockStrip {
     }
     shown.forEach((member, index) => {
       const isHere = member.status === "alive" || member.status === "suspect";
-      say(lastChild(this.#part.members.children[index]), isHere ? `${Math.round(member.ring_share * 100)} %` : member.status);
+      say(lastChild(this.#part.members.children[index]), isHere ? `${Math.round(member.ring_share * 100)} %` : "down");
     });
   }
 

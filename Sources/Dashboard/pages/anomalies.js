@@ -1,193 +1,123 @@
-// Every episode: anomalies, silences, fleet incidents, the newest first.
+// The History page: past and present alarms by day, newest first, with what people did about them.
 
-import * as api from "../live/api.js";
-import { newestFirst } from "../live/episodes.js";
-import { AlarmPanel } from "../parts/alarm-panel.js";
-import { childrenOf, element, mark, say } from "../parts/dom.js";
+import { exported, findPage, lengthMax } from "../history/search.js";
+import { HistoryTools } from "../history/tools.js";
+import { alarms } from "../live/alarms.js";
+import { names } from "../live/names.js";
+import { element, mark, say } from "../parts/dom.js";
+import { saveFile } from "../parts/download.js";
 import { EpisodeList } from "../parts/episode-list.js";
-import { count, dateOf } from "../parts/format.js";
+import { count, counted, when } from "../parts/format.js";
+import { tell } from "../parts/notice.js";
 
-const KINDS = [
-  ["", "all"],
-  ["anomaly", "anomalies"],
-  ["silence", "silences"],
-  ["fleet", "fleet incidents"],
-];
-const ASKED = 200;
-const ASKED_OLDER = 1000;
-/** Number of episodes shown at first, and added by each click. */
-const SHOWN_STEP = 200;
-/** Maximum episodes held by the page. Older ones are available through the API. */
-const KNOWN_MAX = 5000;
+const AGAIN_MILLISECONDS = 30000;
+/** The shorter pause after a failure, or when the live feed has news. */
+const SOON_MILLISECONDS = 4000;
 
 export class AnomaliesPage {
-  title = "Anomalies";
+  title = "History";
   element;
   #site;
-  #kind = "";
-  #words = "";
-  #openOnly = false;
-  /** @type {Episode[]} */
-  #older = [];
-  /** @type {Map<string, ReturnType<typeof daySection>>} */
-  #days = new Map();
-  #shownMax = SHOWN_STEP;
-  #trouble = "";
-  #isAtEnd = false;
-  #part;
+  #tools;
+  #list = new EpisodeList();
+  /** @type {HistoryPage | null} */
+  #page = null;
+  /** Numbers the requests, so that a slow answer cannot replace that of a later search. */
+  #turn = 0;
+  #answeredAt = Infinity;
   #isNews = false;
-  #stop;
-  #alarms = new AlarmPanel();
+  #stops;
+  #part = {
+    title: element("h1", { text: "History", tabindex: "-1" }),
+    said: element("p.quiet.history-said", { role: "status" }),
+    empty: element("p.panel.history-empty", { hidden: true }),
+    save: element("button.button", { type: "button", text: "Export CSV", on: { click: () => this.#save() } }),
+    newest: element("button.button", { type: "button", text: "Back to the newest", hidden: true, on: { click: () => this.#turnTo(undefined) } }),
+    older: element("button.button", { type: "button", text: "Show older", hidden: true, on: { click: () => this.#turnTo(this.#page?.older) } }),
+  };
 
-  /** @param {Site} site */
-  constructor(site) {
+  /** @param {Site} site @param {URLSearchParams} query */
+  constructor(site, query) {
     this.#site = site;
-    this.#part = {
-      kinds: element("div.segments", { role: "group", "aria-label": "Kind" }, ...KINDS.map(([kind, text]) => element("button.segment", { type: "button", text, data: { kind }, on: { click: () => this.#choose(kind) } }))),
-      list: element("div.days"),
-      said: element("p.quiet", { text: "asking…" }),
-      more: element("button.more", { type: "button", text: "Show older", hidden: true, on: { click: () => this.#showMore() } }),
-    };
-    this.element = element(
-      "div.anomalies-page",
-      {},
-      element("header.page-head", {}, element("h1", { text: "Anomalies" }), this.#part.said),
-      this.#alarms.element,
-      element(
-        "div.tools",
-        {},
-        this.#part.kinds,
-        element("input.search", { type: "search", placeholder: "Device, metric or reason", "aria-label": "Find by device, metric or reason", autocomplete: "off", spellcheck: "false", on: { input: (event) => this.#find(event.currentTarget.value) } }),
-        element("label.check", {}, element("input", { type: "checkbox", on: { change: (event) => this.#showOpen(event.currentTarget.checked) } }), " still going on"),
-      ),
-      this.#part.list,
-      this.#part.more,
-    );
-    this.#stop = site.episodes.onChange(() => (this.#isNews = true));
+    this.#tools = new HistoryTools(query, () => site.feed.now, () => this.show());
+    const part = this.#part;
+    this.element = element("div.anomalies-page", {}, element("header.page-head", {}, part.title, part.said, part.save), this.#tools.element, this.#list.element, part.empty, element("div.buttons.paging", {}, part.newest, part.older));
+    const note = () => (this.#isNews = true);
+    this.#stops = [alarms.onChange(note), site.onEpisodes(note), names.onChange(() => this.#showList())];
   }
 
   show() {
-    this.#show();
-    this.#alarms.ask();
+    this.#page = null;
+    say(this.#part.said, "Searching…");
+    this.#ask();
   }
 
-  /** @param {string} kind */
-  #choose(kind) {
-    this.#kind = kind;
-    this.#show();
-  }
-
-  /** @param {string} text */
-  #find(text) {
-    this.#words = text.trim().toLowerCase();
-    this.#show();
-  }
-
-  /** @param {boolean} isOpenOnly */
-  #showOpen(isOpenOnly) {
-    this.#openOnly = isOpenOnly;
-    this.#show();
-  }
-
-  get #known() {
-    const byID = new Map(this.#older.map((episode) => [episode.id, episode]));
-    for (const episode of this.#site.episodes.list) byID.set(episode.id, episode);
-    return [...byID.values()].sort(newestFirst).slice(0, KNOWN_MAX);
-  }
-
-  /** @param {Episode} episode */
-  #fits(episode) {
-    if (this.#kind && episode.kind !== this.#kind) return false;
-    if (this.#openOnly && episode.end !== null) return false;
-    if (!this.#words) return true;
-    return [episode.device_id, episode.type, episode.reason].some((text) => String(text ?? "").toLowerCase().includes(this.#words));
-  }
-
-  #show() {
-    this.#isNews = false;
-    for (const button of childrenOf(this.#part.kinds)) button.setAttribute("aria-pressed", String(button.dataset.kind === this.#kind));
-    const known = this.#known;
-    const found = known.filter((episode) => this.#fits(episode));
-    const { error, isLoaded } = this.#site.episodes;
-    const now = this.#site.feed.now;
-    this.#showDays(days(found.slice(0, this.#shownMax)), now);
-    const open = found.filter((episode) => episode.end === null).length;
-    const words = found.length === 0 ? (known.length > 0 ? "None fits." : "No anomaly, no silence.") : `${count(found.length)} episodes${open > 0 ? `, ${count(open)} going on` : ""}`;
-    const trouble = this.#trouble || (error && `The list may be old: ${error}.`);
-    say(this.#part.said, trouble || (isLoaded ? words : "asking…"));
-    mark(this.#part.said, "bad", Boolean(trouble));
-    const hasMore = found.length > this.#shownMax || !(this.#isAtEnd || known.length < ASKED || known.length >= KNOWN_MAX);
-    this.#part.more.hidden = !isLoaded || !hasMore;
-  }
-
-  /**
-   * Renders one section for each day, reusing existing sections.
-   * @param {[string, Episode[]][]} days
-   * @param {number} now
-   */
-  #showDays(days, now) {
-    const kept = new Map();
-    let place = this.#part.list.firstElementChild;
-    for (const [day, episodes] of days) {
-      const section = this.#days.get(day) ?? daySection(day);
-      kept.set(day, section);
-      if (section.element === place) place = place.nextElementSibling;
-      else this.#part.list.insertBefore(section.element, place);
-      section.list.show(episodes, now);
-    }
-    for (const [day, section] of this.#days) if (!kept.has(day)) section.element.remove();
-    this.#days = kept;
-  }
-
-  async #showMore() {
-    this.#shownMax += SHOWN_STEP;
-    const known = this.#known;
-    if (known.length >= this.#shownMax || this.#isAtEnd) return this.#show();
-    this.#part.more.disabled = true;
+  async #ask() {
+    const turn = ++this.#turn;
+    const { filter } = this.#tools;
+    [this.#answeredAt, this.#isNews] = [Infinity, false];
+    this.#tools.show();
+    let [page, trouble] = [this.#page, ""];
     try {
-      // Include the oldest episode's millisecond, since others may share it. Duplicates are merged by id.
-      const older = await api.anomalies({ to: Date.parse(known[known.length - 1].start) + 1, limit: ASKED_OLDER });
-      this.#older = this.#older.concat(older).slice(-KNOWN_MAX);
-      this.#isAtEnd = this.#known.length === known.length;
-      this.#trouble = "";
+      if ((filter.from ?? 0) > (filter.to ?? Infinity)) trouble = "The period ends before it begins. Change one of the two times.";
+      else page = await findPage(filter);
     } catch (error) {
-      this.#trouble = `No older ones: ${error.message}.`;
+      trouble = `${page ? "The list may be old" : "The history is not available"}: ${error.message}.`;
+      this.#isNews = true;
     }
-    this.#part.more.disabled = false;
-    this.#show();
+    if (turn !== this.#turn) return;
+    [this.#page, this.#answeredAt] = [page, performance.now()];
+    const part = this.#part;
+    say(part.said, trouble || (page ? summary(page, filter) : ""));
+    mark(part.said, "bad", trouble !== "");
+    say(part.empty, filter.q || filter.place || filter.show ? "Nothing matches. Try fewer words, another place or a longer period." : "There was no alarm in this period.");
+    part.empty.hidden = page?.entries.length !== 0;
+    part.newest.hidden = filter.before === undefined;
+    part.older.hidden = page?.older === undefined;
+    this.#showList();
+  }
+
+  #showList() {
+    this.#list.show(this.#page?.entries ?? [], this.#site.feed.now);
+  }
+
+  /** @param {number | undefined} before */
+  #turnTo(before) {
+    if (before === undefined && this.#tools.filter.before === undefined) return;
+    this.#tools.set({ before });
+    this.#part.title.focus();
+  }
+
+  async #save() {
+    const { filter } = this.#tools;
+    try {
+      const file = await exported(filter);
+      saveFile(file, filter.show === "events" ? "events.csv" : "alarms.csv");
+      const isCut = (await file.text()).trimEnd().split("\n").length > lengthMax(filter);
+      if (isCut) tell(`The file holds only the newest ${count(lengthMax(filter))}. Export the rest with an earlier period.`, "bad");
+    } catch (error) {
+      tell(`Not saved: ${error.message}.`, "bad");
+    }
   }
 
   changed() {}
 
   tick() {
-    this.#alarms.tick();
-    if (this.#isNews || this.#site.episodes.open.length > 0) this.#show();
+    if (performance.now() - this.#answeredAt >= (this.#isNews ? SOON_MILLISECONDS : AGAIN_MILLISECONDS)) this.#ask();
   }
 
   redraw() {}
 
   dispose() {
-    this.#stop();
+    this.#tools.dispose();
+    for (const stop of this.#stops) stop();
   }
 }
 
-/** @param {string} day */
-function daySection(day) {
-  const list = element("ol.episodes");
-  return { element: element("section", { "aria-label": day }, element("h2.day", { text: day }), list), list: new EpisodeList(list) };
-}
-
-/**
- * Groups episodes by the day they started.
- * @param {Episode[]} episodes
- * @returns {[string, Episode[]][]}
- */
-function days(episodes) {
-  const days = new Map();
-  for (const episode of episodes) {
-    const day = dateOf(Date.parse(episode.start));
-    if (!days.has(day)) days.set(day, []);
-    days.get(day).push(episode);
-  }
-  return [...days];
+/** @param {HistoryPage} page @param {HistoryFilter} filter */
+function summary({ entries, older }, { show, before }) {
+  const found = counted(entries.length, show === "events" ? "event" : "alarm");
+  const open = entries.filter((entry) => entry.end === null).length;
+  const shown = before !== undefined ? `${found} up to ${when(before)}` : older === undefined ? found : `The newest ${found}`;
+  return open > 0 ? `${shown}, ${count(open)} still going on` : shown;
 }

@@ -1,31 +1,37 @@
-// The cluster page: ring, members, pruner, ledger, refused readings and audit log.
+// The System page: one sentence on the nodes' health, then members, ledger, ring, pruner, refused readings and audit log.
 
 import { drawRing } from "../charts/ring-picture.js";
+import { FlockStrip } from "../fleet/flock-strip.js";
 import * as api from "../live/api.js";
+import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
 import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
-import { count, moment, span } from "../parts/format.js";
+import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
+import { healthOf } from "../system/health.js";
 
 const AUDIT_SHOWN = 20;
 const REFUSED_SHOWN = 20;
 const AGAIN_MILLISECONDS = 10000;
 /** @type {[keyof Ledger, string][]} */
 const LEDGER = [
-  ["accepted", "answered 202, on a node's disk"],
-  ["stored", "in the store"],
+  ["accepted", "confirmed to the sender"],
+  ["stored", "in the database"],
   ["pending", "on the way there"],
   ["duplicates", "sent again, stored once"],
-  ["discarded", "of devices deleted meanwhile"],
-  ["damaged", "unreadable on a disk"],
-  ["orphaned", "in logs without a node: starling drain"],
+  ["discarded", "of deleted devices, or refused by the database"],
+  ["damaged", "lost"],
+  ["orphaned", "known to wait on a stopped node's disk"],
   ["rejected", "refused, the sender was told"],
 ];
+const STATES = { alive: "running", suspect: "not answering", dead: "down", left: "shut down" };
 
 export class ClusterPage {
-  title = "Cluster";
+  title = "System";
   element;
   #site;
   #part;
+  #strip;
   /** @type {{digest: string, owners: number[], members: string[]} | null} */
   #ring = null;
   #isAskingRing = false;
@@ -38,7 +44,9 @@ export class ClusterPage {
   /** @param {Site} site */
   constructor(site) {
     this.#site = site;
+    this.#strip = new FlockStrip(site.clusterWatch);
     this.#part = {
+      health: element("section.panel.health", { "aria-label": "Health" }, element("p.health-sentence"), element("p.health-advice")),
       ringSaid: element("p.quiet.ring-said"),
       said: element("p.quiet", { text: "asking…" }),
       canvas: element("canvas.ring", { role: "img", "aria-label": "The ring" }),
@@ -55,16 +63,18 @@ export class ClusterPage {
     this.element = element(
       "div.cluster-page",
       {},
-      element("header.page-head", {}, element("h1", { text: "Cluster" }), this.#part.said),
+      element("header.page-head", {}, element("h1", { text: "System" }), this.#part.said),
+      this.#part.health,
+      this.#strip.element,
       element(
         "div.cluster-grid",
         {},
-        element("section.panel.ring-panel", { "aria-label": "Ring" }, element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
-        element("section.panel", { "aria-label": "Members" }, element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
-        element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts),
+        element("section.panel.wide", { "aria-label": "Nodes" }, element("h2", { text: "Nodes" }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
         element("section.panel", { "aria-label": "Ledger" }, element("h2", { text: "Where every reading is" }), this.#part.ledger),
+        element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts),
+        element("section.panel.ring-panel", { "aria-label": "Ring" }, element("h2", { text: "How the nodes share the devices" }), element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
         element("section.panel.wide", { "aria-label": "Refused readings" }, element("h2", { text: "Refused readings" }), this.#part.refused, this.#part.refusedSaid),
-        element("section.panel.wide", { "aria-label": "Decisions" }, element("h2", { text: "What was decided" }), this.#part.audit, this.#part.auditSaid),
+        element("section.panel.wide", { "aria-label": "Decisions" }, element("h2", { text: "What people and the pruner did" }), this.#part.audit, this.#part.auditSaid),
       ),
     );
     this.#stop = site.clusterWatch.onChange(() => this.#show());
@@ -126,7 +136,7 @@ export class ClusterPage {
     const chosen = this.#chosen === null ? null : order[this.#chosen];
     const own = chosen === null ? owners.length : owners.filter((owner) => members[owner] === chosen).length;
     say(firstChild(this.#part.middle), count(own));
-    say(lastChild(this.#part.middle), chosen === null ? `slots, ${members.length} ${members.length === 1 ? "owner" : "owners"}` : `slots of ${chosen}`);
+    say(lastChild(this.#part.middle), chosen === null ? `slots, ${counted(members.length, "owner")}` : `slots of ${chosen}`);
     this.#part.canvas.setAttribute("aria-label", `The ring of ${owners.length} slots: ${members.map((name, index) => `${name} owns ${owners.filter((owner) => owner === index).length}`).join(", ")}`);
   }
 
@@ -135,7 +145,11 @@ export class ClusterPage {
 
   #show() {
     const { view, ledger, failures } = this.#site.clusterWatch;
-    if (!view) return say(this.#part.said, failures > 0 ? "The node does not answer." : "asking…");
+    const { level, sentence, advice } = healthOf({ view, ledger, failures }, this.#site.feed.now);
+    mark(this.#part.health, "level", level);
+    say(firstChild(this.#part.health), sentence);
+    say(lastChild(this.#part.health), advice.join("\n"));
+    if (!view) return say(this.#part.said, "");
     const here = view.members.filter((member) => member.status !== "left");
     this.#names = here.map((member) => member.name);
     say(this.#part.said, `As ${view.node} sees it${failures > 0 ? ", a while ago: the node does not answer" : ""}.`);
@@ -151,7 +165,7 @@ export class ClusterPage {
     while (body.children.length > members.length) lastChild(body).remove();
     members.forEach((member, index) => {
       const row = childrenOf(body)[index] ?? body.appendChild(this.#memberRow(index));
-      const texts = [member.name, member.status, `${(member.ring_share * 100).toFixed(1)} %`, count(member.devices), member.http || member.address, member.version, moment(Date.parse(member.since))];
+      const texts = [member.name, STATES[member.status] ?? member.status, smallShare(member.ring_share), count(member.devices), member.http || member.address, member.version, moment(Date.parse(member.since))];
       mark(row, "status", member.status);
       mark(find(row, "i"), "series", index % 8);
       texts.forEach((text, column) => say(column === 0 ? find(row, ".member-name") : row.children[column], text ?? ""));
@@ -205,10 +219,12 @@ export class ClusterPage {
   }
 
   redraw() {
+    this.#strip.redraw();
     this.#draw();
   }
 
   dispose() {
+    this.#strip.dispose();
     this.#abort.abort();
     this.#stop();
   }
@@ -227,6 +243,6 @@ function replaceFacts(list, facts) {
 
 /** @param {Decision} row */
 function decision(row) {
-  const device = typeof row.device_id === "string" ? element("a.where", { href: `#/device/${encodeURIComponent(row.device_id)}`, text: row.device_id }) : null;
+  const device = typeof row.device_id === "string" ? element("a.where", { href: deviceAddress(row.device_id), dir: "auto", text: names.device(row.device_id) }) : null;
   return element("li.decision", { data: { decision: row.decision } }, element("time", { datetime: row.time, text: moment(Date.parse(row.time)) }), element("b", { text: String(row.decision) }), device, element("span.decision-reason", { text: String(row.reason ?? "") }));
 }

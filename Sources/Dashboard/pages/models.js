@@ -1,11 +1,15 @@
 // The models page: each metric's version, training and alarm rate, with buttons to train, activate and roll back.
 
 import * as api from "../live/api.js";
+import { may } from "../live/session.js";
+import { setQuery } from "../parts/address.js";
 import { element, focusedElement, mark, say } from "../parts/dom.js";
-import { count, moment, smallShare } from "../parts/format.js";
+import { count, counted, isolated, smallShare, when } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
+import { hasWords } from "../parts/search.js";
 
 const AGAIN_MILLISECONDS = 10000;
+const ABOUT = "A model decides which readings of a metric are unusual. Starling trains them by itself. Train one now after the plant has changed: the new version goes into use if it passes a test on stored readings. Roll back if it raises too many alarms.";
 
 export class ModelsPage {
   title = "Models";
@@ -19,11 +23,24 @@ export class ModelsPage {
   #askedAt = -Infinity;
   #isAsking = false;
   #isBusy = false;
+  #words;
+  #shown = "";
   #part;
 
-  constructor() {
-    this.#part = { said: element("p.quiet", { role: "status", text: "asking…" }), list: element("div.model-list") };
-    this.element = element("div.models-page", {}, element("header.page-head", {}, element("h1", { text: "Models" }), this.#part.said), this.#part.list);
+  /** @param {Site} _site @param {URLSearchParams} query */
+  constructor(_site, query) {
+    this.#words = query.get("q") ?? "";
+    this.#opened = query.get("type");
+    this.#part = { said: element("p.quiet", { role: "status", text: "Loading…" }), list: element("div.model-list") };
+    const search = element("input.search", { type: "search", value: this.#words, dir: "auto", placeholder: "Metric", "aria-label": "Search the metrics", on: { input: (event) => this.#find(event.currentTarget.value) } });
+    this.element = element("div.models-page", {}, element("header.page-head", {}, element("h1", { text: "Models" }), this.#part.said), element("div.tools", {}, search, element("p.quiet.models-about", { text: ABOUT })), this.#part.list);
+  }
+
+  /** @param {string} words */
+  #find(words) {
+    this.#words = words;
+    setQuery({ q: words });
+    this.#show();
   }
 
   show() {
@@ -37,7 +54,7 @@ export class ModelsPage {
     const opened = this.#opened;
     try {
       this.#models = await api.models();
-      const versions = opened ? await api.modelVersions(opened) : [];
+      const versions = opened && this.#models.some((model) => model.type === opened) ? await api.modelVersions(opened) : [];
       // The user may have opened another metric in the meantime.
       if (opened === this.#opened) this.#versions = versions;
       say(this.#part.said, this.#models.length === 0 ? "No metric has a model yet: the first one is trained from its first readings." : "");
@@ -54,11 +71,16 @@ export class ModelsPage {
   #show() {
     // Keep the list unchanged while a confirmation dialog is open.
     if (document.querySelector("dialog[open]")) return;
-    const types = [...new Set((this.#models ?? []).map((model) => model.type))];
+    const shown = JSON.stringify([this.#models, this.#versions, this.#opened, this.#words, may("admin"), new Date().getDate()]);
+    if (shown === this.#shown) return;
+    this.#shown = shown;
+    const types = [...new Set((this.#models ?? []).map((model) => model.type))].filter((type) => hasWords(type, this.#words));
     // Rebuilding the list drops the focus, so it is restored afterwards.
-    const focus = focusedElement()?.dataset?.key;
+    const { key, of } = focusedElement()?.dataset ?? {};
     this.#part.list.replaceChildren(...types.map((type) => this.#metric(type)));
-    if (focus) [...this.#part.list.querySelectorAll("button")].find((one) => one.dataset.key === focus)?.focus();
+    if (types.length === 0 && this.#models?.length) this.#part.list.append(element("p.quiet", { text: "No metric matches." }));
+    const buttons = [...this.#part.list.querySelectorAll("button")].filter((one) => one.dataset.of === of);
+    (buttons.find((one) => one.dataset.key === key) ?? buttons.pop())?.focus();
   }
 
   /** @param {string} type */
@@ -67,20 +89,19 @@ export class ModelsPage {
     const active = versions.find((model) => model.active);
     const shadow = versions.find((model) => model.shadow);
     const isOpened = this.#opened === type;
-    const facts = active
-      ? [fact("trained", moment(Date.parse(active.trained_at))), fact("from readings", count(active.readings)), fact("alarm rate", smallShare(active.alarm_rate))]
-      : [fact("state", "no version serves")];
-    if (shadow) facts.push(fact("in the shadow", shadow.model));
+    const earlier = active?.rollback_to ?? null;
+    const facts = active ? [`Trained ${when(Date.parse(active.trained_at))} on ${counted(active.readings, "reading")}.`, tested(active.alarm_rate)] : [];
+    if (shadow) facts.push(`Version ${shadow.version} runs on trial and raises no alarms.`);
     return element(
       "section.model",
       { "aria-label": type, data: { type } },
-      element("header.model-head", {}, element("h2", { text: type }), element("span.model-name", { text: active?.model ?? "–" })),
-      element("dl.facts", {}, ...facts),
+      element("header.model-head", {}, element("h2", {}, element("bdi", { text: type })), element("span.model-name", { text: active ? `Version ${active.version} in use` : "No version in use" })),
+      element("p.quiet.model-facts", { text: facts.join(" ") }),
       element(
         "div.buttons",
         {},
-        this.#button(type, "train", "Train", () => this.#train(type)),
-        this.#button(type, "rollback", "Roll back", () => this.#rollBack(type)),
+        may("admin") && earlier !== null ? this.#button(type, "rollback", `Roll back to version ${earlier}`, () => this.#rollBack(type)) : null,
+        may("admin") ? this.#button(type, "train", "Train now", () => this.#train(type)) : null,
         this.#button(type, "versions", isOpened ? "Hide versions" : "Versions", () => this.#open(type), { "aria-expanded": String(isOpened) }),
       ),
       isOpened ? this.#table(type) : null,
@@ -89,7 +110,9 @@ export class ModelsPage {
 
   /** @param {string} type @param {string} action @param {string} text @param {() => void} listener */
   #button(type, action, text, listener, more = {}) {
-    return element("button.button", { type: "button", text, "aria-label": `${text} ${type}`, data: { key: `${action} ${type}` }, on: { click: listener }, ...more });
+    /** @param {Event} event the second half of a double click is ignored, or it would roll back twice */
+    const click = (event) => (event instanceof MouseEvent && event.detail > 1 ? undefined : listener());
+    return element("button.button.small", { type: "button", text, "aria-label": `${text}: ${type}`, data: { key: `${action} ${type}`, of: type }, on: { click }, ...more });
   }
 
   /** @param {string} type */
@@ -99,19 +122,21 @@ export class ModelsPage {
         "tr",
         {},
         element("th", { scope: "row", text: String(version.version) }),
-        element("td", { text: moment(Date.parse(version.trained_at)) }),
+        element("td", { text: when(Date.parse(version.trained_at)) }),
         element("td.number", { text: count(version.readings) }),
         element("td.number", { text: smallShare(version.alarm_rate) }),
-        element("td", {}, version.active ? element("span.badge", { text: "active", data: { kind: "good" } }) : this.#button(type, `activate ${version.version}`, version.shadow ? "Activate (in shadow)" : "Activate", () => this.#activate(type, version.version), { "aria-label": `Activate version ${version.version} of ${type}` })),
+        element("td", { text: version.active ? "in use" : version.shadow ? "on trial" : "not in use" }),
+        element("td", {}, may("admin") && !version.active ? this.#button(type, `activate ${version.version}`, `Use version ${version.version}`, () => this.#activate(type, version.version)) : null),
       ),
     );
-    const head = ["version", "trained", "readings", "alarm rate", ""].map((text) => element("th", { scope: "col", text }));
+    const head = ["version", "trained", "readings", "unusual in its test", "state", ""].map((text) => element("th", { scope: "col", text }));
     return element("div.table-area", { tabindex: "0", role: "region", "aria-label": `Versions of ${type}` }, element("table", {}, element("thead", {}, element("tr", {}, ...head)), element("tbody", {}, ...rows)));
   }
 
   /** @param {string} type */
   #open(type) {
     this.#opened = this.#opened === type ? null : type;
+    setQuery({ type: this.#opened });
     this.#versions = [];
     this.#show();
     this.#ask();
@@ -119,9 +144,10 @@ export class ModelsPage {
 
   /** @param {string} what @param {() => Promise<string>} call */
   async #do(what, call) {
-    if (this.#isBusy) return;
+    if (this.#isBusy) return tell("Wait until the last change has finished.", "bad");
     this.#isBusy = true;
     mark(this.element, "busy", true);
+    say(this.#part.said, `${what}…`);
     try {
       tell(await call());
     } catch (error) {
@@ -133,24 +159,24 @@ export class ModelsPage {
   }
 
   /** @param {string} type */
-  async #train(type) {
-    if (!(await confirmed(`Train ${type} anew?`, "From a sample of the stored readings. The new version serves only if it does not raise the alarm rate on readings it did not see.", "Train"))) return;
+  #train(type) {
     this.#do("Training", async () => {
       const report = await api.trainModel(type);
-      return `${report.model} was trained from ${count(report.readings)} readings${report.activated ? " and serves" : `; it does not serve: ${report.reason}`}.`;
+      if (report.activated) return inUse(report);
+      if (this.#opened !== type) this.#open(type);
+      return `Version ${report.version} is trained but not in use: it found ${smallShare(report.alarm_rate)} of the test readings unusual, the present one ${smallShare(report.alarm_rate_before)}.`;
     });
   }
 
   /** @param {string} type @param {number} version */
   async #activate(type, version) {
-    if (!(await confirmed(`Let version ${version} of ${type} serve?`, "From the next second on, every node scores with it. Roll back undoes it.", "Activate"))) return;
-    this.#do("Activating", async () => `${(await api.activateModel(type, version)).model} serves.`);
+    if (!(await confirmed(`Use version ${version} of ${isolated(type)}?`, "It judges all new readings of this metric. “Roll back” undoes this.", "Use it"))) return;
+    this.#do("Changing the version", async () => inUse(await api.activateModel(type, version)));
   }
 
   /** @param {string} type */
-  async #rollBack(type) {
-    if (!(await confirmed(`Roll ${type} back?`, "The version that served before serves again.", "Roll back"))) return;
-    this.#do("Rolling back", async () => `${(await api.rollBackModel(type)).model} serves again.`);
+  #rollBack(type) {
+    this.#do("Rolling back", async () => `${inUse(await api.rollBackModel(type))} To undo this, open “Versions”.`);
   }
 
   changed() {}
@@ -163,7 +189,11 @@ export class ModelsPage {
   dispose() {}
 }
 
-/** @param {string} name @param {string} value */
-function fact(name, value) {
-  return element("div", {}, element("dt", { text: name }), element("dd", { text: value }));
+/** @param {ModelVersion} model */
+const inUse = (model) => `Version ${model.version} of ${isolated(model.type)} is in use.`;
+
+/** @param {number | null} share */
+function tested(share) {
+  if (typeof share !== "number") return "";
+  return share > 0 ? `In its test, ${smallShare(share)} of the readings were unusual.` : "In its test, no reading was unusual.";
 }

@@ -1,59 +1,47 @@
-// Renders one episode as a list item.
+// One line of History: when, what, why, for how long, and what people did.
 
-import { element, find, say } from "./dom.js";
-import { moment, number, span } from "./format.js";
+import { recordOf } from "../alarms/alarm-row.js";
+import { isActive } from "../alarms/facts.js";
+import { names } from "../live/names.js";
+import { deviceAddress } from "./address.js";
+import { element } from "./dom.js";
+import { explain } from "./explain.js";
+import { counted, duration, minuteOf } from "./format.js";
 
-const KINDS = { anomaly: "anomaly", silence: "silence", fleet: "fleet incident" };
+const KINDS = { anomaly: "unusual", silence: "missing", fleet: "group" };
+/** A link to a short alarm shows at least this much of the chart on each side. */
+const MARGIN_MILLISECONDS = 900000;
 
-/** @param {Episode} episode @param {number} now */
-export function episodeItem(episode, now, { withDevice = true } = {}) {
-  const start = Date.parse(episode.start);
-  const end = episode.end === null ? null : Date.parse(episode.end);
-  const where =
-    episode.device_id === "*"
-      ? element("span.where", { text: "many devices" })
-      : element("a.where", { href: devicePath(episode.device_id, start, end ?? now), text: episode.device_id });
-  const item = element(
+/** @param {HistoryEntry} entry @param {number} now */
+export function episodeItem(entry, now) {
+  const start = Date.parse(entry.start);
+  const end = entry.end ? Date.parse(entry.end) : null;
+  const length = end === null ? `going on for ${duration(now - start)}` : end > start ? `lasted ${duration(end - start)}` : "one reading";
+  const alarm = "priority" in entry ? entry : null;
+  const record = alarm ? recordOf(alarm) : [];
+  return element(
     "li.episode",
-    { data: { kind: episode.kind, open: end === null, episode: episode.id } },
-    element("span.episode-kind", { text: KINDS[episode.kind] ?? "anomaly" }),
-    withDevice ? where : null,
-    withDevice ? element("span.episode-type", { text: episode.type }) : null,
-    element("span.episode-reason", { text: reason(episode) }),
-    element("time.episode-time", { datetime: episode.start }),
+    { data: { open: end === null, episode: entry.id } },
+    element("time.episode-time", { datetime: entry.start, text: minuteOf(start) }),
+    element("span.priority", { text: "priority" in entry ? entry.priority : KINDS[entry.kind], data: { priority: alarm && isActive(alarm) ? alarm.priority : "none" } }),
+    element("p.episode-subject", {}, ...subject(entry, start, end)),
+    element("p.episode-reason", { text: explain(entry) }),
+    element("p.episode-length", { text: alarm && alarm.times > 1 ? `${length}, ${counted(alarm.times, "time")}` : length }),
+    alarm ? element("p.episode-record", {}, ...(record.length > 0 ? record : ["Not marked as seen"])) : null,
   );
-  tellTime(item, episode, now);
-  return item;
 }
 
-/**
- * Updates the start and duration, which grows while the episode is open.
- * @param {HTMLElement} item
- * @param {Episode} episode
- * @param {number} now
- */
-export function tellTime(item, episode, now) {
-  const start = Date.parse(episode.start);
-  const end = episode.end === null ? null : Date.parse(episode.end);
-  const length = end === null ? `for ${span(now - start)}, goes on` : end > start ? `lasted ${span(end - start)}` : "one reading";
-  say(find(item, ".episode-time"), `${moment(start, now)} · ${length}`);
-}
-
-/** @param {Episode} episode */
-function reason(episode) {
-  const value = typeof episode.value === "number" ? number(episode.value) : "";
-  if (episode.kind === "silence") return episode.reason || `last value ${value}`;
-  if (episode.kind === "fleet") return episode.reason;
-  return [value, episode.reason].filter(Boolean).join(" – ");
-}
-
-/**
- * Returns the link to a device's page, zoomed to an episode.
- * @param {string} id
- * @param {number} from
- * @param {number} to
- */
-function devicePath(id, from, to) {
-  const length = Math.max(to - from, 60000);
-  return `#/device/${encodeURIComponent(id)}?from=${Math.floor(from - length)}&to=${Math.ceil(to + length / 2)}`;
+/** @param {HistoryEntry} entry @param {number} start @param {number | null} end */
+function subject(entry, start, end) {
+  const id = entry.device_id;
+  const cause = "priority" in entry ? entry.cause : entry.kind;
+  const type = cause === "silence" || entry.what === "silence" || entry.what === "together" ? "" : entry.type;
+  const margin = Math.max((end ?? start) - start, MARGIN_MILLISECONDS);
+  const address = deviceAddress(id, end === null ? { type } : { type, from: String(start - margin), to: String(end + margin) });
+  const where =
+    cause === "fleet"
+      ? element("span.where", { text: "devices" in entry ? counted(entry.devices, "device") : "Many devices" })
+      : element("a.where", { href: address, dir: "auto", text: entry.device_name || names.device(id) });
+  const metric = type && (entry.type_name || names.metric(id, type));
+  return [where, " ", element("bdi.episode-type", { text: metric }), " ", element("span.episode-place", {}, element("bdi", { text: entry.place || names.place(id) }))];
 }

@@ -1,42 +1,36 @@
-// A list of episodes that is updated in place. Unchanged items keep their elements, so focus and clicks survive.
+// Alarms or episodes under the day on which they began. Unchanged items keep their elements, so focus and clicks survive.
 
-import { episodeItem, tellTime } from "./episode-item.js";
+import { arrange } from "./arrange.js";
+import { element, focusedElement, lastChild } from "./dom.js";
+import { episodeItem } from "./episode-item.js";
+import { dateOf } from "./format.js";
 
 export class EpisodeList {
-  #list;
-  #options;
-  /** @type {Map<string, {episode: Episode, item: HTMLElement}>} By id: the episode as it is shown, and its element. */
-  #shown = new Map();
+  element = element("div.days");
+  /** @type {Map<string, HTMLElement>} */
+  #items = new Map();
+  /** @type {Map<string, {section: HTMLElement, items: HTMLElement[]}>} */
+  #days = new Map();
 
-  /** @param {HTMLElement} list @param {{withDevice?: boolean}} options */
-  constructor(list, options = {}) {
-    this.#list = list;
-    this.#options = options;
-  }
-
-  /** @param {Episode[]} episodes @param {number} now */
-  show(episodes, now) {
-    const kept = new Map();
-    let place = this.#list.firstElementChild;
-    for (const episode of episodes) {
-      const known = this.#shown.get(episode.id);
-      const item = known?.episode === episode ? known.item : episodeItem(episode, now, this.#options);
-      if (known && known.item !== item && known.item.isConnected) {
-        const hadFocus = known.item.contains(document.activeElement);
-        if (place === known.item) place = item;
-        known.item.replaceWith(item);
-        if (hadFocus) item.querySelector("a")?.focus({ preventScroll: true });
-      }
-      if (episode.end === null) tellTime(item, episode, now);
-      kept.set(episode.id, { episode, item });
-      if (item === place) place = place.nextElementSibling;
-      else this.#list.insertBefore(item, place);
+  /** @param {HistoryEntry[]} entries newest first @param {number} now */
+  show(entries, now) {
+    const focused = focusedElement()?.closest(".episode")?.getAttribute("data-episode");
+    const [items, days] = [this.#items, this.#days];
+    [this.#items, this.#days] = [new Map(), new Map()];
+    for (const entry of entries) {
+      const [known, fresh] = [items.get(entry.id), episodeItem(entry, now)];
+      const item = known?.textContent === fresh.textContent ? known : fresh;
+      const date = dateOf(Date.parse(entry.start));
+      const day = this.#days.get(date) ?? { section: days.get(date)?.section ?? daySection(date), items: [] };
+      day.items.push(item);
+      this.#days.set(date, day);
+      this.#items.set(entry.id, item);
     }
-    while (place) {
-      const next = place.nextElementSibling;
-      place.remove();
-      place = next;
-    }
-    this.#shown = kept;
+    for (const day of this.#days.values()) arrange(lastChild(day.section), day.items);
+    arrange(this.element, [...this.#days.values()].map((day) => day.section));
+    if (focused) this.#items.get(focused)?.querySelector("a")?.focus({ preventScroll: true });
   }
 }
+
+/** @param {string} date */
+const daySection = (date) => element("section", { "aria-label": date }, element("h2.day", { text: date }), element("ol.episodes"));

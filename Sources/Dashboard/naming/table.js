@@ -1,0 +1,23 @@
+// A table of devices with their names, places, labels and units.
+
+import { deviceAddress } from "../parts/address.js";
+import { element } from "../parts/dom.js";
+import { count, isolated } from "../parts/format.js";
+
+const METRICS_SHOWN = 6;
+const COLUMNS = ["Device ID", "Name", "Place", "Metrics and units", "Labels"];
+
+/** @param {string} label @param {NamedDevice[]} devices */
+export function namesTable(label, devices) {
+  const head = element("tr", {}, ...COLUMNS.map((text) => element("th", { scope: "col", text })));
+  return element("div.table-area", { tabindex: "0", role: "region", "aria-label": label }, element("table.names-table", {}, element("thead", {}, head), element("tbody", {}, ...devices.map(row))));
+}
+
+/** @param {NamedDevice} device */
+function row({ device_id: id, name, place, labels = {}, metrics = [] }) {
+  const shown = metrics.slice(0, METRICS_SHOWN).map((metric) => isolated(metric.name || metric.type) + (metric.unit ? ` (${isolated(metric.unit)})` : ""));
+  if (metrics.length > shown.length) shown.push(`and ${count(metrics.length - shown.length)} more`);
+  const cells = [name, place, shown.join(", "), Object.entries(labels).map((label) => isolated(label.join("="))).join("; ")];
+  const link = element("a.where", { href: deviceAddress(id), dir: "auto", text: id });
+  return element("tr", {}, element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text ? element("bdi", { text }) : element("span.quiet", { text: "–" }))));
+}

@@ -1,0 +1,83 @@
+import Foundation
+import Harness
+import Testing
+
+/// A person on shift: a real browser on a real node. Each job starts at the first screen, and its clicks are counted.
+final class Shift {
+    static let clicksMax = 3
+
+    let browser: Browser
+    let url: String
+    private var clicks = 0
+
+    private init(_ browser: Browser, port: UInt16) {
+        self.browser = browser
+        url = "http://127.0.0.1:\(port)/"
+    }
+
+    /// Runs `body` with an empty plant whose second 0 is now.
+    static func run(_ body: (Shift, Plant) async throws -> Void) async throws {
+        let plant = try await Plant(isLive: true)
+        try await run(at: plant.node) { try await body($0, plant) }
+        await plant.receiver.close()
+    }
+
+    /// Runs `body` with a desktop browser in UTC and English. A script error on the page fails the test.
+    static func run(at node: NodeProcess, _ body: (Shift) async throws -> Void) async throws {
+        try await Browser.run { browser in
+            try await browser.resize(1_440, 900, isDark: false)
+            try await browser.command("Emulation.setTimezoneOverride", ["timezoneId": "UTC"])
+            try await browser.command("Emulation.setLocaleOverride", ["locale": "en-GB"])
+            try await browser.command("Page.setInterceptFileChooserDialog", ["enabled": true])
+            try await body(Shift(browser, port: node.port))
+            #expect(browser.complaints.filter { !$0.hasPrefix("Failed to load resource") } == [])
+        }
+    }
+
+    /// Opens the first screen and expects `steps` to need at most `clicksMax` clicks and to end on an accessible page.
+    func job(_ name: String, sourceLocation: SourceLocation = #_sourceLocation, _ steps: () async throws -> Void)
+        async throws
+    {
+        try await browser.open("about:blank")
+        try await browser.open(url)
+        clicks = 0
+        try await steps()
+        #expect(clicks <= Self.clicksMax, "\(name)", sourceLocation: sourceLocation)
+        #expect(try await browser.audit() == [], "\(name)", sourceLocation: sourceLocation)
+    }
+
+    func click(_ selector: String, saying text: String = "") async throws {
+        clicks += 1
+        try await browser.click(selector, saying: text)
+    }
+
+    /// Picks from a drop-down list, which counts as one click.
+    func choose(_ choice: String, in selector: String) async throws {
+        clicks += 1
+        try await browser.choose(choice, in: selector)
+    }
+
+    func drag(from start: (x: Double, y: Double), to end: (x: Double, y: Double)) async throws {
+        clicks += 1
+        try await browser.drag(from: start, to: end)
+    }
+
+    /// Waits until a visible element that matches `selector` contains `text`.
+    func see(_ text: String, in selector: String = "body") async throws {
+        try await browser.wait(until: Browser.element(selector, saying: text))
+    }
+}
+
+extension Plant {
+    /// Gives a device a name and a place, and calls its metric `t` "Temperature", in °C.
+    func name(_ device: String, _ name: String, place: String) throws {
+        try #require(try ask("PATCH", "/devices/\(device)", #"{"name":"\#(name)","place":"\#(place)"}"#) == 200)
+        try #require(try ask("PATCH", "/devices/\(device)/metrics/t", #"{"name":"Temperature","unit":"°C"}"#) == 200)
+    }
+
+    /// Uploads a tank's metric `t` until second 0: about 4 °C, and 24 °C during `warm`. Waits for the alarm.
+    func tank(_ device: String, days: Int = 3, warm: Range<Int>? = nil) throws {
+        try upload(device, -days * Self.day..<0, every: 300) { (warm?.contains($0) == true ? 24 : 4) + 0.4 * noise() }
+        if warm != nil { try onlyAlarm(of: device) { $0.priority == "medium" } }
+    }
+}
