@@ -55,7 +55,8 @@ extension ProgramTests {
                 let count = try await browser.value(of: "document.querySelector('.count').innerText")
                 #expect((count as? String)?.hasPrefix("\(Self.devicesCount)") == true)
                 // The reading rate, the members and their ring shares come from the cluster.
-                try await browser.wait(until: "/[1-9]/.test(document.querySelector('.rate .fact-value').textContent)")
+                _ = try await browser.value(of: "location.hash = '#/cluster'; 0")
+                try await browser.wait(until: "/[1-9]/.test(document.querySelector('.rate .fact-value')?.textContent)")
                 try await browser.wait(until: "/n0\\s*100 %/.test(document.querySelector('.members').innerText)")
                 #expect(browser.complaints == [])
             }
@@ -146,19 +147,19 @@ extension ProgramTests {
                 try post(node, "pump", (630..<650).map(usual))
                 try post(node, "pump", [(start + 651, 90)])
                 try await browser.wait(until: "Number(document.querySelector('.metric-panel').dataset.anomalies) > 0")
-                let reason = try await browser.value(of: "document.querySelector('.now-reason').textContent")
-                #expect((reason as? String)?.contains("above") == true, "\(reason ?? "")")
-                // The model's expected range for the next reading is drawn as a band along the line.
+                let reason = Browser.element(".alarm-reason, .past-reason, .now-reason", saying: "higher than")
+                try await browser.wait(until: reason)
+                // The usual range is drawn as a band along the line.
                 try post(node, "pump", (652..<660).map(usual))
                 try await browser.wait(until: "Number(document.querySelector('.metric-panel').dataset.band) > 0")
+                _ = try node.waitForLedger { $0.pending == 0 }
                 try await browser.reload()
-                try await browser.wait(until: "document.querySelector('.episode .episode-reason')")
-                let told = try await browser.value(of: "document.querySelector('.episode-reason').textContent")
-                #expect((told as? String)?.contains("above") == true, "\(told ?? "")")
+                try await browser.click(".past-events summary")
+                try await browser.wait(until: "\(reason) && document.querySelector('[data-loading=false]')")
                 #expect(
                     try await browser.value(of: "Number(document.querySelector('.metric-panel').dataset.anomalies)")
                         as? Int == 1)
-                _ = try await browser.value(of: "location.hash = '#/anomalies'; 0")
+                _ = try await browser.value(of: "location.hash = '#/anomalies?show=events'; 0")
                 try await browser.wait(until: "document.querySelector('.anomalies-page .where')?.innerText === 'pump'")
                 #expect(browser.complaints == [])
             }

@@ -43,6 +43,14 @@ export class Gestures {
     return this.#pointers.size > 0;
   }
 
+  /**
+   * Whether the pointer has moved since it was pressed.
+   * @param {MouseEvent} event
+   */
+  wasDrag(event) {
+    return Math.abs(event.clientX - this.#startedAt) >= CHOSEN_PIXELS_MIN;
+  }
+
   /** @param {number} x */
   #share(x) {
     const { left, width } = this.#plot();
@@ -96,7 +104,7 @@ export class Gestures {
 
   /** @param {PointerEvent} event */
   #up(event) {
-    const isChosen = this.#mode === "choose" && Math.abs(event.clientX - this.#startedAt) >= CHOSEN_PIXELS_MIN;
+    const isChosen = this.#mode === "choose" && this.wasDrag(event);
     const [from, to] = [this.#share(this.#startedAt), this.#share(event.clientX)].sort((one, other) => one - other);
     this.#drop(event);
     if (isChosen) this.#listener.choose(from, to);

@@ -1,7 +1,9 @@
-// The chart of one metric over a time range: its values, the expected band, and anomalies with their reasons.
+// The chart of one metric over a time range: its values, usual range and limits, and anomalies with their reasons.
+// Each metric has a chart of its own, so colour never identifies a metric and only marks what is wrong.
 
-import { moment, number } from "../parts/format.js";
-import { faded, palette } from "../parts/theme.js";
+import { moment, withUnit } from "../parts/format.js";
+import { palette } from "../parts/theme.js";
+import { boundsOf, guides } from "./guides.js";
 import { marked } from "./marks.js";
 import { ticks } from "./ticks.js";
 import { drawable, valueScale } from "./value-scale.js";
@@ -18,34 +20,40 @@ const TICK_ROOM = 5.5;
 const MARGIN = 0.08;
 /** Minimum distance between anomaly marks, in rem. */
 const MARK_ROOM = 0.9;
+/** The value axis grows by at most this many times the span of the values to show a limit or the usual range. */
+const REACH = 10;
+/** Characters of a unit that fit beside each tick. A longer unit becomes the title of the axis. */
+const TICK_UNIT_MAX = 5;
 
 export class TimeChart {
   #canvas;
   /** @type {LineChart | null} */
   #chart = null;
-  #from = 0;
-  #to = 1;
-  /** @type {{points: ChartPoint[], band: BandPoint[], reasonAt: (x: number) => string}} */
-  #series = { points: [], band: [], reasonAt: () => "" };
-  #colourIndex;
+  /** @type {ChartView} */
+  #view = { from: 0, to: 1, points: [], usual: [], limits: [], unit: "", reasonAt: () => "" };
 
-  /** @param {HTMLCanvasElement} canvas @param {number} colourIndex */
-  constructor(canvas, colourIndex) {
+  /** @param {HTMLCanvasElement} canvas */
+  constructor(canvas) {
     this.#canvas = canvas;
-    this.#colourIndex = colourIndex;
+  }
+
+  /** @param {ChartView} view */
+  show(view) {
+    if (view.unit !== this.#view.unit) this.clear();
+    this.#view = { ...view, points: view.points.map((point) => ({ ...point, y: drawable(point.y) })) };
+    this.#draw();
   }
 
   /**
-   * @param {ChartPoint[]} points oldest first, x in ms
-   * @param {BandPoint[]} band where values were expected
-   * @param {(x: number) => string} reasonAt returns the reason for the anomaly at a time
-   * @param {number} from
-   * @param {number} to
+   * Returns the value at a height in the window, rounded to about a hundredth of the axis, or null outside the plot.
+   * @param {number} clientY
    */
-  show(points, band, reasonAt, from, to) {
-    this.#series = { points: points.map((point) => ({ ...point, y: drawable(point.y) })), band, reasonAt };
-    [this.#from, this.#to] = [from, to];
-    this.#draw();
+  valueAt(clientY) {
+    const axis = this.#chart?.scales.y;
+    const value = axis?.getValueForPixel(clientY - this.#canvas.getBoundingClientRect().top);
+    if (!axis || value === undefined || value < axis.min || value > axis.max) return null;
+    const step = 10 ** Math.round(Math.log10((axis.max - axis.min) / 100));
+    return Number((Math.round(value / step) * step).toPrecision(12));
   }
 
   get plot() {
@@ -63,11 +71,11 @@ export class TimeChart {
     const datasets = this.#datasets();
     const scale = this.#valueScale();
     if (!this.#chart) {
-      this.#chart = new globalThis.Chart(this.#canvas, { type: "line", data: { datasets }, options: this.#options(scale) });
+      this.#chart = new globalThis.Chart(this.#canvas, { type: "line", data: { datasets }, options: this.#options(scale), plugins: [guides(() => this.#view)] });
       return;
     }
     this.#chart.data.datasets = datasets;
-    Object.assign(this.#chart.options.scales?.x ?? {}, { min: this.#from, max: this.#to });
+    Object.assign(this.#chart.options.scales?.x ?? {}, { min: this.#view.from, max: this.#view.to });
     Object.assign(this.#chart.options.scales?.y ?? {}, scale);
     this.#chart.update("none");
   }
@@ -75,15 +83,16 @@ export class TimeChart {
   /** @returns {LineDataset[]} */
   #datasets() {
     const colours = palette();
-    const colour = colours.series[this.#colourIndex];
-    const { points, band } = this.#series;
+    const colour = colours.accent;
+    const { points } = this.#view;
     const rem = colours.rem;
     return [
       {
         label: "value",
-        data: withGaps(points, this.#to - this.#from),
+        data: withGaps(points, this.#view.to - this.#view.from),
         borderColor: colour,
-        borderWidth: rem * 0.11,
+        borderWidth: rem * 0.1,
+        borderJoinStyle: "round",
         // A point between two gaps has no line, so it is drawn as a dot.
         pointRadius: (point) => (isAlone(point) ? rem * 0.14 : 0),
         pointHitRadius: 6,
@@ -106,36 +115,34 @@ export class TimeChart {
         pointBorderWidth: rem * 0.1,
         order: 0,
       },
-      { ...bandLine(band, "low"), order: 3 },
-      { ...bandLine(band, "high"), fill: "-1", backgroundColor: faded(colour, 0.14), order: 2 },
     ];
   }
 
   /** @param {number} rem */
   #marks(rem) {
-    const apart = ((this.#to - this.#from) * rem * MARK_ROOM) / Math.max(1, this.plot.width);
-    const { points } = this.#series;
-    const marks = marked(points, apart);
+    const apart = ((this.#view.to - this.#view.from) * rem * MARK_ROOM) / Math.max(1, this.plot.width);
+    const { points } = this.#view;
+    // The coloured line shows how long an anomaly lasts, so only its first reading gets a mark.
+    const marks = marked(points.map(({ x, isAnomaly }, place) => ({ x, isAnomaly: isAnomaly && !points[place - 1]?.isAnomaly })), apart);
     return points.filter((_, place) => marks[place]);
   }
 
-  /** Fits the visible values and the expected band. A very wide band is clipped so that the line is not flattened. */
+  /** Fits the visible values and, unless that would flatten the line, the usual range and the limits. */
   #valueScale() {
     let low = Infinity;
     let high = -Infinity;
-    for (const { x, y } of this.#series.points) {
-      if (x < this.#from || x > this.#to) continue;
+    for (const { x, y } of this.#view.points) {
+      if (x < this.#view.from || x > this.#view.to) continue;
       if (y < low) low = y;
       if (y > high) high = y;
     }
-    if (low > high) return { min: 0, max: 1 };
-    const { span } = valueScale(low, high, 0);
-    const [lowest, highest] = [low - span, high + span];
-    for (const band of this.#series.band) {
-      if (band.x < this.#from || band.x > this.#to || band.low === null || band.high === null) continue;
-      low = Math.min(low, Math.max(band.low, lowest));
-      high = Math.max(high, Math.min(band.high, highest));
+    const reach = REACH * valueScale(low, high, 0).span;
+    const [lowest, highest] = low > high ? [-Infinity, Infinity] : [low - reach, high + reach];
+    const { usual, limits } = this.#view;
+    for (const value of [...usual.flatMap((one) => [one.low, one.high]), ...boundsOf(limits).map((one) => one.value)].map(drawable)) {
+      if (value >= lowest && value <= highest) [low, high] = [Math.min(low, value), Math.max(high, value)];
     }
+    if (low > high) return { min: 0, max: 1 };
     const { min, max } = valueScale(low, high, MARGIN);
     return { min, max };
   }
@@ -144,6 +151,8 @@ export class TimeChart {
   #options(scale) {
     const colours = palette();
     const font = { size: colours.rem * 0.74, family: "system-ui, sans-serif" };
+    const { unit } = this.#view;
+    const isUnitLong = unit.length > TICK_UNIT_MAX;
     return {
       animation: false,
       responsive: true,
@@ -154,8 +163,8 @@ export class TimeChart {
       scales: {
         x: {
           type: "linear",
-          min: this.#from,
-          max: this.#to,
+          min: this.#view.from,
+          max: this.#view.to,
           grid: { color: colours.line, drawBorder: false, tickLength: 0 },
           ticks: { color: colours.quiet, font, maxRotation: 0, autoSkip: false, padding: 6, callback: (value) => this.#label(Number(value)) },
           afterBuildTicks: (axis) => this.#mark(axis),
@@ -163,17 +172,18 @@ export class TimeChart {
         y: {
           ...scale,
           grid: { color: colours.line, drawBorder: false, tickLength: 0 },
-          ticks: { color: colours.quiet, font, maxTicksLimit: 6, padding: 8, includeBounds: false, callback: (value) => number(value) },
+          ticks: { color: colours.quiet, font, maxTicksLimit: 8, padding: 8, includeBounds: false, callback: (value) => withUnit(Number(value), isUnitLong ? "" : unit) },
+          title: { display: isUnitLong, text: unit, color: colours.quiet, font },
           // A common minimum width keeps the time axes of stacked charts aligned.
           afterFit: (axis) => {
-            axis.width = Math.max(axis.width, colours.rem * 3.6);
+            axis.width = Math.max(axis.width, colours.rem * 4);
           },
         },
       },
       plugins: {
         legend: { display: false },
         tooltip: {
-          filter: (item) => item.dataset.label === "value" || item.dataset.label === "anomaly",
+          filter: (item) => item.dataset.label === "value" && item.parsed.y !== null,
           displayColors: false,
           callbacks: { title: (items) => (items.length ? moment(items[0].parsed.x) : ""), label: (item) => this.#tip(item) },
         },
@@ -192,32 +202,21 @@ export class TimeChart {
   /** @param {import("chart.js").Scale} axis */
   #mark(axis) {
     const most = Math.max(2, Math.floor(axis.width / (palette().rem * TICK_ROOM)));
-    this.#ticks = ticks(this.#from, this.#to, most);
+    this.#ticks = ticks(this.#view.from, this.#view.to, most);
     axis.ticks = this.#ticks.values.map((value) => ({ value }));
   }
 
   /** @param {import("chart.js").TooltipItem<"line">} item */
   #tip(item) {
-    if (item.dataset.label !== "anomaly") return number(item.parsed.y);
-    const reason = this.#series.reasonAt(item.parsed.x);
-    return reason ? `anomaly: ${reason}` : "anomaly";
+    const { x, y } = item.parsed;
+    const { usual, unit, reasonAt } = this.#view;
+    const ranges = usual.filter((one) => one.from <= x && x < one.to).map((one) => `usually ${withUnit(one.low, "")} to ${withUnit(one.high, unit)}`);
+    return [withUnit(y, unit), ...ranges, ...(/** @type {LinePoint} */ (item.raw).isAnomaly ? [reasonAt(x) || "unusual"] : [])];
   }
 }
 
 /** @param {import("chart.js").PointElement & {raw?: LinePoint}} end Chart.js sets `raw` on the ends of a segment */
 const isAnomalous = (end) => end.raw?.isAnomaly;
-
-/** @param {BandPoint[]} band @param {"low" | "high"} side */
-function bandLine(band, side) {
-  return {
-    label: side,
-    data: band.map((one) => ({ x: one.x, y: one[side] })),
-    borderWidth: 0,
-    pointRadius: 0,
-    pointHitRadius: 0,
-    spanGaps: false,
-  };
-}
 
 /** @param {{dataset: {data: unknown[]}, dataIndex: number}} context */
 function isAlone({ dataset, dataIndex }) {

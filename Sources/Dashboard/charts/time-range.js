@@ -13,11 +13,29 @@ export const PRESETS = [
   ["30 d", 30 * DAY],
 ];
 const SHORTEST = 5000;
-const LONGEST = 31 * DAY;
+export const LONGEST = 31 * DAY;
 /** Nodes accept no timestamps before 2000. */
 const EARLIEST = Date.UTC(2000, 0, 1);
 /** The range extends this fraction past the present, so that the newest point is visible. */
 const AHEAD_SHARE = 0.02;
+
+/**
+ * Returns a preset's name in an address, such as `7d`.
+ * @param {string} text
+ */
+const keyOf = (text) => text.replace(" ", "");
+
+/**
+ * Returns the length of the shortest preset that covers `length`, or of the longest.
+ * @param {number} length
+ */
+export const presetFor = (length) => (PRESETS.find((one) => one[1] >= length) ?? PRESETS[PRESETS.length - 1])[1];
+
+/**
+ * Reads epoch milliseconds or an RFC 3339 time.
+ * @param {string | null} text
+ */
+const instant = (text) => (/^[\d.]+$/.test(text ?? "") ? Number(text) : Date.parse(text ?? ""));
 
 export class TimeRange {
   from = 0;
@@ -29,12 +47,35 @@ export class TimeRange {
 
   /** @param {number} now @param {number} from @param {number} to */
   constructor(now, from, to) {
-    if (from >= EARLIEST && to <= now + LONGEST && to - from >= SHORTEST) {
-      this.following = null;
-      this.#set(from, to, now);
-    } else {
-      this.follow(this.#preset, now);
-    }
+    if (!this.fix(from, to, now)) this.reset(now);
+  }
+
+  /**
+   * @param {number} from @param {number} to @param {number} now
+   * @returns {boolean} whether the times are a usable range
+   */
+  fix(from, to, now) {
+    if (!(from >= EARLIEST && to <= now + LONGEST && to - from >= SHORTEST)) return false;
+    this.following = null;
+    this.#set(from, to, now);
+    return true;
+  }
+
+  /** The range as parameters of an address. A fixed range keeps the preset that a reset goes back to. */
+  get query() {
+    const isFixed = this.following === null;
+    const range = keyOf(PRESETS.find((one) => one[1] === this.#preset)?.[0] ?? "");
+    return { range, from: isFixed ? String(this.from) : "", to: isFixed ? String(this.to) : "" };
+  }
+
+  /**
+   * @param {URLSearchParams} query @param {number} now
+   * @returns {boolean} whether the address names a range
+   */
+  read(query, now) {
+    const preset = PRESETS.find(([text]) => keyOf(text) === query.get("range"));
+    if (preset) this.follow(preset[1], now);
+    return this.fix(instant(query.get("from")), instant(query.get("to")), now) || preset !== undefined;
   }
 
   /** @param {number} now */
@@ -56,7 +97,7 @@ export class TimeRange {
   tick(now) {
     if (this.following === null) return false;
     this.to = now + this.following * AHEAD_SHARE;
-    this.from = this.to - this.following;
+    this.from = now - this.following;
     return true;
   }
 
@@ -87,7 +128,7 @@ export class TimeRange {
   /** @param {number} from @param {number} to @param {number} now */
   #set(from, to, now) {
     const length = Math.min(LONGEST, Math.max(SHORTEST, to - from));
-    this.to = Math.min(to, now + length * AHEAD_SHARE);
-    this.from = this.to - length;
+    this.to = Math.round(Math.min(to, now + length * AHEAD_SHARE));
+    this.from = this.to - Math.round(length);
   }
 }

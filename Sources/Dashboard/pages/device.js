@@ -1,197 +1,184 @@
-// The page of one device: its details, and a chart for each metric over a shared time range.
+// The page of one device: its alarms, and a chart for each metric over a shared time range.
 
-import { PRESETS, TimeRange } from "../charts/time-range.js";
+import { DeviceAlarms } from "../device/device-alarms.js";
+import { button } from "../device/editor.js";
+import { exportReadings } from "../device/export.js";
+import { DeviceHead } from "../device/head.js";
+import { Limits } from "../device/limits.js";
+import { MetricList } from "../device/metric-list.js";
+import { PastEvents } from "../device/past-events.js";
+import { RangeBar } from "../device/range-bar.js";
+import { alarms } from "../live/alarms.js";
 import * as api from "../live/api.js";
-import { childrenOf, element, mark, say } from "../parts/dom.js";
-import { count, moment, span } from "../parts/format.js";
+import { names } from "../live/names.js";
+import { may, onSessionChange } from "../live/session.js";
+import { currentQuery, setQuery } from "../parts/address.js";
+import { element, say } from "../parts/dom.js";
+import { counted, moment } from "../parts/format.js";
 import { refusal } from "../parts/refused.js";
-import { MetricPanel } from "./metric-panel.js";
 
-const LOAD_AFTER_MILLISECONDS = 200;
-const ABOUT_EVERY_MILLISECONDS = 10000;
-/** Maximum number of metrics shown. */
-const PANELS_MAX = 60;
+const ASK_EVERY_MILLISECONDS = 10000;
 /** A live chart is redrawn after it has moved by this fraction of its range, which is a pixel or two. */
 const MOVED_SHARE = 0.001;
+/** The page opens on the last day, or on less if the device's readings are younger. */
+const OPENING_MILLISECONDS = 86400000;
+const PROBE_POINTS = 50;
+/** The opening range is this many times as long as the oldest alarm, to show what came before. */
+const ALARM_ROOM = 1.2;
 
 export class DevicePage {
   element;
-  title;
-  #site;
-  #id;
-  #range;
-  #drawnTo = 0;
-  /** @type {Map<string, MetricPanel>} */
-  #panels = new Map();
-  #part;
-  #loadTimer = 0;
+  /** @type {DeviceContext} */
+  #context;
+  #head;
+  #bar;
+  /** @type {MetricList} */
+  #metrics;
+  #past;
+  #alarms;
+  #part = {
+    refused: element("p.notice", { hidden: true }),
+    stale: element("p.notice", { hidden: true }),
+    none: element("p.quiet", { text: "asking…" }),
+    stored: element("p.hint"),
+  };
   /** @type {StoredDevice | null} */
-  #about = null;
+  #stored = null;
+  #askAt = Infinity;
+  #hasNews = false;
+  #drawnTo = 0;
   #isDisposed = false;
-  #aboutAt = -Infinity;
-  #stop;
+  #stops;
 
   /** @param {Site} site @param {URLSearchParams} query @param {string} id */
   constructor(site, query, id) {
-    this.#site = site;
-    this.#id = id;
-    this.title = id;
-    this.#range = new TimeRange(site.feed.now, Number(query.get("from") ?? NaN), Number(query.get("to") ?? NaN));
-    this.#part = {
-      state: element("span.state", { text: " " }),
-      about: element("p.about", { text: " " }),
-      panels: element("div.panels"),
-      where: element("span.where-now", { text: " " }),
-      none: element("p.quiet", { text: "asking…" }),
-      refused: element("p.notice", { hidden: true }),
-      presets: element("div.segments", { role: "group", "aria-label": "Range of time" }, ...PRESETS.map(([text, length]) => element("button.segment", { type: "button", text, data: { length }, on: { click: () => this.#follow(length) } }))),
-    };
-    this.element = element(
-      "div.device-page",
-      {},
-      element("header.device-head", {}, element("h1.device-name", { text: id }), this.#part.state, this.#part.about),
-      this.#part.refused,
-      element(
-        "div.range",
-        {},
-        this.#part.presets,
-        element("div.steps", { role: "group", "aria-label": "Move and zoom" }, this.#step("‹", "Earlier", () => this.#moved.pan(-0.5)), this.#step("›", "Later", () => this.#moved.pan(0.5)), this.#step("+", "Zoom in", () => this.#moved.zoom(0.5, 0.5)), this.#step("−", "Zoom out", () => this.#moved.zoom(2, 0.5))),
-        this.#part.where,
-      ),
-      this.#part.none,
-      this.#part.panels,
-      element("p.hint", { text: "Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0." }),
-    );
-    this.#stop = site.onEpisodes((episodes) => this.#takeEpisodes(episodes));
+    this.#bar = new RangeBar(site.feed, query, { moved: () => this.#metrics.charts.forEach((chart) => chart.draw()), settled: () => this.#load() });
+    const limits = new Limits(id, () => this.#metrics.arrange());
+    this.#context = { site, id, range: this.#bar.range, moved: this.#bar.moved, limits, choose: (type) => this.#metrics.choose(type) };
+    this.#metrics = new MetricList(this.#context, query);
+    this.#head = new DeviceHead(this.#context, this.#metrics.types);
+    this.#past = new PastEvents(this.#context);
+    this.#alarms = new DeviceAlarms(this.#context, (current) => {
+      this.#metrics.takeAlarms(current);
+      this.#past.show(current);
+    });
+    this.#bar.element.append(this.#metrics.finder, button("export", "Export", () => exportReadings(this.#context, this.#metrics.found)), this.#bar.editor.element);
+    const { refused, stale, none, stored } = this.#part;
+    const hint = element("p.hint", { text: "Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0." });
+    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#alarms.element, this.#bar.element, this.#past.element, none, this.#metrics.element, hint, stored);
+    // A hidden tab receives no readings, so its charts have a gap when it returns.
+    const returned = () => document.visibilityState === "visible" && this.#load();
+    document.addEventListener("visibilitychange", returned);
+    this.#stops = [
+      () => document.removeEventListener("visibilitychange", returned),
+      site.onEpisodes((episodes) => (this.#hasNews ||= episodes.some((episode) => episode.device_id === id))),
+      alarms.onChange(() => this.#alarms.ask()),
+      names.onChange(() => this.#showNames()),
+      onSessionChange(() => this.#showNames()),
+    ];
   }
 
-  /** @param {string} text @param {string} name @param {() => void} action */
-  #step(text, name, action) {
-    return element("button.button.small", { type: "button", text, "aria-label": name, title: name, on: { click: action } });
+  get title() {
+    return names.device(this.#context.id);
   }
 
-  /** @type {GestureListener} */
-  #moved = {
-    zoom: (factor, at) => this.#change(() => this.#range.zoom(factor, at, this.#site.feed.now)),
-    pan: (share) => this.#change(() => this.#range.pan(share, this.#site.feed.now)),
-    choose: (from, to) => this.#change(() => this.#range.choose(from, to, this.#site.feed.now)),
-    reset: () => this.#change(() => this.#range.reset(this.#site.feed.now)),
-  };
-
-  /** @param {number} length */
-  #follow(length) {
-    this.#change(() => this.#range.follow(length, this.#site.feed.now));
+  async show() {
+    const { site, id } = this.#context;
+    this.#metrics.add(site.history.types(id));
+    this.#showNames();
+    this.changed();
+    if (this.#bar.isChosen) this.#metrics.start();
+    await this.#ask();
+    if (!this.#bar.isChosen) this.#bar.suggest(await this.#openingLength());
+    if (this.#isDisposed) return;
+    this.#metrics.start();
+    this.#past.load();
+    if (currentQuery().get("edit") === "limit" && may("operate")) this.#metrics.editLimit();
+    setQuery({ edit: "" });
   }
 
-  /** @param {() => void} change */
-  #change(change) {
-    change();
-    this.#showRange();
-    for (const panel of this.#panels.values()) panel.draw();
-    clearTimeout(this.#loadTimer);
-    this.#loadTimer = setTimeout(() => this.#load(), LOAD_AFTER_MILLISECONDS);
+  /** Returns how far back the charts must reach to show the alarms' start and the device's recent readings. */
+  async #openingLength() {
+    const { site, id } = this.#context;
+    const now = site.feed.now;
+    const [type] = this.#metrics.found;
+    const [oldest] = type ? await api.history(id, type, now - OPENING_MILLISECONDS, now, PROBE_POINTS).catch(() => []) : [];
+    const last = site.fleet.get(id)?.time ?? Date.parse(this.#stored?.last_heard ?? "");
+    const ages = [last, ...this.#alarms.current.map((alarm) => Date.parse(alarm.start))].map((time) => (now - time) * ALARM_ROOM || 0);
+    return Math.max(oldest ? Math.min(OPENING_MILLISECONDS, now - Date.parse(oldest.timestamp)) : 0, ...ages);
   }
 
   #load() {
-    for (const panel of this.#panels.values()) panel.load();
+    this.#context.range.tick(this.#context.site.feed.now);
+    for (const chart of this.#metrics.charts) chart.load();
+    this.#past.load();
   }
 
-  show() {
-    this.#showRange();
-    this.#ensure(this.#site.history.types(this.#id));
-    this.changed();
-    this.#ask();
+  async #ask() {
+    this.#askAt = Infinity;
+    await Promise.all([this.#alarms.ask(), this.#askStored(), this.#context.limits.refresh()]);
+    this.#askAt = performance.now() + ASK_EVERY_MILLISECONDS;
   }
 
   /** Loads the stored details: first contact, number of readings, and metric types, which an inactive device needs. */
-  async #ask() {
-    this.#aboutAt = performance.now();
-    let about = null;
+  async #askStored() {
+    const { id } = this.#context;
     let refused = null;
     let trouble = "It sent nothing yet.";
     try {
-      about = await api.device(this.#id);
-      refused = about.rejected ?? null;
+      this.#stored = await api.device(id);
+      refused = this.#stored.rejected ?? null;
     } catch (error) {
-      if (error.status === 404) [refused] = await api.rejected({ device: this.#id }).catch(() => []);
+      if (error.status === 404) [refused] = await api.rejected({ device: id }).catch(() => []);
       const unknown = refused ? "Nothing of it was accepted yet." : "There is no such device.";
       trouble = error.status === 404 ? unknown : `Not known: ${error.message}.`;
     }
     if (this.#isDisposed) return;
     this.#part.refused.hidden = !refused;
     if (refused) say(this.#part.refused, refusal(refused));
-    this.#about = about ?? this.#about;
-    if (about && Array.isArray(about.types)) this.#ensure(about.types.filter((type) => typeof type === "string"));
     say(this.#part.none, trouble);
-    this.#showAbout();
+    const stored = this.#stored;
+    if (stored && Array.isArray(stored.types)) {
+      this.#metrics.add(stored.types.filter((type) => typeof type === "string"));
+      say(this.#part.stored, `Known since ${moment(Date.parse(stored.first_seen))}; ${counted(stored.readings, "reading")} stored.`);
+    }
+    this.changed();
+  }
+
+  #showNames() {
+    this.#head.showNames();
+    this.#alarms.show();
   }
 
   changed() {
-    const device = this.#site.fleet.get(this.#id);
-    if (device) {
-      this.#ensure([...device.metrics.keys()]);
-      for (const [type, panel] of this.#panels) panel.show(device.metrics.get(type));
-    }
-    this.#showAbout();
-  }
-
-  /** @param {string[]} types */
-  #ensure(types) {
-    for (const type of types) {
-      if (this.#panels.has(type) || this.#panels.size >= PANELS_MAX) continue;
-      const panel = new MetricPanel(this.#site, this.#id, type, this.#range, this.#moved);
-      this.#panels.set(type, panel);
-      const next = [...this.#panels.keys()].filter((other) => other > type).sort()[0];
-      this.#part.panels.insertBefore(panel.element, this.#panels.get(next)?.element ?? null);
-      panel.load();
-    }
-    this.#part.none.hidden = this.#panels.size > 0;
-  }
-
-  #showAbout() {
-    const device = this.#site.fleet.get(this.#id);
-    const state = !device ? (this.#about?.state === "hidden" ? "hidden" : this.#site.isKnown ? "not active" : "…") : device.isSilent ? "silent" : device.isAnomalous ? "anomaly" : "online";
-    say(this.#part.state, state);
-    mark(this.#part.state, "state", state);
-    const parts = [];
-    if (device) parts.push(`measured ${span(Math.max(0, this.#site.feed.now - device.time))} ago`);
-    if (this.#about) {
-      if (!device) parts.push(`last heard ${moment(Date.parse(this.#about.last_heard))}`);
-      parts.push(`known since ${moment(Date.parse(this.#about.first_seen))}`, `${count(this.#about.readings)} readings stored`);
-    }
-    say(this.#part.about, parts.join(" · ") || " ");
-  }
-
-  #showRange() {
-    const { from, to, following } = this.#range;
-    for (const button of childrenOf(this.#part.presets)) button.setAttribute("aria-pressed", String(Number(button.dataset.length) === following));
-    say(this.#part.where, following === null ? `${moment(from)} – ${moment(Math.min(to, this.#site.feed.now))}` : "live");
-  }
-
-  /** @param {Episode[]} episodes */
-  #takeEpisodes(episodes) {
-    for (const episode of episodes) {
-      if (episode.device_id === this.#id) this.#panels.get(episode.type)?.takeEpisode(episode);
-    }
+    this.#metrics.add(this.#context.site.fleet.get(this.#context.id)?.metrics.keys() ?? []);
+    this.#metrics.showValues();
+    this.#part.none.hidden = this.#metrics.types.size > 0;
+    this.#head.showState(this.#stored);
   }
 
   tick() {
-    if (this.#range.tick(this.#site.feed.now) && Math.abs(this.#range.to - this.#drawnTo) >= MOVED_SHARE * (this.#range.following ?? 0)) {
-      this.#drawnTo = this.#range.to;
-      for (const panel of this.#panels.values()) if (!panel.isBusy) panel.draw();
-    }
-    if (performance.now() - this.#aboutAt >= ABOUT_EVERY_MILLISECONDS) this.#ask();
-    this.#showAbout();
+    const { site, range, limits } = this.#context;
+    const hasMoved = range.tick(site.feed.now) && Math.abs(range.to - this.#drawnTo) >= MOVED_SHARE * (range.following ?? 0);
+    if (hasMoved) this.#drawnTo = range.to;
+    for (const chart of this.#metrics.charts) chart.tick(hasMoved);
+    const isDue = performance.now() >= this.#askAt;
+    if (isDue) this.#ask();
+    if (isDue || this.#hasNews) this.#past.load();
+    this.#hasNews = false;
+    this.#head.showState(this.#stored);
+    const trouble = alarms.trouble || limits.trouble;
+    this.#part.stale.hidden = !trouble;
+    say(this.#part.stale, trouble && `${alarms.trouble ? "Alarms" : "Limits"} may be missing or out of date: ${trouble}.`);
   }
 
   redraw() {
-    for (const panel of this.#panels.values()) panel.redraw();
+    for (const chart of this.#metrics.charts) chart.redraw();
   }
 
   dispose() {
     this.#isDisposed = true;
-    clearTimeout(this.#loadTimer);
-    this.#stop();
-    for (const panel of this.#panels.values()) panel.dispose();
+    for (const stop of this.#stops) stop();
+    for (const part of [this.#bar, this.#metrics, this.#alarms]) part.dispose();
   }
 }

@@ -6,7 +6,7 @@ import { element } from "./dom.js";
 const KEPT_MILLISECONDS = 60000;
 
 /** @param {Blob} file @param {string} name */
-export function saveFile(file, name) {
+export function download(file, name) {
   const address = URL.createObjectURL(file);
   element("a", { href: address, download: name }).click();
   setTimeout(() => URL.revokeObjectURL(address), KEPT_MILLISECONDS);

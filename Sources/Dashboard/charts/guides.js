@@ -1,0 +1,78 @@
+// Draws what a chart's line is compared with: the usual range behind it and the limits in front of it.
+
+import { withUnit } from "../parts/format.js";
+import { faded, palette } from "../parts/theme.js";
+import { drawable } from "./value-scale.js";
+
+/** The usual range of a constant value is drawn this many pixels high. */
+const BAND_PIXELS_MIN = 3;
+const LABEL_PADDING = 4;
+
+/** @param {Bounds[]} limits @returns {{value: number, side: string}[]} */
+export function boundsOf(limits) {
+  return limits.flatMap(({ low, high }) => [...(high === null ? [] : [{ value: high, side: "above" }]), ...(low === null ? [] : [{ value: low, side: "below" }])]);
+}
+
+/** @param {() => ChartView} view @returns {import("chart.js").Plugin<"line">} */
+export function guides(view) {
+  return { id: "guides", beforeDatasetsDraw: (chart) => drawUsual(chart, view()), afterDatasetsDraw: (chart) => drawLimits(chart, view()) };
+}
+
+/**
+ * Returns the pixel of a value, or that of the nearer end of the axis.
+ * @param {import("chart.js").Scale} axis
+ * @param {number} value
+ */
+const pixel = (axis, value) => Math.round(axis.getPixelForValue(Math.min(axis.max, Math.max(axis.min, drawable(value)))));
+
+/** @param {import("chart.js").Chart} chart @param {ChartView} view */
+function drawUsual({ ctx, scales: { x, y } }, { usual }) {
+  ctx.save();
+  // One path for all ranges, so that overlaps are not darker.
+  ctx.beginPath();
+  for (const { from, to, low, high } of usual) {
+    if (low > y.max || high < y.min) continue;
+    const height = Math.max(BAND_PIXELS_MIN, pixel(y, low) - pixel(y, high));
+    ctx.rect(pixel(x, from), (pixel(y, low) + pixel(y, high) - height) / 2, pixel(x, to) - pixel(x, from), height);
+  }
+  ctx.fillStyle = faded(palette().accent, 0.14);
+  ctx.fill();
+  ctx.restore();
+}
+
+/**
+ * A limit beyond the axis gets no line, only a label with an arrow.
+ * @param {import("chart.js").Chart} chart
+ * @param {ChartView} view
+ */
+function drawLimits({ ctx, chartArea, scales: { y } }, { limits, unit }) {
+  const { alarm, surface, rem } = palette();
+  ctx.save();
+  ctx.font = `${rem * 0.74}px system-ui, sans-serif`;
+  ctx.textBaseline = "middle";
+  ctx.textAlign = "left";
+  ctx.strokeStyle = alarm;
+  ctx.lineWidth = 1;
+  ctx.setLineDash([6, 4]);
+  const bounds = boundsOf(limits).sort((one, other) => other.value - one.value);
+  ctx.beginPath();
+  for (const { value } of bounds) {
+    if (value < y.min || value > y.max) continue;
+    ctx.moveTo(chartArea.left, pixel(y, value) + 0.5);
+    ctx.lineTo(chartArea.right, pixel(y, value) + 0.5);
+  }
+  ctx.stroke();
+  let last = { right: 0, level: -Infinity };
+  for (const { value, side } of bounds) {
+    const text = `${value > y.max ? "↑ " : value < y.min ? "↓ " : ""}warn ${side} ${withUnit(value, unit)}`;
+    const level = pixel(y, value);
+    const left = (level - last.level < rem ? last.right : chartArea.left) + rem;
+    const width = ctx.measureText(text).width + 2 * LABEL_PADDING;
+    ctx.fillStyle = surface;
+    ctx.fillRect(left, level - rem / 2, width, rem);
+    ctx.fillStyle = alarm;
+    ctx.fillText(text, left + LABEL_PADDING, level + 1);
+    last = { right: left + width, level };
+  }
+  ctx.restore();
+}

@@ -1,0 +1,89 @@
+// The forms that name a device or a metric, and the one that makes a device learn again.
+
+import { names } from "../live/names.js";
+import { element } from "../parts/dom.js";
+import { isolated } from "../parts/format.js";
+import { tell } from "../parts/notice.js";
+import { button, field, input, mistake, select } from "./editor.js";
+import { relearn } from "./requests.js";
+
+const UNITS = ["°C", "°F", "%", "bar", "hPa", "l", "l/min", "m³", "m³/h", "kg", "V", "A", "kW", "kWh", "rpm", "mm/s", "ppm"];
+let listsCount = 0;
+
+/** @param {HTMLInputElement} control @param {string[]} values */
+function suggestions(control, values) {
+  const id = `suggestions-${++listsCount}`;
+  control.setAttribute("list", id);
+  return element("datalist", { id }, ...values.map((value) => element("option", { value })));
+}
+
+/**
+ * Returns only the edited fields, so that a colleague's change to another one stays.
+ * @param {HTMLInputElement[]} controls
+ */
+const patchOf = (controls) => Object.fromEntries(controls.filter((one) => one.value !== one.defaultValue).map((one) => [one.name, one.value.trim() || null]));
+
+/** @param {Map<string, string>} before @param {HTMLInputElement[][]} rows the fields for each label's key and value */
+function labelsPatch(before, rows) {
+  /** @type {Map<string, string>} */
+  const after = new Map();
+  for (const row of rows) {
+    const [key, value] = row.map((control) => control.value.trim());
+    if (!key && !value) continue;
+    if (!key || !value) throw mistake(row[key ? 1 : 0], "fill in both label and value, or empty both to remove the label");
+    if (after.has(key)) throw mistake(row[0], `use the label ${isolated(key)} only once`);
+    after.set(key, value);
+  }
+  const changed = [...before.keys(), ...after.keys()].filter((key) => before.get(key) !== after.get(key));
+  return Object.fromEntries(changed.map((key) => [key, after.get(key) ?? null]));
+}
+
+/** @param {string} id */
+export function deviceForm(id) {
+  const name = input("name", names.device(id) === id ? "" : names.device(id), { placeholder: id });
+  const place = input("place", names.place(id));
+  const labels = new Map(Object.entries(names.labels(id)));
+  /** @type {HTMLInputElement[][]} */
+  const rows = [];
+  const labelRow = ([key, value] = ["", ""]) => {
+    const row = [input("label", key, { size: "9" }), input("label-value", value, { size: "9" })];
+    rows.push(row);
+    return element("div.editor-pair", {}, field("Label", row[0]), field("Value", row[1]));
+  };
+  const more = button("add-label", "Add label", () => {
+    more.before(labelRow());
+    rows[rows.length - 1][0].focus();
+  });
+  const hint = element("p.editor-hint", { text: "A slash puts one place inside another: Hall 1/Line 2. Empty a field to remove it." });
+  return {
+    title: "Name, place and labels",
+    fields: [field("Name", name), field("Place", place), suggestions(place, names.places()), ...[...labels].map(labelRow), more, hint],
+    save: () => names.setDevice(id, { ...patchOf([name, place]), labels: labelsPatch(labels, rows) }),
+  };
+}
+
+/** @param {string} id @param {string} type */
+export function metricForm(id, type) {
+  const name = input("name", names.metric(id, type) === type ? "" : names.metric(id, type), { placeholder: type });
+  const unit = input("unit", names.unit(id, type), { size: "8", autocapitalize: "off" });
+  return {
+    title: `Name and unit of ${type}`,
+    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS)],
+    save: () => names.setMetric(id, type, patchOf([name, unit])),
+  };
+}
+
+/** @param {string} id @param {string[]} types */
+export function relearnForm(id, types) {
+  const metric = select("type", "", [["", "all metrics"], ...types.map((type) => [type, names.metric(id, type)])]);
+  const text = "Use this after a new sensor, a repair or a move. Learning takes at least a day; until then only limits, silence and gross changes raise alarms. Readings stay. There is no undo.";
+  return {
+    title: "Relearn",
+    word: "Forget and relearn",
+    fields: [field("Forget what is usual for", metric), element("p.editor-hint", { text })],
+    async save() {
+      await relearn(id, metric.value);
+      tell(`${isolated(metric.value ? names.metric(id, metric.value) : names.device(id))} is learned again from its next reading.`);
+    },
+  };
+}

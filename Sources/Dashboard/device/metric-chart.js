@@ -1,0 +1,130 @@
+// The chart in a metric's panel. Its canvas and its data exist only while the panel is near the screen.
+
+import { Gestures } from "../charts/gestures.js";
+import { boundsOf } from "../charts/guides.js";
+import { TimeChart, hasCharts } from "../charts/time-chart.js";
+import { names } from "../live/names.js";
+import { element, mark, say } from "../parts/dom.js";
+import { counted, moment, number, withUnit } from "../parts/format.js";
+import { Series } from "./series.js";
+
+/** The chart requests two points for each pixel, within these bounds. */
+const POINTS_MIN = 200;
+const POINTS_MAX = 2400;
+const RANGES_NAMED_MAX = 3;
+
+export class MetricChart {
+  #note = element("p.plot-note", { hidden: true });
+  element = element("div.plot", { tabindex: "0", role: "group" }, this.#note);
+  legend = element("span.usual-key");
+  /** @type {{canvas: HTMLCanvasElement, chart: TimeChart, series: Series} | null} */
+  #awake = null;
+  #hasGrown = false;
+  #context;
+  #type;
+  #panel;
+  #gestures;
+
+  /**
+   * @param {DeviceContext} context
+   * @param {string} type
+   * @param {{element: HTMLElement, limits(): Bounds[], pick(value: number): void}} panel
+   */
+  constructor(context, type, panel) {
+    this.#context = context;
+    this.#type = type;
+    this.#panel = panel;
+    this.#gestures = new Gestures(this.element, () => this.#awake?.chart.plot ?? { left: 0, width: this.element.clientWidth }, context.moved);
+    this.element.addEventListener("click", (event) => {
+      const value = this.#awake?.chart.valueAt(event.clientY) ?? null;
+      if (value !== null && !this.#gestures.wasDrag(event)) panel.pick(value);
+    });
+  }
+
+  wake() {
+    if (this.#awake) return;
+    const canvas = element("canvas", { role: "img", "aria-label": "Loading" });
+    this.element.prepend(canvas);
+    this.#awake = { canvas, chart: new TimeChart(canvas), series: new Series(this.#context, this.#type) };
+    this.load();
+  }
+
+  sleep() {
+    this.#awake?.chart.clear();
+    this.#awake?.canvas.remove();
+    this.#awake = null;
+    delete this.#panel.element.dataset.loading;
+  }
+
+  load() {
+    if (this.#awake) mark(this.#panel.element, "loading", true);
+    this.#reload();
+  }
+
+  async #reload() {
+    const awake = this.#awake;
+    const isNewest = await awake?.series.load(Math.min(POINTS_MAX, Math.max(POINTS_MIN, 2 * this.element.clientWidth)));
+    if (!isNewest || awake !== this.#awake) return;
+    mark(this.#panel.element, "loading", false);
+    this.draw();
+  }
+
+  /** @param {MetricRow} row @param {string} reason */
+  take(row, reason) {
+    if (this.#awake?.series.take(row, reason)) this.#hasGrown = true;
+  }
+
+  /** @param {boolean} hasMoved whether the range has followed the clock visibly */
+  tick(hasMoved) {
+    if (!this.#awake || this.#gestures.isBusy) return;
+    if (this.#awake.series.isDue) this.#reload();
+    if (hasMoved || this.#hasGrown) this.draw();
+  }
+
+  redraw() {
+    this.#awake?.chart.clear();
+    this.draw();
+  }
+
+  draw() {
+    if (!this.#awake?.series.isLoaded) return;
+    this.#hasGrown = false;
+    const { chart, series, canvas } = this.#awake;
+    const { id, range } = this.#context;
+    const { from, to } = range;
+    const unit = names.unit(id, this.#type);
+    const usual = series.usual.filter((one) => one.to > from && one.from < to);
+    const limits = this.#panel.limits();
+    chart.show({ from, to, points: series.points, usual, limits, unit, reasonAt: (x) => series.reasonAt(x) });
+    const points = series.points.filter((point) => point.x >= from && point.x <= to);
+    const anomalies = points.filter((point) => point.isAnomaly).length;
+    const drawn = { points: points.length, anomalies, band: usual.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
+    for (const [name, value] of Object.entries(drawn)) mark(this.#panel.element, name, value);
+    say(this.legend, usualText(usual, unit));
+    const values = points.map((point) => point.y);
+    const facts = `lowest ${withUnit(Math.min(...values), unit)}, highest ${withUnit(Math.max(...values), unit)}, last ${withUnit(values.at(-1), unit)}, ${counted(anomalies, "unusual reading")}`;
+    canvas.setAttribute("aria-label", `${names.metric(id, this.#type)} from ${moment(from)} to ${moment(to)}: ${values.length > 0 ? facts : "no readings"}`);
+    let note = points.length === 0 ? "No readings in this period." : "";
+    if (series.trouble) note = `${points.length > 0 ? "Readings may be missing" : "No history"}: ${series.trouble}.`;
+    if (!hasCharts) note = "Charts are off: the charting library is not on this node (Debian package libjs-chart.js).";
+    this.#note.hidden = note === "";
+    say(this.#note, note);
+  }
+}
+
+/**
+ * Joins the ranges that overlap, so that separate set-points stay separate.
+ * @param {UsualSpan[]} usual
+ * @param {string} unit
+ */
+function usualText(usual, unit) {
+  /** @type {UsualRange[]} */
+  const joined = [];
+  for (const { low, high } of [...usual].sort((one, other) => one.low - other.low)) {
+    const last = joined.at(-1);
+    if (last && low <= last.high) last.high = Math.max(last.high, high);
+    else joined.push({ low, high });
+  }
+  const texts = joined.map(({ low, high }) => (low === high ? withUnit(low, unit) : `${number(low)} to ${withUnit(high, unit)}`));
+  return joined.length > RANGES_NAMED_MAX ? "Usual range" : joined.length > 0 ? `Usually ${texts.join(" or ")}` : "";
+}

@@ -1,0 +1,99 @@
+// The controls of the charts' time range, which keep it in the address.
+
+import { LONGEST, PRESETS, TimeRange, presetFor } from "../charts/time-range.js";
+import { setQuery } from "../parts/address.js";
+import { childrenOf, element, say } from "../parts/dom.js";
+import { duration, fieldTime, moment } from "../parts/format.js";
+import { Editor, button, field, input, mistake } from "./editor.js";
+
+/** Changes that follow each other within this time are one gesture: one step for Back, and one request. */
+const SETTLE_MILLISECONDS = 250;
+
+export class RangeBar {
+  element;
+  editor = new Editor();
+  range;
+  /** Whether the address or the user has chosen the range. */
+  isChosen;
+  #feed;
+  #listener;
+  #timer = 0;
+  #presets = element("div.segments", { role: "group", "aria-label": "Range of time" });
+  #period = button("period", "", () => this.#editPeriod());
+
+  /** @type {GestureListener} */
+  moved = {
+    zoom: (factor, at) => this.#change((now) => this.range.zoom(factor, at, now), true),
+    pan: (share) => this.#change((now) => this.range.pan(share, now), true),
+    choose: (from, to) => this.#change((now) => this.range.choose(from, to, now)),
+    reset: () => this.#change((now) => this.range.reset(now)),
+  };
+
+  /** @param {Feed} feed @param {URLSearchParams} query @param {{moved(): void, settled(): void}} listener */
+  constructor(feed, query, listener) {
+    this.#feed = feed;
+    this.#listener = listener;
+    this.range = new TimeRange(feed.now, NaN, NaN);
+    this.isChosen = this.range.read(query, feed.now);
+    for (const [text, length] of PRESETS) {
+      const click = () => this.#change((now) => this.range.follow(length, now));
+      this.#presets.append(element("button.segment", { type: "button", text, data: { length }, on: { click } }));
+    }
+    /** @param {string} text @param {string} name @param {() => void} click */
+    const step = (text, name, click) => element("button.button.small", { type: "button", text, "aria-label": name, title: name, on: { click } });
+    const { pan, zoom } = this.moved;
+    const steps = [step("‹", "Earlier", () => pan(-0.5)), step("›", "Later", () => pan(0.5)), step("+", "Zoom in", () => zoom(0.5, 0.5)), step("−", "Zoom out", () => zoom(2, 0.5))];
+    this.element = element("div.range", {}, this.#presets, element("div.steps", { role: "group", "aria-label": "Move and zoom" }, ...steps), this.#period);
+    this.#show();
+  }
+
+  /**
+   * Shows at least `length` up to the present, unless a range is chosen.
+   * @param {number} length
+   */
+  suggest(length) {
+    if (!this.isChosen) this.range.follow(presetFor(length), this.#feed.now);
+    this.#show();
+  }
+
+  /** @param {(now: number) => void} change @param {boolean} isGradual whether more such changes may follow at once */
+  #change(change, isGradual = false) {
+    change(this.#feed.now);
+    this.isChosen = true;
+    if (!isGradual || this.#timer === 0) setQuery(this.range.query, { push: true });
+    this.#show();
+    this.#listener.moved();
+    clearTimeout(this.#timer);
+    this.#timer = isGradual ? setTimeout(() => this.#settle(), SETTLE_MILLISECONDS) : 0;
+    if (!isGradual) this.#settle();
+  }
+
+  #settle() {
+    this.#timer = 0;
+    setQuery(this.range.query);
+    this.#listener.settled();
+  }
+
+  #show() {
+    const { from, to, following } = this.range;
+    for (const preset of childrenOf(this.#presets)) preset.setAttribute("aria-pressed", String(Number(preset.dataset.length) === following));
+    say(this.#period, following === null ? `${moment(from)} – ${moment(Math.min(to, this.#feed.now))}` : "From – to");
+  }
+
+  #editPeriod() {
+    const kind = { type: "datetime-local", required: "" };
+    const [from, to] = [input("from", fieldTime(this.range.from), kind), input("to", fieldTime(Math.min(this.range.to, this.#feed.now)), kind)];
+    const save = () => {
+      const [start, end] = [Date.parse(from.value), Math.min(Date.parse(to.value), this.#feed.now)];
+      if (end - start > LONGEST) throw mistake(from, `choose at most ${duration(LONGEST)}`);
+      this.#change((now) => {
+        if (!this.range.fix(start, end, now)) throw mistake(from, "“From” must be before “To”, in the past and not before 2000");
+      });
+    };
+    this.editor.open({ title: "Period", word: "Show", fields: [field("From", from), field("To", to)], save });
+  }
+
+  dispose() {
+    clearTimeout(this.#timer);
+  }
+}

@@ -1,0 +1,55 @@
+// The requests that only the device's page makes. Times are in milliseconds.
+
+import { json, list, named, query, request, time } from "../live/api.js";
+import { isAlarm, isObject } from "../live/shapes.js";
+
+const EXPORT_MILLISECONDS = 120000;
+
+/** @param {string} device @param {string} type @param {number} from @param {number} to */
+const series = (device, type, from, to) => ({ device_id: device, type, from: time(from), to: time(to) });
+/** @param {unknown} value */
+const isBound = (value) => value === null || Number.isFinite(value);
+/** @param {unknown} limit @returns {limit is ValueLimit} */
+const isLimit = (limit) => isObject(limit) && [limit.id, limit.devices, limit.for].every((text) => typeof text === "string") && isBound(limit.low) && isBound(limit.high);
+
+export const limits = () => list("/limits", isLimit);
+/** @param {ValueLimit} limit @returns {Promise<ValueLimit>} */
+export function putLimit({ id, type, devices, low, high, hysteresis, priority, for: delay }) {
+  const body = { type, devices, low: low ?? undefined, high: high ?? undefined, hysteresis: hysteresis ?? undefined, for: delay, priority };
+  return json(`/limits/${id}`, { method: "PUT", body });
+}
+/** @param {string} id */
+export const deleteLimit = (id) => request(`/limits/${id}`, { method: "DELETE" });
+
+/**
+ * Includes the fleet incidents that the device is part of.
+ * @param {string} device
+ */
+export const alarmsOf = (device) => list(`/alarms${query({ device_id: device })}`, isAlarm);
+/**
+ * Returns the accepted alarms that can still be reopened.
+ * @param {string} device
+ */
+export const acceptedOf = async (device) => (await list(`/alarms${query({ device_id: device, accepted: true })}`, isAlarm)).filter((alarm) => alarm.accepted);
+/** @param {string} device @param {string} type empty for all metrics */
+export const relearn = (device, type) => request(named("/devices", "device_id", device, "/relearn"), { method: "POST", body: type ? { type } : {} });
+
+/** @param {string} device @param {string} type @param {number} from @param {number} to @returns {Promise<UsualSpan[]>} */
+export async function usual(device, type, from, to) {
+  const ranges = (await json(`/usual${query(series(device, type, from, to))}`))?.ranges;
+  if (!Array.isArray(ranges)) return [];
+  const spans = ranges.map((one) => ({ from: Date.parse(one?.from), to: Date.parse(one?.to), low: one?.low, high: one?.high }));
+  return spans.filter((one) => Object.values(one).every(Number.isFinite));
+}
+
+/**
+ * Returns all readings of the range as CSV, with names.
+ * @param {string} device
+ * @param {string} type
+ * @param {number} from
+ * @param {number} to
+ */
+export async function readings(device, type, from, to) {
+  const path = `/history${query({ ...series(device, type, from, to), names: true })}`;
+  return (await request(path, { accept: "text/csv", timeout: EXPORT_MILLISECONDS })).blob();
+}

@@ -1,0 +1,110 @@
+// The data behind one chart: stored and live readings, episodes and the usual range.
+
+import * as api from "../live/api.js";
+import { explain } from "../parts/explain.js";
+import { isSilence, isTogether, timesOf } from "./events.js";
+import { usual } from "./requests.js";
+
+const EPISODES_MAX = 1000;
+/** After this many live points were appended, the range is reloaded. */
+const ADDED_MAX = 2000;
+const RETRY_MILLISECONDS = 5000;
+/** A live range is reloaded at this interval, or after this share of its length if that is longer. */
+const RELOAD_MILLISECONDS = 30000;
+const RELOAD_SHARE = 0.002;
+
+export class Series {
+  /** @type {ChartPoint[]} Oldest first. */
+  points = [];
+  /** @type {UsualSpan[]} */
+  usual = [];
+  /** Why the readings are incomplete; empty if they are not. */
+  trouble = "";
+  isLoaded = false;
+  /** @type {Episode[]} */
+  #episodes = [];
+  #added = 0;
+  #round = 0;
+  #dueAt = 0;
+  #context;
+  #type;
+
+  /** @param {DeviceContext} context @param {string} type */
+  constructor(context, type) {
+    this.#context = context;
+    this.#type = type;
+  }
+
+  get isDue() {
+    return performance.now() >= this.#dueAt || this.#added > ADDED_MAX;
+  }
+
+  /**
+   * @param {number} pointsMax
+   * @returns {Promise<boolean>} false if a newer call superseded this one
+   */
+  async load(pointsMax) {
+    const round = ++this.#round;
+    [this.#added, this.#dueAt] = [0, Infinity];
+    const { id, site, range } = this.#context;
+    const { from, to } = range;
+    const pause = Math.max(RELOAD_MILLISECONDS, (to - from) * RELOAD_SHARE);
+    const answers = await Promise.allSettled([
+      api.history(id, this.#type, from, to, pointsMax),
+      api.anomalies({ device: id, type: this.#type, from, to, limit: EPISODES_MAX }),
+      usual(id, this.#type, from, range.following === null ? to : to + pause),
+    ]);
+    if (round !== this.#round) return false;
+    const [found, episodes, ranges] = answers;
+    if (episodes.status === "fulfilled") this.#episodes = episodes.value.filter((episode) => !isSilence(episode));
+    if (ranges.status === "fulfilled") this.usual = ranges.value;
+    this.trouble = found.status === "rejected" && found.reason.status !== 404 ? found.reason.message : "";
+    if (found.status === "fulfilled") this.points = this.#points(found.value.map((point) => [Date.parse(point.timestamp), point.value, Number(point.result === "anomaly")]));
+    else this.points = this.points.filter((point) => point.x >= from && point.x <= to).slice(-pointsMax);
+    this.isLoaded = true;
+    this.#catchUp(Infinity);
+    const hasFailed = answers.some((answer) => answer.status === "rejected" && answer.reason.status !== 404);
+    const isLive = range.following !== null || to > site.feed.now;
+    this.#dueAt = performance.now() + (hasFailed ? RETRY_MILLISECONDS : isLive ? pause : Infinity);
+    return true;
+  }
+
+  /**
+   * Leaves readings unmarked if the finding was about the whole device.
+   * @param {HistoryPoint[]} readings
+   */
+  #points(readings) {
+    const together = this.#episodes.filter(isTogether).map(timesOf);
+    return readings.map(([x, y, anomaly]) => ({ x, y, isAnomaly: anomaly === 1 && !together.some(([start, end]) => start <= x && x <= end) }));
+  }
+
+  /** @param {number} time */
+  #isNext(time) {
+    const { from, to, following } = this.#context.range;
+    return time > (this.points.at(-1)?.x ?? from) && (time <= to || following !== null);
+  }
+
+  /**
+   * Appends readings that the page heard but the store did not return, because it lags or is away.
+   * @param {number} before
+   */
+  #catchUp(before) {
+    const { site, id } = this.#context;
+    this.points.push(...this.#points(site.history.points(id, this.#type).filter(([time]) => time < before && this.#isNext(time))));
+  }
+
+  /** @param {MetricRow} row @param {string} reason @returns {boolean} whether the line grew */
+  take(row, reason) {
+    if (!this.isLoaded || !this.#isNext(row.time)) return false;
+    this.#catchUp(row.time);
+    this.points.push({ x: row.time, y: row.value, isAnomaly: row.result === "anomaly" && !isTogether(row), reason });
+    this.#added += 1;
+    return true;
+  }
+
+  /** @param {number} x */
+  reasonAt(x) {
+    const episode = this.#episodes.find((one) => timesOf(one)[0] <= x && x <= timesOf(one)[1]);
+    return this.points.find((point) => point.x === x)?.reason || (episode ? `at its worst: ${explain(episode)}` : "");
+  }
+}

@@ -1,0 +1,39 @@
+// Types of the device's page.
+
+interface ValueLimit {
+  id: string;
+  type: string;
+  devices: string;
+  low: number | null;
+  high: number | null;
+  hysteresis: number | null;
+  for: string;
+  priority: string;
+}
+
+type Bounds = { low: number | null; high: number | null };
+/** Times are in milliseconds. */
+type UsualSpan = { from: number; to: number; low: number; high: number };
+
+/** Everything that one chart shows. */
+interface ChartView {
+  from: number;
+  to: number;
+  /** Oldest first. */
+  points: ChartPoint[];
+  usual: UsualSpan[];
+  limits: Bounds[];
+  unit: string;
+  reasonAt(x: number): string;
+}
+
+/** What the device's page shares with the panels of its metrics. */
+interface DeviceContext {
+  site: Site;
+  id: string;
+  range: TimeRange;
+  moved: GestureListener;
+  limits: import("page/device/limits.js").Limits;
+  /** Moves a metric to the top, or back if it is there. */
+  choose(type: string): void;
+}
