@@ -52,6 +52,10 @@ extension ProgramTests {
                 try await browser.wait(acrossPagesUntil: Self.isDashboard)
                 try await browser.wait(acrossPagesUntil: "!document.querySelector('#sign-out').hidden")
                 #expect(try await browser.audit() == [])
+                // A key that only reads is not offered the upload.
+                try await browser.click(".nav a", saying: "Names")
+                try await browser.wait(until: Browser.element(".sheet"))
+                #expect(try await browser.texts(of: ".sheet button") == ["Download the sheet"])
                 _ = try await browser.value(
                     of: "setTimeout(() => document.querySelector('#sign-out').click(), 50), 1")
                 try await browser.wait(acrossPagesUntil: Self.isSignInPage)

@@ -4,7 +4,7 @@ import * as api from "../live/api.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { element } from "../parts/dom.js";
-import { saveFile } from "../parts/download.js";
+import { download } from "../parts/download.js";
 import { count, counted, isolated } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { namesTable } from "./table.js";
@@ -23,11 +23,11 @@ export class Sheet {
   #turn = 0;
 
   constructor() {
-    const download = element("button.button", { type: "button", text: "Download the sheet", on: { click: downloadSheet } });
+    const save = element("button.button", { type: "button", text: "Download the sheet", on: { click: downloadSheet } });
     const help = may("operate")
-      ? "The sheet has a row for every metric. Fill in names, places and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1."
+      ? "The sheet has a row for every metric. Fill in names, places and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below."
       : "The sheet has a row for every metric. To change names, sign in with a key that has the operate scope.";
-    const buttons = element("div.buttons", {}, download, may("operate") ? this.#choose : null, this.#file);
+    const buttons = element("div.buttons", {}, save, may("operate") ? this.#choose : null, this.#file);
     this.element = element("section.panel.sheet", { "aria-label": "Many devices at once" }, element("div.sheet-help", {}, element("h2", { text: "Many devices at once" }), element("p.quiet", { text: help })), buttons, this.#result);
   }
 
@@ -102,7 +102,7 @@ const post = (csv, isDryRun) => api.json(isDryRun ? "/names?dry_run=true" : "/na
 
 async function downloadSheet() {
   try {
-    saveFile(await (await api.request("/names?format=csv", { timeout: SHEET_MILLISECONDS })).blob(), "names.csv");
+    download(await (await api.request("/names?format=csv", { timeout: SHEET_MILLISECONDS })).blob(), "names.csv");
   } catch (error) {
     tell(`Not saved: ${error.message}.`, "bad");
   }

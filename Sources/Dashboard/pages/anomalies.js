@@ -5,7 +5,7 @@ import { HistoryTools } from "../history/tools.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { element, mark, say } from "../parts/dom.js";
-import { saveFile } from "../parts/download.js";
+import { download } from "../parts/download.js";
 import { EpisodeList } from "../parts/episode-list.js";
 import { count, counted, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
@@ -92,7 +92,7 @@ export class AnomaliesPage {
     const { filter } = this.#tools;
     try {
       const file = await exported(filter);
-      saveFile(file, filter.show === "events" ? "events.csv" : "alarms.csv");
+      download(file, filter.show === "events" ? "events.csv" : "alarms.csv");
       const isCut = (await file.text()).trimEnd().split("\n").length > lengthMax(filter);
       if (isCut) tell(`The file holds only the newest ${count(lengthMax(filter))}. Export the rest with an earlier period.`, "bad");
     } catch (error) {

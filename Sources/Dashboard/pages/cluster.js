@@ -8,6 +8,7 @@ import { deviceAddress } from "../parts/address.js";
 import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
+import { GiveUp } from "../system/give-up.js";
 import { healthOf } from "../system/health.js";
 
 const AUDIT_SHOWN = 20;
@@ -32,6 +33,7 @@ export class ClusterPage {
   #site;
   #part;
   #strip;
+  #giveUp = new GiveUp();
   /** @type {{digest: string, owners: number[], members: string[]} | null} */
   #ring = null;
   #isAskingRing = false;
@@ -71,7 +73,7 @@ export class ClusterPage {
         {},
         element("section.panel.wide", { "aria-label": "Nodes" }, element("h2", { text: "Nodes" }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
         element("section.panel", { "aria-label": "Ledger" }, element("h2", { text: "Where every reading is" }), this.#part.ledger),
-        element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts),
+        element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts, this.#giveUp.element),
         element("section.panel.ring-panel", { "aria-label": "Ring" }, element("h2", { text: "How the nodes share the devices" }), element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
         element("section.panel.wide", { "aria-label": "Refused readings" }, element("h2", { text: "Refused readings" }), this.#part.refused, this.#part.refusedSaid),
         element("section.panel.wide", { "aria-label": "Decisions" }, element("h2", { text: "What people and the pruner did" }), this.#part.audit, this.#part.auditSaid),
@@ -88,6 +90,7 @@ export class ClusterPage {
 
   #askLists() {
     this.#askedAt = performance.now();
+    this.#giveUp.ask();
     this.#askAudit();
     this.#askRefused();
   }

@@ -90,7 +90,7 @@ export class ModelsPage {
     const shadow = versions.find((model) => model.shadow);
     const isOpened = this.#opened === type;
     const earlier = active?.rollback_to ?? null;
-    const facts = active ? [`Trained ${when(Date.parse(active.trained_at))} on ${counted(active.readings, "reading")}.`, tested(active.alarm_rate)] : [];
+    const facts = active ? [`Trained on ${counted(active.readings, "reading")} (${when(Date.parse(active.trained_at))}).`, tested(active.alarm_rate)] : [];
     if (shadow) facts.push(`Version ${shadow.version} runs on trial and raises no alarms.`);
     return element(
       "section.model",

@@ -75,6 +75,14 @@ extension ProgramTests {
                     try await shift.see("may still wait on its disk", in: ".health-sentence")
                     try await shift.see("starling drain", in: ".health-advice")
                 }
+                try await shift.job("give up a dead node") {
+                    try await shift.click(".nav a", saying: "System")
+                    try await shift.click(".give-up")
+                    try await shift.see("Give up node n1?", in: "dialog")
+                    try await shift.click("dialog button", saying: "Give up")
+                    try await shift.see("no longer waits", in: ".note")
+                    #expect(try flock.running[0].get("/audit").text.contains(#""approve""#))
+                }
                 try flock.start([1])
                 try await shift.see("All 2 nodes are running; no accepted reading was lost.", in: ".health-sentence")
                 try await shift.see("stored 1 of 1 accepted", in: ".strip")

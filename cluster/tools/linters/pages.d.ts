@@ -11,6 +11,7 @@ type SheetError = { line?: number; field?: string; reason?: string };
 type SheetReport = { devices: number; metrics: number; unknown?: string[]; ignored_columns?: string[]; preview?: NamedDevice[] };
 
 type SystemHealth = { level: "well" | "warn" | "bad"; sentence: string; advice: string[] };
+type NodeApproval = { waits: string | null; approval: { members: string[]; silent: unknown[] } | null };
 
 interface ModelVersion {
   rollback_to?: number | null;
