@@ -1,13 +1,15 @@
 // Entry point: connects the live feed, the fleet's state and the pages, and shows how old the data is.
 // The types named in JSDoc comments are declared in cluster/tools/linters/page.d.ts.
 
+import { announceAlarms, showTitle } from "./alarms/herald.js";
 import { Backfill } from "./fleet/backfill.js";
 import { Fleet } from "./fleet/fleet.js";
 import { History, storage } from "./fleet/history.js";
+import { alarms } from "./live/alarms.js";
 import { ClusterWatch } from "./live/cluster-watch.js";
-import { Episodes } from "./live/episodes.js";
 import { Feed } from "./live/feed.js";
-import { hasCharts } from "./charts/time-chart.js";
+import { names } from "./live/names.js";
+import { sessionKnown } from "./live/session.js";
 import { Announcer } from "./parts/announcer.js";
 import { byId, find, say } from "./parts/dom.js";
 import { wellBeing } from "./parts/format.js";
@@ -18,6 +20,7 @@ import { AnomaliesPage } from "./pages/anomalies.js";
 import { ClusterPage } from "./pages/cluster.js";
 import { DevicePage } from "./pages/device.js";
 import { ModelsPage } from "./pages/models.js";
+import { NamesPage } from "./pages/names.js";
 import { OverviewPage } from "./pages/overview.js";
 
 /** Render interval. The stream sends at most four updates a second for each series. */
@@ -28,14 +31,9 @@ const REMEMBERED_FLEET_MAX = 200;
 const fleet = new Fleet();
 const history = new History(storage());
 const announcer = new Announcer(byId("announcer"));
-const episodes = new Episodes();
 const clusterWatch = new ClusterWatch();
 /** @type {Set<(episodes: Episode[]) => void>} */
 const episodeListeners = new Set();
-/** @type {Set<string>} */
-const alarmed = new Set();
-/** @type {Set<string>} */
-const silent = new Set();
 /** @type {Page | null} */
 let page = null;
 let isChanged = false;
@@ -43,22 +41,10 @@ let isChanged = false;
 /** @param {Device} device @param {MetricRow} row */
 function changed(device, row) {
   isChanged = true;
-  const key = `${device.id}\n${row.type}`;
-  note(alarmed, key, row.result === "anomaly", () => `Anomaly: ${device.id}, ${row.type}`);
-  note(silent, key, row.isSilent, () => `Silent: ${device.id}, ${row.type}`);
   history.forgetAfter(device.id, row.type, row.time);
   // The fleet's size is unknown until the first snapshot is complete.
   if ((!site.isKnown || fleet.size > REMEMBERED_FLEET_MAX) && !history.has(device.id)) return;
   history.add(device.id, row.type, row.time, row.value, row.result === "anomaly", row.expected);
-}
-
-/** @param {Set<string>} set @param {string} key @param {boolean} holds @param {() => string} text */
-function note(set, key, holds, text) {
-  if (!holds) set.delete(key);
-  else if (!set.has(key)) {
-    set.add(key);
-    announcer.say(text());
-  }
 }
 
 const feed = new Feed({
@@ -69,10 +55,7 @@ const feed = new Feed({
   whole() {
     const isPartial = feed.missing !== "";
     fleet.endRound(isPartial, performance.now());
-    /** @param {string} id */
-    const isThere = (id) => fleet.get(id) !== undefined;
-    history.makeRoomBeside(isThere);
-    for (const set of [alarmed, silent]) for (const key of set) if (!isThere(key.slice(0, key.indexOf("\n")))) set.delete(key);
+    history.makeRoomBeside((id) => fleet.get(id) !== undefined);
     if (!site.isKnown) {
       site.isKnown = true;
       for (const device of fleet.devices) for (const row of device.metrics.values()) changed(device, row);
@@ -84,7 +67,6 @@ const feed = new Feed({
     fleet.takeReadings(readings, performance.now(), changed);
   },
   episodes(told) {
-    episodes.take(told);
     episodeListeners.forEach((listener) => listener(told));
   },
   state() {
@@ -100,12 +82,9 @@ const site = {
   history,
   backfill: new Backfill(history, () => feed.now),
   feed,
-  episodes,
   clusterWatch,
   /** False until the first snapshot is complete. Until then, an empty fleet means "still loading". */
   isKnown: false,
-  /** Filter and layout of the overview, restored when the user returns to it. */
-  kept: {},
   onEpisodes(listener) {
     episodeListeners.add(listener);
     return () => episodeListeners.delete(listener);
@@ -119,6 +98,7 @@ const routes = [
   ["", OverviewPage],
   ["device", DevicePage],
   ["anomalies", AnomaliesPage],
+  ["names", NamesPage],
   ["cluster", ClusterPage],
   ["models", ModelsPage],
 ];
@@ -148,7 +128,7 @@ function go() {
     else link.removeAttribute("aria-current");
   }
   page.show();
-  showTitle();
+  showTitle(page.title);
 }
 
 find(document, ".skip").addEventListener("click", (event) => {
@@ -171,15 +151,8 @@ function show() {
   freshness.show();
 }
 
-function showTitle() {
-  const open = episodes.open.filter((episode) => episode.kind !== "silence").length;
-  const badge = byId("open-count");
-  badge.hidden = open === 0;
-  say(badge, open > 99 ? "99+" : String(open));
-  const name = page?.title ? `${page.title} – Starling` : "Starling";
-  const title = open > 0 ? `(${open}) ${name}` : name;
-  if (document.title !== title) document.title = title;
-}
+alarms.onChange(() => showTitle(page?.title ?? ""));
+announceAlarms((text) => announcer.say(text));
 
 clusterWatch.onChange(() => {
   freshness.show();
@@ -194,8 +167,8 @@ clusterWatch.onChange(() => {
 
 function showTheme() {
   /** @type {Record<string, string>} */
-  const names = { auto: "as the system", light: "light", dark: "dark" };
-  byId("theme").setAttribute("aria-label", `Colours: ${names[currentTheme()]}. Change`);
+  const words = { auto: "as the system", light: "light", dark: "dark" };
+  byId("theme").setAttribute("aria-label", `Colours: ${words[currentTheme()]}. Change`);
   byId("theme").dataset.theme = currentTheme();
 }
 byId("theme").addEventListener("click", nextTheme);
@@ -214,17 +187,16 @@ document.addEventListener("visibilitychange", () => {
   if (document.visibilityState === "hidden") history.save(Date.now());
   else show();
 });
-byId("charts-missing").hidden = hasCharts;
-document.body.dataset.charts = hasCharts ? "on" : "off";
-go();
+alarms.run();
+names.run();
+sessionKnown.then(go);
 freshness.show();
 setInterval(show, SHOW_EVERY_MILLISECONDS);
 setInterval(() => {
   freshness.show();
-  showTitle();
+  showTitle(page?.title ?? "");
   if (document.visibilityState === "visible") page?.tick();
   whenIdle(() => history.saveIfDue(Date.now()));
 }, 1000);
 clusterWatch.run();
 offerSignOut(find(document, "button#sign-out"));
-episodes.run();

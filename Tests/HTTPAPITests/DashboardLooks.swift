@@ -2,7 +2,7 @@ import Core
 import Telemetry
 
 extension DashboardLooksTests {
-    /// Adds the data for the pages other than the overview.
+    /// Adds alarms, and the data for the pages other than the first.
     static func fill(_ node: FakeNode) {
         let device = DeviceID(unchecked: "device-04")
         node.change { state in
@@ -22,6 +22,11 @@ extension DashboardLooksTests {
                 episode("3", .fleet, "*", ago: 4_000, lasted: 60, reason: "31 devices: device-01, device-02 and more"),
                 episode("4", .anomaly, "device-04", ago: 90_000, lasted: 0, reason: "stuck at 21.5 for 31 min"),
             ]
+            state.alarms = zip(state.anomalies, [AlarmPriority.high, .low, .low, .medium]).map { episode, priority in
+                var alert = Alert(episode, fate: .told)
+                alert.priority = priority
+                return Alarm(alert)
+            }
             state.audit = [
                 AuditRow(
                     time: .now, job: "prune", device: DeviceID(unchecked: "device-77"), decision: .hide,

@@ -61,7 +61,8 @@ import Testing
         """
 
     private static let pages = [
-        ("overview", "#/", "document.querySelector('[data-drawn=\"true\"]')"),
+        ("overview", "#/", "document.querySelector('.alarm') && document.querySelector('.card')"),
+        ("cards", "#/?show=devices", "document.querySelector('[data-drawn=\"true\"]')"),
         ("device", "#/device/device-04", "document.querySelectorAll('.metric-panel[data-loading=false]').length === 2"),
         ("anomalies", "#/anomalies", "document.querySelectorAll('.episode').length > 2"),
         ("cluster", "#/cluster", "document.querySelectorAll('.members-table tbody tr').length === 3"),
@@ -75,8 +76,8 @@ import Testing
             try await browser.open(address + "health")
             _ = try await browser.value(of: Self.memories)
             for (name, path, isShown) in Self.pages {
-                for (width, height) in [(1440, 900), (390, 844), (2560, 1440), (320, 568)] {
-                    for isDark in [false, true] where name == "overview" || (width != 2560 && width != 320) {
+                for (width, height) in [(1440, 900), (390, 844), (1920, 1080), (2560, 1440), (320, 568)] {
+                    for isDark in [false, true] where name == "overview" || width == 1440 || width == 390 {
                         try await browser.resize(width, height, isDark: isDark)
                         // Load a different document first, because changing only the URL fragment does not reload the
                         // page.
@@ -100,8 +101,9 @@ import Testing
             for (width, height) in [(1440, 900), (390, 844)] {
                 for isDark in [false, true] {
                     try await browser.resize(width, height, isDark: isDark)
-                    try await browser.open(address)
-                    try await browser.wait(until: "document.querySelector('.count b').textContent === '10,000'")
+                    try await browser.open("about:blank")
+                    try await browser.open(address + "#/?show=devices")
+                    try await browser.wait(until: "document.querySelector('.count b')?.textContent === '10,000'")
                     try await browser.wait(until: "document.querySelectorAll('.row:not([hidden])').length > 5")
                     try await Self.look(browser, "fleet-\(width)x\(height)-\(isDark ? "dark" : "light")")
                 }

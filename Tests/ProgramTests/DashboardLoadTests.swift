@@ -3,10 +3,11 @@ import Harness
 import Testing
 
 extension ProgramTests {
-    /// Tests the dashboard with 10,000 devices and 5,000 readings per second, and prints the figures. It runs for
-    /// seconds by default. Set `STARLING_DASHBOARD_MINUTES=10` for the full promised duration.
-    @Suite(.timeLimit(.minutes(30))) struct DashboardLoadTests {
-        private static let devicesCount = 10_000
+    /// Tests the dashboard with 10,000 named devices in 200 places, open alarms and 5,000 readings per second, and
+    /// prints the figures. It runs for seconds by default. Set `STARLING_DASHBOARD_MINUTES=60` for the full duration.
+    @Suite(.timeLimit(.minutes(90))) struct DashboardLoadTests {
+        /// The run is cut into at most this many parts, with a measurement of memory after each.
+        private static let partsMax = 6
         /// Seconds between a device's messages. Each message has two metrics.
         private static let interval = 4
 
@@ -14,17 +15,23 @@ extension ProgramTests {
             ProcessInfo.processInfo.environment["STARLING_DASHBOARD_MINUTES"].flatMap(Double.init) ?? 0.2
         }
 
-        /// Records every long task (over 50 ms) on the page's main thread, starting at page load.
+        /// Records every long task (over 50 ms) on the page's main thread, and the frame that shows the first alarm.
         private static let watch = """
             window.longTasks = [];
             new PerformanceObserver(list => { for (const task of list.getEntries()) longTasks.push(task.duration); })
                 .observe({ type: 'longtask', buffered: true });
+            new MutationObserver((_, observer) => {
+                if (!document.querySelector('.alarm')) return;
+                observer.disconnect();
+                requestAnimationFrame(() => setTimeout(() => (window.firstAlarm = Math.round(performance.now()))));
+            }).observe(document, { childList: true, subtree: true });
             """
 
         @Test func tenThousandDevicesStayCalm() async throws {
             let folder = try TemporaryFolder()
             let flock = try FlockProcess(3, folder: folder)
             try flock.startAll()
+            try Self.furnish(flock.running[0])
             let urls = flock.running.map { "http://127.0.0.1:\($0.port)" }
             let fleet = try ChildProcess(
                 try Programs.starling(),
@@ -36,14 +43,19 @@ extension ProgramTests {
                 try await browser.command("Page.addScriptToEvaluateOnNewDocument", ["source": Self.watch])
                 try await browser.resize(1440, 900, isDark: false)
                 try await browser.open(urls[0])
-                try await browser.wait(until: "document.querySelector('.count b').textContent === '10,000'")
-                try await browser.open("about:blank")
-                try await browser.open(urls[0])
+                try await browser.wait(until: "document.querySelector('.count b')?.textContent === '10,000'")
+                try await browser.command("Network.clearBrowserCache")
+                for cache in ["empty", "filled"] {
+                    try await browser.open("about:blank")
+                    try await browser.open(urls[0])
+                    try await browser.wait(until: "window.firstAlarm")
+                    print("first alarm, cache \(cache):", try await browser.value(of: "firstAlarm") ?? "?", "ms")
+                }
                 try await browser.wait(until: "document.querySelectorAll('.row:not([hidden])').length > 5")
+                let rowCount = "document.querySelector('.table').ariaRowCount"
+                try await browser.wait(until: "\(rowCount) === '\(1 + Self.placesCount + Self.devicesCount)'")
                 try await Self.tell(browser, after: "the start")
-                let waits = try await Self.waits(of: browser, seconds: Self.minutes * 60)
-                try await Self.tell(browser, after: "\(Self.minutes) min")
-                print("the page's thread, ms:", waits)
+                try await Self.run(browser)
                 print("frames while it scrolls, ms:", try await browser.value(of: Self.scroll) ?? "")
                 let rows = try #require(try await browser.value(of: "document.querySelectorAll('.row').length") as? Int)
                 #expect(rows < 60)
@@ -52,9 +64,28 @@ extension ProgramTests {
                 #expect(browser.complaints == [])
                 let heap = try await browser.metrics()["JSHeapUsedSize"] ?? .infinity
                 #expect(heap < 200e6)
+                try await browser.type("device-00001", into: "#search")
+                try await browser.wait(until: Browser.element(".row", saying: "+\(Self.wideMetricsCount - 3)"))
             }
             #expect(try fleet.terminate(within: .seconds(30)) == .code(0))
             for index in 0..<3 { _ = try flock.stop(index) }
+        }
+
+        /// Leaves the page open. Memory must stay flat after the first part, in which the sparklines fill up.
+        private static func run(_ browser: Browser) async throws {
+            let parts = min(partsMax, max(1, Int(minutes / 5)))
+            let length = minutes / Double(parts)
+            var heaps: [Double] = []
+            for part in 1...parts {
+                print("the page's thread, ms:", try await waits(of: browser, seconds: length * 60))
+                try await tell(browser, after: "\(length * Double(part)) min")
+                try await browser.command("HeapProfiler.collectGarbage")
+                let metrics = try await browser.metrics()
+                let heap = try #require(metrics["JSHeapUsedSize"])
+                heaps.append(heap)
+                print("without garbage: \(Int(heap / 1e3)) kB, \(Int(metrics["Nodes"] ?? 0)) DOM nodes")
+            }
+            #expect(heaps[parts - 1] < heaps[0] * 1.25, "\(heaps)")
         }
 
         private static func tell(_ browser: Browser, after time: String) async throws {
@@ -103,7 +134,7 @@ extension ProgramTests {
                     frames.shift();
                     frames.sort((one, other) => one - other);
                     const at = share => frames[Math.floor(frames.length * share)].toFixed(1);
-                    resolve(`median ${at(0.5)}, p95 ${at(0.95)}, p99 ${at(0.99)}, longest ${frames.at(-1).toFixed(0)}`);
+                    resolve(`median ${at(0.5)}, p95 ${at(0.95)}, p99 ${at(0.99)}, longest ${frames.at(-1).toFixed(0)}, ${frames.filter(length => length > 50).length} stalls over 50`);
                 };
                 requestAnimationFrame(step);
             })

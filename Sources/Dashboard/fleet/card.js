@@ -1,167 +1,122 @@
-// The card of one device. Its id and metric names come from the device and are inserted as text, never as markup.
+// The card of one device. Each metric has its own line and scale beside its name, so colour is free to mean an alarm.
 
-import { LaneChart } from "../charts/lanes.js";
-import { hasCharts } from "../charts/time-chart.js";
+import { Sparkline, lineColour } from "../charts/sparkline.js";
+import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
+import { arrange } from "../parts/arrange.js";
 import { clone, find, mark, say } from "../parts/dom.js";
-import { number, percent, span, timeOfDay } from "../parts/format.js";
-import { colourIndex, palette } from "../parts/theme.js";
+import { explainRow } from "../parts/explain.js";
+import { counted, number, span, timeOfDay, withUnit } from "../parts/format.js";
+import { palette } from "../parts/theme.js";
+import { conditionOf, metricsOf, stampOf } from "./condition.js";
 
-/** A graph has one lane for each metric. Its height stays between these numbers of lanes. */
-const LANES_MIN = 2;
-const LANES_MAX = 6;
+const METRICS_MAX = 4;
+/** The size of a line in rem, as in the style sheet. */
+const LINE = { width: 7, height: 1.8 };
 
 export class Card {
-  element;
-  id;
-  /** @type {Record<string, HTMLElement>} */
-  #part = {};
+  element = clone("card-template");
+  device;
+  isVisible = false;
+  #link = find(this.element, "a.device-link");
+  #more = find(this.element, "a.card-more");
+  #heard = find(this.element, ".heard");
   /** @type {Map<string, Row>} */
   #rows = new Map();
-  #graph;
-  device;
   #history;
-  #isVisible = false;
-  #revision = -1;
+  #stamp = "";
 
   /** @param {Device} device @param {PointHistory} history */
   constructor(device, history) {
-    this.id = device.id;
     this.device = device;
-    this.element = clone("card-template");
-    this.element.dataset.device = device.id;
-    for (const name of ["device", "status-text", "graph", "metrics", "heard", "reason"]) {
-      this.#part[name] = find(this.element, `.${name}`);
-    }
-    const link = find(this.#part.device, "a");
-    link.textContent = device.id;
-    link.href = `#/device/${encodeURIComponent(device.id)}`;
     this.#history = history;
-    this.#graph = new LaneChart(find(this.element, "canvas"));
+    this.element.dataset.device = device.id;
+    this.#link.href = this.#more.href = deviceAddress(device.id);
+  }
+
+  /** The metrics on the card. */
+  get types() {
+    return [...this.#rows.keys()];
   }
 
   /**
    * @param {number} now
-   * @returns {boolean} whether the chart is stale; the caller then schedules `draw`
+   * @param {string} chosen the metric in the page's filter
+   * @returns {boolean} whether the lines are stale; the caller then schedules `draw`
    */
-  show(now) {
-    this.#tick(now);
-    const device = this.device;
-    if (device.revision === this.#revision) return false;
-    this.#revision = device.revision;
-    mark(this.element, "status", device.isSilent ? "silent" : "online");
+  show(now, chosen) {
+    const { device } = this;
+    say(this.#heard, now < device.time ? `measured at ${timeOfDay(device.time)}` : `measured ${span(now - device.time)} ago`);
+    const stamp = stampOf(device, chosen);
+    if (stamp === this.#stamp) return false;
+    this.#stamp = stamp;
+    const { priority, word } = conditionOf(device);
+    mark(this.element, "status", word);
+    mark(this.element, "priority", priority);
     mark(this.element, "result", device.isAnomalous ? "anomaly" : "calm");
-    mark(this.element, "unanswered", device.isUnanswered);
-    say(this.#part["status-text"], device.isUnanswered ? "not answered" : device.isSilent ? "silent" : "online");
-    for (const row of device.metrics.values()) this.#row(row.type).show(row);
-    for (const [type, row] of this.#rows) {
-      if (device.metrics.has(type)) continue;
-      row.element.remove();
-      this.#rows.delete(type);
-    }
-    const alarm = [...device.metrics.values()].find((row) => row.result === "anomaly" && row.reason && !row.isSilent);
-    say(this.#part.reason, alarm ? `${alarm.type}: ${alarm.reason}` : "");
-    return this.#isVisible;
-  }
-
-  /**
-   * Updates the data's age, which keeps growing while the node is unreachable.
-   * @param {number} now
-   */
-  #tick(now) {
-    const time = this.device.time;
-    const age = now - time;
-    say(this.#part.heard, age < 0 ? `measured at ${timeOfDay(time)}` : `measured ${span(age)} ago`);
-  }
-
-  /** @param {boolean} isVisible */
-  set isVisible(isVisible) {
-    this.#isVisible = isVisible;
-    if (isVisible) this.draw();
-    else this.#graph.clear();
+    say(this.#link, names.device(device.id));
+    say(find(this.element, ".status-text"), word);
+    const shown = metricsOf(device, METRICS_MAX, chosen);
+    this.#rows = new Map(shown.map((metric) => [metric.row.type, this.#rows.get(metric.row.type) ?? new Row(device.id, metric)]));
+    for (const metric of shown) this.#rows.get(metric.row.type)?.show(metric);
+    arrange(find(this.element, ".metrics"), [...this.#rows.values()].map((row) => row.element));
+    this.#more.hidden = device.metrics.size === shown.length;
+    say(this.#more, counted(device.metrics.size - shown.length, "more metric"));
+    return this.isVisible;
   }
 
   draw() {
-    const device = this.device;
-    const series = [...device.metrics.values()]
-      .map(({ type }) => ({ type, points: this.#history.points(device.id, type) }))
-      .filter(({ points }) => points.length > 0)
-      .map(({ type, points }) => ({ type, points, colour: palette().series[colourIndex(type)] }));
-    const longest = Math.max(0, ...series.map(({ points }) => points.length));
-    const lanes = Math.min(LANES_MAX, Math.max(LANES_MIN, device.metrics.size));
-    this.#part.graph.style.setProperty("--lanes", String(lanes));
-    mark(this.#part.graph, "points", longest);
-    mark(this.#part.graph, "drawn", hasCharts && longest > 1);
-    find(this.element, "canvas").setAttribute("aria-label", description(series));
-    if (longest > 1) this.#graph.draw(series);
-  }
-
-  redraw() {
-    if (!this.#isVisible) return;
-    this.#graph.clear();
-    this.draw();
-  }
-
-  dispose() {
-    this.#graph.clear();
-    this.element.remove();
-  }
-
-  /** @param {string} type */
-  #row(type) {
-    let row = this.#rows.get(type);
-    if (!row) {
-      row = new Row(type);
-      this.#rows.set(type, row);
-      const next = [...this.#rows.keys()].filter((other) => other > type).sort()[0];
-      this.#part.metrics.insertBefore(row.element, this.#rows.get(next)?.element ?? null);
-    }
-    return row;
+    for (const [type, row] of this.#rows) row.draw(this.#history.points(this.device.id, type));
   }
 }
 
 class Row {
-  element;
-  /** @type {Record<string, HTMLElement>} */
-  #part = {};
+  element = clone("metric-template");
+  #line = new Sparkline(find(this.element, "canvas"));
+  #id;
+  #metric;
+  #rem = 0;
 
-  /** @param {string} type */
-  constructor(type) {
-    this.element = clone("metric-template");
-    this.element.dataset.type = type;
-    for (const name of ["type", "value", "badge", "confidence", "percent", "model-name"]) {
-      this.#part[name] = find(this.element, `.${name}`);
-    }
-    this.#part.type.textContent = type;
-    this.element.style.setProperty("--series", `var(--series-${colourIndex(type)})`);
+  /** @param {string} id @param {ShownMetric} metric */
+  constructor(id, metric) {
+    this.#id = id;
+    this.#metric = metric;
+    this.element.dataset.type = metric.row.type;
   }
 
-  /** @param {MetricRow} row */
-  show({ value, result, isSilent, confidence, score, model }) {
-    mark(this.element, "result", result);
-    mark(this.element, "silent", isSilent);
-    say(this.#part.value, number(value));
-    this.#part.value.title = String(value);
-    // The last verdict of a silent series is out of date, so the badge shows "silent" instead.
-    say(this.#part.badge, isSilent ? "silent" : result);
-    this.#part.badge.title = isSilent ? `last heard: ${result}` : "";
-    const isScored = result === "normal" || result === "anomaly";
-    this.#part.confidence.hidden = !isScored;
-    say(this.#part.percent, percent(confidence));
-    this.#part.confidence.setAttribute("aria-label", `confidence ${percent(confidence)}`);
-    this.#part.confidence.title = `confidence ${percent(confidence)}, score ${number(score)}`;
-    const share = Math.min(1, Math.max(0, Number(confidence) || 0));
-    this.#part.confidence.style.setProperty("--share", `${share * 100}%`);
-    say(this.#part["model-name"], model !== "none" ? model : result === "learning" ? "no model yet" : "");
+  /** @param {string} name */
+  #part(name) {
+    return find(this.element, `.${name}`);
   }
-}
 
-/** @param {Lane[]} series */
-function description(series) {
-  if (series.length === 0) return "no points yet";
-  const lines = series.map(({ type, points }) => {
-    const values = points.map((point) => point[1]);
-    const last = values[values.length - 1];
-    return `${type} from ${number(Math.min(...values))} to ${number(Math.max(...values))}, now ${number(last)}`;
-  });
-  return `Graph: ${lines.join("; ")}`;
+  /** @param {ShownMetric} metric */
+  show(metric) {
+    const { row, priority, word } = (this.#metric = metric);
+    const name = names.metric(this.#id, row.type);
+    mark(this.element, "result", row.result);
+    mark(this.element, "silent", row.isSilent);
+    mark(this.element, "priority", priority);
+    say(this.#part("type"), name);
+    say(this.#part("value"), withUnit(row.value, names.unit(this.#id, row.type)));
+    say(this.#part("badge"), word);
+    this.element.title = `${name}: ${explainRow(this.#id, row)}`;
+  }
+
+  /** @param {HistoryPoint[]} points empty in a large fleet, where the page keeps only the last values */
+  draw(points) {
+    const { row, priority } = this.#metric;
+    const values = points.length > 0 ? points.map((point) => point[1]) : row.trail;
+    const { rem } = palette();
+    if (rem !== this.#rem) this.#line.resize(LINE.width * rem, LINE.height * rem);
+    this.#rem = rem;
+    const scale = this.#line.draw(values, lineColour(priority), priority !== "none", points.map((point) => point[0]));
+    const length = points.length > 1 ? span(points[points.length - 1][0] - points[0][0]) : "";
+    mark(this.#part("graph"), "points", values.length);
+    mark(this.#part("graph"), "drawn", scale !== null);
+    say(this.#part("scale-high"), scale ? number(scale.high) : "");
+    say(this.#part("scale-low"), scale ? number(scale.low) : "");
+    say(this.#part("scale-time"), length && `over ${length}`);
+    const label = scale ? `from ${number(scale.low)} to ${number(scale.high)}${length && ` in ${length}`}` : "no points yet";
+    this.#part("graph").setAttribute("aria-label", `Graph: ${label}`);
+  }
 }

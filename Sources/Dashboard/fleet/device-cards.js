@@ -1,8 +1,10 @@
-// The view for small fleets: one card for each device, with its metrics and their last minutes.
+// The view for small fleets: one card for each device, under the heading of its place.
 
-import { element, focusedElement } from "../parts/dom.js";
+import { arrange } from "../parts/arrange.js";
+import { element, find, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
 import { Card } from "./card.js";
+import { addressOf, summaryOf } from "./grouping.js";
 
 /** Number of cards shown at first, and added by each click on "Show more". */
 const STEP = 60;
@@ -17,8 +19,11 @@ export class DeviceCards {
   #more = element("button.more", { type: "button", hidden: true, on: { click: () => this.#showMore() } });
   /** @type {Map<string, Card>} */
   #cards = new Map();
-  /** @type {Device[]} */
-  #items = [];
+  /** @type {PlaceGroup[]} */
+  #groups = [];
+  /** @type {WeakMap<PlaceGroup, HTMLElement>} */
+  #places = new WeakMap();
+  #choice;
   #max = STEP;
   #sight;
   #now = 0;
@@ -26,8 +31,9 @@ export class DeviceCards {
   #stale = new Set();
   #frame = 0;
 
-  /** @param {HTMLElement} area @param {Site} site */
-  constructor(area, site) {
+  /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice */
+  constructor(area, site, choice) {
+    this.#choice = choice;
     this.#area = area;
     this.#history = site.history;
     this.#backfill = site.backfill;
@@ -42,39 +48,41 @@ export class DeviceCards {
       const card = this.#cards.get(entry.target.getAttribute("data-device") ?? "");
       if (!card) continue;
       card.isVisible = entry.isIntersecting;
-      if (entry.isIntersecting) this.#backfill.want(card.device, () => this.#stale.add(card));
+      if (card.isVisible) this.#stale.add(card);
     }
+    this.refresh(this.#now);
   }
 
   #showMore() {
     this.#max += STEP;
-    this.items = this.#items;
+    this.groups = this.#groups;
   }
 
-  /** @param {Device[]} items */
-  set items(items) {
-    this.#items = items;
-    const shown = items.slice(0, this.#max);
-    const ids = new Set(shown.map((device) => device.id));
-    // A card that is moved loses the focus.
-    const focused = this.#grid.contains(document.activeElement) ? focusedElement() : null;
-    for (const [id, card] of this.#cards) if (!ids.has(id)) this.#remove(id, card);
-    let place = this.#grid.firstElementChild;
-    for (const device of shown) {
-      let card = this.#cards.get(device.id);
-      // The device was removed and came back, so the card refers to a stale object.
-      if (card && card.device !== device) {
-        this.#remove(device.id, card);
-        card = undefined;
-      }
-      card ??= this.#add(device);
-      if (card.element === place) place = place.nextElementSibling;
-      else this.#grid.insertBefore(card.element, place);
-    }
-    focused?.focus({ preventScroll: true });
-    this.#more.hidden = items.length <= shown.length;
-    this.#more.textContent = `Show ${Math.min(STEP, items.length - shown.length)} more of ${count(items.length)}`;
+  /** @param {PlaceGroup[]} groups */
+  set groups(groups) {
+    this.#groups = groups;
+    const all = groups.flatMap((group) => group.devices);
+    const shown = new Set(all.slice(0, this.#max));
+    for (const [id, card] of this.#cards) if (!shown.has(card.device)) this.#remove(id, card);
+    const begun = groups.filter((group) => shown.has(group.devices[0]));
+    arrange(this.#grid, begun.map((group) => this.#place(group, group.devices.filter((device) => shown.has(device)))));
+    this.#more.hidden = all.length === shown.size;
+    say(this.#more, `Show ${Math.min(STEP, all.length - shown.size)} more of ${count(all.length)}`);
     this.refresh(this.#now);
+  }
+
+  /** @param {PlaceGroup} group @param {Device[]} devices */
+  #place(group, devices) {
+    let place = this.#places.get(group);
+    if (!place) {
+      const link = element("a", { href: addressOf(group), dir: "auto", text: group.title });
+      place = element("div.place-group", {}, element("h3.place-head", { hidden: !group.title }, link, " ", element("span.place-summary")), element("div.place-cards"));
+      this.#places.set(group, place);
+    }
+    place.style.setProperty("--cards", String(devices.length));
+    say(find(place, ".place-summary"), summaryOf(group));
+    arrange(find(place, ".place-cards"), devices.map((device) => (this.#cards.get(device.id) ?? this.#add(device)).element));
+    return place;
   }
 
   /** @param {Device} device */
@@ -88,7 +96,7 @@ export class DeviceCards {
   /** @param {string} id @param {Card} card */
   #remove(id, card) {
     this.#sight.unobserve(card.element);
-    card.dispose();
+    card.element.remove();
     this.#cards.delete(id);
   }
 
@@ -99,7 +107,7 @@ export class DeviceCards {
   /** @param {number} now */
   refresh(now) {
     this.#now = now;
-    for (const card of this.#cards.values()) if (card.show(now)) this.#stale.add(card);
+    for (const card of this.#cards.values()) if (card.show(now, this.#choice.type)) this.#stale.add(card);
     if (this.#stale.size > 0 && !this.#frame) this.#frame = requestAnimationFrame(() => this.#draw());
   }
 
@@ -109,14 +117,16 @@ export class DeviceCards {
     const end = performance.now() + DRAWING_MILLISECONDS;
     for (const card of this.#stale) {
       this.#stale.delete(card);
-      if (this.#cards.get(card.id) === card) card.draw();
+      if (this.#cards.get(card.device.id) !== card) continue;
+      card.draw();
+      this.#backfill.want(card.device, () => this.#stale.add(card), card.types);
       if (performance.now() >= end) break;
     }
     if (this.#stale.size > 0) this.#frame = requestAnimationFrame(() => this.#draw());
   }
 
   redraw() {
-    for (const card of this.#cards.values()) card.redraw();
+    for (const card of this.#cards.values()) if (card.isVisible) card.draw();
   }
 
   dispose() {

@@ -1,38 +1,42 @@
-// The view for large fleets: one row for each device. Only visible rows are rendered.
+// The view for large fleets: one row for each device and each place. Only visible rows are rendered.
 
-import { Sparkline } from "../charts/sparkline.js";
+import { Sparkline, lineColour } from "../charts/sparkline.js";
+import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
 import { childrenOf, clone, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
-import { number, span } from "../parts/format.js";
-import { colourIndex, palette } from "../parts/theme.js";
+import { count, number, span, withUnit } from "../parts/format.js";
+import { palette } from "../parts/theme.js";
 import { VirtualList } from "../parts/virtual-list.js";
+import { conditionOf, metricsOf, stampOf } from "./condition.js";
+import { addressOf, summaryOf } from "./grouping.js";
 
-const CHIPS_MAX = 4;
+const CHIPS_MAX = 3;
 
 export class DeviceList {
   #area;
-  /** @type {VirtualList<Device, DeviceRow>} */
+  /** @type {VirtualList<Device | PlaceGroup, DeviceRow>} */
   #rows;
   #now;
   /** Current sizes and colours. Rows detect a change by the object's identity. */
   #look = look();
   #abort = new AbortController();
 
-  /** @param {HTMLElement} area @param {Site} site */
-  constructor(area, site) {
+  /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice */
+  constructor(area, site, choice) {
     this.#area = area;
     this.#now = site.feed.now;
     const list = element("div.rows", { role: "rowgroup" });
-    const heads = ["device", "metrics", "lately", "heard"].map((text) => element("span", { role: "columnheader", text }));
+    const heads = ["device", "metrics", "first metric, lately", "heard"].map((text) => element("span", { role: "columnheader", text }));
     const head = element("div.rows-head", { role: "row", "aria-rowindex": "1" }, ...heads);
     const table = element("div.table", { role: "table", "aria-label": "Devices" }, element("div", { role: "rowgroup" }, head), list);
     area.replaceChildren(table);
     addEventListener("resize", () => (this.#look = look()), { signal: this.#abort.signal });
-    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, device) => row.show(device, this.#now, this.#look));
+    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, this.#look, choice.type)));
   }
 
-  /** @param {Device[]} items */
-  set items(items) {
-    this.#rows.items = items;
+  /** @param {PlaceGroup[]} groups */
+  set groups(groups) {
+    this.#rows.items = groups.flatMap((group) => (group.title ? [group, ...group.devices] : group.devices));
   }
 
   get hasFocus() {
@@ -59,8 +63,8 @@ export class DeviceList {
 
 /** The canvas of a row is 7 by 1.7 rem. */
 function look() {
-  const { rem, series } = palette();
-  return { width: 7 * rem, height: 1.7 * rem, series };
+  const { rem } = palette();
+  return { width: 7 * rem, height: 1.7 * rem };
 }
 
 class DeviceRow {
@@ -69,52 +73,67 @@ class DeviceRow {
   index = -1;
   /** @type {Device | null} */
   #device = null;
-  #revision = -1;
-  /** @type {RowStyle | null} */
+  #stamp = "";
+  /** @type {ReturnType<typeof look> | null} */
   #look = null;
   #chips = find(this.element, ".chips");
   #age = find(this.element, ".row-age");
   #state = find(this.element, ".row-state");
   #line = new Sparkline(find(this.element, "canvas"));
+  #scale = find(this.element, ".scale");
+  #more = find(this.element, ".row-more");
 
-  /** @param {Device} device @param {number} now @param {RowStyle} look */
-  show(device, now, look) {
-    say(this.#age, span(Math.max(0, now - device.time)));
-    if (device === this.#device && device.revision === this.#revision && look === this.#look) return;
-    if (device !== this.#device) {
-      this.element.dataset.device = device.id;
-      this.link.textContent = device.id;
-      this.link.href = `#/device/${encodeURIComponent(device.id)}`;
-    }
-    if (look !== this.#look) this.#line.resize(look.width, look.height);
-    [this.#device, this.#revision, this.#look] = [device, device.revision, look];
-    const state = device.isUnanswered ? "not answered" : device.isSilent ? "silent" : device.isAnomalous ? "anomaly" : "online";
-    mark(this.element, "state", state);
-    say(this.#state, state);
-    const rows = [...device.metrics.values()];
-    // Anomalous metrics come first. The order is otherwise unchanged.
-    const shown = [...rows.filter((row) => row.result === "anomaly"), ...rows.filter((row) => row.result !== "anomaly")];
-    this.#showChips(shown);
-    const told = shown[0];
-    if (told) this.#line.draw(told.trail, look.series[colourIndex(told.type)], told.result === "anomaly" && !told.isSilent);
+  /** @param {PlaceGroup} group */
+  showPlace(group) {
+    this.#device = null;
+    delete this.element.dataset.device;
+    mark(this.element, "state", "place");
+    mark(this.element, "priority", "none");
+    say(this.link, group.title);
+    say(this.#state, summaryOf(group));
+    this.link.href = addressOf(group);
   }
 
-  /** @param {MetricRow[]} rows */
-  #showChips(rows) {
-    const count = Math.min(rows.length, CHIPS_MAX);
-    while (this.#chips.children.length < count) {
-      this.#chips.append(element("span.chip", {}, element("span.chip-type"), " ", element("b.chip-value")));
+  /** @param {Device} device @param {number} now @param {{width: number, height: number}} look @param {string} chosen */
+  show(device, now, look, chosen) {
+    say(this.#age, span(Math.max(0, now - device.time)));
+    const stamp = stampOf(device, chosen);
+    if (device === this.#device && stamp === this.#stamp && look === this.#look) return;
+    if (device !== this.#device) {
+      this.element.dataset.device = device.id;
+      this.link.href = deviceAddress(device.id);
     }
-    for (let index = 0; index < this.#chips.children.length; index += 1) {
-      const chip = childrenOf(this.#chips)[index];
-      chip.hidden = index >= count;
-      if (chip.hidden) continue;
-      const row = rows[index];
+    if (look !== this.#look) this.#line.resize(look.width, look.height);
+    [this.#device, this.#stamp, this.#look] = [device, stamp, look];
+    const { priority, word } = conditionOf(device);
+    const state = word === "online" && device.isAnomalous ? "unusual" : word;
+    mark(this.element, "state", state);
+    mark(this.element, "priority", priority);
+    say(this.link, names.device(device.id));
+    say(this.#state, state);
+    const shown = metricsOf(device, CHIPS_MAX, chosen);
+    this.#showChips(device.id, shown);
+    say(this.#more, device.metrics.size > shown.length ? `+${count(device.metrics.size - shown.length)}` : "");
+    const tone = shown[0]?.priority ?? "none";
+    const scale = this.#line.draw(shown[0]?.row.trail ?? [], lineColour(tone), tone !== "none");
+    say(firstChild(this.#scale), scale ? number(scale.high) : "");
+    say(lastChild(this.#scale), scale ? number(scale.low) : "");
+  }
+
+  /** @param {string} id @param {ShownMetric[]} shown */
+  #showChips(id, shown) {
+    while (this.#chips.children.length < shown.length) {
+      this.#chips.append(element("span.chip", {}, element("bdi.chip-type"), " ", element("b.chip-value")));
+    }
+    [...childrenOf(this.#chips)].forEach((chip, index) => {
+      chip.hidden = index >= shown.length;
+      if (chip.hidden) return;
+      const { row, priority, word } = shown[index];
       mark(chip, "result", row.isSilent ? "silent" : row.result);
-      say(firstChild(chip), row.type);
-      say(lastChild(chip), number(row.value));
-      const why = row.isSilent ? "silent" : row.result + (row.reason ? `: ${row.reason}` : "");
-      if (chip.title !== why) chip.title = why;
-    }
+      mark(chip, "priority", priority);
+      say(firstChild(chip), names.metric(id, row.type));
+      say(lastChild(chip), withUnit(row.value, names.unit(id, row.type)));
+      if (chip.title !== word) chip.title = word;
+    });
   }
 }

@@ -1,227 +1,115 @@
-// The overview page: counts, the cluster summary and all devices, anomalous ones first.
+// The first page: a sentence on the plant, then what needs a person, then the devices.
 
-import { childrenOf, element, firstChild, lastChild, mark, say } from "../parts/dom.js";
-import { count } from "../parts/format.js";
-import { EpisodeList } from "../parts/episode-list.js";
-import { DeviceCards } from "../fleet/device-cards.js";
-import { DeviceList } from "../fleet/device-list.js";
-import { FlockStrip } from "../fleet/flock-strip.js";
-
-/** @type {[string, string][]} */
-const COUNTS = [
-  ["all", "devices"],
-  ["online", "online"],
-  ["anomaly", "anomalous"],
-  ["learning", "learning"],
-  ["silent", "silent"],
-];
-/** Fleets up to this size are shown as cards by default. */
-const CARDS_MAX = 40;
-/** A list turns back into cards only at this size, so that one device cannot toggle the layout. */
-const CARDS_AGAIN = 30;
-const ORDER_EVERY_MILLISECONDS = 1000;
-/** Reordering pauses after pointer movement and during keyboard focus, up to `HELD_MILLISECONDS_MAX`. */
-const HAND_MILLISECONDS = 1500;
-const HELD_MILLISECONDS_MAX = 15000;
-const EPISODES_SHOWN = 6;
+import { KINDS } from "../alarms/alarm-tools.js";
+import { Attention } from "../alarms/attention.js";
+import { sentence, systemTrouble } from "../alarms/sentence.js";
+import { DeviceSection } from "../fleet/device-section.js";
+import { alarms } from "../live/alarms.js";
+import { names } from "../live/names.js";
+import { setQuery } from "../parts/address.js";
+import { element, firstChild, mark, say } from "../parts/dom.js";
+import { isHeld } from "../parts/hand.js";
+import { PlaceSelect } from "../parts/place-select.js";
 
 export class OverviewPage {
   title = "";
   element;
   #site;
-  #filter = { state: "all", type: "", words: "" };
-  #layout = "auto";
-  /** @type {DeviceCards | DeviceList | null} */
-  #view = null;
-  #viewKind = "";
-  /** @type {Device[]} */
-  #chosen = [];
-  #orderedAt = -Infinity;
-  #countedAt = -Infinity;
-  #handAt = -Infinity;
-  #part;
-  #strip;
-  #happened;
-  #isNews = false;
-  #stop;
+  /** @type {PlantChoice} Shared with the page's sections, which only read it. */
+  #choice;
+  #attention;
+  #devices;
+  #lead = element("b");
+  #rest = element("span");
+  #sentence = element("h1.sentence", {}, this.#lead, " ", this.#rest);
+  #trouble = element("p.notice.system-trouble", { hidden: true }, element("span"), " ", element("a", { href: "#/cluster", text: "Details" }));
+  #search = element("input.search", {
+    id: "search", type: "search", dir: "auto", placeholder: "Search", "aria-label": "Find alarms and devices by name, place or label",
+    autocomplete: "off", spellcheck: "false", enterkeyhint: "search", on: { input: (event) => this.#choose({ q: event.currentTarget.value.trim() }, false) },
+  });
+  #place;
+  #stops;
+  #isLinkToDevices;
 
-  /** @param {Site} site */
-  constructor(site) {
+  /** @param {Site} site @param {URLSearchParams} query */
+  constructor(site, query) {
     this.#site = site;
-    Object.assign(this.#filter, site.kept.filter);
-    this.#layout = site.kept.layout ?? "auto";
-    this.#strip = new FlockStrip(site.clusterWatch);
-    this.#part = {
-      counts: element("div.counts", { role: "group", "aria-label": "The fleet in numbers; choose one to see only those" }, ...COUNTS.map((one) => this.#countButton(...one))),
-      search: element("input.search", {
-        id: "search", type: "search", placeholder: "Find a device", "aria-label": "Find a device by its id", autocomplete: "off",
-        spellcheck: "false", enterkeyhint: "search", value: this.#filter.words, on: { input: (event) => this.#choose({ words: event.currentTarget.value.trim().toLowerCase() }) },
-      }),
-      type: element("select.select", { "aria-label": "Show devices with this metric", on: { change: (event) => this.#choose({ type: event.currentTarget.value }) } }, element("option", { value: "", text: "all metrics" })),
-      layout: element("div.segments", { role: "group", "aria-label": "Show devices as" }, this.#segment("cards"), this.#segment("list")),
-      fleet: element("section.fleet-area", { "aria-label": "Devices", id: "fleet", tabindex: "-1" }),
-      empty: element("div.empty", { hidden: true }, element("p.empty-title"), element("p.empty-detail")),
-      happened: element("ol.episodes"),
-      quiet: element("p.quiet", { text: "Nothing yet." }),
+    /** @param {string} name @param {string[]} [known] */
+    const read = (name, known) => (known ? known.find((value) => value === query.get(name)) : query.get(name)) ?? "";
+    this.#choice = {
+      q: read("q"),
+      place: read("place"),
+      type: read("type"),
+      state: read("state", ["online", "anomaly", "learning", "silent"]),
+      layout: read("layout", ["cards", "list"]),
+      alarms: read("alarms", KINDS),
     };
-    this.#happened = new EpisodeList(this.#part.happened);
-    this.element = element(
-      "div.overview",
-      {},
-      this.#part.counts,
-      this.#strip.element,
-      element(
-        "section.happened",
-        { "aria-label": "What happened" },
-        element("header.panel-head", {}, element("h2", { text: "What happened" }), element("a.all", { href: "#/anomalies", text: "all" })),
-        this.#part.happened,
-        this.#part.quiet,
-      ),
-      element("div.tools", {}, this.#part.search, this.#part.type, this.#part.layout),
-      element("div.devices", {}, this.#part.fleet, this.#part.empty),
-    );
-    for (const event of ["pointermove", "pointerdown"]) {
-      this.#part.fleet.addEventListener(event, () => (this.#handAt = performance.now()), { passive: true });
-    }
-    this.#stop = site.episodes.onChange(() => (this.#isNews = true));
+    this.#attention = new Attention(site, this.#choice, (change) => this.#choose(change));
+    this.#devices = new DeviceSection(site, this.#choice, (change) => this.#choose(change));
+    this.#place = new PlaceSelect(this.#choice.place, (place) => this.#choose({ place }));
+    this.#place.element.id = "place";
+    const head = element("header.plant-head", {}, this.#sentence, element("div.tools", {}, this.#search, this.#place.element));
+    this.element = element("div.overview", {}, head, this.#trouble, this.#attention.element, this.#devices.element);
+    this.#stops = [this.#place.dispose, alarms.onChange(() => this.#showAlarms()), names.onChange(() => this.show(false))];
+    this.#isLinkToDevices = query.get("show") === "devices";
+    setQuery({ show: "" });
   }
 
-  /** @param {string} state @param {string} word */
-  #countButton(state, word) {
-    return element(
-      "button.count",
-      { type: "button", data: { filter: state }, "aria-pressed": "false", on: { click: () => this.#choose({ state: this.#filter.state === state ? "all" : state }) } },
-      element("b", { text: "–" }), " ", element("span", { text: word }),
-    );
+  /** @param {Partial<PlantChoice>} change @param {boolean} push whether Back undoes it */
+  #choose(change, push = true) {
+    Object.assign(this.#choice, change);
+    setQuery(change, { push });
+    this.show();
   }
 
-  /** @param {string} kind */
-  #segment(kind) {
-    return element("button.segment", { type: "button", data: { layout: kind }, "aria-pressed": "false", text: kind, on: { click: () => this.#lay(kind) } });
+  show(isAsked = true) {
+    const { q, place } = this.#choice;
+    this.title = place;
+    if (this.#search.value.trim() !== q) this.#search.value = q;
+    this.#place.element.value = place;
+    this.#devices.show(isAsked);
+    this.#showAlarms(isAsked);
   }
 
-  show() {
-    this.#showEpisodes();
-    this.changed();
+  #showAlarms(isAsked = false) {
+    this.#attention.sort(isAsked);
+    this.#showSentence();
   }
 
-  /** @param {Partial<DeviceFilter>} change */
-  #choose(change) {
-    Object.assign(this.#filter, change);
-    this.#site.kept.filter = { ...this.#filter };
-    this.#orderedAt = -Infinity;
-    this.changed();
+  #showSentence() {
+    const isStill = isHeld(this.#attention.element);
+    // One line more or less would move the rows below.
+    this.#sentence.style.height = isStill ? `${this.#sentence.getBoundingClientRect().height}px` : "";
+    const { tone, lead, rest } = sentence(alarms, this.#devices.counts, this.#site.feed.now);
+    mark(this.#sentence, "tone", tone);
+    say(this.#lead, lead);
+    say(this.#rest, rest);
+    if (isStill) return;
+    const trouble = systemTrouble(this.#site.clusterWatch.view);
+    this.#trouble.hidden = trouble === "";
+    say(firstChild(this.#trouble), trouble);
   }
 
-  /** @param {string} kind */
-  #lay(kind) {
-    this.#layout = kind;
-    this.#site.kept.layout = kind;
-    this.#orderedAt = -Infinity;
-    this.changed();
-  }
-
-  /** Called a few times a second while the fleet changes. */
   changed() {
-    const now = performance.now();
-    const isHeld = now - this.#handAt < HAND_MILLISECONDS || this.#view?.hasFocus === true;
-    if (now - this.#orderedAt >= (isHeld ? HELD_MILLISECONDS_MAX : ORDER_EVERY_MILLISECONDS)) this.#order(now);
-    else if (now - this.#countedAt >= ORDER_EVERY_MILLISECONDS) this.#count(now);
-    this.#view?.refresh(this.#site.feed.now);
+    this.#devices.show();
+    if (!this.#isLinkToDevices || !this.#site.isKnown) return;
+    this.#isLinkToDevices = false;
+    this.#devices.element.scrollIntoView();
   }
 
-  /** @param {number} now */
-  #order(now) {
-    this.#orderedAt = now;
-    const { fleet } = this.#site;
-    this.#chosen = this.#site.isKnown ? fleet.select(this.#filter, now) : [];
-    this.#ensureView(fleet.size);
-    if (this.#view) this.#view.items = this.#chosen;
-    this.#count(now);
-    this.#showEmpty();
-  }
-
-  /** @param {number} now */
-  #count(now) {
-    this.#countedAt = now;
-    const { fleet } = this.#site;
-    this.#showCounts(fleet.counts());
-    this.#showTypes(fleet.types);
-  }
-
-  /** @param {number} size */
-  #ensureView(size) {
-    // The fleet's size is unknown until the first snapshot is complete.
-    const isSmall = this.#site.isKnown ? size <= (this.#viewKind === "list" ? CARDS_AGAIN : CARDS_MAX) : this.#viewKind !== "list";
-    const kind = this.#layout === "auto" ? (isSmall ? "cards" : "list") : this.#layout;
-    if (kind === this.#viewKind) return;
-    this.#view?.dispose();
-    this.#viewKind = kind;
-    this.#view = kind === "cards" ? new DeviceCards(this.#part.fleet, this.#site) : new DeviceList(this.#part.fleet, this.#site);
-    for (const segment of childrenOf(this.#part.layout)) segment.setAttribute("aria-pressed", String(segment.dataset.layout === kind));
-  }
-
-  /** @param {Record<string, number>} counts */
-  #showCounts(counts) {
-    for (const button of childrenOf(this.#part.counts)) {
-      const state = button.dataset.filter ?? "";
-      const isOn = state === this.#filter.state;
-      say(firstChild(button), this.#site.isKnown ? count(counts[state]) : "–");
-      button.classList.toggle("raised", state === "anomaly" && counts.anomaly > 0);
-      button.classList.toggle("muted", counts[state] === 0);
-      if (button.getAttribute("aria-pressed") !== String(isOn)) button.setAttribute("aria-pressed", String(isOn));
-    }
-  }
-
-  /** @param {Map<string, number>} types */
-  #showTypes(types) {
-    const select = this.#part.type;
-    const wanted = [...types.keys()].sort();
-    if (this.#filter.type && !types.has(this.#filter.type)) wanted.push(this.#filter.type);
-    const known = [...select.options].slice(1).map((option) => option.value);
-    if (wanted.length === known.length && wanted.every((type, index) => type === known[index])) return;
-    while (select.options.length > 1) select.remove(1);
-    for (const type of wanted) select.add(element("option", { value: type, text: type }));
-    select.value = this.#filter.type;
-  }
-
-  #showEmpty() {
-    const { empty } = this.#part;
-    const { size } = this.#site.fleet;
-    empty.hidden = this.#chosen.length > 0 || !this.#site.isKnown;
-    if (empty.hidden) return;
-    say(firstChild(empty), size > 0 ? "None of the devices" : "No device is active");
-    const isNamed = this.#filter.words || this.#filter.type;
-    say(
-      lastChild(empty),
-      size === 0 ? `Point devices at ${location.origin}/data: each one shows up here with its first reading.` : isNamed ? "No device fits what you are looking for." : "No device is in this state now.",
-    );
-  }
-
-  #showEpisodes() {
-    this.#isNews = false;
-    const { list, isLoaded, error } = this.#site.episodes;
-    const now = this.#site.feed.now;
-    this.#happened.show(list.slice(0, EPISODES_SHOWN), now);
-    this.#part.quiet.hidden = list.length > 0;
-    say(this.#part.quiet, error || (isLoaded ? "No anomaly, no silence." : "asking…"));
-    mark(this.#part.quiet, "bad", Boolean(error));
-  }
-
-  /** Called once a second to update the ages. */
   tick() {
     this.changed();
-    if (this.#isNews || this.#site.episodes.open.length > 0) this.#showEpisodes();
+    this.#attention.tick();
+    this.#showSentence();
   }
 
   redraw() {
-    this.#view?.redraw();
-    this.#strip.redraw();
+    this.#devices.redraw();
   }
 
   dispose() {
-    this.#view?.dispose();
-    this.#strip.dispose();
-    this.#stop();
+    this.#attention.dispose();
+    this.#devices.dispose();
+    for (const stop of this.#stops) stop();
   }
 }

@@ -68,6 +68,8 @@ export function palette() {
     quiet: read("quiet"),
     line: read("line"),
     alarm: read("alarm"),
+    warn: read("warn"),
+    info: read("info"),
     surface: read("surface"),
     accent: read("accent"),
     series: Array.from({ length: 8 }, (_, index) => read(`series-${index}`)),

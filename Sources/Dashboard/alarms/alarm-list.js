@@ -1,0 +1,92 @@
+// A list of alarms with their actions. Rows keep their places while the user aims at them.
+
+import { alarms } from "../live/alarms.js";
+import { arrange } from "../parts/arrange.js";
+import { element, say } from "../parts/dom.js";
+import { count } from "../parts/format.js";
+import { isAimedAt, isHeld } from "../parts/hand.js";
+import { AlarmRow } from "./alarm-row.js";
+import { isUnseen } from "./facts.js";
+
+/** Rows added by each click on "Show more". */
+const STEP = 50;
+const TICK_MILLISECONDS = 1000;
+/** After an action the row stays this long, so that its undo is at hand without a pointer too. */
+const LINGER_MILLISECONDS = 6000;
+
+export class AlarmList {
+  element;
+  #list = element("ol.alarm-rows", { tabindex: "-1" });
+  #more = element("button.link.alarm-more", { type: "button", hidden: true, on: { click: () => this.#resize(this.#max + STEP) } });
+  #fewer = element("button.link", { type: "button", text: "Show fewer", hidden: true, on: { click: () => this.#resize(this.#limit) } });
+  /** @type {Map<string, AlarmRow>} In the order on screen. */
+  #rows = new Map();
+  /** @type {Alarm[]} */
+  #alarms = [];
+  #limit;
+  #max;
+  #actedAt = -Infinity;
+  #context;
+  #timer = setInterval(() => document.hidden || this.show(this.#alarms), TICK_MILLISECONDS);
+
+  /** @param {{limit?: number} & Partial<AlarmContext>} options `limit` is the number of rows before "Show more" */
+  constructor({ limit = STEP, now = Date.now, present = () => "" } = {}) {
+    this.#limit = this.#max = limit;
+    this.#context = { now, present, acted: () => (this.#actedAt = performance.now()) };
+    this.element = element("div.alarm-list", {}, this.#list, element("div.alarm-foot", {}, this.#more, this.#fewer));
+  }
+
+  /** The alarms on screen. */
+  get shown() {
+    return [...this.#rows.values()].map((row) => row.alarm);
+  }
+
+  /**
+   * @param {Alarm[]} list
+   * @param {boolean} isAsked whether the user asked for this change, which then never waits
+   */
+  show(list, isAsked = false) {
+    this.#alarms = list;
+    const wanted = list.slice(0, this.#max);
+    const isWaiting = !isAsked && (isHeld(this.element) || performance.now() - this.#actedAt < LINGER_MILLISECONDS);
+    if (!isWaiting) this.#place(wanted);
+    else if (isAimedAt(this.#list) || !isHeld(this.element)) {
+      // A row at the end moves none above it, so a new alarm need not wait.
+      this.#place([...this.shown, ...wanted.filter(({ id }) => !this.#rows.has(id))].slice(0, this.#max + STEP));
+    }
+    const known = new Map((isWaiting ? [...alarms.list, ...list] : wanted).map((alarm) => [alarm.id, alarm]));
+    for (const [id, row] of this.#rows) row.show(known.get(id) ?? row.alarm, !known.has(id));
+    this.#showRest(isWaiting);
+  }
+
+  /** @param {Alarm[]} list */
+  #place(list) {
+    const hadFocus = this.#list.contains(document.activeElement);
+    this.#rows = new Map(list.map((alarm) => [alarm.id, this.#rows.get(alarm.id) ?? new AlarmRow(alarm, this.#context)]));
+    arrange(this.#list, [...this.#rows.values()].map((row) => row.element));
+    if (hadFocus && !this.#list.contains(document.activeElement)) this.#list.focus({ preventScroll: true });
+  }
+
+  /** @param {boolean} isWaiting */
+  #showRest(isWaiting) {
+    const rest = this.#alarms.filter(({ id }) => !this.#rows.has(id));
+    const unseen = rest.filter(isUnseen).length;
+    const more = rest.length > STEP ? `Show ${STEP} of ${count(rest.length)} more` : `Show ${count(rest.length)} more`;
+    say(this.#more, unseen > 0 ? `${more} (${count(unseen)} not seen)` : more);
+    if (isWaiting && !isAimedAt(this.#list)) return;
+    this.#more.hidden = rest.length === 0;
+    this.#fewer.hidden = this.#max === this.#limit || this.#rows.size <= this.#limit;
+  }
+
+  /** @param {number} max */
+  #resize(max) {
+    const next = Math.min(this.#rows.size, max - 1);
+    this.#max = max;
+    this.show(this.#alarms, true);
+    this.#list.children[next]?.querySelector("a")?.focus();
+  }
+
+  dispose() {
+    clearInterval(this.#timer);
+  }
+}

@@ -1,0 +1,166 @@
+// One alarm: what is wrong, since when, what people did about it, and the actions. Each button turns into its own undo.
+
+import { alarms } from "../live/alarms.js";
+import { may } from "../live/session.js";
+import { element, mark, say } from "../parts/dom.js";
+import { explain } from "../parts/explain.js";
+import { counted, span, when } from "../parts/format.js";
+import { tell } from "../parts/notice.js";
+import { act, newest } from "./acts.js";
+import { isActive, isGroup, isOnMetric, isUnseen, linkOf, subjectOf } from "./facts.js";
+import { askRepair } from "./repair-dialog.js";
+
+/** @type {Record<string, string>} */
+const LABELS = {
+  acknowledge: "Seen",
+  unacknowledge: "Undo seen",
+  shelve: "Under repair until …",
+  unshelve: "Back in service",
+  accept: "This is normal from now on",
+  reopen: "Not normal after all",
+};
+
+/**
+ * Returns the action for each of the three buttons, or "" where none fits.
+ * @param {Alarm} alarm
+ */
+function actionsFor(alarm) {
+  const isOn = alarm.end === null && !alarm.accepted;
+  const canBeNormal = isOn && isOnMetric(alarm) && alarm.what !== "limit";
+  return [
+    alarm.accepted ? "" : alarm.acknowledged ? "unacknowledge" : "acknowledge",
+    alarm.shelved_until ? "unshelve" : isOn || alarm.state === "unseen" ? "shelve" : "",
+    alarm.accepted ? "reopen" : canBeNormal ? "accept" : "",
+  ];
+}
+
+/** @param {string} words @param {AlarmAct | null | undefined} deed */
+function told(words, deed) {
+  if (!deed) return element("span", { text: words });
+  const note = deed.note ? [": ", element("bdi", { text: deed.note })] : [];
+  return element("span", {}, `${words} by `, element("bdi", { text: deed.by }), `, ${when(Date.parse(deed.at))}`, ...note);
+}
+
+/** @param {Alarm} alarm */
+export function recordOf(alarm) {
+  const record = [];
+  if (alarm.accepted) record.push(told("Called normal", alarm.accepted));
+  else if (alarm.acknowledged) record.push(told("Seen", alarm.acknowledged));
+  if (alarm.shelved_until) record.push(told(`Under repair until ${when(Date.parse(alarm.shelved_until))}${alarm.shelved ? ", set" : ""}`, alarm.shelved));
+  if (alarm.muted) record.push(told("Muted: no notification was sent", null));
+  return record;
+}
+
+export class AlarmRow {
+  element;
+  alarm;
+  #part = {
+    priority: element("span.priority"),
+    device: element("a.where", { dir: "auto" }),
+    metric: element("bdi.alarm-metric"),
+    place: element("bdi.alarm-place"),
+    reason: element("span.alarm-reason"),
+    present: element("span.alarm-present"),
+    length: element("b.alarm-length"),
+    start: element("time.alarm-start"),
+    record: element("p.alarm-record", { "aria-live": "polite" }),
+    limit: element("a.button.small.alarm-limit", { text: "Change the limit" }),
+    actions: element("div.alarm-actions", { role: "group" }),
+  };
+  #buttons = [0, 1, 2].map(() => element("button.button.small", { type: "button", on: { click: (event) => this.#click(event) } }));
+  #isBusy = false;
+  #context;
+
+  /** @param {Alarm} alarm @param {AlarmContext} context */
+  constructor(alarm, context) {
+    this.alarm = alarm;
+    this.#context = context;
+    const part = this.#part;
+    part.actions.append(...this.#buttons, part.limit);
+    this.element = element(
+      "li.alarm",
+      { data: { alarm: alarm.id, of: alarm.device_id } },
+      part.priority,
+      element("p.alarm-subject", {}, part.device, " ", part.metric, " ", part.place),
+      element("p.alarm-why", {}, part.reason, " ", part.present),
+      element("p.alarm-time", {}, part.length, " ", part.start),
+      part.actions,
+      part.record,
+    );
+  }
+
+  /** @param {Alarm} given @param {boolean} isGone whether the row only holds its place until the pointer has left */
+  show(given, isGone = false) {
+    const alarm = (this.alarm = newest(given));
+    const part = this.#part;
+    const subject = subjectOf(alarm);
+    const isOver = alarm.end !== null || (isGone && isActive(alarm));
+    mark(this.element, "state", alarm.state);
+    mark(this.element, "open", isUnseen(alarm) && !isOver);
+    for (const one of [this.element, part.priority]) mark(one, "priority", isActive(alarm) && !isOver ? alarm.priority : "none");
+    say(part.priority, isOver ? "over" : alarm.priority);
+    part.priority.title = `${alarm.priority} priority`;
+    say(part.device, subject.device);
+    say(part.metric, subject.metric);
+    say(part.place, subject.place);
+    say(part.reason, explain(alarm));
+    say(part.present, [this.#context.present(alarm), alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`].filter(Boolean).join(", "));
+    part.device.href = part.limit.href = linkOf(alarm);
+    this.#showTime(isOver);
+    const record = recordOf(alarm);
+    if (record.map((one) => one.textContent).join("") !== part.record.textContent) part.record.replaceChildren(...record);
+    part.actions.setAttribute("aria-label", `Actions for ${subject.device} ${subject.metric}`.trim());
+    this.#showActions();
+  }
+
+  /** @param {boolean} isOver */
+  #showTime(isOver) {
+    const { alarm } = this;
+    const start = Date.parse(alarm.start);
+    const length = span((alarm.end ? Date.parse(alarm.end) : this.#context.now()) - start);
+    say(this.#part.length, alarm.end ? `lasted ${length}` : isOver ? "just ended" : `for ${length}`);
+    say(this.#part.start, `${isOver ? "began" : "since"} ${when(start)}`);
+    this.#part.start.dateTime = alarm.start;
+  }
+
+  #showActions() {
+    const { alarm } = this;
+    this.#part.actions.hidden = !may("operate");
+    this.#part.limit.hidden = alarm.what !== "limit" || isGroup(alarm);
+    actionsFor(alarm).forEach((action, index) => {
+      const button = this.#buttons[index];
+      button.hidden = action === "";
+      mark(button, "act", action);
+      say(button, LABELS[action] ?? "");
+    });
+  }
+
+  /** @param {Event & {currentTarget: HTMLElement}} event */
+  async #click(event) {
+    const action = event.currentTarget.dataset.act;
+    // The second half of a double click would hit the undo.
+    if (!action || this.#isBusy || (event instanceof MouseEvent && event.detail > 1)) return;
+    const { alarm } = this;
+    const details = action === "shelve" ? await askRepair(alarm) : {};
+    if (!details) return;
+    this.#busy = true;
+    try {
+      await act(alarm, action, details);
+      this.#context.acted();
+      this.show(this.alarm);
+    } catch (error) {
+      tell(error.message, "bad");
+    }
+    this.#busy = false;
+    await alarms.refresh();
+  }
+
+  /**
+   * A disabled button would lose the keyboard focus, so the buttons stay enabled and ignore clicks.
+   * @param {boolean} isBusy
+   */
+  set #busy(isBusy) {
+    this.#isBusy = isBusy;
+    this.#part.actions.setAttribute("aria-busy", String(isBusy));
+  }
+}

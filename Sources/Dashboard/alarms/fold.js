@@ -1,0 +1,34 @@
+// A line that unfolds into details.
+
+import { element, say } from "../parts/dom.js";
+import { isHeld } from "../parts/hand.js";
+
+export class Fold {
+  element;
+  #title = element("b.fold-title");
+  #hint = element("span.fold-hint");
+  #isChosen = false;
+
+  /** @param {string} name the element's class @param {Child[]} content */
+  constructor(name, ...content) {
+    const summary = element("summary", { on: { click: () => (this.#isChosen = true) } }, this.#title, " ", this.#hint);
+    this.element = element("details", { class: `fold ${name}`, hidden: true }, summary, ...content);
+  }
+
+  /**
+   * @param {string} title empty to hide the fold
+   * @param {string} hint
+   * @param {boolean} isOpen applies until the user folds or unfolds it
+   */
+  show(title, hint, isOpen, isAsked = false) {
+    say(this.#title, title || "None left");
+    say(this.#hint, hint);
+    if (!isAsked && isHeld(this.element)) return;
+    this.element.hidden = title === "";
+    if (!this.#isChosen && !this.element.contains(document.activeElement)) this.element.open = isOpen;
+  }
+}
+
+const narrow = matchMedia("(max-width: 48rem)");
+/** On a phone, an open fold would push the first alarm off the screen. */
+export const hasRoom = () => !narrow.matches;

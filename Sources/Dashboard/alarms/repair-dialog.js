@@ -1,0 +1,58 @@
+// Asks until when a device is under repair.
+
+import { element } from "../parts/dom.js";
+import { fieldTime, when } from "../parts/format.js";
+import { isGroup, subjectOf } from "./facts.js";
+import { personField } from "./person.js";
+
+const HOUR = 3600000;
+/** The node refuses a longer repair. */
+const HOURS_MAX = 7 * 24;
+const NOTE_LENGTH_MAX = 250;
+/** @type {[number, string][]} */
+const LENGTHS = [[1, "1 hour"], [8, "8 hours"], [24, "1 day"], [HOURS_MAX, "7 days"]];
+
+/**
+ * @param {Alarm} alarm
+ * @returns {Promise<ActDetails | null>} null if the person cancelled
+ */
+export function askRepair(alarm) {
+  const now = Date.now();
+  const note = element("input.input.repair-note", { type: "text", dir: "auto", maxlength: NOTE_LENGTH_MAX, placeholder: "Note (optional)", "aria-label": "Note (optional)" });
+  const until = element("input.input", { type: "datetime-local", required: true, min: fieldTime(now + 60000), max: fieldTime(now + HOURS_MAX * HOUR), value: fieldTime(now + 8 * HOUR) });
+  const dialog = element("dialog.ask.repair", { "aria-labelledby": "ask-title" });
+  const lengths = LENGTHS.map(([hours, text], index) =>
+    element(
+      "button.button",
+      { type: "button", value: `${hours}h`, autofocus: index === 0, on: { click: () => dialog.close(`${hours}h`) } },
+      element("b", { text }), " ", element("span.quiet", { text: when(now + hours * HOUR) }),
+    ),
+  );
+  dialog.append(
+    element(
+      "form",
+      { method: "dialog" },
+      element("h2", { id: "ask-title" }, element("bdi", { text: subjectOf(alarm).device }), ": under repair until …"),
+      element("p", { text: `Until then, ${isGroup(alarm) ? "their" : "its"} alarms send no notifications. What is still wrong afterwards returns to the list.` }),
+      element("div.repair-pair", {}, note, personField()),
+      element("div.repair-pair", {}, ...lengths),
+      element("label.repair-until", {}, "Or until ", until),
+      element(
+        "div.buttons",
+        {},
+        element("button.button", { type: "button", text: "Cancel", on: { click: () => dialog.close() } }),
+        element("button.button.primary", { value: "until", text: "Use this time" }),
+      ),
+    ),
+  );
+  document.body.append(dialog);
+  dialog.showModal();
+  return new Promise((resolve) => {
+    dialog.addEventListener("close", () => {
+      dialog.remove();
+      const choice = dialog.returnValue;
+      const end = choice === "until" ? { until: new Date(until.value).toISOString() } : { for: choice };
+      resolve(choice ? { ...end, note: note.value.trim() } : null);
+    });
+  });
+}

@@ -1,0 +1,71 @@
+// The sentence that says how the plant is.
+
+import { valueAndUsual } from "../parts/explain.js";
+import { count, counted, duration, isolated } from "../parts/format.js";
+import { isActive, isGroup, isSilence, subjectOf } from "./facts.js";
+
+/**
+ * Counts the missing devices that are not under repair, including silent ones that have no alarm.
+ * @param {Alarm[]} list
+ * @param {number} silent
+ */
+export function missingCount(list, silent) {
+  const silences = list.filter((alarm) => isSilence(alarm) && alarm.end === null);
+  /** @param {Alarm[]} some */
+  const devices = (some) => some.reduce((sum, alarm) => sum + (isGroup(alarm) ? alarm.members?.length || alarm.devices : 1), 0);
+  return devices(silences.filter(isActive)) + Math.max(0, silent - devices(silences));
+}
+
+/**
+ * Never reports calm unless the alarms are known and current.
+ * @param {{list: Alarm[], isKnown: boolean, trouble: string}} alarms gravest first
+ * @param {FleetCounts | null} counts null until the devices have loaded
+ * @param {number} now
+ * @returns {{tone: string, lead: string, rest: string}}
+ */
+export function sentence({ list, isKnown, trouble }, counts, now) {
+  const active = list.filter(isActive);
+  if (trouble) {
+    const last = active.length > 0 ? `The last list had ${counted(active.length, "alarm")} and may be out of date.` : "Something may be wrong without showing here.";
+    return { tone: "unknown", lead: "The alarms cannot be read:", rest: `${trouble}. ${last}` };
+  }
+  if (!isKnown) return { tone: "none", lead: "Reading the alarms …", rest: "" };
+  if (active.length === 0) return withoutAlarms(list, counts);
+  const [gravest] = active;
+  const { device, metric, unit } = subjectOf(gravest);
+  const lead = `${counted(active.length, "alarm")},${active.length > 1 ? " the gravest" : ""} for ${duration(now - Date.parse(gravest.start))}:`;
+  if (isSilence(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} missing` };
+  // A unit says what was measured. Without one, the metric's name does.
+  const parts = [isolated(device), unit ? "" : isolated(metric), valueAndUsual(gravest)];
+  return { tone: gravest.priority, lead, rest: parts.filter(Boolean).join(", ") };
+}
+
+/** @param {Alarm[]} list @param {FleetCounts | null} counts */
+function withoutAlarms(list, counts) {
+  const unseen = list.filter((alarm) => alarm.state === "unseen").length;
+  const shelved = list.filter((alarm) => alarm.state === "shelved").length;
+  const missing = missingCount(list, counts?.silent ?? 0);
+  const reservations = [
+    missing > 0 && `${counted(missing, "device is", "devices are")} missing.`,
+    unseen > 0 && `${counted(unseen, "alarm")} ended without being seen.`,
+    shelved > 0 && `${counted(shelved, "alarm is", "alarms are")} set aside for repair.`,
+  ].filter(Boolean);
+  if (reservations.length > 0) return { tone: "none", lead: "No open alarms.", rest: reservations.join(" ") };
+  if (!counts?.all) return { tone: "none", lead: "No alarms.", rest: counts ? "No device has reported yet." : "" };
+  const learning = counts.learning > 0 ? `, ${count(counts.learning)} still learning what is usual` : "";
+  return { tone: "good", lead: "No alarms.", rest: `${counted(counts.online, "device is", "devices are")} reporting${learning}.` };
+}
+
+/**
+ * Describes what is wrong with nodes or the store, or returns "".
+ * @param {ClusterView | null} view
+ */
+export function systemTrouble(view) {
+  const unwell = view?.members.filter(({ status }) => status === "dead" || status === "suspect") ?? [];
+  const isStoreAway = view?.store?.reachable === false;
+  return [
+    unwell.length > 0 && (unwell.length === 1 ? `Node ${isolated(unwell[0].name)} does not answer.` : `${count(unwell.length)} nodes do not answer.`),
+    isStoreAway && "The store is unreachable, so history and actions are unavailable.",
+    !isStoreAway && view?.store?.trouble?.length && "The store needs attention.",
+  ].filter(Boolean).join(" ");
+}

@@ -1,0 +1,51 @@
+// How a device and its metrics stand, from their newest readings and their alarms. Cards and list rows share it.
+
+import { PRIORITIES, isActive, isOnMetric } from "../alarms/facts.js";
+import { alarms } from "../live/alarms.js";
+import { names } from "../live/names.js";
+
+/** @param {Device} device */
+export function conditionOf(device) {
+  const own = alarms.ofDevice(device.id);
+  const priority = own.find(isActive)?.priority ?? "none";
+  if (device.isUnanswered) return { priority, word: "not answered" };
+  if (own.some((alarm) => alarm.state === "shelved")) return { priority, word: "under repair" };
+  return { priority, word: device.isSilent ? "silent" : priority === "none" ? "online" : "alarm" };
+}
+
+/**
+ * Returns the metrics that fit on a card or row: alarmed ones by priority, then the one chosen in the filter.
+ * @param {Device} device
+ * @param {number} max
+ * @param {string} chosen
+ * @returns {ShownMetric[]}
+ */
+export function metricsOf(device, max, chosen) {
+  const own = alarms.ofDevice(device.id).filter((alarm) => isActive(alarm) && isOnMetric(alarm));
+  // Single unusual readings come and go, so they change the order only if they would otherwise be out of sight.
+  const isCrowded = device.metrics.size > max;
+  const ranked = [...device.metrics.values()].map((row) => {
+    const priority = own.find((alarm) => alarm.type === row.type)?.priority ?? "none";
+    const calmRank = row.type === chosen ? 0 : isCrowded && row.result === "anomaly" ? 1 : 2;
+    return { row, priority, rank: priority === "none" ? PRIORITIES.length + calmRank : PRIORITIES.indexOf(priority) };
+  });
+  ranked.sort((one, other) => one.rank - other.rank);
+  return ranked.slice(0, max).map(({ row, priority }) => ({ row, priority, word: wordFor(row, priority) }));
+}
+
+/** @param {MetricRow} row @param {string} priority */
+function wordFor(row, priority) {
+  // The last verdict of a silent series is out of date.
+  if (row.isSilent) return "silent";
+  if (priority !== "none") return "alarm";
+  return { anomaly: "unusual", learning: "learning", unscored: "not checked" }[row.result] ?? "";
+}
+
+/**
+ * Returns a text that changes whenever the device's card or row does.
+ * @param {Device} device
+ * @param {string} chosen
+ */
+export function stampOf(device, chosen) {
+  return [device.revision, names.revision, chosen, ...alarms.ofDevice(device.id).map((alarm) => `${alarm.rev}${alarm.state}`)].join();
+}

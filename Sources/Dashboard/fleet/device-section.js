@@ -1,0 +1,123 @@
+// The devices on the first page: counts that double as filters, then cards or a list.
+
+import { names } from "../live/names.js";
+import { childrenOf, element, firstChild, lastChild, say } from "../parts/dom.js";
+import { count } from "../parts/format.js";
+import { isAimedAt } from "../parts/hand.js";
+import { offer } from "../parts/options.js";
+import { DeviceCards } from "./device-cards.js";
+import { DeviceList } from "./device-list.js";
+import { Grouping } from "./grouping.js";
+
+/** @type {[keyof FleetCounts, string][]} */
+const COUNTS = [["all", "in all"], ["online", "online"], ["anomaly", "unusual"], ["learning", "learning"], ["silent", "silent"]];
+/** Up to this many devices are shown as cards by default. */
+const CARDS_MAX = 40;
+/** A list turns back into cards only at this size, so that one device cannot toggle the layout. */
+const CARDS_AGAIN = 30;
+const ORDER_EVERY_MILLISECONDS = 1000;
+/** Reordering pauses under the pointer and during keyboard focus, but no longer than this. */
+const HELD_MILLISECONDS_MAX = 15000;
+
+export class DeviceSection {
+  element;
+  /** @type {FleetCounts | null} Of the whole fleet; null until it has loaded. */
+  counts = null;
+  #site;
+  #choice;
+  #part;
+  #grouping = new Grouping();
+  /** @type {DeviceCards | DeviceList | null} */
+  #view = null;
+  #viewKind = "";
+  #orderedAt = -Infinity;
+  #countedAt = -Infinity;
+  #namesRevision = names.revision;
+
+  /** @param {Site} site @param {PlantChoice} choice @param {(change: Partial<PlantChoice>) => void} choose */
+  constructor(site, choice, choose) {
+    this.#site = site;
+    this.#choice = choice;
+    const counts = COUNTS.map(([state, word]) =>
+      element(
+        "button.segment.count",
+        { type: "button", data: { filter: state }, on: { click: () => choose({ state: state === "all" || choice.state === state ? "" : state }) } },
+        element("b", { text: "–" }), " ", element("span", { text: word }),
+      ),
+    );
+    const layouts = ["cards", "list"].map((layout) => element("button.segment", { type: "button", data: { layout }, text: layout, on: { click: () => choose({ layout }) } }));
+    const part = {
+      counts: element("div.segments.counts", { role: "group", "aria-label": "Show devices in this state" }, ...counts),
+      type: element("select.select", { "aria-label": "Show devices with this metric", on: { change: (event) => choose({ type: event.currentTarget.value }) } }, element("option", { value: "", text: "All metrics" })),
+      layout: element("div.segments", { role: "group", "aria-label": "Show devices as" }, ...layouts),
+      fleet: element("div.fleet-area", { id: "fleet", tabindex: "-1" }),
+      empty: element("div.empty", { hidden: true }, element("p.empty-title"), element("p.empty-detail")),
+    };
+    this.#part = part;
+    const head = element("header.tools", {}, element("h2", { text: "Devices" }), part.counts, part.type, part.layout);
+    this.element = element("section.devices", { "aria-label": "Devices" }, head, part.fleet, part.empty);
+  }
+
+  /**
+   * Called a few times a second while the fleet changes.
+   * @param {boolean} isAsked whether the user changed the filter or the layout
+   */
+  show(isAsked = false) {
+    if (!this.#site.isKnown) return;
+    const now = performance.now();
+    const isDue = isAsked || this.#namesRevision !== names.revision;
+    this.#namesRevision = names.revision;
+    if (isDue || now - this.#countedAt >= ORDER_EVERY_MILLISECONDS) {
+      const { q: words, place, type, state } = this.#choice;
+      const { fleet } = this.#site;
+      const found = fleet.select({ state: "all", type, words, place }, now);
+      this.#count(found, now);
+      const isHeld = isAimedAt(this.#part.fleet) || this.#view?.hasFocus === true;
+      if (isDue || !isHeld || now - this.#orderedAt >= HELD_MILLISECONDS_MAX) this.#order(state ? fleet.select({ state, type, words, place }, now) : found, now);
+    }
+    this.#view?.refresh(this.#site.feed.now);
+  }
+
+  /** @param {Device[]} chosen @param {number} now */
+  #order(chosen, now) {
+    this.#orderedAt = now;
+    const { size } = this.#site.fleet;
+    this.#viewFor(size).groups = this.#grouping.group(chosen, now);
+    const { empty } = this.#part;
+    empty.hidden = chosen.length > 0;
+    say(firstChild(empty), size > 0 ? "No device matches" : "No device has reported yet");
+    say(lastChild(empty), size > 0 ? "Change the search or the filters." : `Point devices at ${location.origin}/data: each one shows up here with its first reading.`);
+  }
+
+  /** @param {Device[]} found @param {number} now */
+  #count(found, now) {
+    this.#countedAt = now;
+    const { fleet } = this.#site;
+    this.counts = fleet.counts();
+    const counts = found.length === fleet.size ? this.counts : fleet.counts(found);
+    COUNTS.forEach(([state], index) => {
+      const button = childrenOf(this.#part.counts)[index];
+      say(firstChild(button), count(counts[state]));
+      button.setAttribute("aria-pressed", String(state === (this.#choice.state || "all")));
+    });
+    offer(this.#part.type, [...fleet.types.keys()].sort(), this.#choice.type);
+  }
+
+  /** @param {number} size */
+  #viewFor(size) {
+    const kind = this.#choice.layout || (size <= (this.#viewKind === "list" ? CARDS_AGAIN : CARDS_MAX) ? "cards" : "list");
+    if (this.#view && kind === this.#viewKind) return this.#view;
+    this.#view?.dispose();
+    this.#viewKind = kind;
+    for (const segment of childrenOf(this.#part.layout)) segment.setAttribute("aria-pressed", String(segment.dataset.layout === kind));
+    return (this.#view = new (kind === "cards" ? DeviceCards : DeviceList)(this.#part.fleet, this.#site, this.#choice));
+  }
+
+  redraw() {
+    this.#view?.redraw();
+  }
+
+  dispose() {
+    this.#view?.dispose();
+  }
+}
