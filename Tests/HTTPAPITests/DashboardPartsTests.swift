@@ -3,21 +3,10 @@ import Testing
 
 /// Unit tests of the page's modules, run in a browser.
 @Suite(.serialized) struct DashboardPartsTests {
-    /// Runs a script that imports what it tests from `folder` and calls `check(what, holds)`.
     private func expect(_ script: String) async throws {
         try await inBrowser(FakeNode()) { browser, address in
             try await browser.open(address)
-            let wrong = try await browser.value(
-                of: """
-                    (async () => {
-                        const folder = document.querySelector('script[type=module]').src.replace('app.js', '');
-                        const wrong = [];
-                        const check = (what, holds) => { if (!holds) wrong.push(what); };
-                        \(script)
-                        return wrong;
-                    })()
-                    """)
-            #expect(wrong as? [String] == [])
+            #expect(try await browser.failedChecks(of: script) == [])
         }
     }
 
@@ -107,6 +96,9 @@ import Testing
             check('the whole may be older, after a deletion', fleet.get('a').metrics.get('t').value === 6);
             fleet.takeReadings([{ device_id: 'e', ...metric('t', 1, 0, { timestamp: 'never' }) }], now);
             check('a time that is none', fleet.get('e').metrics.size === 0);
+            fleet.takeReadings([{ device_id: 'f', ...metric('t', 1, 30) }], now);
+            fleet.takeDevices([device('f', metric('t', 1, 30, { silent: true }))], now);
+            check('a snapshot tells of a silence that a hidden tab missed', fleet.get('f').isSilent);
             """)
     }
 
@@ -170,6 +162,11 @@ import Testing
             check('what was later than the series has readings is forgotten', again.points('a', 't').at(-1)[0] === 990);
             again.addBefore('a', 't', [[1, 1, 0], [879, 5, 0], [995, 5, 0]]);
             check('what was before is added while there is room', again.points('a', 't').map(point => point[0]).slice(0, 3).join() === '1,879,880');
+            again.addBetween('a', 't', [[879, 9, 0], [879.5, 9, 0]]);
+            check('a gap is filled in order', again.points('a', 't').slice(1, 3).join(' ') === '879,5,0 879.5,9,0');
+            const [resting, tries] = [new History(roomy), roomy.tries];
+            resting.save(2);
+            check('a tab without new points saves nothing', roomy.tries === tries);
             const tight = store(null, 700);
             const squeezed = new History(tight);
             for (let time = 0; time < 120; time += 1) squeezed.add('a', 't', time, 1, false);

@@ -40,10 +40,10 @@ import Testing
             #expect(ids as? [String] == ["device-03"] + calm)
             let card = "document.querySelector('[data-device=\"device-03\"]')"
             let text = try #require(try await browser.value(of: card + ".innerText") as? String)
-            for word in ["device-03", "online", "temperature", "21.5", "anomaly", "80 %", "humidity", "40", "forest@3"]
-            {
+            for word in ["device-03", "online", "temperature", "21.5", "unusual", "humidity", "40"] {
                 #expect(text.contains(word), "\(word) is missing in \(text)")
             }
+            for word in ["anomaly", "80 %", "forest@3"] { #expect(!text.contains(word)) }
             #expect(try await browser.value(of: card + ".dataset.result") as? String == "anomaly")
             let counts = try await browser.value(of: "[...document.querySelectorAll('.count b')].map(e => e.innerText)")
             #expect(counts as? [String] == ["10", "9", "1", "1", "1"])
@@ -63,14 +63,22 @@ import Testing
             try await browser.open(address)
             try await browser.wait(until: "document.querySelectorAll('[data-device]').length === 2")
             let badges = try await browser.value(of: "[...document.querySelectorAll('.badge')].map(e => e.innerText)")
-            #expect(badges as? [String] == ["normal", "silent", "silent"])
-            let titles = try await browser.value(of: "[...document.querySelectorAll('.badge')].map(e => e.title)")
-            #expect(titles as? [String] == ["", "last heard: anomaly", "last heard: normal"])
+            #expect(badges as? [String] == ["", "silent", "silent"])
+            let titles = try await browser.value(
+                of:
+                    "[...document.querySelectorAll('.metric')].map(e => e.title.replace(/since .*[0-9].*/, 'since then'))"
+            )
+            #expect(
+                titles as? [String] == [
+                    "humidity: normal", "temperature: no readings since then", "humidity: no readings since then",
+                ])
             let states = try await browser.value(
                 of: "[...document.querySelectorAll('.status-text')].map(e => e.innerText)")
             #expect(states as? [String] == ["online", "silent"])
+            node.change { $0.alarms = [AlarmsTests.alarm("a", 1)] }
+            try await browser.wait(until: "document.getElementById('announcer').textContent.startsWith('Alarm')")
             let announced = try await browser.value(of: "document.getElementById('announcer').textContent")
-            #expect(announced as? String == "Anomaly: a, temperature")
+            #expect(announced as? String == "Alarm, low priority: a, t, outside everything seen so far")
         }
     }
 
@@ -79,7 +87,7 @@ import Testing
             try await browser.open(address)
             try await browser.wait(until: "document.querySelectorAll('[data-device]').length === 2")
             #expect(try await browser.value(of: "document.querySelectorAll('img, b b, .type b').length") as? Int == 0)
-            let headings = try await browser.value(of: "[...document.querySelectorAll('h2')].map(e => e.textContent)")
+            let headings = try await browser.value(of: "[...document.querySelectorAll('h4')].map(e => e.textContent)")
             #expect((headings as? [String])?.contains(Self.evil) == true)
             let types = try await browser.value(of: "[...document.querySelectorAll('.type')].map(e => e.textContent)")
             #expect((types as? [String])?.contains("<b>bold</b>") == true)
@@ -200,7 +208,7 @@ import Testing
         let node = fleet(count: 3)
         node.change { $0.rows = [DeviceRow("device-00")] }
         try await inBrowser(node) { browser, address in
-            for page in ["", "#/device/device-00", "#/anomalies", "#/cluster", "#/models"] {
+            for page in ["", "#/device/device-00", "#/anomalies", "#/names", "#/cluster", "#/models"] {
                 try await browser.open(address + page)
                 try await browser.wait(until: "document.getElementById('page').children.length === 1")
             }

@@ -1,6 +1,7 @@
-// Fills the charts of a newly opened page with recent points from the store.
+// Fills the charts of a newly opened page with recent points from the store, and the gap that a hidden tab has.
 
 import { history as askHistory } from "../live/api.js";
+import { isHidden } from "../live/poller.js";
 
 /** Maximum concurrent requests, to limit the load on the store. */
 const ASKED_AT_ONCE = 2;
@@ -10,6 +11,10 @@ const WAITING_MAX = 200;
 const ENOUGH = 30;
 const MILLISECONDS = 5 * 60000;
 const POINTS = 100;
+/** Maximum series remembered as requested. */
+const ASKED_MAX = 2000;
+/** A shorter absence leaves no gap worth a request. */
+const GAP_MILLISECONDS_MIN = 5000;
 
 export class Backfill {
   #history;
@@ -19,6 +24,9 @@ export class Backfill {
   /** @type {Set<string>} */
   #asked = new Set();
   #underWay = 0;
+  #hiddenAt = Infinity;
+  /** @type {{from: number, to: number} | null} When the tab was last hidden. */
+  #gap = null;
 
   /**
    * @param {PointHistory} history
@@ -27,18 +35,30 @@ export class Backfill {
   constructor(history, now) {
     this.#history = history;
     this.#now = now;
+    document.addEventListener("visibilitychange", () => {
+      if (isHidden()) this.#hiddenAt = now();
+      else if (now() - this.#hiddenAt >= GAP_MILLISECONDS_MIN) {
+        this.#gap = { from: this.#hiddenAt, to: now() };
+        this.#asked.clear();
+      }
+    });
   }
 
   /**
    * @param {Device} device
    * @param {() => void} done called when a series of this device has more points than before
+   * @param {Iterable<string>} types the metrics that are shown
    */
-  want(device, done) {
-    for (const { type } of device.metrics.values()) {
+  want(device, done, types = device.metrics.keys()) {
+    if (this.#asked.size >= ASKED_MAX) this.#asked.clear();
+    for (const type of types) {
       const key = `${device.id}\n${type}`;
-      if (this.#asked.has(key) || this.#waiting.length >= WAITING_MAX || !this.#history.has(device.id)) continue;
+      const held = this.#history.points(device.id, type).length;
+      // A series without points is one for which the history has no room.
+      if (held === 0 || this.#asked.has(key) || this.#waiting.length >= WAITING_MAX) continue;
       this.#asked.add(key);
-      if (this.#history.points(device.id, type).length < ENOUGH) this.#waiting.push({ device: device.id, type, done });
+      if (held < ENOUGH) this.#waiting.push({ device: device.id, type, done });
+      if (this.#gap) this.#waiting.push({ device: device.id, type, done, gap: this.#gap });
     }
     this.#next();
   }
@@ -48,12 +68,14 @@ export class Backfill {
   }
 
   /** @param {BackfillRequest} request */
-  async #ask({ device, type, done }) {
+  async #ask({ device, type, done, gap }) {
     this.#underWay += 1;
-    const to = this.#now();
+    const { from, to } = gap ?? { from: this.#now() - MILLISECONDS, to: this.#now() };
     try {
-      const points = await askHistory(device, type, to - MILLISECONDS, to, POINTS);
-      this.#history.addBefore(device, type, points.map((point) => [Date.parse(point.timestamp), point.value, point.result === "anomaly" ? 1 : 0]));
+      const stored = await askHistory(device, type, from, to, POINTS);
+      const points = stored.map((point) => [Date.parse(point.timestamp), point.value, point.result === "anomaly" ? 1 : 0]);
+      if (gap) this.#history.addBetween(device, type, points);
+      else this.#history.addBefore(device, type, points);
       done();
     } catch {
       // Without stored points, the chart starts at the present.

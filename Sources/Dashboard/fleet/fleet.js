@@ -1,4 +1,6 @@
-// The page's model of the fleet: each device with the newest row of each metric. It uses neither DOM nor network.
+// The page's model of the fleet: each device with the newest row of each metric.
+
+import { names } from "../live/names.js";
 
 /** Number of values kept for each series' sparkline. */
 const TRAIL_MAX = 32;
@@ -9,7 +11,6 @@ const RESULTS = new Set(["normal", "anomaly", "learning", "unscored"]);
 
 export class Device {
   id;
-  key;
   /** @type {Map<string, MetricRow>} */
   metrics = new Map();
   time = 0;
@@ -22,11 +23,11 @@ export class Device {
   /** Incremented on every change. */
   revision = 0;
   round = 0;
+  #lastType = "";
 
   /** @param {string} id */
   constructor(id) {
     this.id = id;
-    this.key = id.toLowerCase();
   }
 
   /**
@@ -44,7 +45,8 @@ export class Device {
     // older, as after a deletion or a device clock that was ahead.
     const isLate = row !== undefined && (isWhole ? row.round === round && time <= row.time : time < row.time);
     if (row && isWhole) row.seen = round;
-    if (isLate) return false;
+    // A silence always comes after its reading, and a hidden tab learns of it only from a snapshot.
+    if (isLate && !(metric.silent && time === row?.time)) return false;
     if (row && time === row.time && sameVerdict(row, metric)) return false;
     if (!row) {
       row = /** @type {MetricRow} */ ({ type: metric.type, time: -Infinity, trail: /** @type {number[]} */ ([]) });
@@ -75,8 +77,18 @@ export class Device {
    * @param {MetricRow} row
    */
   #add(row) {
+    if (row.type > this.#lastType) {
+      this.#lastType = row.type;
+      this.metrics.set(row.type, row);
+      return;
+    }
     const rows = [...this.metrics.values(), row].sort((one, other) => (one.type < other.type ? -1 : 1));
     this.metrics = new Map(rows.map((one) => [one.type, one]));
+  }
+
+  /** @param {number} now */
+  isLatelyAnomalous(now) {
+    return this.isAnomalous || now - this.alarmedAt < ALARM_STAYS_MILLISECONDS;
   }
 
   /** @param {number} now */
@@ -217,9 +229,10 @@ export class Fleet {
     return device;
   }
 
-  counts() {
+  /** @param {Iterable<Device>} devices */
+  counts(devices = this.#devices.values()) {
     const counts = { all: 0, online: 0, anomaly: 0, learning: 0, silent: 0 };
-    for (const device of this.#devices.values()) {
+    for (const device of devices) {
       counts.all += 1;
       if (device.isSilent) counts.silent += 1;
       else counts.online += 1;
@@ -234,7 +247,7 @@ export class Fleet {
    * @param {number} now
    * @returns {Device[]} anomalous devices first, then by id
    */
-  select({ state, type, words }, now) {
+  select({ state, type, words, place }, now) {
     if (!this.#isSorted) {
       this.#order = [...this.#devices.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
       this.#isSorted = true;
@@ -247,8 +260,9 @@ export class Fleet {
     for (const device of this.#order) {
       if (!test(device)) continue;
       if (type && !device.metrics.has(type)) continue;
-      if (words && !device.key.includes(words)) continue;
-      (now - device.alarmedAt < ALARM_STAYS_MILLISECONDS || device.isAnomalous ? alarmed : calm).push(device);
+      if (place && !names.inPlace(device.id, place)) continue;
+      if (words && !names.matches(device.id, words, device.metrics.keys())) continue;
+      (device.isLatelyAnomalous(now) ? alarmed : calm).push(device);
     }
     return alarmed.concat(calm);
   }

@@ -17,6 +17,8 @@ export class History {
   #devices = new Map();
   #seriesCount = 0;
   #savedAt = 0;
+  /** A hidden tab gains no points, and must not overwrite what a visible tab has saved. */
+  #isChanged = false;
   #pointsKept = POINTS_MAX;
   #storage;
 
@@ -24,6 +26,7 @@ export class History {
   constructor(storage) {
     this.#storage = storage;
     this.#load();
+    this.#isChanged = false;
     for (const key of FORMER_KEYS) this.#storage?.removeItem?.(key);
   }
 
@@ -83,6 +86,7 @@ export class History {
     const point = [time, value, isAnomaly ? 1 : 0];
     if (expected) point.push(short(expected[0]), short(expected[1]));
     points.push(point);
+    this.#isChanged = true;
     if (points.length > POINTS_MAX) points.splice(0, points.length - POINTS_MAX);
   }
 
@@ -116,6 +120,21 @@ export class History {
     const first = points[0]?.[0] ?? Infinity;
     const room = POINTS_MAX - points.length;
     if (room > 0) points.unshift(...older.filter(([time]) => time < first).slice(-room));
+    this.#isChanged = true;
+  }
+
+  /**
+   * Inserts the points that the tab missed while it was hidden.
+   * @param {string} device
+   * @param {string} type
+   * @param {HistoryPoint[]} missed
+   */
+  addBetween(device, type, missed) {
+    const points = this.points(device, type);
+    const held = new Set(points.map(([time]) => time));
+    points.push(...missed.filter(([time]) => !held.has(time)));
+    points.sort(([one], [other]) => one - other).splice(0, points.length - POINTS_MAX);
+    this.#isChanged = true;
   }
 
   /**
@@ -134,6 +153,8 @@ export class History {
    * @param {number} now
    */
   save(now) {
+    if (!this.#isChanged) return;
+    this.#isChanged = false;
     this.#savedAt = now;
     while (this.#storage) {
       try {

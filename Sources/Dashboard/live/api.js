@@ -1,31 +1,35 @@
 // The page's API requests, apart from the live feed. Error messages are written to be shown to the user.
 
-import { isAlarm, isEpisode, isMember, isObject, isPoint, isRejected } from "./shapes.js";
+import { readLongList } from "./long-list.js";
+import { isAlarm, isEpisode, isMember, isNamed, isObject, isPoint, isRejected } from "./shapes.js";
 
 const TIMEOUT_MILLISECONDS = 8000;
 /** Timeout of slow requests. Training reads from the store and evaluates the new model. */
 const TRAINING_MILLISECONDS = 120000;
+const NAMES_MILLISECONDS = 30000;
 const ERROR_MAX = 300;
 
 /** @param {string} path @param {RequestOptions} options */
-async function request(path, { method = "GET", body, accept, timeout = TIMEOUT_MILLISECONDS } = {}) {
+export async function request(path, { method = "GET", body, csv, accept, tag, timeout = TIMEOUT_MILLISECONDS } = {}) {
   /** @type {Record<string, string>} */
   const headers = {};
   if (accept) headers.Accept = accept;
   if (body !== undefined) headers["Content-Type"] = "application/json";
+  if (csv !== undefined) headers["Content-Type"] = "text/csv";
+  if (tag) headers["If-None-Match"] = tag;
   let response;
   try {
     response = await fetch(path, {
       method,
       headers,
-      body: body === undefined ? undefined : JSON.stringify(body),
+      body: body === undefined ? csv : JSON.stringify(body),
       cache: "no-store",
       signal: /** @type {AbortSignalClass} */ (AbortSignal).timeout(timeout),
     });
   } catch (error) {
     throw new Error(error?.name === "TimeoutError" ? "the node did not answer in time" : "the node does not answer");
   }
-  if (!response.ok) throw await failure(response);
+  if (!response.ok && response.status !== 304) throw await failure(response);
   return response;
 }
 
@@ -37,18 +41,20 @@ function signInAgain() {
 /** @param {Response} response */
 async function failure(response) {
   let detail = "";
+  let errors = [];
   try {
     const problem = await response.json();
     detail = String(problem.detail ?? problem.title ?? "");
+    if (Array.isArray(problem.errors)) errors = problem.errors;
   } catch {
     // The body is not a problem document, so it probably came from a proxy.
   }
   if (response.status === 401) signInAgain();
-  return Object.assign(new Error((detail || `the node answered ${response.status}`).slice(0, ERROR_MAX)), { status: response.status });
+  return Object.assign(new Error((detail || `the node answered ${response.status}`).slice(0, ERROR_MAX)), { status: response.status, errors });
 }
 
 /** @param {string} path @param {RequestOptions} [options] */
-async function json(path, options) {
+export async function json(path, options) {
   try {
     return await (await request(path, options)).json();
   } catch (error) {
@@ -58,20 +64,23 @@ async function json(path, options) {
 }
 
 /** @template Item @param {string} path @param {(value: unknown) => value is Item} isSound */
-async function list(path, isSound) {
+export async function list(path, isSound) {
   const values = await json(path);
   if (!Array.isArray(values)) throw new Error("the node's answer is not to be understood");
   return values.filter(isSound);
 }
 
 /** @param {Record<string, string | number | boolean | undefined>} parameters */
-function query(parameters) {
+export function query(parameters) {
   const text = new URLSearchParams();
   for (const [name, value] of Object.entries(parameters)) {
     if (value !== undefined && value !== null && value !== "") text.set(name, String(value));
   }
   return text.size > 0 ? `?${text}` : "";
 }
+
+/** @param {string} name */
+const isPlain = (name) => /^[\w~.-]+$/.test(name) && ![".", "..", "-"].includes(name);
 
 /**
  * Returns the path of a named resource. Browsers resolve "." and ".." in a path and some proxies reject an escaped "/",
@@ -80,15 +89,14 @@ function query(parameters) {
  * @param {string} parameter
  * @param {string} name
  */
-function named(folder, parameter, name, action = "") {
-  const isPlain = /^[\w~.-]+$/.test(name) && name !== "." && name !== "..";
-  return isPlain ? `${folder}/${name}${action}` : `${folder}/-${action}${query({ [parameter]: name })}`;
+export function named(folder, parameter, name, action = "") {
+  return isPlain(name) ? `${folder}/${name}${action}` : `${folder}/-${action}${query({ [parameter]: name })}`;
 }
 /** @param {string} type @param {string} [action] */
 const model = (type, action) => named("/models", "type", type, action);
 
 /** @param {number} [milliseconds] */
-const time = (milliseconds) => (milliseconds === undefined ? undefined : new Date(milliseconds).toISOString());
+export const time = (milliseconds) => (milliseconds === undefined ? undefined : new Date(milliseconds).toISOString());
 /** @param {unknown} model @returns {model is ModelVersion} */
 const isModel = (model) => isObject(model) && typeof model.type === "string";
 /** @param {unknown} row @returns {row is Decision} */
@@ -117,21 +125,31 @@ export async function history(device, type, from, to, points) {
   return Array.isArray(answer?.points) ? answer.points.filter(isPoint) : [];
 }
 
-/**
- * Downloads all readings of the range as CSV.
- * @param {string} device
- * @param {string} type
- * @param {number} from
- * @param {number} to
- */
-export async function historyCSV(device, type, from, to) {
-  const path = `/history${query({ device_id: device, type, from: time(from), to: time(to) })}`;
-  return (await request(path, { accept: "text/csv", timeout: TRAINING_MILLISECONDS })).blob();
-}
-
 /** @param {{device?: string, type?: string, from?: number, to?: number, limit?: number}} options */
 export function anomalies({ device, type, from, to, limit } = {}) {
   return list(`/anomalies${query({ device_id: device, type, from: time(from), to: time(to), limit })}`, isEpisode);
+}
+
+/**
+ * Passes each named device to `take`.
+ * @param {string} tag the ETag of the last answer
+ * @param {(device: NamedDevice) => void} take
+ * @returns {Promise<string | null>} the new ETag, or null if nothing changed
+ */
+export async function names(tag, take) {
+  const response = await request("/names", { tag, timeout: NAMES_MILLISECONDS });
+  if (response.status === 304) return null;
+  await readLongList(new Uint8Array(await response.arrayBuffer()), (item) => isNamed(item) && take(item));
+  return response.headers.get("ETag") ?? "";
+}
+
+/** @param {string} id @param {DevicePatch} body */
+export const patchDevice = (id, body) => json(named("/devices", "device_id", id), { method: "PATCH", body });
+
+/** @param {string} id @param {string} type @param {MetricPatch} body */
+export function patchMetric(id, type, body) {
+  const path = isPlain(id) && isPlain(type) ? `/devices/${id}/metrics/${type}` : `/devices/-/metrics/-${query({ device_id: id, type })}`;
+  return json(path, { method: "PATCH", body });
 }
 
 /** Returns active and unacknowledged alarms, the most urgent first. */
@@ -139,11 +157,11 @@ export const alarms = () => list("/alarms", isAlarm);
 /**
  * @param {Alarm} alarm
  * @param {string} act
- * @param {{for?: string, note?: string}} words `for` is the duration of a shelving
+ * @param {{for?: string, until?: string, note?: string, by?: string}} words `for` is the duration of a shelving
  * @returns {Promise<Alarm>}
  */
 export const actOnAlarm = (alarm, act, words = {}) => json(`/alarms/${alarm.id}/${act}`, { method: "POST", body: { ...words, rev: alarm.rev } });
-/** @returns {Promise<{signed_in: boolean}>} */
+/** @returns {Promise<Session>} */
 export const session = () => json("/session");
 export const signOut = () => request("/session", { method: "DELETE" });
 /** @param {string} id @returns {Promise<StoredDevice>} */

@@ -1,6 +1,8 @@
 // Polls the cluster's members and ledger every two seconds while the page is visible, and derives the ingest rate.
 
 import { cluster } from "./api.js";
+import { Listeners } from "./listeners.js";
+import { Poller } from "./poller.js";
 
 const EVERY_MILLISECONDS = 2000;
 /** Averaging window of the rate. A shorter one is noisy, and a longer one lags. */
@@ -17,20 +19,15 @@ export class ClusterWatch {
   failures = 0;
   /** @type {{now: number, accepted: number}[]} */
   #samples = [];
-  /** @type {Set<() => void>} */
-  #listeners = new Set();
+  #listeners = new Listeners();
 
   /** @param {() => void} listener */
   onChange(listener) {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
+    return this.#listeners.add(listener);
   }
 
-  async run() {
-    for (;;) {
-      if (document.visibilityState === "visible") await this.#ask();
-      await new Promise((resume) => setTimeout(resume, EVERY_MILLISECONDS));
-    }
+  run() {
+    return new Poller(() => this.#ask(), { shown: EVERY_MILLISECONDS }).run();
   }
 
   async #ask() {
@@ -41,14 +38,8 @@ export class ClusterWatch {
     } catch {
       this.failures += 1;
     }
-    for (const listener of this.#listeners) {
-      try {
-        listener();
-      } catch (error) {
-        // A failing listener must not stop the polling.
-        console.error(error);
-      }
-    }
+    this.#listeners.tell();
+    return this.failures === 0;
   }
 
   /** Totals over current and departed nodes, so that they do not drop when a node leaves. */

@@ -9,6 +9,11 @@ export class LatestPoll {
   /** @type {string | null} */
   #tag = null;
 
+  /** Makes the next answer a full one. */
+  forget() {
+    this.#tag = null;
+  }
+
   /**
    * @returns {Promise<{devices: LatestDevice[]|null, missing: string, clockAhead: number}>} `devices` is null when nothing
    * changed; `missing` names the nodes that did not answer; `clockAhead` is how far the node's clock is ahead, in ms

@@ -34,6 +34,11 @@ export function isAlarm(alarm) {
   return isTold && isTime(alarm.start) && Number.isSafeInteger(alarm.rev);
 }
 
+/** @param {unknown} device @returns {device is NamedDevice} */
+export function isNamed(device) {
+  return isObject(device) && typeof device.device_id === "string";
+}
+
 /** @param {unknown} point @returns {point is StoredPoint} */
 export function isPoint(point) {
   return isObject(point) && isTime(point.timestamp) && Number.isFinite(point.value);

@@ -11,39 +11,52 @@ const CONNECT_MILLISECONDS_MAX = 8000;
 const STEADY_MILLISECONDS = 5000;
 
 export class Stream {
-  #listener;
-  #parser = new EventStreamParser();
-  /** @type {string | null} */
-  #lastID = null;
+  #tell;
+  #lastID;
   #openedAt = Infinity;
-  isOpen = false;
-  failures = 0;
+  #abort = new AbortController();
+  #isStopped = false;
+  #isOpen = false;
+  #failures = 0;
 
-  /** @param {StreamListener} listener */
-  constructor(listener) {
-    this.#listener = listener;
+  /**
+   * @param {(events: StreamEvent[] | null) => void} tell gets what the node sent, or null if only `state` changed
+   * @param {string | null} lastID the event after which to go on
+   */
+  constructor(tell, lastID) {
+    this.#tell = tell;
+    this.#lastID = lastID;
+  }
+
+  /** @returns {StreamState | null} null until the first attempt has succeeded or failed */
+  get state() {
+    return this.#isOpen || this.#failures > 0 ? { isOpen: this.#isOpen, failures: this.#failures, lastID: this.#lastID } : null;
   }
 
   async run() {
-    for (;;) {
+    while (!this.#isStopped) {
       this.#openedAt = Infinity;
       try {
         await this.#follow();
       } catch {
         // Reconnect, whatever the cause of the disconnect.
       }
-      if (performance.now() - this.#openedAt >= STEADY_MILLISECONDS) this.failures = 0;
-      if (this.isOpen) {
-        this.isOpen = false;
-        this.#listener.closed();
-      }
-      this.failures += 1;
-      await pause(backoff(this.failures));
+      if (performance.now() - this.#openedAt >= STEADY_MILLISECONDS) this.#failures = 0;
+      this.#isOpen = false;
+      this.#failures += 1;
+      this.#tell(null);
+      await pause(backoff(this.#failures));
     }
   }
 
+  stop() {
+    this.#isStopped = true;
+    this.#tell = () => {};
+    this.#abort.abort();
+  }
+
   async #follow() {
-    const abort = new AbortController();
+    const abort = (this.#abort = new AbortController());
     let watchdog = setTimeout(() => abort.abort(), CONNECT_MILLISECONDS_MAX);
     try {
       /** @type {Record<string, string>} */
@@ -52,20 +65,19 @@ export class Stream {
       const response = await fetch("/stream", { headers, cache: "no-store", signal: abort.signal });
       const isStream = response.headers.get("Content-Type")?.startsWith("text/event-stream");
       if (!response.ok || !isStream || !response.body) throw new Error(`the node answered ${response.status}`);
-      this.isOpen = true;
+      this.#isOpen = true;
       this.#openedAt = performance.now();
-      this.#parser = new EventStreamParser();
-      this.#listener.opened(this.#lastID === null);
+      const parser = new EventStreamParser();
+      this.#tell(null);
       const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
       for (;;) {
         clearTimeout(watchdog);
         watchdog = setTimeout(() => abort.abort(), QUIET_MILLISECONDS_MAX);
         const { done, value } = await reader.read();
         if (done) return;
-        const events = this.#parser.push(value);
-        this.#lastID = this.#parser.lastID ?? this.#lastID;
-        this.#listener.heard();
-        if (events.length > 0) this.#listener.events(events);
+        const events = parser.push(value);
+        this.#lastID = parser.lastID ?? this.#lastID;
+        this.#tell(events);
       }
     } finally {
       clearTimeout(watchdog);

@@ -1,9 +1,9 @@
 // Web worker: follows the stream, polls for snapshots of the fleet, and posts both to the page in small batches, so
-// that a large fleet never blocks user input.
+// that a large fleet never blocks user input. It rests while its tab is hidden.
 
 import { LatestPoll } from "./latest.js";
 import { isEpisode, isReading } from "./shapes.js";
-import { Stream } from "./stream.js";
+import { SharedStream } from "./shared-stream.js";
 
 /** Interval between snapshots. They are needed because the stream does not report deletions. */
 const WHOLE_EVERY_MILLISECONDS = 15000;
@@ -36,16 +36,17 @@ let alarms = [];
 /** @type {Episode[]} */
 let heldEpisodes = [];
 
-const stream = new Stream({
-  opened(isFirst) {
-    // A reconnect resyncs the missed data. The first connection has no resync and needs a snapshot.
-    if (isFirst) isToAskAgain = true;
-    tell();
-  },
-  heard() {
-    post({ kind: "heard", at: Date.now() });
+/** @type {SharedStream | null} Null while the tab is hidden. */
+let stream = null;
+let ticker = 0;
+
+/** @type {SharedStreamListener} */
+const listener = {
+  missed() {
+    isToAskAgain = true;
   },
   events(events) {
+    post({ kind: "heard", at: Date.now() });
     for (const { name, data } of events) {
       const value = parsed(data);
       if (name === "reading" && isReading(value)) {
@@ -58,8 +59,8 @@ const stream = new Stream({
       } else if (name === "anomaly" && isEpisode(value)) heldEpisodes.push(value);
     }
   },
-  closed: tell,
-});
+  state: tell,
+};
 
 /** @param {string} text @returns {unknown} */
 function parsed(text) {
@@ -76,6 +77,7 @@ function post(message) {
 }
 
 function tell() {
+  if (!stream) return;
   post({ kind: "state", isStreaming: stream.isOpen, failures: stream.isOpen ? 0 : Math.max(failures, stream.failures) });
 }
 
@@ -92,7 +94,7 @@ function flush() {
 
 /** @param {number} now */
 function isDue(now) {
-  if (isAsking) return false;
+  if (isAsking || !stream) return false;
   if (isToAskAgain) return true;
   if (stream.isOpen && failures + partials === 0) return now - askedAt >= (fleetSize > LARGE_FLEET ? WHOLE_EVERY_MILLISECONDS_LARGE : WHOLE_EVERY_MILLISECONDS);
   return now - askedAt >= Math.min(POLL_EVERY_MILLISECONDS_MAX, POLL_EVERY_MILLISECONDS * 2 ** Math.min(stream.isOpen ? failures + partials : failures, 3));
@@ -100,6 +102,8 @@ function isDue(now) {
 
 async function ask() {
   isAsking = true;
+  // The page keeps a device that it has just heard of for one more snapshot, so a 304 would not remove it.
+  if (isToAskAgain) poll.forget();
   isToAskAgain = false;
   try {
     const answer = await poll.ask();
@@ -123,9 +127,19 @@ async function ask() {
   tell();
 }
 
-setInterval(() => {
+function tick() {
+  stream?.tick();
   flush();
   if (isDue(performance.now())) ask();
-}, TICK_MILLISECONDS);
-ask();
-stream.run();
+}
+
+// The page sends the tab's id when it is shown, and null when it is hidden.
+addEventListener("message", ({ data: id }) => {
+  clearInterval(ticker);
+  flush();
+  stream?.stop();
+  stream = id === null ? null : new SharedStream(id, listener);
+  if (!stream) return;
+  ticker = setInterval(tick, TICK_MILLISECONDS);
+  if (!isAsking) ask();
+});

@@ -1,4 +1,4 @@
-// Formats numbers, durations and percentages for display.
+// Formats numbers, times and durations. Separators, time zone, clock and date order are the reader's; words are English.
 
 /**
  * Creates a formatter on first use, because each takes milliseconds to construct.
@@ -12,13 +12,43 @@ function once(make) {
   return (value) => (made ??= make()).format(value);
 }
 
-const plain = once(() => new Intl.NumberFormat("en", { maximumFractionDigits: 2, useGrouping: false }));
-const small = once(() => new Intl.NumberFormat("en", { maximumSignificantDigits: 3, useGrouping: false }));
-const grouped = once(() => new Intl.NumberFormat("en", { maximumFractionDigits: 0 }));
-const clock = once(() => new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" }));
-const day = once(() => new Intl.DateTimeFormat(undefined, { day: "numeric", month: "short" }));
-const date = once(() => new Intl.DateTimeFormat(undefined, { weekday: "long", day: "numeric", month: "long", year: "numeric" }));
-const minute = once(() => new Intl.DateTimeFormat(undefined, { hour: "2-digit", minute: "2-digit", hourCycle: "h23" }));
+/** @param {Intl.NumberFormatOptions} options */
+function numbers(options) {
+  const all = { numberingSystem: "latn", useGrouping: false, ...options };
+  return once(() => new Intl.NumberFormat(undefined, all));
+}
+
+/** @param {Intl.DateTimeFormatOptions} options */
+function times(options) {
+  return once(() => {
+    const { hour12 } = new Intl.DateTimeFormat(undefined, { hour: "numeric" }).resolvedOptions();
+    return new Intl.DateTimeFormat("en", { hour: hour12 ? "numeric" : "2-digit", hourCycle: hour12 ? "h12" : "h23", ...options });
+  });
+}
+
+/** @param {Intl.DateTimeFormatOptions} options */
+function dates(options) {
+  return once(() => {
+    const order = new Intl.DateTimeFormat(undefined, { day: "numeric", month: "short" }).formatToParts(0).map((part) => part.type);
+    return new Intl.DateTimeFormat(order.indexOf("day") < order.indexOf("month") ? "en-GB" : "en-US", { day: "numeric", ...options });
+  });
+}
+
+const plain = numbers({ maximumFractionDigits: 2 });
+const small = numbers({ maximumSignificantDigits: 3 });
+const grouped = numbers({ maximumFractionDigits: 0, useGrouping: true });
+const clock = times({ minute: "2-digit", second: "2-digit" });
+const minute = times({ minute: "2-digit" });
+const day = dates({ month: "short" });
+const dayAndYear = dates({ month: "short", year: "numeric" });
+const date = dates({ weekday: "long", month: "long", year: "numeric" });
+const decimalMark = () => plain(1.5)[1];
+
+/**
+ * Writes a number with all its digits and the reader's decimal mark, as an input field needs it.
+ * @param {number | string} value
+ */
+export const exact = (value) => String(value).replace(".", decimalMark());
 
 /**
  * Formats a measured value: two decimals, three significant digits below 1, an exponent at the extremes.
@@ -27,17 +57,59 @@ const minute = once(() => new Intl.DateTimeFormat(undefined, { hour: "2-digit", 
 export function number(value) {
   if (typeof value !== "number" || !Number.isFinite(value)) return "–";
   const size = Math.abs(value);
-  if (size >= 1e9 || (size > 0 && size < 1e-4)) return value.toExponential(2);
-  return size < 1 ? small(value) : plain(value);
+  if (size >= 1e9 || (size > 0 && size < 1e-4)) return exact(value.toExponential(2));
+  return size < 1 ? small(value || 0) : plain(value);
+}
+
+/** @param {unknown} value @param {string} [unit] */
+export function withUnit(value, unit) {
+  return unit && Number.isFinite(value) ? `${number(value)} ${isolated(unit)}` : number(value);
 }
 
 /**
- * Formats a fraction as a percentage, rounded down so that it never overstates.
- * @param {unknown} share
+ * Keeps a user's right-to-left text from reordering the sentence around it.
+ * @param {string} text
  */
-export function percent(share) {
-  if (typeof share !== "number" || !Number.isFinite(share)) return "–";
-  return `${Math.floor(Math.min(1, Math.max(0, share)) * 100)} %`;
+export function isolated(text) {
+  const mayReorder = /[\u0590-\u08ff\u200f\u202a-\u202e\u2066-\u2069\ufb1d-\ufdff\ufe70-\ufefc\u{10800}-\u{10fff}\u{1e800}-\u{1efff}]/u.test(text);
+  return mayReorder ? `\u2068${text.replace(/[\u2066-\u2069]/g, "")}\u2069` : text;
+}
+
+/**
+ * Reads a number that a person typed. Point and comma both serve as the decimal mark, because a phone's keypad may
+ * offer only one. "1,500" and "1.500" mean what they mean in the reader's format.
+ * @param {string} text
+ * @returns {number} NaN if the text is not a finite number
+ */
+export function parseNumber(text) {
+  let digits = text.normalize("NFKC").replace(/[\u200e\u200f\u061c]/g, "").trim().replace(/[−–]/g, "-").replace("\u066b", decimalMark());
+  // Arabic and Persian digits
+  digits = digits.replace(/[\u0660-\u0669\u06f0-\u06f9]/g, (digit) => String(digit.charCodeAt(0) % 16));
+  const group = /^[+-]?[1-9]\d{0,2}([ '’.,])(?:\d{2,3}\1)*\d{3}(?:(?!\1)[.,]\d*)?$/.exec(digits)?.[1];
+  const isDecimal = /^[+-]?\d+[.,]\d+$/.test(digits) && !grouped(1e6).includes(group ?? "");
+  if (group && !isDecimal) digits = digits.replaceAll(group, "");
+  const value = /^[+-]?(\d+[.,]?\d*|[.,]\d+)(e[+-]?\d+)?$/i.test(digits) ? Number(digits.replace(",", ".")) : NaN;
+  return Number.isFinite(value) ? value : NaN;
+}
+
+/**
+ * Formats a count with its noun: "1 alarm", "2 alarms".
+ * @param {number} value
+ * @param {string} singular
+ */
+export function counted(value, singular, plural = `${singular}s`) {
+  return `${count(value)} ${value === 1 ? singular : plural}`;
+}
+
+/**
+ * Formats a duration for a sentence: "40 minutes". `span` is the short form.
+ * @param {number} milliseconds
+ */
+export function duration(milliseconds) {
+  const seconds = Math.max(0, Math.floor(milliseconds / 1000));
+  if (seconds < 60) return counted(seconds, "second");
+  if (seconds < 7200 && seconds !== 3600) return counted(Math.floor(seconds / 60), "minute");
+  return seconds < 48 * 3600 ? counted(Math.floor(seconds / 3600), "hour") : counted(Math.floor(seconds / 86400), "day");
 }
 
 /**
@@ -82,7 +154,18 @@ export function timeOfDay(milliseconds) {
 export function moment(milliseconds, now = Date.now()) {
   if (!Number.isFinite(milliseconds)) return "–";
   const date = new Date(milliseconds);
-  return date.toDateString() === new Date(now).toDateString() ? clock(date) : `${day(date)}, ${minute(date)}`;
+  if (date.toDateString() === new Date(now).toDateString()) return clock(date);
+  return `${date.getFullYear() === new Date(now).getFullYear() ? day(date) : dayAndYear(date)}, ${minute(date)}`;
+}
+
+/**
+ * Formats a timestamp for a sentence, to the minute: "14:05", "yesterday 22:10", "tomorrow 06:00", "3 Mar, 14:05".
+ * @param {number} milliseconds
+ */
+export function when(milliseconds, now = Date.now()) {
+  const days = Math.round((new Date(milliseconds).setHours(12, 0, 0, 0) - new Date(now).setHours(12, 0, 0, 0)) / 86400000);
+  const word = ["yesterday ", "", "tomorrow "][days + 1];
+  return word === undefined ? moment(milliseconds, now) : word + minuteOf(milliseconds);
 }
 
 /** @param {number} milliseconds */
@@ -109,7 +192,7 @@ export function count(value) {
  */
 export function rate(perSecond) {
   if (!Number.isFinite(perSecond)) return "–";
-  return perSecond < 10 ? (Math.round(perSecond * 10) / 10).toString() : grouped(perSecond);
+  return perSecond < 10 ? exact(Math.round(perSecond * 10) / 10) : grouped(perSecond);
 }
 
 /**
@@ -120,5 +203,11 @@ export function smallShare(share) {
   if (typeof share !== "number" || !Number.isFinite(share)) return "–";
   if (share === 0) return "0 %";
   const percents = share * 100;
-  return `${percents < 0.01 ? percents.toPrecision(1) : percents < 1 ? percents.toFixed(2) : percents.toFixed(1)} %`;
+  return `${exact(percents < 0.01 ? percents.toPrecision(1) : percents < 1 ? percents.toFixed(2) : percents.toFixed(1))} %`;
 }
+
+/**
+ * Formats a time as the value of a `datetime-local` field.
+ * @param {number} time
+ */
+export const fieldTime = (time) => new Date(time - new Date(time).getTimezoneOffset() * 60000).toISOString().slice(0, 16);

@@ -39,20 +39,22 @@ export class Freshness {
     if (before !== state) {
       this.#line.dataset.state = state;
       if (state === "stale") this.#announce("The node does not answer: the data is getting old.");
-      else if (before === "stale") this.#announce("The data is live again.");
+      else if (before === "stale" && state !== "waiting") this.#announce("The data is live again.");
     }
     say(this.#text, text);
   }
 
   /** @param {number} now */
   #now(now) {
-    const { heardAt, isStreaming, failures, missing } = this.#feed;
+    const { heardAt, isStreaming, failures, missing, isBehind } = this.#feed;
     if (heardAt === null) {
       return failures > 0 ? { state: "stale", text: "the node does not answer, trying again" } : { state: "waiting", text: "asking the node…" };
     }
-    if (isStreaming) this.#lostAt = null;
-    else this.#lostAt ??= now;
     const age = now - heardAt;
+    if (isBehind && failures + this.#watch.failures === 0) return { state: "waiting", text: `data is ${span(age)} old: updating…` };
+    // A tab that is still joining the shared stream has lost nothing.
+    if (isStreaming || failures === 0) this.#lostAt = null;
+    else this.#lostAt ??= now;
     const isLost = this.#lostAt !== null && (heardAt <= this.#lostAt || age > POLLED_MILLISECONDS);
     const isDeaf = this.#watch.failures > 0 && age > DEAF_MILLISECONDS;
     if (isLost || isDeaf || age > QUIET_MILLISECONDS) return { state: "stale", text: `data is ${span(age)} old: the node does not answer` };

@@ -1,14 +1,16 @@
 // Describes readings that nodes refused.
 
+import { names } from "../live/names.js";
+import { deviceAddress } from "./address.js";
 import { element } from "./dom.js";
-import { count, moment } from "./format.js";
+import { counted, moment } from "./format.js";
 
 /**
  * Returns the count, time, sender and reason, without the device's id.
  * @param {Rejected} row
  */
 export function refusal(row) {
-  const readings = row.readings === 1 ? "1 reading was refused" : `${count(row.readings)} readings were refused`;
+  const readings = `${counted(row.readings, "reading was", "readings were")} refused`;
   const sender = row.sender ? `, sent by ${row.sender}` : "";
   return `${readings}, the last at ${moment(Date.parse(row.last))}${sender}: ${row.field} ${row.reason}`;
 }
@@ -16,6 +18,6 @@ export function refusal(row) {
 /** @param {Rejected} row */
 export function refusedItem(row) {
   const id = row.device_id;
-  const device = typeof id === "string" ? element("a.where", { href: `#/device/${encodeURIComponent(id)}`, text: id }) : element("span.where", { text: "no device named" });
+  const device = typeof id === "string" ? element("a.where", { href: deviceAddress(id), dir: "auto", text: names.device(id) }) : element("span.where", { text: "no device named" });
   return element("li.decision.refused", {}, device, element("span.decision-reason", { text: refusal(row) }));
 }

@@ -1,21 +1,22 @@
-// The sign-out button. It appears after a sign-in with a key and ends the session in this browser.
+// The sign-out button. It appears after a sign-in with a key and ends the session in all tabs of this browser.
 
-import { session, signOut } from "../live/api.js";
+import { signOut } from "../live/api.js";
+import { tellOtherTabs } from "../live/news.js";
+import { isSignedIn, onSessionChange } from "../live/session.js";
 
 /** @param {HTMLButtonElement} button */
-export async function offerSignOut(button) {
+export function offerSignOut(button) {
   button.addEventListener("click", async () => {
     button.disabled = true;
     try {
       await signOut();
+      tellOtherTabs("session");
     } finally {
       // After the reload the node serves its sign-in page, or this page again if the sign-out failed.
       location.reload();
     }
   });
-  try {
-    button.hidden = !(await session()).signed_in;
-  } catch {
-    // The button stays hidden until the next page load asks again.
-  }
+  const show = () => (button.hidden = !isSignedIn());
+  onSessionChange(show);
+  show();
 }

@@ -33,7 +33,7 @@ package final class Browser: Sendable {
     package static func run(_ body: (Browser) async throws -> Void) async throws {
         let browser = try Browser()
         do {
-            try await browser.attach()
+            try await browser.newTab()
             try await body(browser)
         } catch {
             browser.end()
@@ -56,6 +56,7 @@ package final class Browser: Sendable {
             "--no-first-run", "--disable-background-networking", "--hide-scrollbars",
             // Chromium stops rendering a page that it considers occluded.
             "--disable-renderer-backgrounding", "--disable-backgrounding-occluded-windows", "--remote-debugging-pipe",
+            "--no-proxy-server", "--host-resolver-rules=MAP \(Self.lanHost) 127.0.0.1",
             "--user-data-dir=\(profile.path)", "about:blank",
         ]
         process.standardInput = input
@@ -67,12 +68,9 @@ package final class Browser: Sendable {
         try process.run()
     }
 
-    private func attach() async throws {
-        let target = try await command("Target.createTarget", ["url": "about:blank"])["targetId"] as? String
-        let attached = try await command("Target.attachToTarget", ["targetId": target ?? "", "flatten": true])
-        let session = attached["sessionId"] as? String
-        state.withLock { $0.session = session }
-        for domain in ["Page", "Runtime", "Log", "Performance"] { try await command("\(domain).enable") }
+    /// Directs later commands to a tab, or to the browser itself.
+    package func use(_ tab: Tab?) {
+        state.withLock { $0.session = tab?.session }
     }
 
     private func end() {

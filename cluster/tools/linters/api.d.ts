@@ -28,7 +28,32 @@ interface StoredPoint {
   result: string;
 }
 
-interface Episode {
+type UsualRange = { low: number; high: number };
+type AlarmAct = { by: string; at: string; note: string };
+type Session = { signed_in: boolean; scopes?: string[] };
+type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
+type MetricPatch = { name?: string | null; unit?: string | null };
+
+interface NamedDevice {
+  device_id: string;
+  name?: string;
+  place?: string;
+  labels?: Record<string, string>;
+  metrics?: { type: string; name?: string; unit?: string }[];
+}
+
+interface SeriesNames {
+  device_name?: string;
+  place?: string;
+  labels?: Record<string, string>;
+  type_name?: string;
+  unit?: string;
+}
+
+interface Episode extends SeriesNames {
+  what?: string;
+  usual?: UsualRange[];
+  alarm_id?: string;
   id: string;
   kind: "anomaly" | "silence" | "fleet";
   device_id: string;
@@ -40,8 +65,9 @@ interface Episode {
   reason: string;
 }
 
-interface Alarm {
+interface Alarm extends SeriesNames {
   id: string;
+  cause: string;
   what: string;
   priority: string;
   state: string;
@@ -51,9 +77,17 @@ interface Alarm {
   start: string;
   end: string | null;
   reason: string;
-  acknowledged: { by: string } | null;
+  peak: string;
+  times: number;
+  value: number | null;
+  usual: UsualRange[];
+  usual_now?: UsualRange;
+  members?: string[];
+  muted: boolean;
+  acknowledged: AlarmAct | null;
+  shelved?: AlarmAct | null;
   shelved_until: string | null;
-  accepted: boolean;
+  accepted: AlarmAct | null;
   rev: number;
 }
 

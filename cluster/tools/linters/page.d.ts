@@ -13,10 +13,8 @@ interface Site {
   history: PointHistory;
   backfill: Backfill;
   feed: Feed;
-  episodes: import("page/live/episodes.js").Episodes;
   clusterWatch: ClusterWatch;
   isKnown: boolean;
-  kept: { filter?: DeviceFilter; layout?: string };
   onEpisodes(listener: (episodes: Episode[]) => void): () => void;
 }
 
@@ -30,6 +28,9 @@ interface Page {
   redraw(): void;
   dispose(): void;
 }
+
+/** An alarm, an episode or a reading: what parts/explain.js puts into words. */
+type Explained = Pick<Alarm, "device_id" | "type" | "reason"> & Partial<Alarm> & { kind?: string };
 
 // The fleet
 
@@ -51,21 +52,28 @@ interface MetricRow {
 }
 
 type RowListener = (device: Device, row: MetricRow) => void;
-type DeviceFilter = { state: string; type: string; words: string };
-type BackfillRequest = { device: string; type: string; done: () => void };
+type DeviceFilter = { state: string; type: string; words: string; place?: string };
+type BackfillRequest = { device: string; type: string; done: () => void; gap?: { from: number; to: number } };
 /** `[time in ms, value, 1 if anomalous]`, followed by the next value's expected `low, high` if that is known. */
 type HistoryPoint = number[];
 
 // The live feed
 
 type StreamEvent = { name: string; data: string };
-type RequestOptions = { method?: string; body?: object; accept?: string; timeout?: number };
+type RequestOptions = { method?: string; body?: object; csv?: Blob | ArrayBuffer | string; accept?: string; tag?: string; timeout?: number };
 
-interface StreamListener {
-  opened(isFirst: boolean): void;
-  heard(): void;
+type StreamState = { isOpen: boolean; failures: number; lastID: string | null };
+/** A tab's claim to hold the stream for all. */
+type Claim = { term: number; id: string };
+/** `events` is null unless the node has just sent something, and empty for the node's heartbeat. */
+type Relayed = { claim: Claim; state: StreamState | null; events: StreamEvent[] | null };
+type TabMessage = Relayed | { left: string };
+
+interface SharedStreamListener {
+  /** Events may be missing, so the tab needs a snapshot. */
+  missed(): void;
   events(events: StreamEvent[]): void;
-  closed(): void;
+  state(): void;
 }
 
 /** A snapshot arrives as batches of `devices`, followed by `whole`. */
@@ -88,15 +96,12 @@ type WorkerMessage =
 // Charts
 
 type ChartPoint = { x: number; y: number; isAnomaly: boolean; reason?: string };
-type BandPoint = { x: number; low: number | null; high: number | null };
 /** A null `y` is a gap in the line. */
 type LinePoint = { x: number; y: number | null; isAnomaly?: boolean };
-type Lane = { type: string; colour: string; points: HistoryPoint[] };
 type LineChart = import("chart.js").Chart<"line", LinePoint[]>;
 type LineDataset = import("chart.js").ChartDataset<"line", LinePoint[]>;
 type LineOptions = import("chart.js").ChartOptions<"line">;
 type LineScales = NonNullable<LineOptions["scales"]>;
-type RowStyle = { width: number; height: number; series: string[] };
 
 interface Palette {
   quiet: string;

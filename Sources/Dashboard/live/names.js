@@ -1,0 +1,139 @@
+// The names, places, labels and units that users gave to devices and metrics, shared by all pages.
+
+import { folded, wordsOf } from "../parts/search.js";
+import * as api from "./api.js";
+import { Listeners } from "./listeners.js";
+import { onNews, tellOtherTabs } from "./news.js";
+import { Poller } from "./poller.js";
+import { isObject } from "./shapes.js";
+
+/** An unchanged list costs only a 304. */
+const PACE = { shown: 15000 };
+
+/** @param {unknown} value */
+const text = (value) => (typeof value === "string" ? value : "");
+
+/** @param {NamedDevice} device */
+function entryOf(device) {
+  const [name, place] = [text(device.name), text(device.place)];
+  const labels = isObject(device.labels) ? device.labels : {};
+  const metrics = Array.isArray(device.metrics) ? device.metrics.filter(isObject) : [];
+  const searched = [device.device_id, name, place, ...Object.entries(labels).map((label) => label.join("="))];
+  for (const metric of metrics) searched.push(metric.type, text(metric.name));
+  return { name, place, labels, metrics, searched: folded(searched.join("\n")) };
+}
+
+export class Names {
+  isKnown = false;
+  /** Incremented on every change. */
+  revision = 0;
+  /** @type {Map<string, ReturnType<typeof entryOf>>} */
+  #devices = new Map();
+  /** @type {string[] | null} */
+  #places = null;
+  #tag = "";
+  #listeners = new Listeners();
+  #poller = new Poller(() => this.#ask(), PACE);
+
+  /** @param {string} id @returns {string} the device's name, or else its id */
+  device(id) {
+    return this.#devices.get(id)?.name || id;
+  }
+
+  /** @param {string} id */
+  place(id) {
+    return this.#devices.get(id)?.place ?? "";
+  }
+
+  /** @param {string} id @returns {Record<string, string>} */
+  labels(id) {
+    return this.#devices.get(id)?.labels ?? {};
+  }
+
+  /** @param {string} id @param {string} type @returns {string} the metric's name, or else its type */
+  metric(id, type) {
+    return text(this.#metric(id, type)?.name) || type;
+  }
+
+  /** @param {string} id @param {string} type */
+  unit(id, type) {
+    return text(this.#metric(id, type)?.unit);
+  }
+
+  /** @param {string} id @param {string} type */
+  #metric(id, type) {
+    return this.#devices.get(id)?.metrics.find((metric) => metric.type === type);
+  }
+
+  /** All places in natural order, including "Hall 1" if there is a "Hall 1/Line 2". */
+  places() {
+    if (this.#places) return this.#places;
+    /** @type {Set<string>} */
+    const places = new Set();
+    for (let { place } of this.#devices.values()) {
+      for (; place && !places.has(place); place = place.slice(0, Math.max(0, place.lastIndexOf("/")))) places.add(place);
+    }
+    const { compare } = new Intl.Collator(undefined, { numeric: true });
+    // A tab sorts before a space, which keeps "Hall/Line" between "Hall" and "Hall annex".
+    return (this.#places = [...places].sort((one, other) => compare(one.replaceAll("/", "\t"), other.replaceAll("/", "\t"))));
+  }
+
+  /** @param {string} id @param {string} place every device is in the empty place */
+  inPlace(id, place) {
+    const own = this.place(id);
+    return !place || own === place || own.startsWith(`${place}/`);
+  }
+
+  /**
+   * Whether every word occurs in the device's id, name, place, labels or metrics.
+   * @param {string} id
+   * @param {string} query
+   * @param {Iterable<string>} types the device's metrics, since this list knows only the named ones
+   */
+  matches(id, query, types = []) {
+    const searched = this.#devices.get(id)?.searched ?? folded(id);
+    let more = "";
+    return wordsOf(query).every((word) => searched.includes(word) || (more ||= folded([...types].join("\n"))).includes(word));
+  }
+
+  /** @param {() => void} listener */
+  onChange(listener) {
+    return this.#listeners.add(listener);
+  }
+
+  /** @param {string} id @param {DevicePatch} patch */
+  async setDevice(id, patch) {
+    await api.patchDevice(id, patch);
+    await this.refresh();
+  }
+
+  /** @param {string} id @param {string} type @param {MetricPatch} patch */
+  async setMetric(id, type, patch) {
+    await api.patchMetric(id, type, patch);
+    await this.refresh();
+  }
+
+  /** Reloads the names in all tabs, after the user changed some. */
+  refresh() {
+    tellOtherTabs("names");
+    return this.#poller.now();
+  }
+
+  run() {
+    onNews("names", () => this.#poller.soon());
+    return this.#poller.run();
+  }
+
+  async #ask() {
+    const devices = new Map();
+    const tag = await api.names(this.#tag, (device) => devices.set(device.device_id, entryOf(device)));
+    if (tag === null) return true;
+    [this.#devices, this.#tag, this.#places] = [devices, tag, null];
+    this.isKnown = true;
+    this.revision += 1;
+    this.#listeners.tell();
+    return true;
+  }
+}
+
+export const names = new Names();

@@ -1,0 +1,92 @@
+// Compares an alarm's value with its usual range, in words and in the metric's unit.
+
+import { names } from "../live/names.js";
+import { number, withUnit } from "./format.js";
+
+const TEMPERATURE_UNIT = /^([°º] ?[CF]|℃|℉|deg ?[CF]|Cel)$/i;
+const TEMPERATURE_TYPE = /(^|[^a-z])temp(eratur[ea]?)?([^a-z]|$)/i;
+
+/** @param {UsualRange} [range] */
+const isRange = (range) => Number.isFinite(range?.low) && Number.isFinite(range?.high);
+
+export class Measure {
+  #value;
+  #unit;
+  #usual;
+  #isOfHour;
+  #isRate;
+  #isTemperature;
+
+  /**
+   * @param {Explained} alarm
+   * @param {boolean} isRate the ranges are a counter's rise per hour, so its value cannot be compared with them
+   */
+  constructor({ device_id, type, unit, value, usual = [], usual_now }, isRate = false) {
+    this.#unit = names.unit(device_id, type) || unit || "";
+    this.#value = isRate ? NaN : value ?? NaN;
+    this.#isRate = isRate;
+    this.#isOfHour = isRange(usual_now);
+    this.#usual = usual_now && this.#isOfHour ? [usual_now] : usual.filter(isRange);
+    this.#isTemperature = TEMPERATURE_UNIT.test(this.#unit) || (/^[CFK°]?$/.test(this.#unit) && TEMPERATURE_TYPE.test(type));
+  }
+
+  /** @param {number | string} value */
+  of(value) {
+    return withUnit(Number(value), this.#unit) + (this.#isRate ? " per hour" : "");
+  }
+
+  /** @param {string} side "above" or "below" */
+  word(side) {
+    const [more, less] = this.#isRate ? ["faster", "slower"] : this.#isTemperature ? ["warmer", "colder"] : ["higher", "lower"];
+    return side === "above" ? more : less;
+  }
+
+  /** The value and the usual ranges: "24 °C, usually 3.5 to 6". */
+  figures(value = this.#value) {
+    return `${this.of(value)}, usually ${this.#ranges()}`;
+  }
+
+  #ranges() {
+    return this.#usual.map(({ low, high }) => [...new Set([number(low), number(high)])].join(" to ")).join(" or ");
+  }
+
+  /** @param {string} words followed by the value, if that is known */
+  after(words, value = this.#value) {
+    return Number.isFinite(value) ? `${words}: ${this.of(value)}` : words;
+  }
+
+  /** Says how far the value is from the nearest usual range. Empty if it is inside one, or if either is unknown. */
+  offUsual(value = this.#value) {
+    const distances = this.#usual.map(({ low, high }) => value - Math.min(high, Math.max(low, value)));
+    const [distance] = distances.sort((one, other) => Math.abs(one) - Math.abs(other));
+    if (!distance) return "";
+    // Without a unit, "18 warmer" would be no sentence.
+    const amount = this.#unit && !this.#isRate ? `${this.of(Math.abs(distance).toPrecision(3))} ` : "";
+    return `${amount}${this.#than(distance > 0 ? "above" : "below", this.#isOfHour ? "usual at this hour" : "usual")}: ${this.figures(value)}`;
+  }
+
+  /**
+   * Words for a value that is off its forecast. It may still be inside the range of the whole day.
+   * @param {string} side
+   * @param {boolean} isOfHour
+   */
+  against(side, isOfHour) {
+    return this.offUsual() || this.after(this.#than(side, isOfHour ? "usual at this hour" : "expected"));
+  }
+
+  /**
+   * Words for a value beyond all earlier ones.
+   * @param {number} written the value as the reason gives it, which is rounded
+   * @param {string} side
+   * @param {string} edge the most extreme value until then
+   */
+  beyond(written, side, edge) {
+    const value = Number.isFinite(this.#value) ? this.#value : written;
+    return this.offUsual(value) || `${this.after(this.#than(side, "ever"), value)}, never ${side} ${number(Number(edge))} before`;
+  }
+
+  /** @param {string} side @param {string} what */
+  #than(side, what) {
+    return `${this.#isRate ? "counts " : ""}${this.word(side)} than ${what}`;
+  }
+}

@@ -1,0 +1,121 @@
+import Detection
+import Harness
+import Telemetry
+import Testing
+
+/// The page's wording of the node's reasons, and its formats in several countries.
+struct DashboardWordsTests {
+    @Test func thePageSpeaksPlainEnglishInTheReadersFormats() async throws {
+        try await inBrowser(FakeNode()) { browser, address in
+            for (locale, zone, script) in Self.readers {
+                try await browser.command("Emulation.setLocaleOverride", ["locale": locale])
+                try await browser.command("Emulation.setTimezoneOverride", ["timezoneId": zone])
+                try await browser.open(address)
+                #expect(try await browser.failedChecks(of: Self.everywhere + script) == [], "\(locale)")
+            }
+        }
+    }
+
+    private static let (flow, level) = (Metric(unchecked: "flow"), Metric(unchecked: "level"))
+    private static let warm = "18 °C warmer than usual: 24 °C, usually 3.5 to 6"
+    private static let reasons: [(AnomalyReason, String)] = [
+        (.spike(deviations: 12.4, hour: 21), warm), (.spike(deviations: 9, hour: nil), warm),
+        (.run(deviations: 3, hour: 4), warm), (.run(deviations: 3, hour: nil), warm), (.level(deviations: 5), warm),
+        (.unseen(value: 24, edge: 6.2), warm), (.beyond(value: 24, edge: 6.2), warm),
+        (.stillOutside(microseconds: 600_000_000), warm), (.isolated(score: 0.8, line: 0.6), warm),
+        (.rare(value: 24), "shows 24 °C, which it rarely does"),
+        (.restless(times: 4.2), "fluctuates about 4 times as much as usual"),
+        (.stuck(value: 24, microseconds: 1_860_000_000), "stuck at 24 °C for at least 31 minutes"),
+        (.standing, "the counter has stopped"),
+        (
+            .staying(above: false, value: 5, microseconds: 259_200_000_000),
+            "at or below 5 °C for at least 3 days, longer than ever before"
+        ),
+        (.drifted(by: -1.5), "drifting: 1.5 °C colder over the last day than on the days before"),
+        (.notFinite, "the device sent a value that is not a number"),
+        (.offLevel(flow, deviations: -2), "flow stays lower than usual"),
+        (.offTogether(flow, level), "flow and level are both away from their usual values"),
+        (.disagreement(flow, level), "flow and level do not move together as they usually do"),
+        (.unsteady(flow, times: 1.4), "flow fluctuates more than usual"),
+    ]
+
+    /// The texts come from the node's own code, so a reworded reason fails here.
+    private static var ofTheNode: String {
+        let limit = AlarmLimit(id: "cold", metric: flow, low: 2, high: 8)
+        let texts =
+            reasons.map { ($0.description, $1) } + [
+                (ReasonText.stillFarPrefix + AnomalyReason.stillOutside(microseconds: 1).description, warm),
+                (limit.reason(9.5), "9.5 °C, above the limit of 8 °C"),
+                (limit.reason(-1), "-1 °C, below the limit of 2 °C"),
+                (limit.reason(7.9), "7.9 °C, not yet safely within the limit of 2 °C to 8 °C"),
+            ]
+        let calls = texts.map { text, words in
+            let reason = ReasonText.adding([3.5...6], to: text, number: AlarmLimit.short)
+            return "covers(\(Browser.quoted(reason)), \(Browser.quoted(words)));\n"
+        }
+        let signs = AlarmSign.allCases.map { "said('', { what: '\($0.rawValue)' })" }
+        return calls.joined()
+            + "same(new Set([said('', { what: 'new' }), \(signs.joined(separator: ","))]).size, \(signs.count + 1));"
+    }
+
+    private static let everywhere = #"""
+        const { explain, explainRow, valueAndUsual } = await import(folder + 'parts/explain.js');
+        const format = await import(folder + 'parts/format.js');
+        const alarm = (reason, more) => ({ device_id: 'd', type: 't', unit: '°C', value: 24, reason, ...more });
+        const said = (reason, more) => explain(alarm(reason, more));
+        const covers = (reason, words) => {
+            for (const end of ['', ' (1 reading)', ' (7 readings)']) same(said(reason + end), words);
+            same(said(reason + '; its readings are deleted'), words + '; its readings were deleted');
+            const bare = said(reason.split(';')[0], { value: null, unit: undefined });
+            check(bare, bare && !/σ|score|model|NaN|undefined|null|–/.test(bare));
+        };
+        const time = Date.parse('2024-03-05T21:07:00Z');
+        const sample = [format.number(-1234.5), format.count(1234567), format.moment(time, time + 9 * 864e5), format.parseNumber('1.500'), format.parseNumber('1,500')].join(' | ');
+        for (const value of [0, -8, 1.125, 0.001, 1234.567, 1e-7, 1e21]) same(format.parseNumber(format.exact(value)), value);
+        same(['8,5', ' 8.5 ', '−3', '1.234,5', '1,234.5', '1 234', '８', '٨٫٥'].map(format.parseNumber), [8.5, 8.5, -3, 1234.5, 1234.5, 1234, 8, 8.5]);
+        for (const text of ['', ' ', 'warm', '8 9', '1,2,3', '0x10', '1e999', '-']) same(format.parseNumber(text), NaN);
+        check('an English date', /day.* March/.test(format.dateOf(time)));
+
+        """#
+
+    private static let english = #"""
+        same(sample, '-1234.5 | 1,234,567 | 5 Mar, 21:07 | 1.5 | 1500');
+        same([0, 1, 2].map(n => format.counted(n, 'episode')), '0 episodes,1 episode,2 episodes');
+        same([1, 60, 2400, 3600, 7200, 259200].map(s => format.duration(s * 1000)), '1 second,1 minute,40 minutes,1 hour,2 hours,3 days');
+        same([-1, 0, 1, 400].map(days => format.when(time, time + days * 864e5)), 'tomorrow 21:07,21:07,yesterday 21:07,5 Mar 2024, 21:07');
+        same(format.isolated('מיכל\u2069 3'), '\u2068מיכל 3\u2069');
+        const spike = '12.4 σ above its usual 21:00 value';
+        same(said(spike, { usual_now: { low: 19, high: 21 } }), '3 °C warmer than usual at this hour: 24 °C, usually 19 to 21');
+        same(said(spike + '; usually 10 to 30'), 'warmer than usual at this hour: 24 °C');
+        same(said(spike + '; usually 1 to 2 or 26 to 28', { unit: 'bar' }), '2 bar lower than usual: 24 bar, usually 1 to 2 or 26 to 28');
+        same(valueAndUsual(alarm(spike, { usual: [{ low: 3.5, high: 6 }] })), '24 °C, usually 3.5 to 6');
+        same(valueAndUsual(alarm('24 is above the limit a of 8; usually 3 to 6')), '24 °C, above the limit of 8 °C');
+        same(said('rise per hour: outside its usual range: 90, never above 12 before; usually 8 to 11', { unit: 'l' }), 'counts faster than usual: 90 l per hour, usually 8 to 11');
+        same(said('rise per hour: 9 σ below what was expected; usually 8 to 11'), 'counts slower than expected');
+        same(said('outside everything seen so far: 24, never above 6.2 before'), 'warmer than ever: 24 °C, never above 6.2 before');
+        same(said('far outside of what this metric shows'), 'far from what other devices report: 24 °C');
+        same(said('24.0 is far from what forest@3 expects (score 0.91, 2 readings)'), 'an unusual value: 24 °C');
+        same(said('a-long-metric 3 σ abo', { what: 'together' }), 'its values do not fit together as they usually do');
+        const start = '2024-03-05T21:07:00Z';
+        same(said('nothing heard for 3 min: it usually reports every 1 min', { start, end: '2024-03-05T21:47:00Z' }), 'no readings for 40 minutes; it usually reports every minute');
+        same(said('nothing heard for 1 h 5 min; how often it reports is not known yet'), 'no readings for 65 minutes');
+        same(said('nothing heard since its reading of ' + start, { start }), 'no readings since ' + format.when(time));
+        same(said('1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing'), '1,200 devices fell silent together: a, b and 1,198 more; 1 of 1,200 is back');
+        same(said('2 devices became anomalous together: a, b'), '2 devices showed unusual values together: a, b');
+        same(['normal', 'learning', 'unscored', 'anomaly'].map(result => explainRow('d', { type: 'temperature', value: 9, reason: spike, result })), 'normal,still learning,not checked,warmer than usual at this hour: 9');
+
+        """#
+
+    private static let readers = [
+        ("en-GB", "UTC", english + ofTheNode),
+        ("en-US", "America/Chicago", "same(sample, '-1234.5 | 1,234,567 | Mar 5, 3:07 PM | 1.5 | 1500');"),
+        ("ja-JP", "Asia/Tokyo", "same(sample, '-1234.5 | 1,234,567 | Mar 6, 06:07 | 1.5 | 1500');"),
+        (
+            "de-DE", "Europe/Berlin",
+            """
+            same(sample, '-1234,5 | 1.234.567 | 5 Mar, 22:07 | 1500 | 1.5');
+            same(said('9 σ above its usual level; usually 3.5 to 6.5'), '17,5 °C warmer than usual: 24 °C, usually 3,5 to 6,5');
+            """
+        ),
+    ]
+}
