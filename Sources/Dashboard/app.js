@@ -27,6 +27,8 @@ import { OverviewPage } from "./pages/overview.js";
 const SHOW_EVERY_MILLISECONDS = 250;
 /** In larger fleets, only devices that the user has opened keep their history across reloads. */
 const REMEMBERED_FLEET_MAX = 200;
+/** A device with more metrics would crowd the others out of the history, so only those on its card are remembered. */
+const REMEMBERED_METRICS_MAX = 10;
 
 const fleet = new Fleet();
 const history = new History(storage());
@@ -44,6 +46,7 @@ function changed(device, row) {
   history.forgetAfter(device.id, row.type, row.time);
   // The fleet's size is unknown until the first snapshot is complete.
   if ((!site.isKnown || fleet.size > REMEMBERED_FLEET_MAX) && !history.has(device.id)) return;
+  if (device.metrics.size > REMEMBERED_METRICS_MAX && history.points(device.id, row.type).length === 0) return;
   history.add(device.id, row.type, row.time, row.value, row.result === "anomaly", row.expected);
 }
 

@@ -52,7 +52,7 @@ struct DashboardAlarmsTests {
                     .dispatchEvent(new PointerEvent('pointermove')), 100)
                 """)
         try await browser.click("[data-of=d0] button", saying: "Seen")
-        try await browser.wait(until: Browser.element("[data-of=d0]", saying: "Seen by"))
+        try await browser.wait(until: Browser.element("[data-of=d0]", saying: "Undo seen"))
         node.change { state in
             state.alarms.removeAll { $0.alert.episode.kind == .silence || $0.alert.episode.series.device.text == "d1" }
             state.alarms.append(AlarmsTests.alarm("boiler", 9, priority: .high))

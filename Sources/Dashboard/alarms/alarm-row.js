@@ -10,6 +10,8 @@ import { act, newest } from "./acts.js";
 import { isActive, isGroup, isOnMetric, isUnseen, linkOf, subjectOf } from "./facts.js";
 import { askRepair } from "./repair-dialog.js";
 
+/** What a node without keys records if the person gave no name. */
+const NAMELESS = "anybody";
 /** @type {Record<string, string>} */
 const LABELS = {
   acknowledge: "Seen",
@@ -38,7 +40,8 @@ function actionsFor(alarm) {
 function told(words, deed) {
   if (!deed) return element("span", { text: words });
   const note = deed.note ? [": ", element("bdi", { text: deed.note })] : [];
-  return element("span", {}, `${words} by `, element("bdi", { text: deed.by }), `, ${when(Date.parse(deed.at))}`, ...note);
+  const by = deed.by === NAMELESS ? [] : [" by ", element("bdi", { text: deed.by }), ","];
+  return element("span", {}, words, ...by, ` ${when(Date.parse(deed.at))}`, ...note);
 }
 
 /** @param {Alarm} alarm */
@@ -103,7 +106,7 @@ export class AlarmRow {
     say(part.device, subject.device);
     say(part.metric, subject.metric);
     say(part.place, subject.place);
-    say(part.reason, explain(alarm));
+    say(part.reason, isGroup(alarm) ? explain(alarm).replace(`${subject.device} `, "") : explain(alarm));
     say(part.present, [this.#context.present(alarm), alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`].filter(Boolean).join(", "));
     part.device.href = part.limit.href = linkOf(alarm);
     this.#showTime(isOver);

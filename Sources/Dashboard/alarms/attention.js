@@ -3,14 +3,14 @@
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
-import { element, say } from "../parts/dom.js";
-import { count, counted, isolated, withUnit } from "../parts/format.js";
+import { element, mark, say } from "../parts/dom.js";
+import { count, counted, isolated, when, withUnit } from "../parts/format.js";
 import { isHeld } from "../parts/hand.js";
 import { closedByHand, newest } from "./acts.js";
 import { AlarmList } from "./alarm-list.js";
 import { AlarmTools, ofKind } from "./alarm-tools.js";
 import { byUrgency, devicesOf, isActive, isOnMetric, isSetAside, isSilence, subjectOf } from "./facts.js";
-import { Fold, hasRoom } from "./fold.js";
+import { Fold } from "./fold.js";
 import { personField } from "./person.js";
 import { Removals } from "./removals.js";
 import { missingCount } from "./sentence.js";
@@ -32,6 +32,7 @@ export class Attention {
   #aside;
   #tools;
   #removals = new Removals();
+  #heading = element("h2");
   #person = personField();
   #elsewhere = element("button.link.elsewhere", { type: "button", hidden: true });
   /** @type {Record<"missing" | "open" | "aside", Alarm[]>} */
@@ -55,11 +56,11 @@ export class Attention {
     this.#aside = new Fold("set-aside", this.#lists.aside.element);
     this.#tools = new AlarmTools((kind) => choose({ alarms: kind }), () => this.#lists.open.shown);
     this.#elsewhere.addEventListener("click", () => choose({ q: "", place: "" }));
-    const head = element("header.alarms-head", {}, element("h2", { text: "Alarms" }), this.#tools.element, this.#person);
-    this.element = element("section.attention", { "aria-label": "Alarms", "data-steady": true }, head);
+    const head = element("header.alarms-head", {}, this.#heading, this.#tools.element, this.#person);
+    this.element = element("section.attention", { "aria-label": "Alarms", "data-steady": true });
     const { waiting, kept } = this.#removals;
     this.#lists.open.element.classList.add("open-alarms");
-    this.element.append(this.#missing.element, waiting.element, this.#lists.open.element, this.#elsewhere, this.#aside.element, kept.element);
+    this.element.append(this.#missing.element, waiting.element, head, this.#lists.open.element, this.#elsewhere, this.#aside.element, kept.element);
   }
 
   /**
@@ -105,17 +106,29 @@ export class Attention {
     this.#lists.open.show(ofKind(open, this.#choice.alarms), isAsked);
     this.#lists.aside.show(aside, isAsked);
     this.#tools.show(open, this.#choice.alarms);
-    const devices = missingCount(missing, 0);
-    const named = missing.flatMap(devicesOf).slice(0, NAMED_MAX).map((id) => isolated(names.device(id)));
-    if (named.length > 0 && devices > named.length) named.push(`and ${count(devices - named.length)} more`);
-    const hasMissing = devices > 0 || this.#lists.missing.shown.length > 0;
-    this.#missing.show(hasMissing ? `${counted(devices, "device is", "devices are")} missing` : "", named.join(", "), hasRoom() || open.length === 0, isAsked);
+    this.#showMissing(isAsked);
     this.#aside.show(asideTitle(aside), aside.slice(0, NAMED_MAX).map((alarm) => isolated(subjectOf(alarm).device)).join(", "), false, isAsked);
     say(this.#elsewhere, `Show ${counted(this.#filteredOut, "alarm")} outside this filter`);
+    const none = this.#filteredOut > 0 ? "No alarm matches" : missing.length > 0 ? "No other alarms" : "No open alarms";
+    say(this.#heading, this.#lists.open.shown.length + open.length > 0 || alarms.trouble || !alarms.isKnown ? "Alarms" : none);
     this.#person.hidden = !may("operate");
     if (!isAsked && isHeld(this.element)) return;
     this.#elsewhere.hidden = this.#filteredOut === 0;
     this.#tools.element.hidden = open.length <= ALARMS_SHOWN && !this.#choice.alarms;
+  }
+
+  /** @param {boolean} isAsked */
+  #showMissing(isAsked) {
+    const { missing, open } = this.#sorted;
+    const devices = missingCount(missing, 0);
+    const named = missing.flatMap(devicesOf).slice(0, NAMED_MAX).map((id) => isolated(names.device(id)));
+    if (named.length > 0 && devices > named.length) named.push(`and ${count(devices - named.length)} more`);
+    // The line stays folded while it would push a graver alarm down.
+    const isGravest = missing.length > 0 && byUrgency([missing[0], ...open.slice(0, 1)])[0] === missing[0];
+    const since = missing.length === 1 ? `since ${when(Date.parse(missing[0].start))}${named.length > 0 ? ": " : ""}` : "";
+    const hasMissing = devices > 0 || this.#lists.missing.shown.length > 0;
+    this.#missing.show(hasMissing ? `${counted(devices, "device is", "devices are")} missing` : "", since + named.join(", "), isGravest, isAsked);
+    mark(this.#missing.element, "priority", missing[0]?.priority ?? "none");
   }
 
   tick() {

@@ -28,7 +28,3 @@ export class Fold {
     if (!this.#isChosen && !this.element.contains(document.activeElement)) this.element.open = isOpen;
   }
 }
-
-const narrow = matchMedia("(max-width: 48rem)");
-/** On a phone, an open fold would push the first alarm off the screen. */
-export const hasRoom = () => !narrow.matches;

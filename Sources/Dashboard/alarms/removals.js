@@ -8,13 +8,15 @@ import { element, say } from "../parts/dom.js";
 import { count, counted, duration, when } from "../parts/format.js";
 import { isHeld } from "../parts/hand.js";
 import { confirmed, tell } from "../parts/notice.js";
-import { Fold, hasRoom } from "./fold.js";
+import { Fold } from "./fold.js";
 
 /** The node lists no more than this. */
 const DEVICES_MAX = 10000;
 /** Rows shown at first, and added by each click on "Show more". */
 const STEP = 200;
 const AGAIN_MILLISECONDS = 10000;
+/** In a smaller window, the unfolded list would push the first alarm out of sight. */
+const roomy = matchMedia("(min-width: 48rem) and (min-height: 44rem)");
 
 /** @returns {Promise<RemovalPlan>} */
 const askPlan = () => json(`/prune${query({ limit: DEVICES_MAX })}`);
@@ -77,7 +79,7 @@ export class Removals {
     this.#shown = this.#plan;
     const waiting = waitingIn(this.#plan);
     const kept = this.#plan?.kept ?? [];
-    this.waiting.show(waiting.length > 0 ? `Remove ${counted(waiting.length, "silent device")}?` : "", this.#trouble || "Nothing is removed until this is approved.", hasRoom(), true);
+    this.waiting.show(waiting.length > 0 ? `Remove ${counted(waiting.length, "silent device")}?` : "", this.#trouble || "Nothing is removed until this is approved.", roomy.matches, true);
     this.kept.show(kept.length > 0 ? `${counted(kept.length, "silent device is", "silent devices are")} kept` : "", this.#trouble || "Removal was refused.", false, true);
     const decision = may("admin") ? this.#effect : "Approving needs a key with the scope admin.";
     say(this.#consequence, `They fell silent together, so check their network and power first. ${decision}`);

@@ -66,7 +66,13 @@ export class Card {
   }
 
   draw() {
-    for (const [type, row] of this.#rows) row.draw(this.#history.points(this.device.id, type));
+    const { id, metrics } = this.device;
+    for (const [type, row] of this.#rows) {
+      // In a large fleet or device, the history follows a series only once it has a first point.
+      const newest = metrics.get(type);
+      if (newest) this.#history.add(id, type, newest.time, newest.value, newest.result === "anomaly");
+      row.draw(this.#history.points(id, type));
+    }
   }
 }
 
@@ -102,7 +108,7 @@ class Row {
     this.element.title = `${name}: ${explainRow(this.#id, row)}`;
   }
 
-  /** @param {HistoryPoint[]} points empty in a large fleet, where the page keeps only the last values */
+  /** @param {HistoryPoint[]} points empty if the history is full; the line then shows the last values */
   draw(points) {
     const { row, priority } = this.#metric;
     const values = points.length > 0 ? points.map((point) => point[1]) : row.trail;

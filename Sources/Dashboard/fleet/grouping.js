@@ -1,6 +1,6 @@
 // Groups devices by place, and orders them by name.
 
-import { isActive } from "../alarms/facts.js";
+import { devicesOf, isActive } from "../alarms/facts.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { counted } from "../parts/format.js";
@@ -23,7 +23,7 @@ export class Grouping {
     /** @type {Map<string, Set<Device>>} */
     const members = new Map([...names.places(), ""].map((place) => [place, new Set()]));
     for (const device of devices) members.get(names.place(device.id))?.add(device);
-    const alarmed = new Set(alarms.list.filter(isActive).map((alarm) => alarm.device_id));
+    const alarmed = new Set(alarms.list.filter(isActive).flatMap(devicesOf));
     return [...members].filter(([, own]) => own.size > 0).map(([place, own]) => {
       const { group, byName } = this.#sorted(place, own);
       /** @type {Device[][]} */

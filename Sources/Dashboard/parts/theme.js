@@ -89,18 +89,6 @@ export function faded(colour, share) {
   return `rgb(${parts[0]} ${parts[1]} ${parts[2]} / ${share})`;
 }
 
-/** Common metrics get distinct colours. Others get a stable colour from a hash of their name. */
-const WELL_KNOWN = ["humidity", "temperature", "pressure", "vibration", "flow", "power", "current", "voltage"];
-
-/** @param {string} type */
-export function colourIndex(type) {
-  const known = WELL_KNOWN.indexOf(type);
-  if (known >= 0) return known;
-  let hash = 0x811c9dc5;
-  for (let index = 0; index < type.length; index += 1) hash = Math.imul(hash ^ type.charCodeAt(index), 0x01000193);
-  return (hash >>> 16) % 8;
-}
-
 // The cached size of a rem depends on the window's size.
 addEventListener("resize", () => (colours = null));
 matchMedia("(prefers-color-scheme: dark)").addEventListener("change", renew);

@@ -103,7 +103,8 @@ export class VirtualList {
   #layOut() {
     const top = this.#list.getBoundingClientRect().top;
     const first = Math.max(0, Math.floor(-top / this.#rowHeight) - OVERSCAN);
-    const last = Math.min(this.#items.length, Math.ceil((innerHeight - top) / this.#rowHeight) + OVERSCAN);
+    // A list below the window keeps its first rows, so that the Tab key can reach it.
+    const last = Math.min(this.#items.length, Math.ceil(Math.max(0, innerHeight - top) / this.#rowHeight) + OVERSCAN);
     while (this.#rows.length < last - first) this.#addRow();
     const focused = this.#rows.find((row) => row.index >= 0 && row.element.contains(document.activeElement));
     const free = [];
