@@ -79,7 +79,9 @@ export class Alarms {
     this.isKnown = true;
     this.list = list.sort(gravestFirst);
     this.#byDevice = new Map();
-    for (const alarm of list) this.#byDevice.set(alarm.device_id, [...this.ofDevice(alarm.device_id), alarm]);
+    for (const alarm of list) {
+      for (const id of alarm.members ?? [alarm.device_id]) this.#byDevice.set(id, [...this.ofDevice(id), alarm]);
+    }
   }
 }
 
