@@ -75,7 +75,7 @@ struct DashboardLiveTests {
             return tabs.find(tab => tab.isLeader);
         };
         check('tabs that open together agree', run(3, a, b, c) === c);
-        check('a new tab follows', run(50, a, b, c, d) === c);
+        check('a new tab follows, even if it listens late', !run(2, d) && run(50, a, b, c, d) === c);
         check('a short stall changes nothing', !run(8, a, b, d) && run(1, a, b, c, d) === c);
         check('a hung leader is replaced', run(13, a, b) === b);
         check('and yields when it wakes', run(1, a, b, c) === b);
@@ -101,7 +101,7 @@ struct DashboardLiveTests {
         const { Names } = await import(folder + 'live/names.js');
         const names = new Names();
         const body = JSON.stringify([null, { device_id: 'odd', name: 7, metrics: [null] }, ...Array.from({ length: 10000 }, (_, index) => ({
-            device_id: 'd' + index, name: `Kühlstraße Ψυγείο 牛乳 ${index}`, place: `Hall ${index % 20}/Line ${index % 200}`, labels: { make: 'Acme' },
+            device_id: 'd' + index, name: `Kühlstraße Ψυγείο 牛乳 ${index}`, place: `Hall ${index % 20}/Line ${index % 200}`, labels: { make: 'Acme Køl Łódź' },
             metrics: [...'tuvwx'].map(type => ({ type, name: 'Température', unit: '°C' })),
         }))]);
         routes['/names'] = ({ headers }) => headers['If-None-Match'] === '"1"' ? new Response(null, { status: 304 }) : new Response(body, { headers: { ETag: '"1"' } });
@@ -118,11 +118,11 @@ struct DashboardLiveTests {
         same([names.device('odd'), names.device('__proto__'), names.metric('d1', 'other'), names.unit('odd', 't')], 'odd,__proto__,other,');
         same([names.places().length, names.places().slice(0, 3), names.places()[22]], '220,Hall 0,Hall 0/Line 0,Hall 0/Line 20,Hall 2');
         check('places below', names.inPlace('d1', 'Hall 1') && !names.inPlace('d10', 'Hall 1'));
-        for (const words of ['', 'KUHLSTRASSE hall', 'ψυγειο', '牛', 'acme temperature', 'flow d1']) check(words, names.matches('d1', words, ['flow']));
+        for (const words of ['', 'KUHLSTRASSE hall', 'ψυγειο', '牛', 'acme kol lodz temperature', 'flow d1']) check(words, names.matches('d1', words, ['flow']));
         check('every word must match', !names.matches('d1', 'hall boiler'));
-        routes['/names'] = () => Response.json([]);
+        routes['/names'] = () => Response.json([{ device_id: 'a', place: 'Barn / East' }, { device_id: 'b', place: 'barn/east/' }]);
         await names.refresh();
-        same([names.device('d1'), names.places().length], 'd1,0');
+        same([names.device('d1'), names.places(), names.place('b'), names.inPlace('b', ' BARN/')], 'd1,Barn,Barn/East,Barn/East,true');
         """
 
     private static let address = """

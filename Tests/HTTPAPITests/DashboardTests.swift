@@ -112,8 +112,9 @@ import Testing
                 let card = "[...document.querySelectorAll('[data-device]')].find(e => e.dataset.device === \(text))"
                 try await browser.wait(until: "\(card) !== undefined")
                 _ = try await browser.value(of: "\(card).querySelector('a').click()")
-                let about = "document.querySelector('.device-page .about')?.textContent ?? ''"
-                try await browser.wait(until: "(\(about)).replace(/\\D/g, '').endsWith('\(1_000 + index)')")
+                let about =
+                    "document.querySelector('.device-page')?.textContent.match(/\\S+ readings stored/)?.[0] ?? ''"
+                try await browser.wait(until: "(\(about)).replace(/\\D/g, '') === '\(1_000 + index)'")
                 let title = try await browser.value(of: "document.querySelector('.device-name').textContent")
                 #expect(title as? String == name)
             }

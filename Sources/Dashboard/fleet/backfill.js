@@ -10,6 +10,8 @@ const WAITING_MAX = 200;
 /** A series with this many points needs no backfill. */
 const ENOUGH = 30;
 const MILLISECONDS = 5 * 60000;
+/** The span for a series that reports too rarely to fill the short one. */
+const SLOW_MILLISECONDS = 6 * 3600000;
 const POINTS = 100;
 /** Maximum series remembered as requested. */
 const ASKED_MAX = 2000;
@@ -72,7 +74,8 @@ export class Backfill {
     this.#underWay += 1;
     const { from, to } = gap ?? { from: this.#now() - MILLISECONDS, to: this.#now() };
     try {
-      const stored = await askHistory(device, type, from, to, POINTS);
+      let stored = await askHistory(device, type, from, to, POINTS);
+      if (!gap && stored.length < ENOUGH) stored = await askHistory(device, type, to - SLOW_MILLISECONDS, to, POINTS);
       const points = stored.map((point) => [Date.parse(point.timestamp), point.value, point.result === "anomaly" ? 1 : 0]);
       if (gap) this.#history.addBetween(device, type, points);
       else this.#history.addBefore(device, type, points);

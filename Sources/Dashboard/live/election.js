@@ -24,8 +24,10 @@ export class Election {
   }
 
   tick() {
-    if (this.claim) this.isLeader = true;
-    else if (--this.#ticksLeft <= 0) this.#best = { term: this.#best.term + 1, id: this.#id };
+    if (this.isLeader || --this.#ticksLeft > 0) return;
+    this.isLeader = this.claim !== null;
+    // The term rises with the claim and again with the lead, so a new tab that is slow to listen unseats no leader.
+    this.#best = { term: this.#best.term + 1, id: this.#id };
   }
 
   /**

@@ -13,9 +13,27 @@ const PACE = { shown: 15000 };
 /** @param {unknown} value */
 const text = (value) => (typeof value === "string" ? value : "");
 
-/** @param {NamedDevice} device */
-function entryOf(device) {
-  const [name, place] = [text(device.name), text(device.place)];
+/** @param {string} place */
+const levelsOf = (place) => place.split("/").map((level) => level.trim().replace(/\s+/g, " ")).filter(Boolean);
+
+/**
+ * Gives each place one spelling. As on the node, letter case and blanks around a level do not count.
+ * @param {string} place
+ * @param {Map<string, string>} spellings the first spelling of every place and of those above it, by its lower case
+ */
+function unified(place, spellings) {
+  let path = "";
+  for (const level of levelsOf(place)) {
+    path = path ? `${path}/${level}` : level;
+    path = spellings.get(path.toLowerCase()) ?? path;
+    spellings.set(path.toLowerCase(), path);
+  }
+  return path;
+}
+
+/** @param {NamedDevice} device @param {Map<string, string>} spellings */
+function entryOf(device, spellings) {
+  const [name, place] = [text(device.name), unified(text(device.place), spellings)];
   const labels = isObject(device.labels) ? device.labels : {};
   const metrics = Array.isArray(device.metrics) ? device.metrics.filter(isObject) : [];
   const searched = [device.device_id, name, place, ...Object.entries(labels).map((label) => label.join("="))];
@@ -31,6 +49,8 @@ export class Names {
   #devices = new Map();
   /** @type {string[] | null} */
   #places = null;
+  /** @type {Map<string, string>} */
+  #spellings = new Map();
   #tag = "";
   #listeners = new Listeners();
   #poller = new Poller(() => this.#ask(), PACE);
@@ -68,20 +88,15 @@ export class Names {
   /** All places in natural order, including "Hall 1" if there is a "Hall 1/Line 2". */
   places() {
     if (this.#places) return this.#places;
-    /** @type {Set<string>} */
-    const places = new Set();
-    for (let { place } of this.#devices.values()) {
-      for (; place && !places.has(place); place = place.slice(0, Math.max(0, place.lastIndexOf("/")))) places.add(place);
-    }
     const { compare } = new Intl.Collator(undefined, { numeric: true });
     // A tab sorts before a space, which keeps "Hall/Line" between "Hall" and "Hall annex".
-    return (this.#places = [...places].sort((one, other) => compare(one.replaceAll("/", "\t"), other.replaceAll("/", "\t"))));
+    return (this.#places = [...this.#spellings.values()].sort((one, other) => compare(one.replaceAll("/", "\t"), other.replaceAll("/", "\t"))));
   }
 
   /** @param {string} id @param {string} place every device is in the empty place */
   inPlace(id, place) {
-    const own = this.place(id);
-    return !place || own === place || own.startsWith(`${place}/`);
+    const wanted = (this.#spellings.has(place.toLowerCase()) ? place : levelsOf(place).join("/")).toLowerCase();
+    return !wanted || `${this.place(id).toLowerCase()}/`.startsWith(`${wanted}/`);
   }
 
   /**
@@ -125,10 +140,10 @@ export class Names {
   }
 
   async #ask() {
-    const devices = new Map();
-    const tag = await api.names(this.#tag, (device) => devices.set(device.device_id, entryOf(device)));
+    const [devices, spellings] = [new Map(), new Map()];
+    const tag = await api.names(this.#tag, (device) => devices.set(device.device_id, entryOf(device, spellings)));
     if (tag === null) return true;
-    [this.#devices, this.#tag, this.#places] = [devices, tag, null];
+    [this.#devices, this.#spellings, this.#tag, this.#places] = [devices, spellings, tag, null];
     this.isKnown = true;
     this.revision += 1;
     this.#listeners.tell();

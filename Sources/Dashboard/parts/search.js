@@ -1,9 +1,15 @@
 // Matches search words against text, in any script and regardless of case and accents.
+// The node's search (SearchText.swift) folds text in the same way.
+
+const ACCENTS = /[\u0300-\u036f\u0591-\u05bd\u05c1\u05c2\u064b-\u065f]/g;
+/** @type {Record<string, string>} Letters that Unicode does not decompose. */
+const PLAIN = { ß: "ss", ς: "σ", ı: "i", ø: "o", ł: "l", đ: "d", æ: "ae", œ: "oe" };
+const UNDECOMPOSED = new RegExp(`[${Object.keys(PLAIN).join("")}]`, "g");
 
 /** @param {string} text */
 export function folded(text) {
   if (/^[\n -~]*$/.test(text)) return text.toLowerCase();
-  return text.normalize("NFKD").replace(/[\u0300-\u036f]/g, "").toUpperCase().toLowerCase().replaceAll("ς", "σ");
+  return text.normalize("NFKD").toLowerCase().replace(ACCENTS, "").replace(UNDECOMPOSED, (letter) => PLAIN[letter]);
 }
 
 /** The words of the last query, which a search tests against thousands of devices. */
