@@ -137,12 +137,12 @@ export class TimeChart {
       if (y > high) high = y;
     }
     const reach = REACH * valueScale(low, high, 0).span;
-    const [lowest, highest] = low > high ? [-Infinity, Infinity] : [low - reach, high + reach];
+    const [lowest, highest] = low >= high ? [-Infinity, Infinity] : [low - reach, high + reach];
     const { usual, limits } = this.#view;
     for (const value of [...usual.flatMap((one) => [one.low, one.high]), ...boundsOf(limits).map((one) => one.value)].map(drawable)) {
       if (value >= lowest && value <= highest) [low, high] = [Math.min(low, value), Math.max(high, value)];
     }
-    if (low > high) return { min: 0, max: 1 };
+    if (low > high || (low === 0 && high === 0)) [low, high] = [0, 1];
     const { min, max } = valueScale(low, high, MARGIN);
     return { min, max };
   }

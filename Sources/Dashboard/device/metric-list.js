@@ -106,11 +106,16 @@ export class MetricList {
     this.showValues();
   }
 
-  /** Opens the form of the limit that the chosen metric has broken. */
-  editLimit() {
-    const limits = this.#context.limits.of(this.#chosen);
-    const limit = limits.find(({ id }) => this.#alarms.get(this.#chosen)?.reason.includes(` limit ${id} `)) ?? limits[0];
-    if (limit) this.#panels.get(this.#chosen)?.editLimit(limit);
+  /**
+   * Opens the form of the limit that a metric has broken.
+   * @returns {boolean} whether the page shows such a limit
+   */
+  editLimit(type = this.#chosen) {
+    const limits = this.#context.limits.of(type);
+    const limit = limits.find(({ id }) => this.#alarms.get(type)?.reason.includes(` limit ${id} `)) ?? limits[0];
+    const panel = this.#panels.get(type);
+    if (limit) panel?.editLimit(limit);
+    return Boolean(limit && panel);
   }
 
   showValues() {

@@ -48,11 +48,15 @@ export class RangeBar {
   }
 
   /**
-   * Shows at least `length` up to the present, unless a range is chosen.
+   * Shows at least `length` up to the present, unless a range is chosen. If no preset reaches the last reading, shows the
+   * days before that reading.
    * @param {number} length
+   * @param {number} last
    */
-  suggest(length) {
-    if (!this.isChosen) this.range.follow(presetFor(length), this.#feed.now);
+  suggest(length, last) {
+    if (this.isChosen) return;
+    this.range.follow(presetFor(length), this.#feed.now);
+    if (last < this.range.from) this.range.fix(last - presetFor(length), last + 1, this.#feed.now);
     this.#show();
   }
 

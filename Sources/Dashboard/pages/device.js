@@ -62,6 +62,12 @@ export class DevicePage {
       this.#metrics.takeAlarms(current);
       this.#past.show(current);
     });
+    // Following an alarm's link to its limit would rebuild this page and lose the range.
+    this.#alarms.element.addEventListener("click", (event) => {
+      const row = event.target instanceof Element ? event.target.closest(".alarm-limit")?.closest(".alarm") : null;
+      const alarm = this.#alarms.current.find((one) => one.id === row?.getAttribute("data-alarm"));
+      if (alarm && this.#metrics.editLimit(alarm.type)) event.preventDefault();
+    });
     this.#bar.element.append(this.#metrics.finder, button("export", "Export", () => exportReadings(this.#context, this.#metrics.found)), this.#bar.editor.element);
     const { refused, stale, none, stored } = this.#part;
     const hint = element("p.hint", { text: "Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0." });
@@ -89,7 +95,7 @@ export class DevicePage {
     this.changed();
     if (this.#bar.isChosen) this.#metrics.start();
     await this.#ask();
-    if (!this.#bar.isChosen) this.#bar.suggest(await this.#openingLength());
+    if (!this.#bar.isChosen) await this.#suggestRange();
     if (this.#isDisposed) return;
     this.#metrics.start();
     this.#past.load();
@@ -97,15 +103,15 @@ export class DevicePage {
     setQuery({ edit: "" });
   }
 
-  /** Returns how far back the charts must reach to show the alarms' start and the device's recent readings. */
-  async #openingLength() {
+  /** Picks a range that shows the alarms' start and the device's recent readings. */
+  async #suggestRange() {
     const { site, id } = this.#context;
     const now = site.feed.now;
     const [type] = this.#metrics.found;
     const [oldest] = type ? await api.history(id, type, now - OPENING_MILLISECONDS, now, PROBE_POINTS).catch(() => []) : [];
     const last = site.fleet.get(id)?.time ?? Date.parse(this.#stored?.last_heard ?? "");
     const ages = [last, ...this.#alarms.current.map((alarm) => Date.parse(alarm.start))].map((time) => (now - time) * ALARM_ROOM || 0);
-    return Math.max(oldest ? Math.min(OPENING_MILLISECONDS, now - Date.parse(oldest.timestamp)) : 0, ...ages);
+    this.#bar.suggest(Math.max(oldest ? Math.min(OPENING_MILLISECONDS, now - Date.parse(oldest.timestamp)) : 0, ...ages), last);
   }
 
   #load() {

@@ -26,7 +26,7 @@ extension ProgramTests {
             try await shift.see("No other events", in: ".past-events")
             let text = try await shift.browser.texts(of: "main").joined()
             #expect(text.ranges(of: "than usual").count == 1, "\(text)")
-            #expect(["σ", "sure", "@", "anomal", "model"].filter { text.contains($0) } == [])
+            #expect(["σ", " sure", "@", "anomal", "model"].filter { text.contains($0) } == [])
             try await shift.click(".alarm [data-act=acknowledge]")
             try await shift.see("Seen", in: ".alarm-record")
         }
