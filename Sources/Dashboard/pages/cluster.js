@@ -40,6 +40,8 @@ export class ClusterPage {
   /** @type {number | null} */
   #chosen = null;
   #askedAt = -Infinity;
+  /** The result of the pruner's last run. A new one may change what waits for approval. */
+  #result = "";
   #stop;
   #abort = new AbortController();
 
@@ -158,6 +160,9 @@ export class ClusterPage {
     say(this.#part.said, `As ${view.node} sees it${failures > 0 ? ", a while ago: the node does not answer" : ""}.`);
     this.#showMembers(here.concat(view.members.filter((member) => member.status === "left")));
     if (view.ring?.digest !== this.#ring?.digest) this.#askRing();
+    const result = view.pruner?.last_result ?? "";
+    if (result !== this.#result) this.#giveUp.ask();
+    this.#result = result;
     this.#showFacts(view);
     this.#showLedger(ledger, view.partial);
   }

@@ -61,7 +61,7 @@ extension ProgramTests {
         }
 
         @Test func whichNodeIsInTroubleAndWasAnythingLost() async throws {
-            let flock = try FlockProcess(2, folder: try TemporaryFolder())
+            let flock = try FlockProcess(2, folder: try TemporaryFolder(), moreArguments: ["--prune-every", "1s"])
             try flock.startAll()
             let reading = Array(#"{"device_id":"tank","metrics":[{"type":"t","value":4}]}"#.utf8)
             _ = try HTTPConnection(port: flock.running[1].port).ask(
