@@ -9,7 +9,8 @@ struct DashboardLiveTests {
             try await browser.open(address)
             try await browser.wait(until: "freshness.textContent.trim() === 'live'")
             for script in [Self.alarms, Self.poller, Self.election, Self.longList, Self.names, Self.address] {
-                #expect(try await browser.failedChecks(of: script) == [])
+                let wrong = try await browser.failedChecks(of: script)
+                #expect(wrong == [])
             }
         }
     }

@@ -6,7 +6,8 @@ import Testing
     private func expect(_ script: String) async throws {
         try await inBrowser(FakeNode()) { browser, address in
             try await browser.open(address)
-            #expect(try await browser.failedChecks(of: script) == [])
+            let wrong = try await browser.failedChecks(of: script)
+            #expect(wrong == [])
         }
     }
 

@@ -11,7 +11,8 @@ struct DashboardWordsTests {
                 try await browser.command("Emulation.setLocaleOverride", ["locale": locale])
                 try await browser.command("Emulation.setTimezoneOverride", ["timezoneId": zone])
                 try await browser.open(address)
-                #expect(try await browser.failedChecks(of: Self.everywhere + script) == [], "\(locale)")
+                let wrong = try await browser.failedChecks(of: Self.everywhere + script)
+                #expect(wrong == [], "\(locale)")
             }
         }
     }

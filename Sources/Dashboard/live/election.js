@@ -24,9 +24,9 @@ export class Election {
   }
 
   tick() {
-    if (this.isLeader || --this.#ticksLeft > 0) return;
+    if (!this.claim && --this.#ticksLeft > 0) return;
     this.isLeader = this.claim !== null;
-    // The term rises with the claim and again with the lead, so a new tab that is slow to listen unseats no leader.
+    // The term rises with every tick, so a new tab that is slow to listen unseats no leader.
     this.#best = { term: this.#best.term + 1, id: this.#id };
   }
 
