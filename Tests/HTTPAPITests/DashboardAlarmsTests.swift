@@ -23,8 +23,8 @@ struct DashboardAlarmsTests {
             try await browser.resize(1_440, 900, isDark: false)
             try await browser.reload()
             try await underThePointer(browser)
-            try await inAFlood(browser)
             try await withoutTheStore(browser)
+            try await inAFlood(browser)
         }
     }
 
@@ -84,5 +84,7 @@ struct DashboardAlarmsTests {
         try await browser.reload()
         try await browser.wait(until: Browser.element(".sentence", saying: "The alarms cannot be read"))
         #expect(try await browser.value(of: "document.title") as? String == "(?) Starling")
+        node.change { $0.storeError = nil }
+        try await browser.wait(until: Browser.element(".sentence", saying: "301 alarms, the gravest"))
     }
 }

@@ -9,6 +9,8 @@ import { person } from "./person.js";
 const KEPT_MAX = 500;
 /** An alarm that was seen only after its end stays on offer for this long. */
 const SEEN_MILLISECONDS = 24 * 3600000;
+/** The node lists an ended alarm as unseen for at most this long. */
+const UNSEEN_MILLISECONDS = 7 * 24 * 3600000;
 
 /** @type {Map<string, Alarm>} The node's answers to this page's actions, oldest first. */
 const answers = new Map();
@@ -50,17 +52,18 @@ function inPlainWords({ status, message }) {
 }
 
 /** @param {Alarm} alarm */
-const isSeenAfterEnd = ({ acknowledged, end }) => acknowledged !== null && end !== null && Date.parse(acknowledged.at) >= Date.parse(end);
+function isLatelySeenAfterEnd({ acknowledged, accepted, end }) {
+  return !accepted && Date.parse(acknowledged?.at ?? "") >= Math.max(Date.parse(end ?? ""), Date.now() - SEEN_MILLISECONDS);
+}
 
 /** Returns the alarms that left the list through an action: called normal, or seen after their end. */
 export async function closedByHand() {
-  const from = Date.now() - SEEN_MILLISECONDS;
+  const from = Date.now() - UNSEEN_MILLISECONDS;
   const [accepted, ended] = await Promise.all([
     list(`/alarms${query({ accepted: true, limit: KEPT_MAX })}`, isAlarm),
     list(`/alarms${query({ state: "ended", from: time(from), limit: KEPT_MAX })}`, isAlarm),
   ]);
-  const own = [...answers.values()].filter((alarm) => !alarm.accepted && Date.parse(alarm.acknowledged?.at ?? "") > from);
-  const closed = [...own, ...ended].filter(isSeenAfterEnd).concat(accepted.filter((alarm) => alarm.accepted));
+  const closed = [...answers.values(), ...ended].filter(isLatelySeenAfterEnd).concat(accepted.filter((alarm) => alarm.accepted));
   return [...new Map(closed.map((alarm) => [alarm.id, alarm])).values()];
 }
 

@@ -122,7 +122,7 @@ export class VirtualList {
     }
     for (let index = first; index < last; index += 1) {
       if (placed.has(index)) continue;
-      const row = free.pop();
+      const row = free.shift();
       if (row) this.#put(row, index);
     }
     for (const row of free) this.#hide(row);
