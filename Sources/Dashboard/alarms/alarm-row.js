@@ -108,7 +108,8 @@ export class AlarmRow {
     say(part.place, subject.place);
     say(part.reason, isGroup(alarm) ? explain(alarm).replace(`${subject.device} `, "") : explain(alarm));
     say(part.present, [this.#context.present(alarm), alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`].filter(Boolean).join(", "));
-    part.device.href = part.limit.href = linkOf(alarm);
+    part.device.href = linkOf(alarm);
+    part.limit.href = `${linkOf(alarm)}&edit=limit`;
     this.#showTime(isOver);
     const record = recordOf(alarm);
     if (record.map((one) => one.textContent).join("") !== part.record.textContent) part.record.replaceChildren(...record);
