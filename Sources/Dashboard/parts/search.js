@@ -1,0 +1,28 @@
+// Matches search words against text, in any script and regardless of case and accents.
+// The node's search (SearchText.swift) folds text in the same way.
+
+const ACCENTS = /[\u0300-\u036f\u0591-\u05bd\u05c1\u05c2\u064b-\u065f]/g;
+/** @type {Record<string, string>} Letters that Unicode does not decompose. */
+const PLAIN = { ß: "ss", ς: "σ", ı: "i", ø: "o", ł: "l", đ: "d", æ: "ae", œ: "oe" };
+const UNDECOMPOSED = new RegExp(`[${Object.keys(PLAIN).join("")}]`, "g");
+
+/** @param {string} text */
+export function folded(text) {
+  if (/^[\n -~]*$/.test(text)) return text.toLowerCase();
+  return text.normalize("NFKD").toLowerCase().replace(ACCENTS, "").replace(UNDECOMPOSED, (letter) => PLAIN[letter]);
+}
+
+/** The words of the last query, which a search tests against thousands of devices. */
+let last = { query: "", words: /** @type {string[]} */ ([]) };
+
+/** @param {string} query */
+export function wordsOf(query) {
+  if (query !== last.query) last = { query, words: folded(query).split(/\s+/).filter(Boolean) };
+  return last.words;
+}
+
+/** @param {string} text @param {string} query */
+export function hasWords(text, query) {
+  const plain = folded(text);
+  return wordsOf(query).every((word) => plain.includes(word));
+}
