@@ -10,7 +10,7 @@ metadata:
     # Host and set X-Forwarded-Proto, which the dashboard requires.
     nginx.ingress.kubernetes.io/proxy-buffering: "off"
     nginx.ingress.kubernetes.io/proxy-read-timeout: "3600"
-    nginx.ingress.kubernetes.io/proxy-body-size: 9m
+    nginx.ingress.kubernetes.io/proxy-body-size: 33m
 spec:
   # The default ingress class applies (`kubectl get ingressclass`). If there is none, ingress-nginx ignores this
   # Ingress until its class is named:

@@ -10,6 +10,13 @@ package final class AdmissionControl: Sendable {
         let seconds: Int
         /// Whether the key's limit was exceeded rather than the device's.
         let isOfKey: Bool
+
+        /// The rejection reason, worded to follow the name of the device.
+        var reason: String {
+            isOfKey
+                ? "exceeds the rate limit of its key; send it again in \(seconds) s"
+                : "sends more than --device-rate allows, send it again in \(seconds) s"
+        }
     }
 
     enum Room {
@@ -42,21 +49,30 @@ package final class AdmissionControl: Sendable {
 
     // MARK: Rates
 
-    /// Refused readings use no tokens: a device over its limit does not drain its key's bucket.
-    /// - Returns: nil if the readings are admitted.
-    func take(_ readings: Int, of device: DeviceID, by caller: Caller) -> Wait? {
-        guard devices != nil || keys != nil else { return nil }
+    /// The readings of one device.
+    typealias Share = (device: DeviceID, readings: Int)
+
+    var hasRates: Bool { devices != nil || keys != nil }
+
+    /// Admits all shares or none. Refused readings use no tokens: a device over its limit does not drain its key's bucket.
+    /// - Returns: nil if the readings are admitted, otherwise the first share that must wait.
+    func take(_ shares: some Collection<Share>, by caller: Caller) -> (share: Share, wait: Wait)? {
+        guard hasRates, let first = shares.first else { return nil }
         let now = Self.now
-        let sender = Self.hash(device)
-        var key: UInt64?
-        if case .holder(let holder) = caller { key = holder.digest.hash }
-        if let wait = devices?.value.withLock({ $0.wait(of: sender, now: now) }) {
-            return Wait(seconds: Self.seconds(wait), isOfKey: false)
+        for share in shares {
+            if let wait = devices?.value.withLock({ $0.wait(of: Self.hash(share.device), now: now) }) {
+                return (share, Wait(seconds: Self.seconds(wait), isOfKey: false))
+            }
         }
-        if let key, let wait = keys?.value.withLock({ $0.take(readings, of: key, now: now) }) {
-            return Wait(seconds: Self.seconds(wait), isOfKey: true)
+        let total = shares.reduce(0) { $0 + $1.readings }
+        if case .holder(let key) = caller,
+            let wait = keys?.value.withLock({ $0.take(total, of: key.digest.hash, now: now) })
+        {
+            return (first, Wait(seconds: Self.seconds(wait), isOfKey: true))
         }
-        devices?.value.withLock { $0.charge(readings, to: sender, now: now) }
+        for share in shares {
+            devices?.value.withLock { $0.charge(share.readings, to: Self.hash(share.device), now: now) }
+        }
         return nil
     }
 

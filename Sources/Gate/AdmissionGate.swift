@@ -13,6 +13,15 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
         case foreignDevices
     }
 
+    /// What a rate limit refuses.
+    package enum Rating: Sendable {
+        case eachMessage
+        /// For senders that can only repeat a whole body. If its first lines used up the tokens at each attempt, its
+        /// last lines would never pass.
+        case wholeBody
+    }
+
+    private let rating: Rating
     private let admission: AdmissionControl
     private let caller: Caller
     private var newCount = 0
@@ -23,7 +32,8 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     private var isForeign = false
     private var isFull = false
 
-    package init(_ admission: AdmissionControl, of caller: Caller) {
+    package init(_ admission: AdmissionControl, of caller: Caller, rating: Rating = .eachMessage) {
+        self.rating = rating
         self.admission = admission
         self.caller = caller
     }
@@ -33,11 +43,25 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
             isForeign = true
             return Self.foreign
         }
-        guard let wait = admission.take(readings, of: device, by: caller) else { return nil }
+        guard rating == .eachMessage,
+            let wait = admission.take(CollectionOfOne((device: device, readings: readings)), by: caller)?.wait
+        else { return nil }
         waitSeconds = max(waitSeconds ?? 0, wait.seconds)
-        return wait.isOfKey
-            ? "exceeds the rate limit of its key; send it again in \(wait.seconds) s"
-            : "sends more than --device-rate allows, send it again in \(wait.seconds) s"
+        return wait.reason
+    }
+
+    /// Applies the rate limits to a parsed body, unless they were applied to each of its messages.
+    /// - Returns: nil if the batch may pass.
+    package func rate(_ batch: ReadingBatch) -> (rejection: Rejection, retryAfterSeconds: Int)? {
+        guard rating == .wholeBody, admission.hasRates else { return nil }
+        var counts = [Int](repeating: 0, count: batch.series.count)
+        for index in batch.seriesIndices { counts[Int(index)] += 1 }
+        let byDevice = Dictionary(zip(batch.series.map(\.device), counts), uniquingKeysWith: +)
+        let shares = byDevice.map { (device: $0.key, readings: $0.value) }
+        guard let (share, wait) = admission.take(shares, by: caller) else { return nil }
+        let rejection = Rejection(
+            device: share.device, readings: share.readings, field: "device_id", reason: wait.reason)
+        return (rejection, wait.seconds)
     }
 
     private func mayBeSentFor(_ device: DeviceID) -> Bool {

@@ -51,7 +51,7 @@ package struct HTTPAPI: Sendable {
                 node: node, files: files, registry: metrics, settings: settings,
                 permits: StreamPermits(limit: settings.streamsMax, factory: metrics),
                 authenticator: authenticator, logger: logger),
-            postData: PostData(node: node, admission: admission),
+            intake: Intake(node: node, admission: admission, tagRules: settings.tagRules),
             origins: Origins(settings.origins, refusesForeignHosts: settings.refusesForeignHosts),
             connections: ConnectionCount(max: settings.connectionsMax, idle: settings.idle),
             metrics: HTTPMetrics(factory: metrics), ids: RequestIDs(), logger: logger)

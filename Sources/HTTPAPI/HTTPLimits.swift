@@ -4,7 +4,7 @@ import Formats
 package enum HTTPLimits {
     /// Maximum size of a `POST /data` body, both before and after decompression.
     package static let bodyBytesMax = ReadingParser.bodyByteCountMax
-    /// Largest `POST /data` body parsed on the event loop, which it blocks for a few hundred microseconds.
+    /// Largest body of readings parsed on the event loop, which it blocks for a few hundred microseconds.
     package static let smallBodyBytesMax = 16 << 10
     /// Maximum number of pipelined request parts buffered while a response is pending.
     package static let heldPartsMax = 32_768
@@ -88,6 +88,9 @@ package enum HTTPLimits {
     package static let devicesPageMax = 1_000
     /// Maximum number of parameters in a query string.
     package static let queryParametersMax = 32
+    /// Maximum number of statements in a request to `/query`, and the maximum size of its form.
+    package static let statementsMax = 32
+    package static let statementBodyBytesMax = 16 << 10
 
     /// Maximum number of concurrent streams. Each uses a connection and encodes its readings separately.
     package static let streamsMax = 256

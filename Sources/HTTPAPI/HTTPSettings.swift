@@ -1,3 +1,4 @@
+package import Formats
 package import Gate
 package import NIOCore
 
@@ -20,6 +21,7 @@ package struct HTTPSettings: Sendable {
     package var keyRate: Double?
     /// Maximum number of series in the cluster. Nil means unlimited.
     package var seriesMax: Int?
+    package var tagRules = TagRules()
 
     /// Maximum number of concurrent connections. Further ones wait in the listen backlog.
     package var connectionsMax = HTTPLimits.connectionsMax

@@ -41,6 +41,8 @@ import Testing
     /// Deliberately duplicates the server's scope table, to catch a route that is missing there.
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
         switch (route, method) {
+        case (.ping, _), (.influxHealth, _): nil
+        case (.writeV1, _), (.writeV2, _), (.writeV3, _), (.query, _): .ingest
         case (.health, _), (.livez, _), (.readyz, _), (.session, .post), (.session, .delete): nil
         case (.data, _): .ingest
         case (.acknowledgeAlarm, _), (.shelveAlarm, _), (.unshelveAlarm, _), (.acceptAlarm, _), (.reopenAlarm, _),
@@ -56,7 +58,9 @@ import Testing
             let response = try await Self.ask(door.method, door.path)
             #expect(response.status == .unauthorized, "\(door.method) \(door.path)")
             #expect(response.headers[.wwwAuthenticate] == "Bearer realm=\"starling\"")
-            if door.method != .head { try expectProblem(response, .unauthorized) }
+            if door.method == .head { continue }
+            let isInflux = door.scope == .ingest && door.path != "/data"
+            if isInflux { try expectInfluxError(response, 401) } else { try expectProblem(response, .unauthorized) }
         }
         for path in ["/nothing", "/devices/", "/latest/x"] {
             #expect(try await Self.ask(.get, path).status == .unauthorized, "what there is, is told to nobody")

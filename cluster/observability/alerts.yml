@@ -26,12 +26,14 @@ groups:
           description: GET /readyz and its log say why. A log that could not be synced stays closed until the node starts again.
 
       - alert: StarlingNotAcceptingReadings
-        expr: sum by (job, instance) (rate(starling_http_requests_total{route="/data", method="POST", status="503"}[5m])) > 0
+        expr: >-
+          sum by (job, instance)
+          (rate(starling_http_requests_total{route=~"/data|.*/write(_lp)?", method="POST", status="503"}[5m])) > 0
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} turns readings away"
-          description: Its ingest log is full (--log-limit) or closed, or it is stopping. Look at the store first.
+          description: Its ingest log is full (--log-limit) or closed, it is stopping, or a sender of lines exceeds its rate. Look at the store first.
 
       - alert: StarlingLogFilling
         expr: starling_ingest_log_bytes / starling_ingest_log_limit_bytes > 0.5
@@ -182,7 +184,7 @@ groups:
       - alert: StarlingSlowWrites
         expr: >-
           histogram_quantile(0.99, sum by (job, instance, le)
-          (rate(starling_http_request_duration_seconds_bucket{route="/data", method="POST"}[5m]))) > 1
+          (rate(starling_http_request_duration_seconds_bucket{route=~"/data|.*/write(_lp)?", method="POST"}[5m]))) > 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -49,7 +49,7 @@ enum MessageTime {
         }
     }
 
-    private init(checking instant: Instant, receivedAt: Instant) {
+    init(checking instant: Instant, receivedAt: Instant) {
         if instant < ReadingParser.earliestTime {
             self = .bad(.early)
         } else if instant > receivedAt.advanced(byMicroseconds: ReadingParser.futureMicrosecondsMax) {

@@ -20,7 +20,15 @@ struct NamePool<Name: ByteName> {
 
     mutating func index(of value: starling_json_value) -> Result<Int, NameFault> {
         guard value.kind == .text else { return .failure(.kind(value.kind)) }
-        let bytes = UnsafeRawBufferPointer(start: value.text, count: Int(value.text_count))
+        return index(ofUTF8: UnsafeRawBufferPointer(start: value.text, count: Int(value.text_count)))
+    }
+
+    mutating func index(of text: String) -> Result<Int, NameFault> {
+        var text = text
+        return text.withUTF8 { index(ofUTF8: UnsafeRawBufferPointer($0)) }
+    }
+
+    private mutating func index(ofUTF8 bytes: UnsafeRawBufferPointer) -> Result<Int, NameFault> {
         // Check the length before hashing, since a name may be as long as the body.
         guard bytes.count <= Name.utf8CountMax else { return .failure(.tooLong(bytes.count, max: Name.utf8CountMax)) }
         if !names.isEmpty, table.isName(followers[last], equalTo: bytes) {

@@ -40,6 +40,13 @@ struct NameTable {
         places.insert(entries.count - 1, hash: hash) { entries[$0].hash }
     }
 
+    /// The number of `name`, which is added if it is new.
+    mutating func number(of name: UnsafeRawBufferPointer, hash: UInt64) -> Int {
+        if let known = index(of: name, hash: hash) { return known }
+        add(name, hash: hash)
+        return entries.count - 1
+    }
+
     /// - Precondition: both are equally long.
     private static func isEqual(_ lhs: UnsafeRawBufferPointer, _ rhs: UnsafeRawBufferPointer) -> Bool {
         var offset = 0
@@ -59,7 +66,7 @@ struct NameTable {
     }
 }
 
-/// Numbers the distinct (device, metric) pairs of a body from 0.
+/// Numbers the distinct pairs of a body, such as (device, metric), from 0.
 struct PairTable {
     private var places: OpenTable
     private var pairs: [UInt64] = []
@@ -72,14 +79,14 @@ struct PairTable {
     }
 
     /// The number of the pair; nil if it is new.
-    func known(device: Int, metric: Int) -> Int? {
-        let pair = Self.pair(device, metric)
+    func known(_ first: Int, _ second: Int) -> Int? {
+        let pair = Self.pair(first, second)
         return places.find(SeededGenerator.mixed(pair ^ secret)) { pairs[$0] == pair }
     }
 
     /// Adds a pair that is not known, and numbers it.
-    mutating func add(device: Int, metric: Int) -> Int {
-        let pair = Self.pair(device, metric)
+    mutating func add(_ first: Int, _ second: Int) -> Int {
+        let pair = Self.pair(first, second)
         pairs.append(pair)
         places.insert(pairs.count - 1, hash: SeededGenerator.mixed(pair ^ secret)) {
             SeededGenerator.mixed(pairs[$0] ^ secret)
@@ -87,8 +94,8 @@ struct PairTable {
         return pairs.count - 1
     }
 
-    private static func pair(_ device: Int, _ metric: Int) -> UInt64 {
-        UInt64(truncatingIfNeeded: device) << 32 | UInt64(truncatingIfNeeded: metric)
+    private static func pair(_ first: Int, _ second: Int) -> UInt64 {
+        UInt64(truncatingIfNeeded: first) << 32 | UInt64(truncatingIfNeeded: second)
     }
 }
 

@@ -53,7 +53,7 @@ package struct ReadingParser: Sendable {
     }
 
     /// RFC 8259 lets a parser ignore a byte order mark, and some editors and shells write one.
-    private static func withoutByteOrderMark(_ body: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+    static func withoutByteOrderMark(_ body: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
         guard body.starts(with: [0xEF, 0xBB, 0xBF]) else { return body }
         return UnsafeRawBufferPointer(rebasing: body[3...])
     }

@@ -8,14 +8,13 @@ struct Authenticator: Sendable {
     /// Whether this node terminates TLS itself.
     let isTLS: Bool
 
-    /// - Parameter route: nil for an unknown path. It still needs a key, so anonymous clients cannot probe for paths.
+    /// An unknown path needs a key too, so anonymous clients cannot probe for paths.
     /// - Throws: 401 if the key is missing or unknown, 403 if it lacks the scope.
-    func caller(
-        _ method: HTTPRequest.Method, _ route: Route?, _ headers: RequestHeaders
-    ) throws(Problem) -> Caller {
+    func caller(of request: Request) throws(Problem) -> Caller {
         guard !gatekeeper.isOpen else { return .anonymous }
         let wanted: Scope?
-        if let route {
+        if let route = request.route {
+            let method = request.method
             guard let scope = route.scope(for: method) else { return .anonymous }
             // Any valid key may learn which methods a route allows.
             wanted = (route == .data && method == .post) || route.methods.contains(method) ? scope : nil
@@ -23,7 +22,7 @@ struct Authenticator: Sendable {
             wanted = nil
         }
         do {
-            return try gatekeeper.caller(presenting: key(in: headers), for: wanted)
+            return try gatekeeper.caller(presenting: key(in: request), for: wanted)
         } catch {
             switch error {
             case .noKey: throw .noKey
@@ -33,9 +32,11 @@ struct Authenticator: Sendable {
         }
     }
 
-    /// The `Authorization` header takes precedence over the session cookie.
-    private func key(in headers: RequestHeaders) -> Substring? {
-        if let header = headers.authorization { return Self.bearer(header) }
+    /// The `Authorization` header and a key in the query take precedence over the session cookie.
+    private func key(in request: Request) -> Substring? {
+        if let key = request.shownKey { return key }
+        let headers = request.headers
+        guard headers.authorization == nil else { return nil }
         return SessionCookie.key(in: headers[values: .cookie], isSecure: isSecure(headers))?[...]
     }
 
@@ -43,20 +44,6 @@ struct Authenticator: Sendable {
     func isSecure(_ headers: RequestHeaders) -> Bool {
         // In a chain of proxies, the first entry describes the browser's connection.
         isTLS || headers[.forwardedProto]?.prefix { $0 != "," && $0 != " " }.lowercased() == "https"
-    }
-
-    static func showsKey(_ authorization: String?) -> Bool { authorization.flatMap(bearer) != nil }
-
-    /// RFC 6750, 2.1: `Bearer KEY`, the scheme in any letter case.
-    private static func bearer(_ header: String) -> Substring? {
-        let scheme = "bearer"
-        guard header.utf8.count > scheme.utf8.count, header.prefix(scheme.count).lowercased() == scheme else {
-            return nil
-        }
-        let rest = header.dropFirst(scheme.count)
-        guard rest.first == " " else { return nil }
-        let key = rest.drop { $0 == " " }
-        return key.isEmpty ? nil : key
     }
 }
 
@@ -82,10 +69,10 @@ extension Route {
     /// The scope that a request to this route requires, or nil if it needs no key.
     func scope(for method: HTTPRequest.Method) -> Scope? {
         switch self {
-        case .health, .livez, .readyz: nil
+        case .health, .livez, .readyz, .ping, .influxHealth: nil
         // A client that signs in or out has no key yet, or one that is no longer valid.
         case .session where method == .post || method == .delete: nil
-        case .data: .ingest
+        case .data, .writeV1, .writeV2, .writeV3, .query: .ingest
         case .device where method == .delete, .restore, .approve, .trainModel, .activateModel, .rollBackModel: .admin
         case .model where method == .put, .shadowModel where method == .post: .admin
         case .mute: .admin

@@ -8,6 +8,11 @@ extension Handlers {
         guard let type = call.headers[.contentType], MediaType.isEssence(MediaType.json, of: type) else {
             throw Problem(kind: .mediaType, detail: "send Content-Type: application/json")
         }
+        return try await plainBody(call, bytesMax: bytesMax)
+    }
+
+    /// Collects a body of any media type, and decompresses it.
+    func plainBody(_ call: Call, bytesMax: Int) async throws -> ByteBuffer {
         let isPacked = try Self.isPacked(call.headers)
         let tooLarge = Problem(kind: .tooLarge, detail: "the body must be at most \(bytesMax >> 10) KiB")
         guard isPacked else { return try await wholeBody(call, bytesMax: bytesMax, tooLarge: tooLarge) }

@@ -50,12 +50,13 @@ final class HTTPMetrics: Sendable {
     private let known = Mutex<[Key: Handlers]>([:])
     private let factory: any MetricsFactory
 
-    /// These ingest counters are exported as 0 from startup, so that the first refusal shows as an increase.
-    private static let watched = [HTTPResponse.Status.accepted, .serviceUnavailable]
-
+    /// The ingest counters are exported as 0 from startup, so that the first refusal shows as an increase.
     init(factory: any MetricsFactory) {
         self.factory = factory
-        for status in Self.watched { _ = handlers(Key(route: .data, method: .post, status: status.code)) }
+        _ = handlers(Key(route: .data, method: .post, status: HTTPResponse.Status.accepted.code))
+        for route in Route.allCases where route.takesReadings {
+            _ = handlers(Key(route: route, method: .post, status: HTTPResponse.Status.serviceUnavailable.code))
+        }
     }
 
     static let help = [

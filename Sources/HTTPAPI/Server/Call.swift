@@ -23,7 +23,7 @@ struct Call: Sendable {
     var parameter: Substring { request.match?.parameter ?? "" }
     var queryText: Substring { RequestTarget(request.target).query }
 
-    func query() throws(Problem) -> Query { try Query(queryText) }
+    func query() throws(Problem) -> Query { try request.query() }
 
     /// The path parameter `-` defers to a name in the query, if present: `/devices/-?device_id=..`. In a path, clients
     /// resolve `.` and `..` even when escaped, and some proxies reject an escaped `/`.

@@ -135,7 +135,7 @@ final class ConnectionHandler: ChannelDuplexHandler {
         case (.part(.end), .collecting(let format, let caller)):
             (state, isBodyComplete) = (.answering, true)
             exchange(&body, with: ByteBuffer()).withUnsafeReadableBytes {
-                frontDoor.postData.ingest($0, as: format, of: caller, on: channel, reply: reply)
+                frontDoor.intake.ingest($0, as: format, of: caller, on: channel, reply: reply)
             }
         case (.part(.end), .discarding(_, _, let closes)): if closes { close() } else { state = .idle }
         case (.part(.end), _): isBodyComplete = true
@@ -249,7 +249,7 @@ final class ConnectionHandler: ChannelDuplexHandler {
         case .answering where isBodyComplete: return
         case .collecting where now - (request?.start ?? now) >= HTTPLimits.bodyMax:
             state = .answering
-            respond(Answer(.bodyTooSlow), closes: true)
+            respond((request?.dialect ?? .starling).answer(.bodyTooSlow), closes: true)
             return abort()
         case .discarding(_, let end, _) where now >= end: return abort()
         case .idle: isBetweenRequests = true

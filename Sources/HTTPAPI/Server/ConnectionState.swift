@@ -1,4 +1,3 @@
-import Formats
 import Gate
 import NIOCore
 import NIOHTTP1
@@ -7,8 +6,8 @@ import NIOHTTP1
 enum ConnectionState {
     /// The connection is between two requests. → collecting, answering, closing
     case idle
-    /// The body of a small `POST /data` is arriving. → answering, closing
-    case collecting(BodyFormat, Caller)
+    /// A small body of readings is arriving. → answering, closing
+    case collecting(any WriteFormat, Caller)
     /// A task, the node or the timer of a delayed refusal will deliver the answer. → idle, discarding, closing
     case answering
     /// The answer is written; the handler reads and drops the rest of the body. → idle, closing

@@ -12,8 +12,8 @@ import NIOCore
 struct FrontDoor: Sendable {
     /// What the connection does with a request after its head.
     enum Step {
-        /// Collects a small body for `PostData.ingest` on the event loop.
-        case collect(BodyFormat, Caller)
+        /// Collects a small body for `Intake.ingest` on the event loop.
+        case collect(any WriteFormat, Caller)
         /// Runs `serve` in a task.
         case run(Caller)
         case answer(EarlyAnswer)
@@ -29,7 +29,7 @@ struct FrontDoor: Sendable {
     }
 
     let handlers: Handlers
-    let postData: PostData
+    let intake: Intake
     let origins: Origins
     let connections: ConnectionCount
     let metrics: HTTPMetrics
@@ -45,20 +45,21 @@ struct FrontDoor: Sendable {
         }
         let caller: Caller
         do {
-            caller = try handlers.authenticator.caller(request.method, request.route, request.headers)
+            caller = try handlers.authenticator.caller(of: request)
         } catch {
             return .answer(denial(error, to: request))
         }
         if let problem = originProblem(request, of: caller) {
             return .answer(
-                EarlyAnswer(answer: Answer(problem), closes: request.hasBody, isStranger: isStranger(caller)))
+                EarlyAnswer(
+                    answer: request.dialect.answer(problem), closes: request.hasBody, isStranger: isStranger(caller)))
         }
-        guard let format = request.smallPostFormat else { return .run(caller) }
+        guard request.isSmallWrite, let format = try? intake.format(of: request) else { return .run(caller) }
         let waited = LoopLag.ofThisThread().waited(at: request.start, loop)
         guard let refusal = handlers.node.refusal(waited: waited.nanoseconds / 1_000) else {
             return .collect(format, caller)
         }
-        let answer = Answer(PostData.problem(of: refusal))
+        let answer = request.dialect.answer(Problem(refusal))
         return .answer(EarlyAnswer(answer: answer, pause: HTTPLimits.busyPause, closes: false, isStranger: false))
     }
 
@@ -68,21 +69,21 @@ struct FrontDoor: Sendable {
             request.route == .dashboard && (request.method == .get || request.method == .head)
             && MediaType.preferred(of: [MediaType.json, "text/html"], by: request.headers[.accept]) == "text/html"
         return EarlyAnswer(
-            answer: wantsPage ? handlers.signInPage(problem.kind.status, Handlers.signInMessage) : Answer(problem),
-            pause: isUnknown && Authenticator.showsKey(request.headers.authorization)
-                ? HTTPLimits.wrongKeyPause : .zero,
+            answer: wantsPage
+                ? handlers.signInPage(problem.kind.status, Handlers.signInMessage) : request.dialect.answer(problem),
+            pause: isUnknown && request.shownKey != nil ? HTTPLimits.wrongKeyPause : .zero,
             // A flood of small requests with bad keys costs less on open connections than on new ones.
             closes: !(isUnknown && request.isSmall) && request.hasBody, isStranger: true)
     }
 
     private func originProblem(_ request: Request, of caller: Caller) -> Problem? {
-        guard request.route != .data || request.headers.isFromBrowser else { return nil }
+        guard !request.isForSenders || request.headers.isFromBrowser else { return nil }
         let headers = request.headers
-        if origins.isForeign(host: headers.host), request.route != .data || origins.isDisallowedOrigin(headers) {
+        if origins.isForeign(host: headers.host), !request.isForSenders || origins.isDisallowedOrigin(headers) {
             return .foreignHost
         }
         var isPage = request.route == .session
-        if case .holder = caller, headers.authorization == nil { isPage = true }
+        if case .holder = caller, request.shownKey == nil { isPage = true }
         return origins.isForged(request.method, headers, isPage: isPage, authority: headers.host) ? .crossOrigin : nil
     }
 
@@ -100,7 +101,7 @@ struct FrontDoor: Sendable {
         do {
             answer = try await self.answer(to: call, at: request.route)
         } catch let problem as Problem {
-            answer = Answer(problem)
+            answer = request.dialect.answer(problem)
         } catch is ConnectionLost {
             return call.link.execute { $0.abandon() }
         } catch {
@@ -109,7 +110,7 @@ struct FrontDoor: Sendable {
                 metadata: [
                     "request_id": "\(request.id)", "route": "\(request.route?.template ?? "none")", "error": "\(error)",
                 ])
-            answer = Answer(.unforeseen(id: request.id))
+            answer = request.dialect.answer(.unforeseen(id: request.id))
         }
         record(&answer, to: request)
         // A stream that fails ends without its last chunk, so the client can tell that it is incomplete.
@@ -124,7 +125,10 @@ struct FrontDoor: Sendable {
                 kind: .methodNotAllowed, detail: "this path allows only \(route.allow)", headers: [.allow: route.allow])
         }
         switch route {
-        case .data: return try await postData.readAndIngest(call)
+        case .data, .writeV1, .writeV2, .writeV3: return try await intake.readAndIngest(call)
+        case .ping: return try handlers.getPing(call)
+        case .query: return try await handlers.answerQuery(call)
+        case .influxHealth: return handlers.getInfluxHealth()
         case .rejected: return try await handlers.getRejected(call)
         case .latest: return try await handlers.getLatest(call)
         case .history: return try await handlers.getHistory(call)

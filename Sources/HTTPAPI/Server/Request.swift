@@ -1,4 +1,3 @@
-import Formats
 import HTTPTypes
 import NIOCore
 import NIOHTTP1
@@ -38,11 +37,11 @@ struct Request: Sendable {
     /// The body, if there is one, is short, uncompressed and of known length, and the client sends it unasked.
     var isSmall: Bool { headers.isPlain && headers.contentLength ?? 0 <= HTTPLimits.smallBodyBytesMax }
 
-    /// The format of a `POST /data` that is small enough to parse on the event loop; nil for every other request.
-    var smallPostFormat: BodyFormat? {
-        guard route == .data, method == .post, isSmall, hasBody else { return nil }
-        return headers.contentType.flatMap(MediaType.bodyFormat)
-    }
+    /// Whether the request posts readings in a body that is small enough to parse on the event loop.
+    var isSmallWrite: Bool { route?.takesReadings == true && method == .post && isSmall && hasBody }
+
+    /// The query may hold a key, so neither it nor `target` may be logged.
+    func query() throws(Problem) -> Query { try Query(RequestTarget(target).query) }
 }
 
 /// Determines how an answer is delimited on the wire (RFC 9112, 6 and 9).

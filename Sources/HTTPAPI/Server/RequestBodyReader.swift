@@ -7,14 +7,18 @@ final class RequestBodyReader: @unchecked Sendable {
     private let link: ConnectionLink
     /// The request's `Content-Length`, if any.
     let announcedCount: Int?
+    let bytesMax: Int
     private var receivedCount = 0
     private(set) var isAtEnd: Bool
 
     init(_ request: Request, on link: ConnectionLink) {
         self.link = link
         announcedCount = request.headers.contentLength
+        bytesMax = request.dialect.bodyBytesMax
         isAtEnd = !request.hasBody
     }
+
+    var tooLarge: Problem { .bodyTooLarge(bytesMax: bytesMax) }
 
     private func next() async throws -> ByteBuffer? {
         if isAtEnd { return nil }
@@ -26,10 +30,10 @@ final class RequestBodyReader: @unchecked Sendable {
 
     /// Hands every part to `take` until the end, the size limit, or the time limit.
     func forEach(_ take: (inout ByteBuffer) throws -> Void) async throws {
-        if let announcedCount, announcedCount > HTTPLimits.bodyBytesMax { throw Problem.bodyTooLarge }
+        if let announcedCount, announcedCount > bytesMax { throw tooLarge }
         var deadline: ContinuousClock.Instant?
         while var part = try await next() {
-            if receivedCount > HTTPLimits.bodyBytesMax { throw Problem.bodyTooLarge }
+            if receivedCount > bytesMax { throw tooLarge }
             try take(&part)
             if isAtEnd { return }
             // Most bodies arrive in one part, so the clock is read only for the others.
@@ -52,12 +56,13 @@ final class RequestBodyReader: @unchecked Sendable {
 }
 
 extension Problem {
-    static let bodyTooLarge = Problem(
-        kind: .tooLarge,
-        detail: """
-            the body must be at most \(HTTPLimits.bodyBytesMax >> 20) MiB, also after decompression: send it in \
-            smaller parts
-            """)
+    static func bodyTooLarge(bytesMax: Int) -> Problem {
+        Problem(
+            kind: .tooLarge,
+            detail: "the body must be at most \(bytesMax >> 20) MiB, also after decompression: send it in smaller parts"
+        )
+    }
+
     static let bodyTooSlow = Problem(
         kind: .requestTimeout, detail: "the body did not arrive within \(HTTPLimits.bodySecondsMax) seconds")
 }

@@ -9,6 +9,7 @@ package enum Route: Int, CaseIterable, Sendable {
     case limits, limit, relearn
     case mutes, models, model, trainModel, activateModel, shadowModel, rollBackModel, stream
     case cluster, health, livez, readyz, metrics, openAPI, session
+    case writeV1, writeV2, writeV3, ping, query, influxHealth
 
     /// The path, with parameters in braces.
     package var template: String {
@@ -52,6 +53,12 @@ package enum Route: Int, CaseIterable, Sendable {
         case .metrics: "/metrics"
         case .openAPI: "/openapi.json"
         case .session: "/session"
+        case .writeV1: "/write"
+        case .writeV2: "/api/v2/write"
+        case .writeV3: "/api/v3/write_lp"
+        case .ping: "/ping"
+        case .query: "/query"
+        case .influxHealth: "/influx/health"
         }
     }
 
@@ -66,9 +73,13 @@ package enum Route: Int, CaseIterable, Sendable {
         case .mute: [.post, .delete]
         case .device: [.get, .head, .delete]
         case .session: [.get, .head, .post, .delete]
+        case .writeV1, .writeV2, .writeV3: [.post]
+        case .query: [.get, .head, .post]
         default: [.get, .head]
         }
     }
+
+    var takesReadings: Bool { self == .data || self == .writeV1 || self == .writeV2 || self == .writeV3 }
 
     var allow: String {
         (methods + [.options]).map(\.rawValue).joined(separator: ", ")
@@ -113,6 +124,12 @@ struct RouteMatch {
         case "/metrics": self.init(.metrics)
         case "/openapi.json": self.init(.openAPI)
         case "/session": self.init(.session)
+        case "/write", "/influx/write": self.init(.writeV1)
+        case "/api/v2/write", "/influx/api/v2/write": self.init(.writeV2)
+        case "/api/v3/write_lp", "/influx/api/v3/write_lp": self.init(.writeV3)
+        case "/ping", "/influx/ping": self.init(.ping)
+        case "/query", "/influx/query": self.init(.query)
+        case "/influx/health": self.init(.influxHealth)
         default:
             if let parameter = Self.rest(of: path, after: "/devices/"), let match = Self.device(parameter) {
                 self = match

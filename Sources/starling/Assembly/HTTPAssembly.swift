@@ -1,4 +1,5 @@
 import Core
+import Formats
 import Gate
 import HTTPAPI
 import Logging
@@ -21,6 +22,7 @@ enum HTTPAssembly {
         http.deviceRate = settings.deviceRate
         http.keyRate = settings.keyRate
         http.seriesMax = settings.seriesMax
+        http.tagRules = TagRules(deviceTags: settings.deviceTags, ignoredTags: settings.ignoredTags)
         http.refusesForeignHosts = settings.apiKeys.isEmpty && !settings.isInsecureOpen
         http.connectionsMax = min(http.connectionsMax, max(1, OpenFiles.raise() - filesForOthers))
         var watches: [any Service] = []

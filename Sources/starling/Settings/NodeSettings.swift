@@ -1,4 +1,5 @@
 package import Core
+import Formats
 import Foundation
 package import Logging
 
@@ -43,6 +44,8 @@ package struct NodeSettings: Hashable, Sendable {
     package var keyRate: Double?
     /// Maximum number of series in the cluster. Nil means unlimited.
     package var seriesMax: Int? = 200_000
+    package var deviceTags = TagRules.defaultDeviceTags
+    package var ignoredTags = TagRules.defaultIgnoredTags
     /// The time zone of the devices' daily and weekly patterns.
     package var timeZone = NamedTimeZone.ofMachine
     /// The time after which a steady low-priority alarm is accepted as the new normal. Nil means never.

@@ -66,6 +66,12 @@ package struct SettingTable: Sendable {
     package let seriesMax = Setting(
         "series-max", \.seriesMax, .seriesCount,
         help: "Maximum number of series (one metric of one device) in the flock, or `none`. Further series get 429.")
+    package let deviceTags = Setting(
+        "device-tags", \.deviceTags, .list(SettingValues.tags),
+        help: "Tags of the line protocol that name the device; the first one present wins. Use the same on all nodes.")
+    package let ignoredTags = Setting(
+        "ignored-tags", \.ignoredTags, .list(SettingValues.tags),
+        help: "Tags of the line protocol to leave out of the names of series, or `none`. Use the same on all nodes.")
     package let timeZone = Setting(
         "time-zone", \.timeZone, .timeZone, defaultNote: "the machine's time zone",
         help: "Time zone of the devices' daily and weekly cycles, such as `Europe/Berlin`. Use the same on all nodes.")

@@ -120,6 +120,14 @@ package enum SettingValues {
         return patterns
     }
 
+    static func tags(_ text: String) throws(ValueError) -> [String] {
+        if text == "none" { return [] }
+        guard let names = try? patterns(text) else {
+            throw ValueError(expected: "at most \(patternsMax) comma-separated tag names such as host,device, or none")
+        }
+        return names
+    }
+
     /// Origins as browsers send them: scheme, host, port, no path; or `*`.
     package static func origins(_ text: String) throws(ValueError) -> [String] {
         var origins: [String] = []

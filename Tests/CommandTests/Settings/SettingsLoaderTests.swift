@@ -41,7 +41,11 @@ import starling
                 "--lease-ttl 3s",
                 "--data-dir ./data/host", "--log-limit 1GiB", "--inactive-after 1m", "--delete-after 7d",
                 "--prune-every 1m", "--retention never", "--train-every 1d", "--device-rate none", "--key-rate none",
-                "--series-max 200000", "--time-zone \(NamedTimeZone.ofMachine.name)", "--accept-after 7d",
+                "--series-max 200000",
+                "--device-tags device_id,dev_eui,entity_id,host,hostname,device,device_name,instance,sensor_id,id,name",
+                "--ignored-tags application_name,device_name,domain,dr,f_port,"
+                    + "frequency,fstype,mode,source,SSID,topic,unit",
+                "--time-zone \(NamedTimeZone.ofMachine.name)", "--accept-after 7d",
                 "--webhook none",
                 "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-after 0",
                 "--cluster-key none", "--api-keys none", "--insecure-open false", "--tls-cert none", "--tls-key none",
@@ -200,6 +204,12 @@ import starling
             #expect(problem([.deviceRate: text]).hasPrefix("--device-rate:"), "\(text)")
             #expect(problem([.seriesMax: text]).hasPrefix("--series-max:"), "\(text)")
         }
+    }
+
+    @Test func tagListsMayBeEmpty() throws {
+        let settings = try load([.deviceTags: "tank, host", .ignoredTags: "none"]).settings
+        #expect(settings.deviceTags == ["tank", "host"] && settings.ignoredTags.isEmpty)
+        #expect(problem([.deviceTags: "a,,b"]).hasPrefix("--device-tags:"))
     }
 
     @Test func webhooksAreListsAndSecrets() throws {

@@ -74,7 +74,8 @@ func checkRequest(_ request: Request, _ head: HTTPRequestHead) {
 
 func checkSmallPost(_ head: HTTPRequestHead, received: Int) {
     let announced = Int(head.headers.first(name: "content-length")?.filter(\.isNumber) ?? "") ?? 0
-    precondition(head.method == .POST && RequestTarget(head.uri).path == "/data", "\(head)")
+    let paths = ["/data"] + ["/write", "/api/v2/write", "/api/v3/write_lp"].flatMap { [$0, "/influx" + $0] }
+    precondition(head.method == .POST && paths.contains(String(RequestTarget(head.uri).path)), "\(head)")
     precondition((1...HTTPLimits.smallBodyBytesMax).contains(announced), "\(announced) bytes")
     precondition(received == announced, "\(received) of \(announced) bytes")
     precondition(!head.headers.contains(name: "transfer-encoding"), "\(head)")
@@ -128,7 +129,7 @@ func checkConnection(_ bytes: UnsafeRawBufferPointer) {
             if let current { checkRequest(current.request, head) }
         case .body(let bytes): current?.received += bytes.readableBytes
         case .end:
-            guard let (request, head, received) = current, request.smallPostFormat != nil else { continue }
+            guard let (request, head, received) = current, request.isSmallWrite else { continue }
             checkSmallPost(head, received: received)
             checkAnswer(request)
         }

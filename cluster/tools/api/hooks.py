@@ -1,4 +1,4 @@
-"""Schemathesis hooks for constraints that a schema cannot express: byte lengths, times, durations and NDJSON."""
+"""Schemathesis hooks for constraints that a schema cannot express: byte lengths, times, durations and lines."""
 
 import datetime
 import json
@@ -10,6 +10,7 @@ import schemathesis
 from hypothesis import strategies
 
 NAME_BYTES_MAX = 64
+LINE_PATHS = ("/write", "/api/v2/write", "/api/v3/write_lp")
 EARLIEST = 946_684_800
 UNITS = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 LONGEST = {"/mute": 3_650 * UNITS["d"], "/alarms/{id}/shelve": 7 * UNITS["d"], "/limits/{id}": 7 * UNITS["d"]}
@@ -82,6 +83,9 @@ def in_time(message: object) -> None:
 
 @schemathesis.hook
 def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any], kwargs: dict[str, Any]) -> None:
+    if case.operation.path in LINE_PATHS and is_good(case):
+        # The schema describes lines as any string, so send the string as a field of a valid line.
+        case.body = f"temperature,device=device-00 value=20,note={json.dumps(str(case.body))}"
     if case.operation.path != "/data" or not is_good(case):
         return
     if case.media_type == "application/x-ndjson":

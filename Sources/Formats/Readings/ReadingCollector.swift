@@ -1,0 +1,98 @@
+import Telemetry
+
+/// Collects the readings of one body in columns, and its errors, for the parser of any format.
+struct ReadingCollector {
+    let receivedAt: Instant
+    private let stamp: () -> Instant
+    let gate: any ReadingGate
+
+    var devices: NamePool<DeviceID>
+    var metrics: NamePool<Metric>
+    private var pairs: PairTable
+
+    private var series: [Series] = []
+    /// The last receipt timestamp assigned to each series, or `distantPast`.
+    private var lastStamps: [Instant] = []
+    private var seriesIndices: [UInt32] = []
+    private var times: [Instant] = []
+    private var values: [Double] = []
+    private var messageTime: Instant?
+    private var isStamped = false
+
+    private var rejected = 0
+    private var errors: [ItemError] = []
+    private var rejections = RejectionList()
+
+    init(
+        byteCount: Int, receivedAt: Instant, gate: any ReadingGate, stamp: @escaping () -> Instant
+    ) {
+        self.gate = gate
+        self.receivedAt = receivedAt
+        self.stamp = stamp
+        let count = min(byteCount / Self.readingByteCountUsual + 1, Self.reservedCountMax)
+        let secret = NameHash.processSecret
+        devices = NamePool(secret: secret, reserving: count)
+        metrics = NamePool(secret: secret, reserving: 0)
+        pairs = PairTable(secret: secret, reserving: count)
+        seriesIndices.reserveCapacity(count)
+        times.reserveCapacity(count)
+        values.reserveCapacity(count)
+    }
+
+    /// The approximate size of one reading in a body, used to reserve capacity.
+    private static let readingByteCountUsual = 64
+    private static let reservedCountMax = 4096
+
+    var count: Int { values.count }
+
+    consuming func finish() -> ParsedReadings {
+        let batch = ReadingBatch(
+            receivedAt: receivedAt, series: series, seriesIndices: seriesIndices, times: times, values: values)
+        return ParsedReadings(
+            batch: batch, rejected: rejected, errors: errors, rejections: rejections.rejections)
+    }
+
+    /// - Returns: nil for a series that the gate has no room for.
+    mutating func seriesNumber(device: Int, metric: Int) -> Int? {
+        if let known = pairs.known(device, metric) { return known }
+        let new = Series(device: devices.names[device], metric: metrics.names[metric])
+        guard gate.hasRoom(for: new) else { return nil }
+        series.append(new)
+        lastStamps.append(.distantPast)
+        return pairs.add(device, metric)
+    }
+
+    /// - Parameter time: The time of the readings that follow, or nil for the time of receipt.
+    mutating func beginMessage(at time: Instant?) {
+        (messageTime, isStamped) = (time, time == nil)
+    }
+
+    /// Takes a receipt timestamp only at a message's first reading, so a rejected message uses none.
+    mutating func append(_ value: Double, to series: Int) {
+        var time = messageTime ?? stamp()
+        if isStamped {
+            if lastStamps[series] == time { time = stamp() }
+            lastStamps[series] = time
+            messageTime = time
+        }
+        seriesIndices.append(UInt32(truncatingIfNeeded: series))
+        times.append(time)
+        values.append(value == 0 ? 0 : value)  // normalizes −0 to 0
+    }
+
+    mutating func reject(
+        _ index: Int, _ field: @autoclosure () -> String, reason: @autoclosure () -> String, readings: Int = 1,
+        of device: DeviceID? = nil
+    ) {
+        rejected += readings
+        let isListed = errors.count < ParsedReadings.errorsCountMax
+        let isKnown = rejections.add(readings, of: device)
+        guard isListed || !isKnown else { return }
+        let error = ItemError(index: index, field: field(), reason: reason())
+        if isListed { errors.append(error) }
+        if !isKnown {
+            rejections.begin(
+                Rejection(device: device, readings: readings, field: error.field, reason: error.reason))
+        }
+    }
+}

@@ -1,0 +1,29 @@
+import Formats
+import Gate
+import Telemetry
+
+/// All that distinguishes one way of posting readings from another: its parser and its answers. `Intake` does the rest.
+protocol WriteFormat: Sendable {
+    var dialect: Dialect { get }
+
+    /// The parameters are those of `ReadingParser.parse`. The batch may be empty.
+    func parse(
+        _ body: UnsafeRawBufferPointer, receivedAt: Instant, through gate: AdmissionGate, stamp: () -> Instant
+    ) throws(UnreadableBody) -> ParsedReadings
+
+    /// The answer once the batch, if it has any readings, is synced to the log.
+    func answer(to parsed: ParsedReadings, at gate: AdmissionGate) -> Answer
+}
+
+/// A body that is refused as a whole.
+struct UnreadableBody: Error {
+    let problem: Problem
+    /// The entries for `GET /rejected`.
+    var rejections: [Rejection] = []
+}
+
+extension Rejection {
+    init(body problem: Problem, of device: DeviceID? = nil) {
+        self.init(device: device, readings: 1, field: "body", reason: problem.detail)
+    }
+}
