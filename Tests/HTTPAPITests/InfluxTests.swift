@@ -1,6 +1,7 @@
 import Core
 import Formats
 import Foundation
+import Gate
 import HTTPAPI
 import HTTPTypes
 import NIOCore

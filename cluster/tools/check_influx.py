@@ -10,6 +10,7 @@ import argparse
 import contextlib
 import csv
 import json
+import logging
 import pathlib
 import queue
 import shutil
@@ -39,9 +40,10 @@ BATCH_LINES = 100
 KILLS = 3
 IMPORT_DEVICES = 100
 WAIT_SECONDS = 300
-RETRIES = 600
+# The client of version 1 doubles its pause each time, so this many attempts last about three minutes.
+ATTEMPTS = 15
 # The batching clients' settings, with times in milliseconds.
-BATCHING = {"batch_size": BATCH_LINES, "retry_interval": 100, "max_retry_delay": 500, "max_retries": RETRIES}
+BATCHING = {"batch_size": BATCH_LINES, "retry_interval": 100, "max_retry_delay": 500, "max_retries": 600}
 
 # Writes lines with timestamps in seconds, and returns when the node has acknowledged all of them.
 Write = Callable[[list[str]], object]
@@ -85,7 +87,7 @@ class Receipts:
 
 @contextlib.contextmanager
 def version_1(node: Node, gzip: bool) -> Iterator[Write]:
-    options = {"database": "farm", "gzip": gzip, "retries": RETRIES, "timeout": WAIT_SECONDS}
+    options = {"database": "farm", "gzip": gzip, "retries": ATTEMPTS, "timeout": WAIT_SECONDS}
     with influxdb.InfluxDBClient("127.0.0.1", node.port, "anna", SENDER_KEY, **options) as client:
         expect("the version that influxdb reads", client.ping(), VERSION)
         client.create_database("farm")
@@ -199,6 +201,8 @@ def main() -> None:
     options = parser.parse_args()
     if not shutil.which("influx"):
         sys.exit("Error: there is no program influx; install Debian's package influxdb-client")
+    # The clients warn of each retry.
+    logging.disable(logging.WARNING)
     with temporary_node(options.program, [f"--api-keys=admin:{ADMIN_KEY},ingest:{SENDER_KEY}"], ADMIN_KEY) as node:
         check_clients(node)
         check_import(node, options.import_lines)

@@ -19,6 +19,8 @@ extension Setting {
     static let deviceRate = table.deviceRate
     static let keyRate = table.keyRate
     static let seriesMax = table.seriesMax
+    static let deviceTags = table.deviceTags
+    static let ignoredTags = table.ignoredTags
     static let timeZone = table.timeZone
     static let webhook = table.webhook
     static let webhookSecret = table.webhookSecret
