@@ -14,7 +14,7 @@ import subprocess
 import sys
 import time
 
-from temporary_node import Node, temporary_node
+from live.node import Node, temporary_node
 
 EXAMPLES = """examples:
   python3 -m venv v && v/bin/pip install schemathesis && v/bin/python check_api.py --program .build/release/starling
