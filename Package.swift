@@ -169,6 +169,7 @@ let fuzzers: [Target] = [
     fuzzer("ModelFuzz", ["Formats"]),
     fuzzer("ReadingFuzz", ["Formats"]),
     fuzzer("StateFuzz", ["Core"]),
+    fuzzer("TableFuzz", ["Formats"]),
     fuzzer("TextFuzz", ["Settings"]),
 ]
 

@@ -10,6 +10,7 @@ struct Starling: AsyncParsableCommand {
             Examples:
               starling node                                  run a node on 127.0.0.1:8080
               starling simulate --devices 10                 send simulated readings to it
+              starling import history.csv                    import past readings
               starling alarms                                list the current alarms
               starling cluster                               list the members
               starling evaluate --data ./data                measure detector accuracy
@@ -18,6 +19,7 @@ struct Starling: AsyncParsableCommand {
         version: version,
         subcommands: [
             NodeCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self, ModelsCommand.self,
+            ImportCommand.self,
             TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self, AlarmsCommand.self,
             LimitsCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
         ])

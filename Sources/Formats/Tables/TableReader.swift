@@ -136,3 +136,20 @@ package struct TableReader: ~Copyable {
         (position, count) = (0, kept + bytes.count)
     }
 }
+
+extension Table.Row {
+    /// Presents a row that was kept as text to code that reads a reader's rows.
+    func withView(_ body: (TableReader.Row) throws -> Void) rethrows {
+        var bytes: [UInt8] = [0]
+        let places = cells.map { cell in
+            bytes += cell.utf8
+            return RowSplitter.Cell(start: bytes.count - cell.utf8.count, end: bytes.count)
+        }
+        try bytes.withUnsafeBufferPointer { bytes in
+            try places.withUnsafeBufferPointer { places in
+                guard let start = bytes.baseAddress, let cells = places.baseAddress else { return }
+                try body(TableReader.Row(line: line, count: places.count, bytes: start, cells: cells))
+            }
+        }
+    }
+}

@@ -1,10 +1,9 @@
 import ArgumentParser
+import Formats
 import Foundation
 import Logging
 import NIOCore
-import ServiceLifecycle
 import Telemetry
-import UnixSignals
 
 /// `starling simulate`.
 struct SimulateCommand: AsyncParsableCommand {
@@ -26,7 +25,9 @@ struct SimulateCommand: AsyncParsableCommand {
             Readings that were never sent are omitted; resent readings appear again.
 
             --replay sends its rows as the device given with --device. The default is the file name without .csv \
-            (hall.1.csv becomes hall.1), so files with the same name in different folders count as one device.
+            (hall.1.csv becomes hall.1), so files with the same name in different folders count as one device. It \
+            reads the same files as 'starling import', and sends them oldest first with their own times: as fast as the \
+            server takes them, or paced by --interval or --speed.
 
             Examples:
               starling simulate --devices 50 --interval 0.5
@@ -34,12 +35,10 @@ struct SimulateCommand: AsyncParsableCommand {
               starling simulate greenhouse-7 --anomaly-rate 0.05
               starling simulate --devices 100 --duration 5m --record sent.tsv
               starling simulate --replay nyc_taxi.csv --device nyc --type taxi_rides
+              starling simulate --replay cold-room.csv --speed 60
             """)
 
     @OptionGroup var options: SimulateOptions
-
-    /// The shutdown timeout: a full request timeout for requests in flight, plus a margin to count their results.
-    static let stopLimit = Duration.seconds(12)
 
     /// Validates here rather than in `run`, so that errors are printed with this command's usage.
     func validate() throws {
@@ -47,7 +46,8 @@ struct SimulateCommand: AsyncParsableCommand {
         _ = try options.level(environment)
         _ = try options.servers(environment)
         if let path = options.replay {
-            _ = try options.series(ofFile: path, environment)
+            _ = try options.reading(ofFile: path, environment)
+            _ = try options.pace()
         } else {
             _ = try options.fleet(environment)
             _ = try options.limit()
@@ -58,15 +58,9 @@ struct SimulateCommand: AsyncParsableCommand {
         let environment = ProcessInfo.processInfo.environment
         let level = try options.level(environment)
         if let path = options.replay {
-            let series = try options.series(ofFile: path, environment)
             let servers = try options.servers(environment)
             StandardError.bootstrapLogging(level: level, isJSON: false)
-            if options.givenDevice(environment) == nil {
-                StandardError.put(
-                    "\(path): its rows are sent as device \(series.device), type \(series.metric); use --device to change the name"
-                )
-            }
-            try await replay(path, as: series, to: servers)
+            try await replay(path, options.reading(ofFile: path, environment), to: servers)
         } else {
             let fleet = try options.fleet(environment)
             let limit = try options.limit()
@@ -80,77 +74,42 @@ struct SimulateCommand: AsyncParsableCommand {
 
     private func simulate(_ options: FleetOptions, limit: Duration?, record: SendingRecord?) async throws {
         let key = try ClientAccess.key()
-        let clock = SystemFleetClock()
-        let ledger = FleetLedger(logger: Logger(label: "starling.simulate"))
+        let run = SendingRun(label: "starling.simulate")
         let total = options.messagesCountMax.map { $0 * options.devices.count * SignalProfile.usual.count }
         try await HTTPReadingSender.withClient(tls: try ClientAccess.tls()) { client in
             let fleet = Fleet(
-                options: options, sender: HTTPReadingSender(client: client, key: key), clock: clock, ledger: ledger,
+                options: options, sender: HTTPReadingSender(client: client, key: key), clock: run.clock,
+                ledger: run.ledger,
                 record: record)
-            try await serve(fleet, ledger: ledger, clock: clock, total: total, limit: limit)
+            try await run.serve(fleet, total: total, limit: limit)
         }
-        let seconds = Double(clock.now().microseconds) / 1e6
-        let summary = ProgressLine.summary(ledger.counts, devices: options.devices.count, seconds: seconds)
+        let summary = ProgressLine.summary(run.ledger.counts, devices: options.devices.count, seconds: run.seconds)
         StandardOutput.put(ShownText(trustedText: summary))
     }
 
-    private func replay(_ path: String, as series: Series, to servers: [ServerAddress]) async throws {
-        let file = ReplayFile(try SmallFile.read(path, bytesMax: ReplayFile.bytesCountMax))
-        for row in file.badRows { StandardError.put("\(path), \(row): skipped") }
-        if file.badRowsCount > file.badRows.count {
-            StandardError.put("\(path): \(file.badRowsCount - file.badRows.count) more skipped")
+    private func replay(_ path: String, _ reading: HistoryOptions, to servers: [ServerAddress]) async throws {
+        var sorter = ReadingSorter()
+        let files = try HistoryFiles([path], reading) { try sorter.add($0) }
+        files.tellProblems()
+        try files.checkNotEmpty()
+        StandardError.put(files.understanding)
+        if reading.device == nil, files.devices.count == 1 {
+            StandardError.put(
+                "\(path): its rows are sent as device \(files.devices.abridged), type \(files.metrics.abridged); use --device to change the name"
+            )
         }
-        guard !file.rows.isEmpty else {
-            throw Failure("\(path) has no row to send; expected lines such as 2013-07-04 00:00:00,69.88")
-        }
-        let key = try ClientAccess.key()
-        let clock = SystemFleetClock()
-        let ledger = FleetLedger(logger: Logger(label: "starling.simulate"))
-        try await HTTPReadingSender.withClient(tls: try ClientAccess.tls()) { client in
-            let replay = Replay(
-                series: series, rows: file.rows, servers: servers, seed: options.seed,
-                sender: HTTPReadingSender(client: client, key: key), clock: clock, ledger: ledger)
-            try await serve(replay, ledger: ledger, clock: clock, total: file.rows.count, limit: nil)
-        }
-        let counts = ledger.counts
-        let summary = ProgressLine.summary(counts, of: file, seconds: Double(clock.now().microseconds) / 1e6)
+        let run = SendingRun(label: "starling.simulate")
+        let replay = try await run.replay(
+            sorter.finish(), of: files, isImport: false, pace: options.pace(), to: servers, seed: options.seed)
+        let counts = run.ledger.counts
+        let summary = ProgressLine.summary(
+            counts, distinct: replay.distinctCount, skipped: files.skippedCount, seconds: run.seconds)
         StandardOutput.put(ShownText(trustedText: summary))
         if counts.buffered > 0 {
             throw Failure("stopped before all rows were acknowledged; run the same command again to finish")
         }
         if counts.accepted == 0 {
-            throw Failure("the server accepted no rows; \(ledger.lastError ?? "it gave no reason")")
-        }
-    }
-
-    /// Runs `work` to its end, to `limit`, or to a signal, whichever comes first, with the progress shown beside it.
-    private func serve(
-        _ work: some Service, ledger: FleetLedger, clock: SystemFleetClock, total: Int?, limit: Duration?
-    ) async throws {
-        let reporter = ProgressReporter(
-            ledger: ledger, clock: clock, total: total, columns: StandardError.columns
-        ) { StandardError.write(Array($0.utf8)) }
-        var logger = Logger(label: "starling.lifecycle")
-        logger.logLevel = .error
-        var services: [ServiceGroupConfiguration.ServiceConfiguration] = [
-            .init(service: reporter),
-            .init(service: work, successTerminationBehavior: .gracefullyShutdownGroup),
-        ]
-        if let limit {
-            services.append(.init(service: Timer(limit: limit), successTerminationBehavior: .gracefullyShutdownGroup))
-        }
-        var configuration = ServiceGroupConfiguration(
-            services: services, gracefulShutdownSignals: [.sigint, .sigterm], logger: logger)
-        configuration.maximumGracefulShutdownDuration = Self.stopLimit
-        try await ServiceGroup(configuration: configuration).run()
-    }
-
-    /// Ends the run when its time limit expires.
-    private struct Timer: Service {
-        let limit: Duration
-
-        func run() async throws {
-            try? await cancelWhenGracefulShutdown { try await ContinuousClock().sleep(for: limit) }
+            throw Failure("the server accepted no rows; \(run.ledger.lastError ?? "it gave no reason")")
         }
     }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Formats
 import Logging
 import Telemetry
 
@@ -18,7 +19,7 @@ struct SimulateOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "Seconds between two messages of a device (environment: SEND_INTERVAL; default: 1).",
+            "Seconds between two messages of a device (environment: SEND_INTERVAL; default: 1), or two replayed rows.",
             valueName: "seconds"))
     var interval: String?
 
@@ -41,9 +42,12 @@ struct SimulateOptions: ParsableArguments {
 
     @Option(
         help: .init(
-            "Send the rows of this CSV file (timestamp,value) as fast as the server takes them.",
+            "Send the rows of this CSV file (- for standard input).",
             valueName: "file"))
     var replay: String?
+
+    @Option(help: .init("Replay this many times faster than recorded.", valueName: "factor"))
+    var speed: Double?
 
     @Option(
         help: .init(
@@ -55,6 +59,8 @@ struct SimulateOptions: ParsableArguments {
 
     @Option(help: .init("Log level, trace to critical (environment: LOG_LEVEL; default: info).", valueName: "level"))
     var logLevel: String?
+
+    @OptionGroup(title: FileOptions.title) var file: FileOptions
 }
 
 extension SimulateOptions {
@@ -81,6 +87,9 @@ extension SimulateOptions {
 
     func fleet(_ environment: [String: String]) throws -> FleetOptions {
         if device != nil || type != nil { throw ValidationError("--device and --type need --replay") }
+        if speed != nil || file.isAnyGiven {
+            throw ValidationError("--speed and the options for reading files need --replay")
+        }
         guard (0...1).contains(anomalyRate) else { throw ValidationError("--anomaly-rate must be 0 to 1") }
         if let count, count < 1 { throw ValidationError("--count must be at least 1") }
         return FleetOptions(
@@ -123,22 +132,27 @@ extension SimulateOptions {
         }
     }
 
-    /// The series that replayed rows are sent as.
-    func series(ofFile path: String, _ environment: [String: String]) throws -> Series {
-        if devices != nil || count != nil || duration != nil || interval != nil || record != nil {
-            throw ValidationError(
-                "--devices, --interval, --count, --duration and --record cannot be combined with --replay")
+    func pace() throws -> ReplayBatches.Pace {
+        guard let speed else {
+            return interval == nil ? .unpaced : .interval(microseconds: try intervalMicroseconds([:]))
+        }
+        guard interval == nil else { throw ValidationError("--interval cannot be combined with --speed") }
+        guard speed > 0 else { throw ValidationError("--speed must be above 0; 60 plays an hour in a minute") }
+        return .speed(speed)
+    }
+
+    /// How the replayed file is read.
+    func reading(ofFile path: String, _ environment: [String: String]) throws -> HistoryOptions {
+        if devices != nil || count != nil || duration != nil || record != nil {
+            throw ValidationError("--devices, --count, --duration and --record cannot be combined with --replay")
         }
         let name = givenDevice(environment) ?? ReplayName.device(ofFile: path) ?? "replay"
-        guard let metric = Metric(type ?? "value") else {
-            throw ValidationError("--type must be 1 to 64 bytes without control characters")
-        }
-        guard let device = DeviceID(name) else {
+        guard DeviceID(name) != nil else {
             throw ValidationError(
                 "a device's name must be 1 to \(DeviceID.utf8CountMax) bytes without control characters, but "
                     + "got '\(ShownText.harmless(name))'; set one for \(ShownText.harmless(path)) with --device")
         }
-        return Series(device: device, metric: metric)
+        return try file.options(for: .replay, device: givenDevice(environment), type: type)
     }
 
     /// The device ID for replayed rows, if the user gave one.

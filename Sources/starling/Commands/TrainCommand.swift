@@ -10,8 +10,8 @@ struct TrainCommand: AsyncParsableCommand {
         commandName: "train",
         abstract: "Trains a model for a metric and registers it as the next version.",
         discussion: """
-            With --from store, a node trains on a uniform sample of the stored readings. With a CSV file \
-            (timestamp,value), this command trains locally and the node tests the model on its stored readings. The \
+            With --from store, a node trains on a uniform sample of the stored readings. With a CSV file, \
+            this command trains locally and the node tests the model on its stored readings. The \
             new version scores readings only once it is activated. --activate does that immediately, unless the \
             version raises the alarm rate beyond the budget.
 
@@ -27,7 +27,7 @@ struct TrainCommand: AsyncParsableCommand {
     @Option(help: .init("The metric.", valueName: "type"))
     var type: String
 
-    @Option(help: .init("A CSV file with the columns timestamp and value, or 'store'.", valueName: "file|store"))
+    @Option(help: .init("A CSV file such as 'starling import' reads, or 'store'.", valueName: "file|store"))
     var from: String
 
     @Flag(help: "Activate the new version unless it raises the alarm rate.")
@@ -39,11 +39,14 @@ struct TrainCommand: AsyncParsableCommand {
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
+    @OptionGroup(title: FileOptions.title) var file: FileOptions
+
     static let fromStore = "store"
 
     func validate() throws {
-        guard Metric(type) != nil else {
-            throw ValidationError("--type must be 1 to \(Metric.utf8CountMax) bytes without control characters")
+        _ = try file.options(for: .training, device: nil, type: type)
+        if from == Self.fromStore, file.isAnyGiven {
+            throw ValidationError("the options for reading files need --from FILE")
         }
     }
 
@@ -56,9 +59,9 @@ struct TrainCommand: AsyncParsableCommand {
             answer = try await ModelsRequest.post("\(path)/train?activate=\(activate)", to: url)
         } else {
             bar.step("reading \(from)")
-            let sample = try Self.sample(from, type)
-            bar.step("training from \(sample.values.count) readings")
-            let document = try Self.trained(sample, type)
+            let samples = try samples()
+            bar.step("training from \(samples.map(\.values.count).reduce(0, +)) readings")
+            let document = try Self.trained(samples, type)
             bar.step("registering \(document.count / 1024) KiB")
             answer = try await ModelsRequest.put("\(path)?activate=\(activate)", to: url, document)
         }
@@ -69,24 +72,20 @@ struct TrainCommand: AsyncParsableCommand {
         if activate { try report.checkServing(type) }
     }
 
-    private static func sample(_ path: String, _ type: String) throws -> ModelTrial.Sample {
-        let file = ReplayFile(try SmallFile.read(path, bytesMax: ReplayFile.bytesCountMax))
-        if let bad = file.badRows.first {
-            throw Failure(
-                "\(path), line \(bad.line): \(bad.reason) (\(file.badRowsCount) bad rows). Fix or remove them, then try again"
-            )
+    /// One sample for each device in the file.
+    private func samples() throws -> [ModelTrial.Sample] {
+        try HistoryFiles.load(from, file.options(for: .training, device: nil, type: type)).map { series, readings in
+            let rows = readings.sorted { $0.time < $1.time }
+            return ModelTrial.Sample(series: series, times: rows.map(\.time), values: rows.map(\.value))
         }
-        let rows = file.rows.sorted { $0.time < $1.time }
-        return ModelTrial.Sample(
-            series: Series(device: DeviceID(unchecked: "file"), metric: Metric(unchecked: type)),
-            times: rows.map(\.time), values: rows.map(\.value))
     }
 
-    private static func trained(_ sample: ModelTrial.Sample, _ type: String) throws -> [UInt8] {
+    private static func trained(_ samples: [ModelTrial.Sample], _ type: String) throws -> [UInt8] {
+        let count = samples.map(\.values.count).reduce(0, +)
         let id = ModelID(name: type, version: 1)
-        guard let trial = ModelTrial(training: [sample], id: id, serving: nil, seed: DeviceHashSeed.of(type)) else {
+        guard let trial = ModelTrial(training: samples, id: id, serving: nil, seed: DeviceHashSeed.of(type)) else {
             throw Failure(
-                "\(sample.values.count) readings are too few: training needs \(ModelTrial.readingsCountMin) in "
+                "\(count) readings are too few: training needs \(ModelTrial.readingsCountMin) in "
                     + "addition to the last quarter, which is held out")
         }
         do { return try ModelDocument.encode(trial.candidate) } catch { throw Failure("\(error)") }

@@ -55,7 +55,11 @@ package struct HTTPReadingSender: ReadingSender {
     package func post(
         _ body: [UInt8], contentType: String, to server: ServerAddress, readings: Int
     ) async -> PostOutcome {
-        var request = HTTPClientRequest(url: server.data)
+        await exchange(body, contentType: contentType, url: server.data, readings: readings).outcome
+    }
+
+    func exchange(_ body: [UInt8], contentType: String, url: String, readings: Int) async -> PostReply {
+        var request = HTTPClientRequest(url: url)
         request.method = .POST
         request.headers.add(name: "content-type", value: contentType)
         if let key { request.headers.add(name: "authorization", value: "Bearer \(key)") }
@@ -66,15 +70,16 @@ package struct HTTPReadingSender: ReadingSender {
             let bytes = try await response.body.collect(upTo: Self.answerBytesMax)
             let answer = Answer(Data(bytes.readableBytesView))
             let now = SystemClock().instant
-            return PostOutcome(
+            let outcome = PostOutcome(
                 status: Int(response.status.code), accepted: answer.accepted, rejected: answer.rejected,
                 reason: answer.reason,
                 retryAfterMicroseconds: response.headers.first(name: "retry-after").flatMap {
                     RetryAfter.microseconds($0, now: now)
                 },
                 readings: readings)
+            return PostReply(outcome, status: Int(response.status.code), limit: answer.limit)
         } catch {
-            return .again(reason: Self.reason(of: error), retryAfterMicroseconds: nil)
+            return PostReply(.again(reason: Self.reason(of: error), retryAfterMicroseconds: nil), status: nil)
         }
     }
 
@@ -97,12 +102,15 @@ private struct Answer {
     var accepted: Int?
     var rejected: Int?
     var reason: String?
+    var limit: PostReply.Limit?
 
     init(_ body: Data) {
         guard let object = try? JSONSerialization.jsonObject(with: body) as? [String: Any] else { return }
         accepted = object["accepted"] as? Int
         rejected = object["rejected"] as? Int
-        let first = (object["errors"] as? [[String: Any]])?.first
+        let errors = object["errors"] as? [[String: Any]] ?? []
+        limit = PostReply.Limit(errors: errors.map { ($0["index"] as? Int ?? 0, $0["reason"] as? String ?? "") })
+        let first = errors.first
         if let reason = first?["reason"] as? String {
             let field = first?["field"] as? String
             self.reason = field.map { "\($0): \(reason)" } ?? reason

@@ -1,7 +1,6 @@
 package import Telemetry
 
-/// Encodes bodies of `POST /data` without an encoder, because the format is trivial and a replay writes millions of
-/// rows.
+/// Encodes bodies of `POST /data` without an encoder, because the format is trivial.
 package enum MessageBody {
     package static let json = "application/json"
     package static let ndjson = "application/x-ndjson"
@@ -24,18 +23,6 @@ package enum MessageBody {
             text += "]}"
         }
         if messages.count != 1 { text += "]" }
-        return Array(text.utf8)
-    }
-
-    /// Encodes the readings of one series as NDJSON.
-    package static func lines(series: Series, points: some Collection<ReplayRow>) -> [UInt8] {
-        let head = "{\"device_id\":" + JSONString.quoted(series.device.text) + ",\"timestamp\":\""
-        let middle = "\",\"metrics\":[{\"type\":" + JSONString.quoted(series.metric.text) + ",\"value\":"
-        var text = ""
-        text.reserveCapacity(points.count * (head.utf8.count + middle.utf8.count + 48))
-        for point in points {
-            text += head + point.time.description + middle + point.value.description + "}]}\n"
-        }
         return Array(text.utf8)
     }
 }

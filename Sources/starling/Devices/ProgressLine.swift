@@ -40,15 +40,19 @@ package enum ProgressLine {
     }
 
     /// The summary printed at the end of a replay.
-    package static func summary(_ counts: FleetCounts, of file: ReplayFile, seconds: Double) -> String {
+    package static func summary(_ counts: FleetCounts, distinct: Int, skipped: Int, seconds: Double) -> String {
         let rate = seconds > 0 ? Double(counts.sent) / seconds : 0
         var lines = [
-            "rows sent \(counts.sent)   distinct \(file.distinctRowsCount)   accepted \(counts.accepted)"
-                + "   rejected \(counts.rejected)   skipped \(file.badRowsCount)",
+            "rows sent \(counts.sent)   distinct \(distinct)   accepted \(counts.accepted)"
+                + "   rejected \(counts.rejected)   skipped \(skipped)",
             "\(rounded(seconds)) s, \(rounded(rate)) rows/s, errors \(counts.errors)",
         ]
         if counts.buffered > 0 { lines.append("\(counts.buffered) rows were not sent") }
         return lines.joined(separator: "\n")
+    }
+
+    package static func summary(ofImport counts: FleetCounts, skipped: Int, seconds: Double) -> String {
+        "imported \(counts.accepted) readings in \(rounded(seconds)) s; \(counts.rejected) rejected, \(skipped) skipped"
     }
 
     /// Formats with one decimal below 100 and none above.

@@ -37,8 +37,10 @@ package struct ProgressReporter: Service {
             let line = ProgressLine.text(
                 counts, previous: previous, seconds: Double(now.microseconds - moment.microseconds) / 1e6,
                 total: total, lastError: ledger.lastError)
+            let bar = StepBar.bar(counts.sent, of: total)
             // Truncate the line, because a wrapped one could not be overwritten.
-            write(columns.map { "\r\u{1B}[K" + TextColumns.prefix(line, columns: max(20, $0 - 1)) } ?? line + "\n")
+            write(
+                columns.map { "\r\u{1B}[K" + TextColumns.prefix(bar + line, columns: max(20, $0 - 1)) } ?? line + "\n")
             previous = counts
             moment = now
         }

@@ -1,3 +1,4 @@
+import Formats
 import Foundation
 import Logging
 import NIOCore
@@ -122,14 +123,15 @@ import starling
 
     @Test func aReplaySendsAllRowsInOrderThroughFailures() async throws {
         let rows = (0..<12_000).map {
-            ReplayRow(time: Instant(microseconds: Int64($0) * 300_000_000), value: Double($0))
+            HistoryReading(time: Instant(microseconds: Int64($0) * 300_000_000), value: Double($0), series: 0)
         }
         let script: [TestServer.Behaviour] = [.status(503, headers: [("Retry-After", "2")]), .take, .takeAndHangUp]
         try await TestServer.run(script) { server in
             let series = Series(device: DeviceID(unchecked: "nyc"), metric: Metric(unchecked: "taxi"))
             try await HTTPReadingSender.withClient { client in
-                await Replay(
-                    series: series, rows: rows, servers: [server.address], seed: 1,
+                try await Replay(
+                    ReplayBatches(of: rows, series: [series]), readingsCount: rows.count, isImport: false,
+                    servers: [server.address], seed: 1,
                     sender: HTTPReadingSender(client: client), clock: clock, ledger: ledger
                 ).run()
             }

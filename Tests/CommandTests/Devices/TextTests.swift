@@ -1,3 +1,4 @@
+import Formats
 import Foundation
 import Telemetry
 import Testing
@@ -25,9 +26,10 @@ import starling
         let array = MessageBody.bytes(device: device, metrics: metrics, messages: messages)
         let parsed = try #require(try JSONSerialization.jsonObject(with: Data(array)) as? [[String: Any]])
         #expect(parsed.map { $0["device_id"] as? String } == [name, name])
-        let line = MessageBody.lines(
-            series: Series(device: device, metric: Metric(unchecked: name)),
-            points: [ReplayRow(time: time, value: 1e300)])
+        var batches = try ReplayBatches(
+            of: [HistoryReading(time: time, value: 1e300, series: 0)],
+            series: [Series(device: device, metric: Metric(unchecked: name))])
+        let line = try #require(try batches.next()).body
         #expect(line.last == UInt8(ascii: "\n"))
         let object = try #require(try JSONSerialization.jsonObject(with: Data(line)) as? [String: Any])
         let metric = try #require((object["metrics"] as? [[String: Any]])?.first)
@@ -53,8 +55,7 @@ import starling
         var counts = FleetCounts()
         counts.accepted = 2
         counts.rejected = 1
-        let file = ReplayFile(Array("1000000000,1\n1000000000,1\n1000000000,2\nx,y\n".utf8))
-        let summary = ProgressLine.summary(counts, of: file, seconds: 2)
+        let summary = ProgressLine.summary(counts, distinct: 2, skipped: 1, seconds: 2)
         #expect(summary.hasPrefix("rows sent 3   distinct 2   accepted 2   rejected 1   skipped 1\n"))
         #expect(!summary.contains("not sent"))
     }

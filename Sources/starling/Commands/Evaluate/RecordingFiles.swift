@@ -1,4 +1,5 @@
 import Evaluation
+import Formats
 import Foundation
 
 /// The folder of recordings that `starling evaluate --family recordings` reads.
@@ -33,16 +34,13 @@ struct RecordingFiles {
 
     private func recording(_ entry: RecordingList.Entry) throws -> Recording {
         let path = folder + "/" + entry.path
-        let file = ReplayFile(try SmallFile.read(path, bytesMax: LabelledFiles.bytesCountMax))
-        if let bad = file.badRows.first {
-            throw Failure(
-                "\(path), line \(bad.line): \(bad.reason) (\(file.badRowsCount) bad rows). Fix or remove them, then try again"
-            )
-        }
+        let series = try HistoryFiles.load(path, HistoryOptions(for: .training))
+        guard series.count <= 1 else { throw Failure("\(path) holds several series; give each a file of its own") }
+        let rows = series.first?.readings ?? []
         let name = entry.path.hasSuffix(".csv") ? String(entry.path.dropLast(4)) : entry.path
         do {
             return try Recording(
-                name: name, unit: entry.unit, times: file.rows.map(\.time), values: file.rows.map(\.value),
+                name: name, unit: entry.unit, times: rows.map(\.time), values: rows.map(\.value),
                 events: entry.events)
         } catch {
             throw Failure("\(path): \(error). Remove its line from \(Self.listName), or give it more readings")

@@ -1,0 +1,56 @@
+import Foundation
+
+/// Tells the unit in `Temp (°C)` from the other words that brackets hold, as in `Temp (inlet)`.
+enum UnitText {
+    private static let scalable = Set(
+        "m g s l a v w wh va vah var varh ah hz pa bar j n nm ohm ω b bit bps sv mol t".words)
+    private static let others = Set(
+        """
+        % ‰ %rh %rf rh c f k degc degf deg degrees celsius fahrenheit kelvin ppm ppb psi psig barg atm torr mmhg inhg \
+        inh2o lx lux lm db dba dbm rpm min h hr d sec ft inch mph kph kn gal gpm lpm cfm lb lbs btu ph ntu bq volt \
+        volts amps watt watts percent pct bytes kib mib gib count pcs
+        """.words)
+    private static let bytesCountMax = 24
+
+    static func isKnown(_ text: String) -> Bool {
+        guard text.utf8.count <= bytesCountMax else { return false }
+        if text.first == "°" || text.first == "º" || text.first == "%" { return true }
+        let plain = text.precomposedStringWithCompatibilityMapping.lowercased().filter { $0 != " " && $0 != "^" }
+        let factors = plain.split { "/·*".contains($0) }
+        return factors.contains { $0 != "1" }
+            && factors.allSatisfy { factor in
+                let base =
+                    factor.hasSuffix("m2") || factor.hasSuffix("m3") || factor == "s2" ? factor.dropLast() : factor
+                if base == "1" || base.first == "°" { return true }
+                return others.contains(String(base)) || scalable.contains(String(base))
+                    || base.first.map("nμumcdhkg".contains) == true && scalable.contains(String(base.dropFirst()))
+            }
+    }
+
+    /// Splits a heading such as `Temp (°C)`, `Temp [°C]`, `Temp, °C` or `Temp °C`.
+    /// - Returns: Also the stem, which is the heading without its brackets whatever they hold.
+    static func split(_ heading: String) -> (name: String, unit: String?, stem: String) {
+        // HOBO loggers append their serial numbers.
+        let serials = heading.range(of: "LGR S/N", options: .caseInsensitive)
+        let text = (serials.map { String(heading[..<$0.lowerBound].dropLast()) } ?? heading).tidied
+        var parts: (name: Substring, unit: Substring)?
+        if text.last.map(")]）］".contains) == true, let open = text.lastIndex(where: "([（［".contains) {
+            parts = (text[..<open], text[open...].dropFirst().dropLast())
+        } else if let comma = text.lastIndex(of: ",") {
+            parts = (text[..<comma], text[comma...].dropFirst())
+        } else if let sign = text.lastIndex(where: "°℃℉%".contains), !text[sign...].contains(" ") {
+            parts = (text[..<sign], text[sign...])
+        }
+        guard let parts, case let name = String(parts.name).tidied, !name.isEmpty else { return (text, nil, text) }
+        let unit = String(parts.unit).tidied
+        let isInstance = ["[a]", "[b]", "[c]", "[d]"].contains(where: text.hasSuffix)
+        return isKnown(unit) && !isInstance ? (name, unit, name) : (text, nil, name)
+    }
+
+    /// The unit in a cell that holds nothing else, without its brackets.
+    static func bare(_ cell: String) -> String? {
+        let text = cell.tidied
+        let unit = text.first == "(" || text.first == "[" ? String(text.dropFirst().dropLast()) : text
+        return unit.allSatisfy { $0 == "-" } || unit.utf8.count > bytesCountMax ? nil : unit
+    }
+}

@@ -1,0 +1,200 @@
+import Telemetry
+
+/// What each column of a table holds.
+struct ColumnRoles {
+    struct Value {
+        let column: Int
+        /// nil if the heading names no metric, as `value` does not.
+        var name: String?
+        var unit: String?
+    }
+
+    let time: TimeColumns
+    /// Whether the table is an export of InfluxDB, whose tags name its series as they do in the line protocol.
+    let isInflux: Bool
+    private(set) var device: Int?
+    private(set) var metric: Int?
+    /// InfluxDB's `_measurement`, which goes before the metric's name.
+    private(set) var measurement: Int?
+    private(set) var unit: Int?
+    /// The columns whose cells go in brackets after the metric's name.
+    private(set) var tags: [Int] = []
+    private(set) var values: [Value] = []
+    /// The columns without a role that the user did not exclude.
+    private(set) var free: [Int]
+
+    init(_ sample: TableSample, _ options: HistoryOptions) throws {
+        let ignored = try options.ignoredColumns.map { try sample.column($0, option: "--ignore-column") }
+        device = try options.deviceColumn.map { try sample.column($0, option: "--device-column") }
+        metric = try options.metricColumn.map { try sample.column($0, option: "--type-column") }
+        tags = try options.tagColumns.map { try sample.column($0, option: "--tag-column") }
+        let given = try options.valueColumns.map { text -> (column: Int, name: String?) in
+            guard sample.column(named: text) == nil, let sign = text.lastIndex(of: "=") else {
+                return (try sample.column(text, option: "--value-column"), nil)
+            }
+            return (
+                try sample.column(String(text[..<sign]), option: "--value-column"), String(text[sign...].dropFirst())
+            )
+        }
+        let taken = ignored + tags + given.map(\.column) + [device, metric].compactMap(\.self)
+        let open = sample.columns.indices.filter { !taken.contains($0) }
+        let time = try TimeColumns(sample, options, among: open)
+        self.time = time
+        free = open.filter { !time.columns.contains($0) }
+        isInflux =
+            sample.columns[time.columns[0]].heading.lowercased() == "_time" && options.deviceColumn == nil
+            && options.tagColumns.isEmpty
+            && sample.columns.contains { ["_field", "_measurement"].contains($0.heading.lowercased()) }
+        if sample.columns[time.columns[0]].heading.lowercased() == "_time" {
+            free.removeAll { Headings.influxExtras.contains(sample.columns[$0].key) }
+            measurement = take(["measurement"], sample)
+            if metric == nil { metric = take(["field"], sample) }
+        }
+        if !isInflux { findNames(sample, valuesCount: given.count) }
+        let chosen = given.isEmpty ? try findValues(sample, options) : given.map(\.column)
+        free = Set(free).subtracting(chosen).sorted()
+        if isInflux {
+            let isLong = metric != nil
+            tags += free.filter { !sample.columns[$0].heading.isEmpty && (isLong || !sample.columns[$0].hasNumbers) }
+            free = Set(free).subtracting(tags).sorted()
+        }
+        values = Self.named(chosen, sample)
+        if chosen.count == 1, let wanted = options.metric, metric == nil, measurement == nil,
+            sample.columns[chosen[0]].key == Headings.key(wanted.text)
+        {
+            values[0].name = nil
+        }
+        for (index, value) in given.enumerated() where value.name != nil { values[index].name = value.name }
+        try checkNames(sample)
+    }
+
+    func description(_ sample: TableSample) -> String {
+        let roles: [(String, [Int?])] = [
+            ("time", time.columns), ("device", [device]), ("metric", [measurement, metric]), ("tags", tags),
+            ("unit", [unit]),
+            ("values", values.map(\.column)),
+            ("not read", free.filter { !sample.columns[$0].cells.isEmpty || !sample.columns[$0].heading.isEmpty }),
+        ]
+        return roles.map { ($0, $1.compactMap { $0.map(sample.label) }) }.filter { !$1.isEmpty }
+            .map { "\($0): \($1.abridged)" }.joined(separator: "; ")
+    }
+
+    private mutating func take(
+        _ keys: [String], _ sample: TableSample, where fits: (TableSample.Column) -> Bool = { _ in true }
+    ) -> Int? {
+        for key in keys {
+            if let index = free.firstIndex(where: { sample.columns[$0].key == key && fits(sample.columns[$0]) }) {
+                return free.remove(at: index)
+            }
+        }
+        return nil
+    }
+
+    private mutating func findNames(_ sample: TableSample, valuesCount: Int) {
+        func isText(_ column: TableSample.Column) -> Bool { column.isMostly { $0 == .text } }
+        func isName(_ column: TableSample.Column) -> Bool {
+            isText(column) || !column.cells.isEmpty && !column.cells.contains { $0.contains(".") || $0.contains(",") }
+        }
+        let hasValue = valuesCount == 1 || free.contains { Headings.values.contains(sample.columns[$0].key) }
+        guard free.count + valuesCount > 1 else { return }
+        if device == nil { device = take(Headings.devices, sample, where: isName) }
+        if device == nil {
+            device = take(Headings.possibleDevices, sample) {
+                $0.key == "id"
+                    ? 2 * Set($0.cells).count <= $0.cells.count && isName($0) : isText($0) || hasValue && isName($0)
+            }
+        }
+        guard hasValue || valuesCount == 0 && numeric(sample).count == 1 else { return }
+        if metric == nil { metric = take(Headings.metrics, sample) { isText($0) || hasValue && isName($0) } }
+        if metric == nil, hasValue { metric = take(Headings.possibleMetrics, sample, where: isName) }
+        // A unit can also be a machine, as in "AHU 2".
+        unit = take(Headings.units, sample) { $0.cells.contains(where: UnitText.isKnown) }
+    }
+
+    private func numeric(_ sample: TableSample) -> [Int] {
+        free.filter { index in
+            let column = sample.columns[index]
+            let isIndex = index == 0 && sample.header != nil && column.heading.isEmpty
+            return column.hasNumbers && !isIndex && !Headings.isCounter(column.heading)
+                && !(column.isMostly(\.isTime) && Headings.timeRank(column.heading) > 0)
+        }
+    }
+
+    private func findValues(_ sample: TableSample, _ options: HistoryOptions) throws -> [Int] {
+        let all = sample.columns
+        let numeric = numeric(sample)
+        let keys = Headings.values + (device.map { all[$0].key } == "entityid" ? ["state"] : [])
+        let generic = keys.lazy.compactMap { key in free.first { all[$0].key == key } }.first
+        let wantsOne = options.metric != nil || options.purpose != .importing || metric != nil
+        guard wantsOne else {
+            // A sensor that was added later has no cells in the sample.
+            let late = free.filter {
+                all[$0].cells.isEmpty && !all[$0].heading.isEmpty && !Headings.isCounter(all[$0].heading)
+            }
+            let found = Set(numeric + late + [generic].compactMap(\.self)).sorted()
+            guard !found.isEmpty else { throw Self.choice(among: [], sample) }
+            return found.filter { generic == nil || !Headings.annotations.contains(all[$0].key) }
+        }
+        let wanted = options.metric?.text ?? ""
+        if metric == nil, !wanted.isEmpty, Int(wanted) == nil, let named = sample.column(named: wanted),
+            free.contains(named)
+        {
+            return [named]
+        }
+        if let generic { return [generic] }
+        if options.purpose != .importing, time.columns == [0], free.contains(1), numeric.isEmpty || numeric.contains(1),
+            numeric.count <= 1 || wanted.isEmpty || Headings.key(wanted).hasPrefix(all[1].key)
+        {
+            return [1]
+        }
+        guard numeric.count == 1 else { throw Self.choice(among: numeric, sample) }
+        // A model judges every device with its metric, so training does not assume that two names mean the same.
+        guard options.purpose != .training || metric != nil || wanted.isEmpty || sample.header == nil else {
+            throw HistoryProblem(
+                line: sample.header?.line,
+                "no column is named \(wanted.cited): to train it from \(sample.label(numeric[0])), pass --value-column \(numeric[0] + 1)"
+            )
+        }
+        return numeric
+    }
+
+    private static func choice(among columns: [Int], _ sample: TableSample) -> HistoryProblem {
+        HistoryProblem(
+            line: (sample.header ?? sample.body.first)?.line,
+            columns.isEmpty
+                ? "no column beside the time holds numbers: name one with --value-column, or set --separator"
+                : "the columns \(columns.map(sample.label).abridged) all hold numbers: choose with --value-column")
+    }
+
+    private static func named(_ columns: [Int], _ sample: TableSample) -> [Value] {
+        let headings = Dictionary(grouping: columns) { sample.columns[$0].heading }
+        let stems = Dictionary(grouping: headings.keys.map(UnitText.split), by: \.stem)
+        return columns.map { column in
+            let heading = sample.columns[column].heading
+            var (name, unit, stem) = UnitText.split(heading)
+            // The brackets tell `Current (A)` from `Current (B)`, so they stay in the name.
+            if stems[stem, default: []].count > 1 { (name, unit) = (heading, unit?.count == 1 ? nil : unit) }
+            // A merged cell above equal headings has its text in the first of its columns.
+            if headings[heading, default: []].count > 1, !heading.isEmpty,
+                let group = sample.titles.last?.cells.prefix(column + 1).last(where: { !$0.isEmpty })
+            {
+                name += "[\(group.tidied)]"
+            }
+            let isGeneric = name.isEmpty || Headings.values.contains(Headings.key(name))
+            return Value(
+                column: column, name: isGeneric ? nil : name,
+                unit: unit ?? sample.units.flatMap { UnitText.bare($0[column]) })
+        }
+    }
+
+    private func checkNames(_ sample: TableSample) throws {
+        var seen: [String?: Int] = [:]
+        for value in values {
+            guard let other = seen.updateValue(value.column, forKey: value.name) else { continue }
+            throw HistoryProblem(
+                line: (sample.header ?? sample.body.first)?.line,
+                "the columns \(other + 1) and \(value.column + 1) have no names that tell them apart: name each column to "
+                    + "read, as in --value-column \(other + 1)=temperature")
+        }
+    }
+}

@@ -1,0 +1,47 @@
+/// The words by which columns are recognised. Each list starts with the word that wins.
+enum Headings {
+    static let times = """
+        timestamp time datetime lastchanged zeitstempel datumzeit date datum zeit zeitpunkt horodatage fecha data tijd \
+        日時 时间 время дата epoch unixtime lastupdated createdat ts
+        """.words
+    static let clocks = "time uhrzeit zeit heure hora ora tijd 時刻 时间 время".words
+    /// The tags that name a device in the line protocol come first, in its order.
+    static let devices = TagRules.defaultDeviceTags.map(key).filter { !possibleDevices.contains($0) } + otherDevices
+    private static let otherDevices = """
+        gerät appareil dispositivo machine machineid asset assetid meterid stationid loggerid nodeid moteid serial \
+        serialnumber mac
+        """.words
+    /// These name the device only if no column in `devices` does and their cells look like names.
+    static let possibleDevices =
+        "sensor sensorname id name logger meter station node tag tagname point room raum location site".words
+    static let metrics = "type metric field metricname measurement parameter variable quantity messgröße sensortype key"
+        .words
+    /// These name the metric if another column names the device.
+    static let possibleMetrics = "sensor channel tag tagname point".words
+    static let values = "value wert messwert valeur valor valore waarde reading val".words
+    static let units = "unit units uom unitofmeasurement einheit unité".words
+    static let counters = "# no. nr nr. index idx row record recno id seq unnamed:_0".words
+    /// Numbers about the reading in a column named `value`.
+    static let annotations = "score quality status label flag confidence".words
+    /// Columns of InfluxDB's exports that are neither tags nor fields.
+    static let influxExtras = "result table start stop".words
+
+    /// A heading without its unit, case, spaces and punctuation.
+    static func key(_ heading: String) -> String {
+        UnitText.split(heading).name.narrowed.lowercased().filter { $0.isLetter || $0.isNumber }
+    }
+
+    /// How surely a heading names a time: 0 if it does not, 1 if one of its words does, and more if it is in `times`.
+    static func timeRank(_ heading: String) -> Int {
+        if let index = times.firstIndex(of: key(heading)) { return 1 + times.count - index }
+        let words = heading.lowercased().split { !$0.isLetter }.map(String.init)
+        return words.contains(where: times.contains) && !words.contains("zone") ? 1 : 0
+    }
+
+    /// Whether a column numbers rows or things, and so measures nothing.
+    static func isCounter(_ heading: String) -> Bool {
+        let name = heading.lowercased().words.joined(separator: "_")
+        // In capitals, NO is nitric oxide.
+        return counters.contains(name) || name.hasSuffix("_id") || heading == "No"
+    }
+}

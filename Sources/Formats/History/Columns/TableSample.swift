@@ -1,0 +1,135 @@
+/// The first rows of a table, divided into titles, header, units and body.
+struct TableSample {
+    enum Kind {
+        case missing, text, number, clock, date
+        /// A number that could be a time.
+        case epoch
+
+        init(_ cell: String) {
+            let isTime = cell.withBytes { CellTime.read($0, numbers: .epoch) } != nil
+            switch cell.withBytes(CellNumber.read) {
+            case .missing: self = .missing
+            case .number: self = isTime ? .epoch : .number
+            case .text:
+                self = TimeScanner.isClock(cell) && (!isTime || cell.contains(":")) ? .clock : isTime ? .date : .text
+            }
+        }
+
+        var isTime: Bool { self == .date || self == .epoch }
+        var isNumber: Bool { self == .number || self == .epoch }
+    }
+
+    struct Column {
+        let heading: String
+        let key: String
+        /// The body's cells that are not missing.
+        var cells: [String] = []
+        var kinds: [Kind] = []
+
+        func isMostly(_ test: (Kind) -> Bool) -> Bool { !kinds.isEmpty && 2 * kinds.count(where: test) >= kinds.count }
+        /// A sensor may report errors most of the time.
+        var hasNumbers: Bool { !kinds.isEmpty && 10 * kinds.count(where: \.isNumber) >= kinds.count }
+    }
+
+    static let rowsCountMax = 500
+    static let bytesCountMax = 2 << 20
+    /// A header, and rows of units and of statistics below it.
+    private static let headRowsCountMax = 3
+
+    let titles: ArraySlice<Table.Row>
+    let header: Table.Row?
+    private(set) var units: Table.Row?
+    let body: ArraySlice<Table.Row>
+    private(set) var columns: [Column] = []
+
+    init(_ rows: [Table.Row]) {
+        let kinds = rows.map { $0.cells.map(Kind.init) }
+        let data = Self.firstData(kinds)
+        let found = Self.header(rows, kinds, data: data)
+        let header = found.map { rows[$0] }
+        var start = found.map { $0 + 1 } ?? 0
+        if let found, let data {
+            let time = kinds[data].firstIndex(where: \.isTime) ?? 0
+            while start < min(data, found + Self.headRowsCountMax),
+                !kinds[start].contains(where: { $0.isTime || $0.isNumber }),
+                kinds[start].dropFirst(time).first == .missing || Self.hasUnits(rows[start])
+            {
+                if units == nil, Self.hasUnits(rows[start]) { units = rows[start] }
+                start += 1
+            }
+        }
+        self.header = header
+        titles = rows[..<(found ?? 0)]
+        body = rows[start...]
+        let width = header?.cells.count ?? rows.dropFirst(data ?? 0).first?.cells.count ?? 0
+        columns = (0..<width).map { Column(heading: header?[$0].tidied ?? "", key: Headings.key(header?[$0] ?? "")) }
+        for index in body.indices where !rows[index][0].hasPrefix("#") || kinds[index].contains(where: \.isTime) {
+            // The rows below another header belong to another table.
+            if index > data ?? 0, rows[index].cells.count > 1,
+                !kinds[index].contains(where: { $0.isTime || $0.isNumber }),
+                rows[index].cells.contains(where: { Headings.timeRank($0) > 1 })
+            {
+                break
+            }
+            for (column, kind) in kinds[index].prefix(width).enumerated() where kind != .missing {
+                columns[column].cells.append(rows[index][column])
+                columns[column].kinds.append(kind)
+            }
+        }
+    }
+
+    /// A column's name in a message.
+    func label(_ column: Int) -> String {
+        columns[column].heading.isEmpty ? "column \(column + 1)" : columns[column].heading.cited
+    }
+
+    func column(named name: String) -> Int? {
+        if let exact = columns.firstIndex(where: { $0.heading == name }) { return exact }
+        if let number = Int(name), number >= 1, number <= columns.count { return number - 1 }
+        let key = Headings.key(name)
+        let similar = columns.indices.filter { !key.isEmpty && columns[$0].key == key }
+        return similar.count == 1 ? similar.first : nil
+    }
+
+    func column(_ name: String, option: String) throws -> Int {
+        if let column = column(named: name) { return column }
+        throw HistoryProblem(
+            line: header?.line,
+            "\(option) \(name.cited) names no single column: give the name or number of one of "
+                + columns.indices.map(label).abridged)
+    }
+
+    /// The first row with a time and a number, or else the first that comes close.
+    private static func firstData(_ kinds: [[Kind]]) -> Int? {
+        kinds.firstIndex { row in
+            row.contains(where: \.isTime) && row.count(where: \.isNumber) > (row.contains(.date) ? 0 : 1)
+        } ?? kinds.firstIndex { $0.count(where: \.isNumber) > 1 } ?? kinds.lastIndex { $0.contains(where: \.isTime) }
+    }
+
+    private static func header(_ rows: [Table.Row], _ kinds: [[Kind]], data: Int?) -> Int? {
+        let above = (0..<(data ?? rows.count)).filter {
+            kinds[$0].count > 1 && !kinds[$0].contains(.date) && !kinds[$0].contains(.clock)
+        }
+        guard let data else {
+            return above.first { rows[$0].cells.contains { Headings.timeRank($0) > 1 } } ?? above.first
+        }
+        let filled = kinds[data].indices.filter { kinds[data][$0] != .missing && kinds[data][$0] != .text }
+        func cover(_ row: Int) -> Int { filled.count { !rows[row][$0].isEmpty } }
+        func rank(_ row: Int) -> Int { filled.map { Headings.timeRank(rows[row][$0]) }.max() ?? 0 }
+        let near = above.suffix(headRowsCountMax).filter { cover($0) > 0 }
+        let named = above.filter { cover($0) > 1 && rank($0) > (near.contains($0) ? 0 : 1) }
+        if let last = named.last(where: { !hasUnits(rows[$0]) }) ?? named.first,
+            !near.contains(where: { $0 > last && cover($0) > cover(last) && !hasUnits(rows[$0]) })
+        {
+            return last
+        }
+        let worded = near.filter { !kinds[$0].contains(where: \.isNumber) || kinds[$0].first == .missing }
+        return worded.last { !hasUnits(rows[$0]) && cover($0) == worded.map(cover).max() } ?? worded.first
+    }
+
+    private static func hasUnits(_ row: Table.Row) -> Bool {
+        let cells = row.cells.dropFirst().compactMap(UnitText.bare)
+        return !cells.isEmpty && 2 * cells.count(where: UnitText.isKnown) >= cells.count
+            && !row.cells.contains { Headings.timeRank($0) > 2 }
+    }
+}

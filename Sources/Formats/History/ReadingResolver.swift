@@ -1,0 +1,110 @@
+import Telemetry
+
+/// Turns the times and numbers of cells into readings. It holds them back while a later row may settle an ambiguity.
+struct ReadingResolver {
+    struct Draft {
+        let time: CellTime
+        let number: CellNumber
+        let column: Int16
+        let series: Int32
+        let line: Int
+    }
+
+    /// 80 MB, which is twelve days of a hundred series with a reading a minute.
+    static let heldCountMax = 2_000_000
+    /// Held readings are tried again whenever this many more have arrived.
+    private static let retryCount = 1024
+
+    var dates: DateOrderSearch
+    var decimals: DecimalSearch
+    var local: LocalTimes
+    var catalog: SeriesCatalog
+    var report = HistoryReport()
+    var readings: [HistoryReading] = []
+    /// Whether `1.234` is read with a decimal point and a warning if the whole file leaves it open.
+    var fallsBackToPoint = false
+    private let span: ClosedRange<Int64>
+    private var held: [Draft] = []
+
+    init(_ options: HistoryOptions, catalog: SeriesCatalog) {
+        dates = DateOrderSearch(given: options.dateOrder)
+        decimals = DecimalSearch(given: options.decimalMark)
+        local = LocalTimes(options)
+        span = options.span.lowerBound.microseconds...options.span.upperBound.microseconds
+        self.catalog = catalog
+    }
+
+    @inline(__always)
+    mutating func add(_ draft: Draft) throws {
+        if held.isEmpty, try resolve(draft) { return }
+        held.append(draft)
+        if held.count % Self.retryCount == 0 { try release() }
+        if held.count >= Self.heldCountMax { try settle() }
+    }
+
+    mutating func finish() throws {
+        try settle()
+        try decimals.check()
+        let local = local
+        local.finish { row, series, time in
+            if let time { return emit(time, row.value, series: series, line: row.line) }
+            report.bad.add(
+                line: row.line,
+                "the time occurred twice as summer time ended, and the order of the rows does not tell which is meant")
+        }
+        report.form += [decimals.description, dates.description, local.description].compactMap(\.self)
+        if let warning = local.warning { report.warnings.append(warning) }
+    }
+
+    /// Releases all held readings, or throws the question that the user must answer.
+    mutating func settle() throws {
+        try release()
+        while let first = held.first {
+            guard dates.midnight(first.time.date) != nil else {
+                throw dates.question(first.time.date, line: first.line)
+            }
+            guard fallsBackToPoint, !decimals.assumesPoint, first.number.mark == .point, first.time.date.form != .dotted
+            else {
+                throw DecimalSearch.question(first.number, line: first.line)
+            }
+            report.warnings.append(
+                "line \(first.line): read as \(first.number.value); if its point separates thousands, pass --decimal comma"
+            )
+            decimals.assumesPoint = true
+            try release()
+        }
+    }
+
+    private mutating func release() throws {
+        var count = 0
+        while count < held.count, try resolve(held[count]) { count += 1 }
+        if count == held.count { held = [] } else { held.removeFirst(count) }
+    }
+
+    @inline(__always)
+    private mutating func resolve(_ draft: Draft) throws -> Bool {
+        guard let midnight = dates.midnight(draft.time.date),
+            let value = decimals.value(draft.number, column: Int(draft.column), line: draft.line)
+        else { return false }
+        let (time, series) = (midnight + draft.time.microseconds, Int(draft.series))
+        let utc =
+            draft.time.zone == .applied
+            ? time
+            : try local.utc(
+                time, isUnclear: draft.time.zone == .unclear, value: value, series: series, line: draft.line)
+        if let utc { emit(utc, value, series: series, line: draft.line) }
+        return true
+    }
+
+    private mutating func emit(_ microseconds: Int64, _ value: Double, series: Int, line: Int) {
+        let reading = HistoryReading(time: Instant(microseconds: microseconds), value: value, series: series)
+        guard span.contains(microseconds) else {
+            let fault =
+                microseconds < span.lowerBound ? "before 2000" : "in the future (see --time-zone and --date-order)"
+            return report.bad.add(line: line, "\(reading.time) is \(fault)")
+        }
+        catalog.count(reading)
+        report.readingsCount += 1
+        readings.append(reading)
+    }
+}

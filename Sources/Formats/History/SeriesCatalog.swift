@@ -1,0 +1,123 @@
+package import Telemetry
+
+/// The series of all files of one command, numbered in the order in which they appear.
+package struct SeriesCatalog: Sendable {
+    /// A series as the files name it. `--device` and `--type` apply when all names are known.
+    struct Name: Hashable {
+        /// nil if the file has no column of devices.
+        var device: DeviceID?
+        /// The device that is named after the file.
+        var fallback: DeviceID?
+        var metric: Metric?
+    }
+
+    package struct Extent: Hashable, Sendable {
+        package private(set) var count = 0
+        package private(set) var first = Instant.distantFuture
+        package private(set) var last = Instant.distantPast
+        package private(set) var low = Double.infinity
+        package private(set) var high = -Double.infinity
+
+        package init(of parts: [Extent] = []) { for part in parts { add(part) } }
+
+        fileprivate init(_ reading: HistoryReading) {
+            (count, first, last, low, high) = (1, reading.time, reading.time, reading.value, reading.value)
+        }
+
+        fileprivate mutating func add(_ other: Extent) {
+            count += other.count
+            if other.first.microseconds < first.microseconds { first = other.first }
+            if other.last.microseconds > last.microseconds { last = other.last }
+            (low, high) = (min(low, other.low), max(high, other.high))
+        }
+    }
+
+    package struct Entry: Hashable, Sendable {
+        package let series: Series
+        package let unit: String?
+        package let extent: Extent
+    }
+
+    static let seriesCountMax = 1_000_000
+
+    private var numbers: [Name: Int] = [:]
+    private var names: [Name] = []
+    private var units: [String?] = []
+    private var extents: [Extent] = []
+
+    package init() {}
+
+    mutating func number(of name: Name, line: Int) throws -> Int {
+        if let known = numbers[name] { return known }
+        guard names.count < Self.seriesCountMax else { throw Self.tooMany(line: line) }
+        numbers[name] = names.count
+        names.append(name)
+        units.append(nil)
+        extents.append(Extent())
+        return names.count - 1
+    }
+
+    static func tooMany(line: Int) -> HistoryProblem {
+        HistoryProblem(
+            line: line,
+            "there are more than \(seriesCountMax) series: check --device-column and --type-column, or import in parts")
+    }
+
+    mutating func set(unit: String, of series: Int, line: Int) throws {
+        if let known = units[series], known != unit {
+            throw HistoryProblem(
+                line: line,
+                "the unit of \(names[series].metric?.text ?? "the values") changes from \(known.cited) to \(unit.cited): "
+                    + "export the values in one unit, or pass a column of units as --tag-column")
+        }
+        units[series] = unit
+    }
+
+    mutating func count(_ reading: HistoryReading) { extents[reading.series].add(Extent(reading)) }
+
+    /// The series by their numbers, with nil for those that have no readings or that the options leave out.
+    package func entries(_ options: HistoryOptions) throws -> [Entry?] {
+        var kept = names.indices.filter { extents[$0].count > 0 }
+        try select(options.device, \.device, "--device", from: &kept)
+        try select(options.metric, \.metric, "--type", from: &kept)
+        // A replay of one series is named after its file, whatever its columns say.
+        let isPlain =
+            options.purpose == .replay && kept.count == 1 && options.deviceColumn == nil
+            && options.metricColumn == nil && options.valueColumns.isEmpty
+        var entries = [Entry?](repeating: nil, count: names.count)
+        for number in kept {
+            let name = names[number]
+            guard let device = options.device ?? (isPlain ? name.fallback : nil) ?? name.device ?? name.fallback else {
+                throw HistoryProblem(
+                    "neither a column nor the file's name gives a device: pass --device or --device-column")
+            }
+            let metric = options.metric ?? (isPlain ? nil : name.metric) ?? Metric(unchecked: "value")
+            entries[number] = Entry(
+                series: Series(device: device, metric: metric), unit: units[number], extent: extents[number])
+        }
+        return entries
+    }
+
+    /// Groups of names that differ only in case, spacing, a final point or the encoding of their letters.
+    package static func lookalikes(among names: [String]) -> [[String]] {
+        let groups = Dictionary(grouping: names) { name in
+            let plain = name.narrowed.lowercased()
+            return plain.last == "." ? String(plain.dropLast()) : plain
+        }
+        return groups.filter { $0.value.count > 1 }.sorted { $0.key < $1.key }.map(\.value)
+    }
+
+    private func select<Part: ByteName>(
+        _ wanted: Part?, _ part: (Name) -> Part?, _ option: String, from kept: inout [Int]
+    ) throws {
+        guard let wanted else { return }
+        let found = Set(kept.compactMap { part(names[$0]) })
+        if found.contains(wanted) {
+            kept.removeAll { part(names[$0]) ?? wanted != wanted }
+        } else if found.count > 1 {
+            throw HistoryProblem(
+                "\(option) \(wanted.text.cited) is not among \(found.sorted().map(\.text.cited).abridged), and one name would "
+                    + "mix their readings: choose one of them, or pass --ignore-column for their column")
+        }
+    }
+}

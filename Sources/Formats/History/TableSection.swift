@@ -1,0 +1,171 @@
+import Foundation
+import Telemetry
+
+/// Reads the rows below one header. Files that were joined, and InfluxDB's exports, have several headers.
+struct TableSection {
+    let sample: TableSample
+    let roles: ColumnRoles
+    private(set) var watch: MixtureWatch
+    private let options: HistoryOptions
+    private let fallback: DeviceID?
+    private let isCommaSeparated: Bool
+    private let width: Int
+    private let valueColumns: [Int]
+    /// The columns that name a row's series. Rows that agree in them have the same source.
+    private let nameColumns: [Int]
+    private var sources: [SourceKey: Int] = [:]
+    /// For each source, the series of each value column.
+    private var series: [Int32] = []
+    private var scratch: [UInt8] = []
+
+    private struct SourceKey: Hashable {
+        let bytes: [UInt8]
+
+        func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
+    }
+
+    init(_ sample: TableSample, _ options: HistoryOptions, fallback: DeviceID?, separator: UInt8) throws {
+        self.sample = sample
+        self.options = options
+        self.fallback = fallback
+        roles = try ColumnRoles(sample, options)
+        watch = MixtureWatch(
+            sample, free: roles.free,
+            values: options.valueColumns.isEmpty && roles.values.count > 1 ? roles.values.map(\.column) : [])
+        isCommaSeparated = separator == .comma
+        width = sample.columns.count
+        valueColumns = roles.values.map(\.column)
+        nameColumns = [roles.device, roles.measurement, roles.metric, roles.unit].compactMap(\.self) + roles.tags
+    }
+
+    /// - Returns: false if the row is the header of another table.
+    mutating func read(_ row: TableReader.Row, into resolver: inout ReadingResolver) throws -> Bool {
+        guard let time = roles.time.time(of: row, scratch: &scratch), try resolver.dates.learn(time, line: row.line)
+        else {
+            return readTimeless(Table.Row(row), into: &resolver.report)
+        }
+        if row.count > width, isShifted(row) {
+            resolver.report.bad.add(
+                line: row.line,
+                "\(row.count) cells instead of \(width): put quotes around decimal commas and other separators in cells"
+            )
+            return true
+        }
+        guard let source = try source(of: row, &resolver) else { return true }
+        let midnight = resolver.dates.midnight(time.date) ?? time.date.midnight(.dmy) ?? 0
+        watch.see(row, source: source, time: midnight + time.microseconds)
+        var missingCount = 0
+        for index in 0..<valueColumns.count {
+            let (column, series) = (valueColumns[index], series[source * valueColumns.count + index])
+            var number = CellNumber.plain(row[column])
+            if number == nil {
+                switch CellNumber.read(row[column]) {
+                case .missing:
+                    missingCount += 1
+                    continue
+                case .text: break
+                case .number(let found, let unit):
+                    number = found
+                    if let unit { try resolver.catalog.set(unit: unit, of: Int(series), line: row.line) }
+                }
+            }
+            guard let number, resolver.decimals.learn(number, column: column) else {
+                let fault = number == nil ? "is not a finite number" : "does not fit --decimal"
+                resolver.report.bad.add(line: row.line, "\(row.text(column).cited) in \(sample.label(column)) \(fault)")
+                continue
+            }
+            try resolver.add(.init(time: time, number: number, column: Int16(column), series: series, line: row.line))
+        }
+        if missingCount == valueColumns.count {
+            resolver.report.gaps.add(line: row.line, "no value")
+        } else {
+            resolver.report.emptyCellsCount += missingCount
+        }
+        return true
+    }
+
+    private func readTimeless(_ row: Table.Row, into report: inout HistoryReport) -> Bool {
+        if row.cells == sample.header?.cells || row.cells == sample.units?.cells { return true }
+        let text = roles.time.columns.map { row[$0] }.joined(separator: " ")
+        let headings = (roles.time.columns + valueColumns).map { sample.columns[$0].heading }
+        let hasHeading = row.cells.contains {
+            $0.utf8.first?.isDecimalDigit == false && (headings.contains($0) || Headings.timeRank($0) > 1)
+        }
+        if hasHeading, row.cells.count(where: { !$0.isEmpty }) > 1,
+            row.cells.allSatisfy({ [.text, .missing].contains(TableSample.Kind($0)) })
+        {
+            return false
+        }
+        // A spreadsheet's errors, such as #REF! and ####, are not comments.
+        let isComment = row[0].hasPrefix("#") && row[0].contains(where: \.isLowercase)
+        if !isComment { report.bad.add(line: row.line, "no timestamp: \(text.cited)") }
+        return true
+    }
+
+    /// Whether a row with more cells than its header may have its values in the wrong columns.
+    private func isShifted(_ row: TableReader.Row) -> Bool {
+        guard (width..<row.count).contains(where: { !row[$0].isEmpty }) else { return false }
+        guard options.purpose != .importing, valueColumns == [1] else { return true }
+        return isCommaSeparated && !row[1].contains(UInt8(ascii: ".")) && row[2].first?.isDecimalDigit == true
+    }
+
+    /// - Returns: nil if the row was skipped for its names.
+    @inline(__always)
+    private mutating func source(of row: TableReader.Row, _ resolver: inout ReadingResolver) throws -> Int? {
+        if nameColumns.isEmpty, !series.isEmpty { return 0 }
+        scratch.removeAll(keepingCapacity: true)
+        for column in nameColumns {
+            scratch.append(contentsOf: row[column])
+            scratch.append(0)
+        }
+        if let known = sources[SourceKey(bytes: scratch)] { return known }
+        return try addSource(of: row, &resolver)
+    }
+
+    private mutating func addSource(of row: TableReader.Row, _ resolver: inout ReadingResolver) throws -> Int? {
+        func text(_ column: Int) -> String {
+            CSVWriter.unguarded(row.text(column)).trimmingCharacters(in: .whitespaces)
+        }
+        let tags = roles.tags.map { SeriesTag(name: sample.columns[$0].heading, value: text($0)) }.filter {
+            !$0.value.isEmpty
+        }
+        let (deviceName, instance) =
+            roles.isInflux
+            ? TagRules().place(Dictionary(tags.map { ($0.name, $0.value) }) { first, _ in first })
+            : (roles.device.map(text), SeriesName.Instance(tags: tags))
+        let device = deviceName.flatMap { DeviceID($0) }
+        if let deviceName, device == nil {
+            resolver.report.bad.add(
+                line: row.line,
+                "the device \(deviceName.cited) must be 1 to \(DeviceID.utf8CountMax) bytes without control characters")
+            return nil
+        }
+        guard series.count < SeriesCatalog.seriesCountMax else { throw SeriesCatalog.tooMany(line: row.line) }
+        var numbers: [Int32] = []
+        for value in roles.values {
+            let family = family(of: value, text) ?? (tags.isEmpty ? nil : "value")
+            let metric = family.flatMap { SeriesName.metric(family: $0, instance: instance) }
+            if let family, metric == nil {
+                resolver.report.bad.add(line: row.line, "the metric \(family.cited) is empty or has control characters")
+                return nil
+            }
+            let isNamedByFile = options.device == nil && (device == nil || options.purpose == .replay)
+            let number = try resolver.catalog.number(
+                of: .init(device: device, fallback: isNamedByFile ? fallback : nil, metric: metric), line: row.line)
+            if let unit = roles.unit.flatMap({ UnitText.bare(text($0)) }) ?? value.unit {
+                try resolver.catalog.set(unit: unit, of: number, line: row.line)
+            }
+            numbers.append(Int32(number))
+        }
+        series += numbers
+        sources[SourceKey(bytes: scratch)] = sources.count
+        return sources.count - 1
+    }
+
+    private func family(of value: ColumnRoles.Value, _ text: (Int) -> String) -> String? {
+        var parts = [roles.measurement, roles.metric].compactMap { $0.map(text) }
+        if let name = value.name, roles.metric == nil || roles.values.count > 1 { parts.append(name) }
+        if parts.count > 1, parts.last == "value" { parts.removeLast() }
+        return parts.isEmpty ? nil : parts.joined(separator: "_")
+    }
+}

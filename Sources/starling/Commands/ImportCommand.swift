@@ -1,0 +1,114 @@
+import ArgumentParser
+import Formats
+import Foundation
+import Logging
+import Platform
+import Telemetry
+
+/// `starling import`.
+struct ImportCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "import",
+        abstract: "Imports past readings from CSV and TSV files.",
+        discussion: """
+            A file has a column for each metric, or columns for device, metric, time and value, and may be gzip. The \
+            command recognises encoding, separator, title lines, dates and numbers. It reads all files before it sends \
+            anything, and stops with the name of an option if one is ambiguous. Readings are sent oldest first and raise \
+            no alerts. Repeating an import stores nothing twice.
+
+            \(ClientAccess.help)
+
+            Examples:
+              starling import --dry-run cold-room.csv
+              starling import --device tank-1 --time-zone Europe/Berlin 2026-*.csv.gz
+              starling import --value-column 'Temp=temperature' cold-room.csv
+              unzip -p export.zip | starling import --device press-7 -
+            """)
+
+    @Argument(help: .init("The files, or - for standard input.", valueName: "file"))
+    var paths: [String]
+
+    @Flag(help: "Show how the files are understood, and send nothing.")
+    var dryRun = false
+
+    @Option(
+        help: .init(
+            "Name the device (default: its column, or the file's name), or select one of several.",
+            valueName: "device-id"))
+    var device: String?
+
+    @Option(
+        help: .init("Name the metric (default: its column or heading), or select one of several.", valueName: "metric"))
+    var type: String?
+
+    @Flag(help: "Import a file even if more than a tenth of it cannot be read.")
+    var skipBadRows = false
+
+    @Option(name: [.long, .customLong("server")], help: "URL of a node.")
+    var url = NodeClient.defaultURL
+
+    @OptionGroup(title: FileOptions.title) var file: FileOptions
+
+    /// This many bad rows never stop an import, so that a short file may have a footer.
+    private static let harmlessBadCount = 10
+
+    func validate() throws {
+        _ = try file.options(for: .importing, device: device, type: type)
+        _ = try server()
+    }
+
+    func run() async throws {
+        var options = try file.options(for: .importing, device: device, type: type)
+        let latest = SystemClock().instant.advanced(byMicroseconds: ReadingParser.futureMicrosecondsMax)
+        options.span = min(ReadingParser.earliestTime, latest)...latest
+        let zone = TimeZone.current
+        if zone.secondsFromGMT() != 0 || zone.nextDaylightSavingTimeTransition != nil {
+            options.machineZone = zone.identifier
+        }
+        var sorter = ReadingSorter()
+        let files = try HistoryFiles(paths, options) { if !dryRun { try sorter.add($0) } }
+        files.tellProblems()
+        try files.checkNotEmpty()
+        StandardOutput.put(files.understanding)
+        for (name, report) in files.reports
+        where !skipBadRows && report.bad.count > max(Self.harmlessBadCount, report.readingsCount / 9) {
+            throw Failure(
+                "\(name): more than a tenth cannot be read, so nothing was sent. Correct the file or the options, or pass --skip-bad-rows"
+            )
+        }
+        if !dryRun { try await send(sorter.finish(), of: files) }
+    }
+
+    private func server() throws -> ServerAddress {
+        if let server = ServerAddress(url) { return server }
+        throw ValidationError("--url '\(ShownText.harmless(url))' is not a URL such as \(NodeClient.defaultURL)")
+    }
+
+    private func send(_ readings: SortedReadings, of files: HistoryFiles) async throws {
+        let server = try server()
+        StandardError.bootstrapLogging(level: .info, isJSON: false)
+        let units = try await ImportedUnits.missing(of: files.entries.compactMap(\.self), at: server.base)
+        let run = SendingRun(label: "starling.import")
+        let replay = try await run.replay(readings, of: files, isImport: true, to: [server])
+        let counts = run.ledger.counts
+        if counts.buffered > 0 {
+            let cause =
+                replay.failure.map { " (\(server): \($0)). Check the node, --url and \(ClientAccess.keyVariable)" }
+                ?? ""
+            throw Failure(
+                "stopped after \(counts.sent) of \(counts.produced) readings\(cause). Run the command again to finish")
+        }
+        StandardOutput.put(
+            ShownText(
+                trustedText: ProgressLine.summary(ofImport: counts, skipped: files.skippedCount, seconds: run.seconds)))
+        guard counts.rejected == 0 else {
+            throw Failure(
+                "\(counts.rejected) readings were rejected by \(run.ledger.lastError ?? server.base). Then run the command again"
+            )
+        }
+        try await ImportedUnits.set(units, at: server.base)
+        StandardError.put(
+            "A device that never reports again is deleted with its history after the nodes' --delete-after (7 days by default)."
+        )
+    }
+}

@@ -1,0 +1,65 @@
+import Formats
+import NIOHTTP1
+import Telemetry
+
+/// Gives imported series the units that their files name, unless the node has a unit for them already.
+enum ImportedUnits {
+    private struct Device: Decodable {
+        struct Named: Decodable {
+            let type: String
+            let unit: String?
+        }
+
+        enum CodingKeys: String, CodingKey {
+            case id = "device_id"
+            case metrics
+        }
+
+        let id: String
+        let metrics: [Named]?
+    }
+
+    /// The units that the node lacks. Warns of those that differ from the node's.
+    static func missing(of entries: [SeriesCatalog.Entry], at url: String) async throws -> [Series: String] {
+        var units = Dictionary(entries.compactMap { entry in entry.unit.map { (entry.series, $0) } }) { first, _ in
+            first
+        }
+        guard !units.isEmpty, case (200, let body) = try await NodeClient.get("/names", from: url) else { return units }
+        var differing: [String] = []
+        for device in try NodeClient.decode([Device].self, body, from: url) {
+            for metric in device.metrics ?? [] {
+                let series = Series(device: DeviceID(unchecked: device.id), metric: Metric(unchecked: metric.type))
+                guard let known = metric.unit, let unit = units.removeValue(forKey: series), unit != known else {
+                    continue
+                }
+                differing.append("\(device.id) \(metric.type) (\(known), not \(unit))")
+            }
+        }
+        if !differing.isEmpty {
+            StandardError.put("The node keeps its units, and values are not converted: \(differing.abridged)")
+        }
+        return units
+    }
+
+    /// A refusal is only a warning, because the readings are imported either way.
+    static func set(_ units: [Series: String], at url: String) async throws {
+        let bar = StepBar(steps: 1)
+        defer { bar.end() }
+        for (done, (series, unit)) in units.sorted(by: { $0.key < $1.key }).enumerated() {
+            bar.show(done, of: units.count, "setting units")
+            let path =
+                "/devices/\(ModelsRequest.encoded(series.device.text))/metrics/\(ModelsRequest.encoded(series.metric.text))"
+            let (status, body) = try await NodeClient.ask(
+                .PATCH, path, of: url, json: Array(#"{"unit":\#(JSONString.quoted(unit))}"#.utf8))
+            guard status != 200 else { continue }
+            let reason =
+                switch status {
+                case 403: "that needs a key with the scope operate"
+                case 404, 405: "that needs a newer node"
+                default: NodeClient.failure(status, body, from: url).description
+                }
+            bar.end()
+            return StandardError.put("The units of \(units.count - done) series were not set: \(reason)")
+        }
+    }
+}

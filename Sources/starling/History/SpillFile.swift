@@ -1,0 +1,55 @@
+import Formats
+import Foundation
+
+/// A temporary file of readings. It has no name, so the system frees its space however the process ends.
+final class SpillFile: Sendable {
+    private static let stride = MemoryLayout<HistoryReading>.stride
+    /// `/tmp` is in memory on many systems, and `/var/tmp` is not.
+    private static let folder =
+        ProcessInfo.processInfo.environment.nonEmpty("TMPDIR") ?? (access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp")
+
+    private let descriptor: Int32
+
+    init() throws {
+        var path = Array("\(Self.folder)/starling-XXXXXX".utf8CString)
+        let descriptor = mkstemp(&path)
+        guard descriptor >= 0 else { throw Self.failure(errno) }
+        unlink(path)
+        self.descriptor = descriptor
+    }
+
+    deinit { close(descriptor) }
+
+    func write(_ readings: [HistoryReading], at index: Int) throws {
+        try readings.withUnsafeBytes { bytes in
+            try transfer(bytes.count) {
+                pwrite(descriptor, bytes.baseAddress?.advanced(by: $0), bytes.count - $0, index * Self.stride + $0)
+            }
+        }
+    }
+
+    func read(_ range: Range<Int>) throws -> [HistoryReading] {
+        try [HistoryReading](unsafeUninitializedCapacity: range.count) { buffer, count in
+            let (start, size) = (UnsafeMutableRawPointer(buffer.baseAddress), range.count * Self.stride)
+            try transfer(size) {
+                pread(descriptor, start?.advanced(by: $0), size - $0, range.lowerBound * Self.stride + $0)
+            }
+            count = range.count
+        }
+    }
+
+    private func transfer(_ size: Int, _ step: (_ done: Int) -> Int) throws {
+        var done = 0
+        while done < size {
+            let result = step(done)
+            guard result > 0 || result < 0 && errno == EINTR else { throw Self.failure(result == 0 ? EIO : errno) }
+            done += max(0, result)
+        }
+    }
+
+    private static func failure(_ code: Int32) -> Failure {
+        Failure(
+            "cannot sort the readings in \(folder): \(String(cString: strerror(code))). Set TMPDIR to a folder with "
+                + "\(stride) bytes free for each reading")
+    }
+}

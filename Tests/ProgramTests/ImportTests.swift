@@ -1,0 +1,55 @@
+import Foundation
+import Harness
+import Telemetry
+import Testing
+
+extension ProgramTests {
+    @Suite(.timeLimit(.minutes(2))) struct ImportTests {
+        /// Runs a shell command in `folder`, in which `$0` is the program.
+        private func shell(_ command: String, in folder: TemporaryFolder) throws -> ChildProcess.Result {
+            try ChildProcess.run(
+                "/bin/sh", ["-c", #"cd "$1" && \#(command)"#, try Programs.starling(), folder.file(".")])
+        }
+
+        @Test func filesAndPipesAreStoredOnceThroughARateLimit() throws {
+            let folder = try TemporaryFolder()
+            // The node takes a burst of ten seconds, which is 2,000 readings.
+            let place = try ProgramTests.place(in: folder, ["--device-rate", "200"])
+            let node = try NodeProcess.ready(at: place)
+            var expected = KeySum()
+            let rows = (0..<1100).reversed().map { row in
+                let seconds = Int64(1_700_000_000 + row * 60)
+                expected.add(device: "tank", metric: "Temp", time: seconds * 1_000_000, value: Double(row) + 0.5)
+                expected.add(device: "tank", metric: "Level", time: seconds * 1_000_000, value: 7)
+                return "\(seconds);\(row),5;7\r\n"
+            }
+            let header = "Tank 1\r\nTime;Temp (°C);Level\r\n"
+            _ = try folder.write(header + rows[..<50].joined() + "Total;1;2", to: "new.csv")
+            _ = try folder.write(header + rows[50...].joined(), to: "old.csv")
+            _ = try folder.write("Time,p\n01/02/2024 06:00,1\n", to: "open.csv")
+            let command = #""$0" import --device tank --url 127.0.0.1:\#(node.port)"#
+
+            let dry = try shell("\(command) --dry-run new.csv", in: folder)
+            #expect(dry.output.split(separator: "\n").count == 3 && dry.output.contains("Temp 1050.5 to 1099.5 °C"))
+            #expect(dry.errors.contains("new.csv, line 53"))
+            let refusals = [
+                ("\(command) new.csv open.csv", "--date-order"),
+                ("gzip < old.csv | head -c 900 | \(command) -", "ends too early"),
+                ("TZ=Europe/Berlin \(command) --date-order dmy open.csv", "--time-zone Europe/Berlin"),
+                ("\(command) --decimal point old.csv", "--skip-bad-rows"),
+            ]
+            for (line, remedy) in refusals {
+                let result = try shell(line, in: folder)
+                #expect(result.exit == .code(1) && result.errors.contains(remedy), "\(result.errors)")
+            }
+            #expect(try node.waitForLedger { $0.pending == 0 }.accepted == 0)
+
+            let result = try shell("gzip < old.csv | \(command) new.csv - && \(command) new.csv", in: folder)
+            #expect(result.exit == .code(0) && result.output.contains("imported 2200 readings"), "\(result.errors)")
+            #expect(try node.waitForLedger { $0.pending == 0 }.stored == 2200)
+            #expect(String(decoding: try node.get("/names").body, as: UTF8.self).contains(#""unit":"°C""#))
+            try ProgramTests.stop(node)
+            #expect(try Database(place.database).keys() == expected)
+        }
+    }
+}
