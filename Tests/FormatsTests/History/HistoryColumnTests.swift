@@ -58,7 +58,9 @@ import Testing
         #expect(try ReadFile(long) { $0.device = DeviceID("a") }.text == "a t=1.0; a p=2.0")
         #expect(try ReadFile(long) { $0.metric = Metric("t") }.text == "a t=1.0; b t=3.0")
         #expect(ReadFile.refusal(of: long) { $0.device = DeviceID("c") }.contains("'a', 'b'"))
-        #expect(try ReadFile(long) { $0.tagColumns = ["2"] }.text == "file t[a]=1.0; file p[a]=2.0; file t[b]=3.0")
+        #expect(
+            try ReadFile(long) { $0.tagColumns = ["2"] }.text
+                == "file t[device=a]=1.0; file p[device=a]=2.0; file t[device=b]=3.0")
         let wide = timed("time,humidity,Temperature (°C)\n@,1,2")
         #expect(try ReadFile(wide) { $0.valueColumns = ["temperature=t"] }.text == "file t=2.0°C")
         for purpose in [HistoryOptions.Purpose.importing, .replay, .training] {

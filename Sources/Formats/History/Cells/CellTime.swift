@@ -79,7 +79,9 @@ struct CellTime {
         if let number = CellNumber.plain(bytes) { return time(number.value, bytes.count, numbers) }
         if let time = Instant(iso8601: bytes) { return CellTime(microseconds: time.microseconds, zone: .applied) }
         let text = TableEncoding.text(of: bytes).narrowed
-        if let time = Instant(iso8601: text + "Z") { return CellTime(microseconds: time.microseconds) }
+        if let time = Instant(iso8601: String(text.map { $0 == "_" ? " " : $0 }) + "Z") {
+            return CellTime(microseconds: time.microseconds)
+        }
         if let number = Double(text) {
             // A spreadsheet that saves 1.79515E+12 has lost the hours and minutes.
             let isRounded = text.prefix { $0 != "E" && $0 != "e" }.count <= 7

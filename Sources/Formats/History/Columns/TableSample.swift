@@ -43,8 +43,12 @@ struct TableSample {
     private(set) var columns: [Column] = []
 
     init(_ rows: [Table.Row]) {
-        let kinds = rows.map { $0.cells.map(Kind.init) }
-        let data = Self.firstData(kinds)
+        let kinds = rows.map { row in
+            // Every row of data has digits. In other rows, words such as "No" and "On" are headings.
+            let hasDigits = row.cells.contains { $0.contains(where: \.isNumber) }
+            return row.cells.map(Kind.init).map { $0 == .number && !hasDigits ? .text : $0 }
+        }
+        let data = Self.firstData(rows, kinds)
         let found = Self.header(rows, kinds, data: data)
         let header = found.map { rows[$0] }
         var start = found.map { $0 + 1 } ?? 0
@@ -100,10 +104,24 @@ struct TableSample {
     }
 
     /// The first row with a time and a number, or else the first that comes close.
-    private static func firstData(_ kinds: [[Kind]]) -> Int? {
-        kinds.firstIndex { row in
-            row.contains(where: \.isTime) && row.count(where: \.isNumber) > (row.contains(.date) ? 0 : 1)
-        } ?? kinds.firstIndex { $0.count(where: \.isNumber) > 1 } ?? kinds.lastIndex { $0.contains(where: \.isTime) }
+    private static func firstData(_ rows: [Table.Row], _ kinds: [[Kind]]) -> Int? {
+        let found = kinds.indices.filter {
+            kinds[$0].contains(where: \.isTime)
+                && kinds[$0].count(where: \.isNumber) > (kinds[$0].contains(.date) ? 0 : 1)
+        }
+        // A title line such as `Start,2026-11-20,Interval,60` looks like data, but stands above the header.
+        let header =
+            rows.indices.first { row in
+                kinds[row].count { $0 == .text } > 1 && !kinds[row].contains(where: \.isTime)
+                    && rows[row].cells.contains { Headings.timeRank($0) > 1 }
+            } ?? 0
+        let above = found.prefix { $0 < header }
+        let areTitles =
+            above.count < found.count && above.count <= headRowsCountMax
+            && above.allSatisfy { kinds[$0].first == .text }
+        return found.dropFirst(areTitles ? above.count : 0).first ?? kinds.firstIndex {
+            $0.count(where: \.isNumber) > 1
+        } ?? kinds.lastIndex { $0.contains(where: \.isTime) }
     }
 
     private static func header(_ rows: [Table.Row], _ kinds: [[Kind]], data: Int?) -> Int? {
