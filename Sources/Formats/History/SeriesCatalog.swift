@@ -39,6 +39,8 @@ package struct SeriesCatalog: Sendable {
     }
 
     static let seriesCountMax = 1_000_000
+    static let noDevice = HistoryProblem(
+        "neither a column nor the file's name gives a device: pass --device or --device-column")
 
     private var numbers: [Name: Int] = [:]
     private var names: [Name] = []
@@ -88,8 +90,7 @@ package struct SeriesCatalog: Sendable {
         for number in kept {
             let name = names[number]
             guard let device = options.device ?? (isPlain ? name.fallback : nil) ?? name.device ?? name.fallback else {
-                throw HistoryProblem(
-                    "neither a column nor the file's name gives a device: pass --device or --device-column")
+                throw Self.noDevice
             }
             let metric = options.metric ?? (isPlain ? nil : name.metric) ?? Metric(unchecked: "value")
             entries[number] = Entry(

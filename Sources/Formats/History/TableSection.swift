@@ -140,6 +140,7 @@ struct TableSection {
                 "the device \(deviceName.cited) must be 1 to \(DeviceID.utf8CountMax) bytes without control characters")
             return nil
         }
+        guard options.device ?? device ?? fallback != nil else { throw SeriesCatalog.noDevice }
         guard series.count < SeriesCatalog.seriesCountMax else { throw SeriesCatalog.tooMany(line: row.line) }
         var numbers: [Int32] = []
         for value in roles.values {

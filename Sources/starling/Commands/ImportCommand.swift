@@ -66,7 +66,8 @@ struct ImportCommand: AsyncParsableCommand {
             options.machineZone = zone.identifier
         }
         var sorter = ReadingSorter()
-        let files = try HistoryFiles(paths, options) { if !dryRun { try sorter.add($0) } }
+        let nameless = dryRun ? DeviceID("one device (name it with --device)") : nil
+        let files = try HistoryFiles(paths, options, nameless: nameless) { if !dryRun { try sorter.add($0) } }
         files.tellProblems()
         try files.checkNotEmpty()
         StandardOutput.put(files.understanding)

@@ -10,13 +10,17 @@ struct HistoryFiles {
     /// The series by their numbers, with nil for those that are left out.
     private(set) var entries: [SeriesCatalog.Entry?] = []
 
-    init(_ paths: [String], _ options: HistoryOptions, take: ([HistoryReading]) throws -> Void) throws {
+    /// - Parameter nameless: The device of a pipe that names none.
+    init(
+        _ paths: [String], _ options: HistoryOptions, nameless: DeviceID? = nil, take: ([HistoryReading]) throws -> Void
+    ) throws {
         var catalog = SeriesCatalog()
         let bar = StepBar(steps: 1)
         defer { bar.end() }
         for path in paths {
             let file = try InputFile(path)
-            var reader = HistoryReader(options, fallback: Self.device(ofFile: path, options), catalog: catalog)
+            var reader = HistoryReader(
+                options, fallback: Self.device(ofFile: path, options) ?? nameless, catalog: catalog)
             do {
                 while let chunk = try file.next() {
                     try take(reader.read(chunk))

@@ -1,4 +1,4 @@
-package import Formats
+import Formats
 package import Telemetry
 
 /// Cuts sorted readings into NDJSON bodies of `POST /data`, each with the time at which it is due.

@@ -5,7 +5,7 @@ import starling
 
 @Suite struct ReplayTests {
     private func file(_ text: String) throws -> (rows: [HistoryReading], skipped: [HistoryProblem], skippedCount: Int) {
-        var reader = HistoryReader(HistoryOptions(for: .replay), fallback: nil)
+        var reader = HistoryReader(HistoryOptions(for: .replay), fallback: DeviceID("d"))
         let rows = try reader.read(Array(text.utf8)) + reader.finish()
         let report = reader.report
         return (rows, report.bad.named + report.gaps.named, report.bad.count + report.gaps.count)
@@ -81,7 +81,7 @@ import starling
         var generator = SeededGenerator(seed: seed)
         let alphabet = Array("0123456789-: ,.\n\r\"tTZe+".utf8) + [0, 0xFF, 0xC3]
         let bytes = (0..<400).map { _ in alphabet[generator.draw(below: alphabet.count)] }
-        var reader = HistoryReader(HistoryOptions(for: .replay), fallback: nil)
+        var reader = HistoryReader(HistoryOptions(for: .replay), fallback: DeviceID("d"))
         do {
             let rows = try reader.read(bytes) + reader.finish()
             let bad = reader.report.bad
