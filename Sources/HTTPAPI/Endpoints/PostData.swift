@@ -7,11 +7,12 @@ import Telemetry
 struct PostData: WriteFormat {
     private let parser: ReadingParser
     private let format: BodyFormat
+    let isHistory: Bool
 
     var dialect: Dialect { .starling }
 
-    init(_ headers: RequestHeaders, parser: ReadingParser) throws(Problem) {
-        guard let type = headers.contentType else {
+    init(_ request: Request, parser: ReadingParser) throws(Problem) {
+        guard let type = request.headers.contentType else {
             throw Problem(kind: .mediaType, detail: "set Content-Type to application/json or application/x-ndjson")
         }
         guard let format = MediaType.bodyFormat(type) else {
@@ -19,6 +20,8 @@ struct PostData: WriteFormat {
         }
         self.parser = parser
         self.format = format
+        // Devices may append any query to this route, so a malformed one is no error.
+        isHistory = request.target != "/data" && (try? request.query().flag("history")) == true
     }
 
     func parse(

@@ -10,6 +10,7 @@ struct PostLines: WriteFormat {
     private let acceptsPartial: Bool
 
     var dialect: Dialect { .influx }
+    var isHistory: Bool { true }
 
     init(_ query: Query, rules: TagRules) throws(Problem) {
         guard let precision = LinePrecision(name: query.text("precision") ?? "") else {

@@ -27,7 +27,7 @@ final class Intake: Sendable {
     /// - Parameter request: A post to a route that takes readings.
     func format(of request: Request) throws(Problem) -> any WriteFormat {
         switch request.dialect {
-        case .starling: return try PostData(request.headers, parser: parser)
+        case .starling: return try PostData(request, parser: parser)
         case .influx: return try PostLines(try request.query(), rules: tagRules)
         }
     }
@@ -58,7 +58,8 @@ final class Intake: Sendable {
             let detail = "nothing of the body was accepted: a device " + rejection.reason
             return finish(format.dialect.answer(.retryLater(.tooManyReadings, detail, seconds: seconds)))
         }
-        offer(parsed.batch, through: gate, on: channel.eventLoop) { refusal in
+        let batch = format.isHistory ? parsed.batch.markedAsHistory() : parsed.batch
+        offer(batch, through: gate, on: channel.eventLoop) { refusal in
             if let refusal { return finish(format.dialect.answer(Problem(refusal))) }
             finish(self.answer(to: parsed, as: format, at: gate, on: channel))
         }

@@ -5,6 +5,8 @@ import Telemetry
 /// All that distinguishes one way of posting readings from another: its parser and its answers. `Intake` does the rest.
 protocol WriteFormat: Sendable {
     var dialect: Dialect { get }
+    /// Whether old readings in the body are history rather than a late upload (docs/HISTORY.md).
+    var isHistory: Bool { get }
 
     /// The parameters are those of `ReadingParser.parse`. The batch may be empty.
     func parse(
