@@ -83,6 +83,39 @@ import Testing
         #expect(try await Self.post(node, escaped).status == .ok)
     }
 
+    @Test func eachActionShowsItsAuthorAndCanBeUndone() async throws {
+        let node = FakeNode()
+        node.change { $0.alarms = [Self.alarm("d", 1)] }
+        let path = "/alarms/\(node.now.alarms[0].id.address)"
+        for (act, field, undo) in [
+            ("acknowledge", "acknowledged", "unacknowledge"), ("shelve", "shelved", "unshelve"),
+            ("accept", "accepted", "reopen"),
+        ] {
+            let done = try await Self.post(node, "\(path)/\(act)", #"{"by":" Zoë ","note":"n"}"#).object
+            #expect(done[field] as? [String: String] == ["by": "Zoë", "at": "2026-11-22T15:04:05.000Z", "note": "n"])
+            if act == "accept" { try expectProblem(try await Self.post(node, "\(path)/unacknowledge"), .conflict) }
+            let undone = try await Self.post(node, "\(path)/\(undo)").object
+            #expect(undone[field] is NSNull && undone["state"] as? String == "open")
+        }
+        #expect(try await Self.post(node, "\(path)/unacknowledge").object["rev"] as? Int == 7)
+        let shelved = try await Self.post(node, "\(path)/shelve", #"{"until":"2026-11-23T06:00:00+01:00"}"#).object
+        #expect(shelved["shelved_until"] as? String == "2026-11-23T05:00:00.000Z")
+    }
+
+    @Test func anEpisodeOfAWholeDeviceSaysSoAndNamesItsAlarm() async throws {
+        let node = FakeNode()
+        let alarm = Self.alarm("d", 10)
+        let later = Self.alarm("d", 20).alert.episode
+        let together = AnomalyEpisode(
+            id: later.id, kind: .anomaly, series: later.series, start: later.start, peak: later.peak, end: nil,
+            score: 0.6, value: 1, reason: "r", model: ModelID(name: "device-watch", version: 1))
+        let others = [Self.alarm("d", 1, 2), Self.alarm("d", 30, kind: .silence)].map(\.alert.episode)
+        node.change { ($0.alarms, $0.anomalies) = ([alarm], [together] + others) }
+        let list = try await answer(node, .get, "/anomalies").list
+        #expect(list.map { $0["what"] as? String } == ["together", "far", "silence"])
+        #expect(list.map { $0["alarm_id"] as? String } == [alarm.id.address, nil, nil])
+    }
+
     @Test func whatCannotBeDoneSaysWhy() async throws {
         let node = FakeNode()
         node.change { $0.alarms = [Self.alarm("d", 1)] }
@@ -92,6 +125,11 @@ import Testing
             ("acknowledge", "[]"), ("shelve", #"{"for":"8d"}"#), ("shelve", #"{"for":"1"}"#),
             ("shelve", #"{"until":1}"#),
             ("unshelve", #"{"note":7}"#),
+            ("shelve", #"{"until":"soon"}"#), ("shelve", #"{"until":"2026-11-22T15:00:00Z"}"#),
+            ("shelve", #"{"until":"2026-11-30T00:00:00Z"}"#),
+            ("shelve", #"{"until":"2026-11-23T00:00:00Z","for":"1h"}"#),
+            ("acknowledge", #"{"by":"a\nb"}"#), ("unacknowledge", #"{"by":1}"#),
+            ("accept", #"{"by":"\#(String(repeating: "ä", count: 33))"}"#),
         ] {
             try expectProblem(try await Self.post(node, "\(path)/\(act)", body), .badRequest)
         }

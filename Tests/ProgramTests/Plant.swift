@@ -13,11 +13,13 @@ final class Plant {
         let devices, times: Int
         let value: Double
         let usual: [Range]
+        let usualNow: Range?
+        let members: [String]?
     }
 
     struct Episode: Decodable {
         let kind, deviceId, start, reason, model: String
-        let end: String?
+        let end, alarmId: String?
     }
 
     static let (minute, hour, day) = (60, 3_600, 86_400)

@@ -60,6 +60,7 @@ extension ProgramTests {
             }
             try plant.wait("the group") { try plant.alarms(of: "tank-5").contains { $0.devices == 6 } }
             let group = try #require(try plant.alarms().first { $0.cause == "fleet" })
+            #expect(group.members == tanks)
             #expect(try plant.ask("POST", "/alarms/\(group.id)/accept") == 200)
             for tank in tanks { try plant.upload(tank, -300..<0, every: 300) { _ in 24 } }
             #expect(try plant.node.get("/latest?result=anomaly").text.contains("tank") == false)

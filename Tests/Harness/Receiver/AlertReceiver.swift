@@ -1,5 +1,5 @@
 import Foundation
-import NIOCore
+package import NIOCore
 import NIOHTTP1
 import NIOPosix
 import Synchronization
@@ -36,11 +36,15 @@ package final class AlertReceiver: Sendable {
     private let channel: any Channel
     package let port: Int
 
-    package init(_ script: [Behaviour] = []) async throws {
+    package convenience init(_ script: [Behaviour] = []) async throws { try await self.init(script) { _ in } }
+
+    /// - Parameter prepare: adds handlers in front of HTTP to each connection, such as one for TLS.
+    package init(_ script: [Behaviour], prepare: @escaping @Sendable (any Channel) throws -> Void) async throws {
         let shared = Shared(script)
         let channel = try await ServerBootstrap(group: .singletonMultiThreadedEventLoopGroup)
             .childChannelInitializer { channel in
                 channel.eventLoop.makeCompletedFuture {
+                    try prepare(channel)
                     try channel.pipeline.syncOperations.configureHTTPServerPipeline()
                     try channel.pipeline.syncOperations.addHandler(Handler(shared))
                 }

@@ -12,6 +12,7 @@ extension ConformanceCase {
         .init("the alarms that may be current, and those of a time, are told", alarmsChosen),
         .init("limits are set, replaced and removed, and stand in the audit", limits),
         .init("shelving is for a device, until it is lifted", shelvings),
+        .init("actions keep their authors and are undone", authors),
         .init("a deleted device's alarms do not come back, and new ones may", alarmsAfterDeletion),
         .init(stores: "of two people who acknowledge at once one is the first", actsAtOnce),
     ]
@@ -195,6 +196,35 @@ extension ConformanceCase {
         _ = try await store.act(AlarmAct(.unshelve, by: "a", at: Make.time(30)), on: alerts[0].id)
         #expect(try await store.shelvings(at: Make.time(30), limit: 9).map(\.device.text) == ["e"])
         #expect(try await all(store).filter { $0.isShelved(at: Make.time(30)) }.count == 2)
+    }
+
+    private static func authors(_ store: any Store) async throws {
+        let (first, second) = (alert("d", 10), alert("d", 30))
+        for one in [first, second] { try await record(store, one) }
+        let remark = Alarm.Remark(by: "Zoë (shift)", at: Make.time(20), note: "new bearing")
+        func act(_ kind: AlarmAct.Kind, _ alert: Alert) async throws {
+            _ = try await store.act(AlarmAct(kind, by: remark.by, at: remark.at, note: remark.note), on: alert.id)
+        }
+        try await act(.shelve(until: Make.time(99)), first)
+        let rows = try await store.alarms(AlarmQuery(limit: 9))
+        #expect(rows.map(\.shelved) == [nil, remark])
+        let shelvings = try await store.shelvings(at: Make.time(40), limit: 9)
+        #expect(Alarm.listed([rows[0]], shelvings).map(\.shelved) == [remark])
+        try await act(.unshelve, second)
+        #expect(try await all(store).map(\.shelved) == [nil, nil])
+        try await act(.accept, first)
+        try await act(.acknowledge, second)
+        var query = AlarmQuery(limit: 9)
+        for (since, expected) in [(remark.at, [first.id]), (Make.time(21), [])] {
+            query.acceptedSince = since
+            #expect(try await store.alarms(query).map(\.id) == expected)
+        }
+        try await act(.unacknowledge, second)
+        #expect(try await all(store).filter { $0.acknowledgement != nil }.map(\.id) == [first.id])
+        #expect(
+            try await store.audit(limit: 9).map(\.decision) == [
+                .unacknowledge, .acknowledge, .accept, .unshelve, .shelve,
+            ])
     }
 
     private static func alarmsAfterDeletion(_ store: any Store) async throws {

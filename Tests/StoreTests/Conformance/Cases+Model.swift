@@ -122,11 +122,13 @@ extension ConformanceCase {
         for version in 2...4 as ClosedRange<UInt32> { _ = try await store.add(row("m", version)) }
         _ = try await store.give(.active, to: 2, of: metric)
         _ = try await store.give(.active, to: 4, of: metric)
+        #expect(try await store.rollbackTargets() == [metric: 2])
         #expect(try await store.rollBack(metric) == 2, "3 was never active")
         #expect(
             try await roles(store)
                 == [1: .active, 2: .none, 3: .none, 4: .none].merging([1: .none, 2: .active]) { $1 })
         #expect(try await store.rollBack(metric) == 1)
+        #expect(try await store.rollbackTargets().isEmpty)
         #expect(try await store.rollBack(metric) == nil)
         #expect(try await roles(store)[1] == .active)
         // A rollback skips abandoned versions, and goes to a higher version if that one was active before.
@@ -134,6 +136,7 @@ extension ConformanceCase {
         #expect(try await store.rollBack(metric) == 1, "2 and 4 were left")
         _ = try await store.give(.active, to: 4, of: metric)
         _ = try await store.give(.active, to: 2, of: metric)
+        #expect(try await store.rollbackTargets() == [metric: 4])
         #expect(try await store.rollBack(metric) == 4)
     }
 

@@ -10,6 +10,8 @@ extension ConformanceCase {
         .init("a row that only moved is no sign of life", moved),
         .init("at most so many devices are hidden, each told in the audit", hideLimited),
         .init("a device that is restored counts as heard", restored),
+        .init("a kept device is not pruned until it is released or has reported", keptFromPruner),
+        .init("the states of many series are read at once", statesOfSeries),
     ]
 
     /// Makes devices report at strictly increasing times and returns those times.
@@ -60,6 +62,37 @@ extension ConformanceCase {
             let some = try await store.silentDevices(heardThrough: .distantFuture, isHidden: isHidden, limit: 3)
             #expect(some.map(\.device) == (isHidden ? names(0..<2) : names(2..<5)))
         }
+    }
+
+    private static func keptFromPruner(_ store: any Store) async throws {
+        let times = try await heard(4, store)
+        let token = try await store.elect("n0")
+        let due = try await store.silentDevices(heardThrough: .distantFuture, limit: 9)
+        #expect(
+            try await store.setKept(true, names((0..<250).map { $0 == 3 ? 2 : $0 }.reversed()), by: "anna")
+                == names(0..<3))
+        #expect(try await store.keptDevices(limit: 2) == names(0..<2))
+        #expect(try await store.audit(limit: 9).map(\.decision) == [.keep, .keep, .keep])
+        #expect(try await store.census(after: times[3], old: .distantPast) == Census(fellSilent: 4))
+        #expect(try await store.silentDevices(heardThrough: .distantFuture, limit: 1).map(\.device) == names([3]))
+        #expect(try await store.hide(heardThrough: .distantFuture, limit: 9, reason: "r", token) == names([3]))
+        #expect(try await store.delete(due, reason: "r", token).map(\.device) == names([3]), "also in mid-run")
+        try await store.flush(latest: [
+            Make.latest(Make.series("d0"), 1), Make.latest(Make.series("d2"), 1, isHeard: false),
+        ])
+        #expect(try await store.setKept(false, names(0..<2), by: "ben") == names([1]))
+        #expect(try await store.audit(limit: 1).map(\.reason) == ["ben: left to the pruner again"])
+        #expect(try await store.keptDevices(limit: 9) == names([2]))
+        #expect(try await store.silentDevices(heardThrough: .distantFuture, limit: 9).map(\.device) == names([1, 0]))
+    }
+
+    private static func statesOfSeries(_ store: any Store) async throws {
+        let all = (0..<150).map { Make.series("d\($0 / 2)", "m\($0 % 2)") }
+        try await store.append(all.map { Make.reading($0, 0) })
+        try await store.flush(latest: all.enumerated().map { Make.latest($1, 0, state: [UInt8($0)]) })
+        let found = try await store.states(of: all.dropFirst() + [Make.series("unknown"), all[1]])
+        #expect(found.count == 149)
+        for index in 1..<150 { #expect(found[all[index]] == [UInt8(index)]) }
     }
 
     private static func byRhythm(_ store: any Store) async throws {

@@ -1,7 +1,9 @@
+import AsyncHTTPClient
 import Core
 import Foundation
 import Harness
 import NIOCore
+import NIOSSL
 import Node
 import Platform
 import Telemetry
@@ -114,15 +116,31 @@ import Testing
 
     /// An HTTPS receiver without a trusted certificate gets no request.
     @Test func certificatesAreChecked() async throws {
-        // A receiver without TLS is the simplest server that has no trusted certificate.
-        let receiver = try await AlertReceiver()
+        let authority = try TestAuthority()
+        let identity = try authority.issue(for: "IP:127.0.0.1")
+        let context = try NIOSSLContext(
+            configuration: .makeServerConfiguration(
+                certificateChain: NIOSSLCertificate.fromPEMFile(identity.certificate).map { .certificate($0) },
+                privateKey: .privateKey(NIOSSLPrivateKey(file: identity.key, format: .pem))))
+        var trusting = TLSConfiguration.makeClientConfiguration()
+        trusting.trustRoots = .certificates(try NIOSSLCertificate.fromPEMFile(authority.certificate))
+        withExtendedLifetime(authority) {}
+        let receiver = try await AlertReceiver([]) {
+            try $0.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
+        }
         let url = try #require(WebhookURL("https://127.0.0.1:\(receiver.port)/"))
         let poster = WebhookPoster([url], secret: nil, version: "9")
         guard case .unanswered = await poster.post(Self.delivery(url.target), at: Self.time) else {
             Issue.record("an unknown server was trusted")
-            return
+            return await poster.close()
         }
         #expect(receiver.requests.isEmpty)
+        // A client that trusts the authority gets through, so only the verification stopped the poster.
+        let client = HTTPClient(configuration: .init(tlsConfiguration: trusting))
+        _ = try? await client.execute(
+            HTTPClientRequest(url: "https://127.0.0.1:\(receiver.port)/"), timeout: .seconds(30))
+        try await client.shutdown()
+        #expect(receiver.requests.count == 1)
         await poster.close()
         await receiver.close()
     }
