@@ -22,10 +22,10 @@ extension DetectorState {
     /// A new series learns from its anomalies too, so its range is cut down to the bulk of its readings.
     private var youngRange: ClosedRange<Double>? {
         guard residual.isWarm, !counter.isLikely else { return nil }
-        let (mean, error) =
-            watch.count < SeriesWatch.startCount
-            ? (residual.slowLevel, Double(residual.slowDeviation)) : (watch.slowLevel, watch.slowDeviation)
-        guard let range = band(from: mean, to: mean, margin: Self.bandErrors * error) else { return nil }
+        // The residual knows the last few hundred readings, the watch one in five minutes since the start.
+        let means = [residual.slowLevel, watch.count > 1 ? watch.slowLevel : residual.slowLevel].sorted()
+        let error = max(Double(residual.slowDeviation), watch.slowDeviation)
+        guard let range = band(from: means[0], to: means[1], margin: Self.bandErrors * error) else { return nil }
         if let alarm, range.contains(alarm.value) { return nil }
         return range
     }
@@ -44,14 +44,18 @@ extension DetectorState {
         }
         // A profile smooths a step over the hours beside it, so the band spans their middles too.
         let half = SeasonProfile.binWidth / 2
-        let values = [-half, half, 3 * half].compactMap { offset -> Double? in
+        var values: [Double] = []
+        for offset in [-half, half, 3 * half] {
             let places = SeasonProfile.places(of: start.advanced(byMicroseconds: offset))
-            return isWeekly ? forecast.week.value(at: places.week) : forecast.day.value(at: places.day)
+            if !isWeekly, let day = forecast.day.value(at: places.day) { values.append(day + forecast.dayLevel) }
+            // By Friday the daily profile predicts best, but it has forgotten the weekend.
+            if watch.hasSeen(days: 7), let week = forecast.week.value(at: places.week) {
+                values.append(week + forecast.weekLevel)
+            }
         }
         guard let low = values.min(), let high = values.max() else { return nil }
-        let level = forecast.origin + (isWeekly ? forecast.weekLevel : forecast.dayLevel)
         let margin = max(Self.bandErrors * own, Self.bandPartMin * watch.width)
-        return band(from: level + low, to: level + high, margin: margin)
+        return band(from: forecast.origin + low, to: forecast.origin + high, margin: margin)
     }
 
     private func band(from low: Double, to high: Double, margin: Double) -> ClosedRange<Double>? {

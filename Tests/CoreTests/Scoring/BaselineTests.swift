@@ -68,6 +68,10 @@ import Testing
         #expect(meanWidth(found.spans) < 1.5)
     }
 
+    @Test func aNewSeriesThatSwingsSlowlyStaysInItsBand() {
+        #expect(learn(for: 3_000, every: 1) { 5 * sin(Double($0) / 600) }.inside > 0.98)
+    }
+
     @Test func countersAndUnknownSeriesHaveNoBand() {
         #expect(learn(for: 600, every: 1) { Double($0) }.spans.isEmpty)
         #expect(learn(for: 4 * Self.day) { Double($0) }.spans.isEmpty)
