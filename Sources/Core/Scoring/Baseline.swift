@@ -18,6 +18,8 @@ package struct Baseline: Sendable {
     private static let hour: Int64 = 3_600_000_000
 
     package init(_ detector: DetectorState, clock: LocalClock) {
+        var detector = detector
+        if let start = detector.alarmSince { detector.use(clock.offset(at: start)) }
         self.detector = detector
         self.clock = clock
     }

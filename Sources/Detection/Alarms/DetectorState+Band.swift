@@ -10,6 +10,9 @@ extension DetectorState {
     /// A profile is a pattern if its error is below these multiples of the errors of the mean and of the moving level.
     private static let patternOfMean = 0.6
     private static let patternOfLevel = 1.2
+    /// A random walk can pass those two. So the profile must also beat the level clearly, or come close to the last value.
+    private static let clearOfLevel = 0.8
+    private static let closeToLast = 1.5
 
     /// The usual ranges regardless of the hour, the current set-point first. Empty before the series is scored, and for
     /// a counter, whose total has no usual value.
@@ -32,14 +35,16 @@ extension DetectorState {
 
     /// The usual range in the hour that begins at the local time `start`; nil without a daily or weekly pattern.
     package func usualRange(inHourFrom start: Instant) -> ClosedRange<Double>? {
-        let forecast = watch.forecast
+        let forecast = forecastBeforeAlarm
         guard !counter.isKnown, watch.hasSeen(days: 2), forecast.daysCount >= SeasonForecast.dayCount else {
             return nil
         }
         func error(_ predictor: SeasonForecast.Predictor) -> Double { forecast.deviations[predictor.rawValue] }
         let isWeekly = watch.hasSeen(days: 8) && error(.week) * SeasonForecast.weekHandicap < error(.day)
         let own = error(isWeekly ? .week : .day)
-        guard own < Self.patternOfMean * watch.slowDeviation, own < Self.patternOfLevel * error(.level) else {
+        guard own < Self.patternOfMean * watch.slowDeviation, own < Self.patternOfLevel * error(.level),
+            own < max(Self.clearOfLevel * error(.level), Self.closeToLast * error(.last))
+        else {
             return nil
         }
         // A profile smooths a step over the hours beside it, so the band spans their middles too.
@@ -58,9 +63,30 @@ extension DetectorState {
         return band(from: forecast.origin + low, to: forecast.origin + high, margin: margin)
     }
 
+    /// The profiles without the reading that opened the active alarm, which would distort the hour of that alarm.
+    private var forecastBeforeAlarm: SeasonForecast {
+        var forecast = watch.forecast
+        guard let alarm, alarm.start == watch.lastTime else { return forecast }
+        let places = SeasonProfile.places(of: watch.local(alarm.start))
+        let gain = SeasonProfile.gain(interval: watch.interval)
+        forecast.day.unlearn(forecast.last - forecast.dayLevel, at: places.day, gain: gain)
+        forecast.week.unlearn(forecast.last - forecast.weekLevel, at: places.week, gain: gain)
+        return forecast
+    }
+
     private func band(from low: Double, to high: Double, margin: Double) -> ClosedRange<Double>? {
         let margin = max(margin, watch.resolution.step)
         guard low - margin <= high + margin else { return nil }
         return ((low - margin)...(high + margin)).clamped(to: watch.range)
+    }
+}
+
+extension SeasonProfile {
+    /// Inverts the last call of `learn`.
+    fileprivate mutating func unlearn(_ value: Double, at place: Place, gain: Double) {
+        for (bin, weight) in [(place.first, 1 - place.part), (place.second, place.part)]
+        where weight > Self.weightMin && bin < values.count && values[bin] != Self.unknown {
+            values[bin] = Float((Double(values[bin]) - weight * gain * value) / (1 - weight * gain))
+        }
     }
 }

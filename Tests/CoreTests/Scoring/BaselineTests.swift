@@ -28,7 +28,11 @@ import Testing
         #expect(baseline.spans(from: .distantPast, to: .distantFuture).count <= 1)
         let spans = baseline.spans(from: Self.time(0), to: Self.time(length))
         #expect(spans.dropFirst().map(\.from) == spans.dropLast().map(\.to))
-        let inside = readings.count { one in spans.first { one.time < $0.to }?.values.contains(one.value) == true }
+        var rest = spans[...]
+        let inside = readings.count { one in
+            rest = rest.drop { $0.to <= one.time }
+            return rest.first?.values.contains(one.value) == true
+        }
         return (spans, Double(inside) / Double(readings.count))
     }
 
