@@ -63,6 +63,8 @@ package struct AnomalyQuery: Hashable, Sendable {
     package var metric: Metric?
     /// Selects only these series. `AlertStore.incidents` ignores it, because incidents have no series of their own.
     package var among: SeriesSelection?
+    /// Leaves out late readings and history before this time. A search for one `device` ignores it.
+    package var lateFrom = Instant.distantPast
     package var limit: Int
 
     package init(from: Instant, to: Instant, device: DeviceID? = nil, metric: Metric? = nil, limit: Int) {

@@ -183,7 +183,8 @@ actor Alerts {
             look.deliveries = try await store.pendingDeliveries(
                 to: poster.targets.map(\.id), after: node.clock.instant.advanced(byMicroseconds: -deliveriesSent),
                 limit: rows)
-            let query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
+            var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
+            query.lateFrom = node.clock.instant.advanced(byMicroseconds: -ReadingBatch.historyAge)
             let anomalies = try await anomalies(query)
             look.episodes = try await anomalies.episodes + typed(silences(query).episodes)
             look.cutAt = anomalies.isPartial ? anomalies.episodes.map(\.start).min() : nil

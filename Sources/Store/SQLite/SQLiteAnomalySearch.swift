@@ -25,7 +25,7 @@ struct SQLiteAnomalySearch: Sendable {
 
     /// Searches by the time index. The joins exclude deleted series that have not been swept yet.
     private func everywhere(_ connection: SQLiteConnection) throws(StoreError) -> [Found] {
-        let among = SQLiteSelection(query.among, from: 6)
+        let among = SQLiteSelection(query.among, from: 7)
         let select = try connection.prepare(
             """
             SELECT series.id, devices.name, series.metric, readings.time, readings.value, readings.score,
@@ -35,7 +35,7 @@ struct SQLiteAnomalySearch: Sendable {
             CROSS JOIN devices ON devices.id = series.device
             LEFT JOIN model_ids ON model_ids.id = readings.model
             WHERE readings.result = 1 AND readings.time >= ?1 AND readings.time < ?2
-                AND (?3 OR series.metric = ?4)\(among.condition)
+                AND (readings.time >= ?6 OR NOT readings.late) AND (?3 OR series.metric = ?4)\(among.condition)
             ORDER BY readings.time DESC LIMIT ?5
             """)
         try select.bind(query.from.microseconds, 1)
@@ -43,6 +43,7 @@ struct SQLiteAnomalySearch: Sendable {
         try select.bind(query.metric == nil ? 1 : 0 as Int64, 3)
         try select.bind(query.metric?.text ?? "", 4)
         try select.bind(Int64(limit), 5)
+        try select.bind(query.lateFrom.microseconds, 6)
         try among.bind(to: select)
         var found: [Found] = []
         while try select.step() {

@@ -15,6 +15,7 @@ extension ConformanceCase {
         .init("shadow scores are kept once, of known series, and go with their device", shadowScores),
         .init("a sample is drawn from all series of a metric, each with its newest readings", samples),
         .init("a family's sample holds its instances", familySamples),
+        .init("a search for anomalies can leave out history", lateAnomalies),
     ]
 
     private static func row(_ metric: String, _ version: UInt32 = 1, _ byte: UInt8 = 1, rate: Double? = nil) -> ModelRow
@@ -197,6 +198,15 @@ extension ConformanceCase {
         #expect(try await store.shadowScores(of: Metric(unchecked: "x"), version: 2, limit: 9) == [])
         _ = try await store.delete(series.device)
         #expect(try await store.shadowScores(of: metric, version: 2, limit: 9) == [score(other, now, 0.25)])
+    }
+
+    private static func lateAnomalies(_ store: any Store) async throws {
+        let verdicts = [true, false, true].map { Verdict(result: .anomaly, score: 0.75, model: .none, isLate: $0) }
+        try await store.append(Make.readings(Make.series("d"), 0..<3), verdicts: verdicts)
+        var query = AnomalyQuery(from: .distantPast, to: .distantFuture, limit: 9)
+        #expect(try await store.anomalies(query).count == 3)
+        query.lateFrom = Make.time(2)
+        #expect(try await store.anomalies(query).map(\.time) == [Make.time(2), Make.time(1)])
     }
 
     private static func familySamples(_ store: any Store) async throws {

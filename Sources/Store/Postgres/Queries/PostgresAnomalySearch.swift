@@ -41,6 +41,9 @@ struct PostgresAnomalySearch: Sendable {
             ofSeries +=
                 " AND series.id IN (SELECT series.id FROM series, devices WHERE devices.id = series.device\(among))"
         }
+        if query.device == nil, query.lateFrom > window.range.lowerBound {
+            ofSeries += " AND (one.time >= \(parameter(.time(query.lateFrom))) OR NOT one.late)"
+        }
         let chosen =
             query.device.map { Self.ofDevice(parameter(.text($0.text)), ofSeries) } ?? Self.everywhere(ofSeries)
         let rows = try link.query(
