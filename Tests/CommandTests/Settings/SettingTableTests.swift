@@ -11,7 +11,7 @@ import Testing
         "zone": "Pacific/Chatham", "text": "s", "file": "x.pem", "level": "error", "format": "text", "list": "a*,b",
         "--join": "nodes:5", "--store": "sqlite:/x.db", "--lease": "file:/x", "--webhook": "http://127.0.0.1:9/",
         "--webhook-after": "low=1m", "--cluster-key": "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=",
-        "--api-keys": "read:first,ingest:second", "--cors": "https://example.org",
+        "--api-keys": "read:first,ingest:second", "--cors": "https://example.org", "--webhook-places": "Yard,Hall 1",
     ]
 
     /// The settings that `setting` requires, and a fixed `--advertise` and `--data-dir`, whose defaults follow others.
