@@ -95,9 +95,6 @@ extension KeyEntry {
 
     static func parse(_ text: Substring) throws(Fault) -> KeyEntry {
         let known = Scope.allCases.map(\.rawValue).joined(separator: ", ")
-        guard !isCutOff(text) else {
-            throw Fault(reason: "the entry ends before its key: copy the whole line that 'starling keys new' printed")
-        }
         // Search from the end, because device names such as MAC addresses may contain colons.
         guard let colon = separator(in: text) else {
             return KeyEntry(scopes: Set(Scope.allCases), secret: try secret(text))
@@ -124,25 +121,6 @@ extension KeyEntry {
         }
         return KeyEntry(
             name: name, scopes: scopes, devices: devices, secret: try secret(text[text.index(after: colon)...]))
-    }
-
-    /// Whether the text is the beginning of an entry with scopes. Taken as a key, it would be easy to guess.
-    ///
-    /// A bare name, a name with `=` (as in Base64) and the word `admin` look like keys that users choose, and stay keys.
-    private static func isCutOff(_ text: Substring) -> Bool {
-        if let colon = text.lastIndex(of: ":") {
-            let key = text[colon...].dropFirst()
-            return key.hasPrefix("sha") && digestMark.hasPrefix(key)
-        }
-        let head = text.prefix { $0 != "@" }
-        let list = head.firstIndex(of: "=").map { head[$0...].dropFirst() } ?? head
-        let words = list.split(separator: "+", omittingEmptySubsequences: false).map { String(trimmed($0)) }
-        guard head == text else { return words == [Scope.ingest.rawValue] }
-        guard !list.isEmpty, let last = words.last, words.dropLast().allSatisfy({ Scope(rawValue: $0) != nil }) else {
-            return false
-        }
-        if last == text { return Scope(rawValue: last).map { $0 != .admin } ?? false }
-        return Scope.allCases.contains { $0.rawValue.hasPrefix(last) }
     }
 
     /// The name before the scopes, if there is one.

@@ -54,20 +54,6 @@ import Testing
         #expect(error?.description.contains(reason) == true, "\(error?.description ?? "none")")
     }
 
-    @Test(arguments: [("anna=r", "ead+operate"), ("read", "+ingest"), ("ingest", "@gh-*|shed"), ("x=a", "dmin")])
-    func aLineThatIsCutOffIsNoKey(start: String, rest: String) {
-        var texts = (0...rest.count).map { "\(start)\(rest.prefix($0))" }
-        texts += [":", ":sha", ":sha256"].map { "\(start)\(rest)\($0)" }
-        for text in texts + ["name=x read"] {
-            #expect(throws: KeyEntryError.self, "\(text)") { try KeyEntry.parseList(text) }
-        }
-    }
-
-    @Test(arguments: ["c2VjcmV0+a2V5cw==", "a2V5a2V5cw8=", "reader", "read+write", "a=b", "admin", "admin@2026", "r"])
-    func aKeyAloneKeepsAllScopes(key: String) throws {
-        #expect(try KeyEntry.parseList(key) == [KeyEntry(scopes: Set(Scope.allCases), secret: .plain(key))])
-    }
-
     @Test func noKeyIsEverPrinted() throws {
         let entries = try KeyEntry.parseList("ingest@a*:very-secret-indeed,read:very-secret-indeed")
         for entry in entries {
