@@ -89,7 +89,7 @@ struct TableSection {
         let text = roles.time.columns.map { row[$0] }.joined(separator: " ")
         let headings = (roles.time.columns + valueColumns).map { sample.columns[$0].heading }
         let hasHeading = row.cells.contains {
-            $0.utf8.first?.isDecimalDigit == false && (headings.contains($0) || Headings.timeRank($0) > 1)
+            $0.utf8.first?.isDigit == false && (headings.contains($0) || Headings.timeRank($0) > 1)
         }
         if hasHeading, row.cells.count(where: { !$0.isEmpty }) > 1,
             row.cells.allSatisfy({ [.text, .missing].contains(TableSample.Kind($0)) })
@@ -106,7 +106,7 @@ struct TableSection {
     private func isShifted(_ row: TableReader.Row) -> Bool {
         guard (width..<row.count).contains(where: { !row[$0].isEmpty }) else { return false }
         guard options.purpose != .importing, valueColumns == [1] else { return true }
-        return isCommaSeparated && !row[1].contains(UInt8(ascii: ".")) && row[2].first?.isDecimalDigit == true
+        return isCommaSeparated && !row[1].contains(UInt8(ascii: ".")) && row[2].first?.isDigit == true
     }
 
     /// - Returns: nil if the row was skipped for its names.

@@ -128,5 +128,4 @@ extension UInt8 {
     static var semicolon: UInt8 { 0x3B }
 
     var isLineBreak: Bool { self <= 0x0D && (self == 0x0A || self == 0x0D) }
-    var isDecimalDigit: Bool { self &- 0x30 < 10 }
 }

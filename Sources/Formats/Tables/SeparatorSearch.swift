@@ -69,8 +69,8 @@ enum SeparatorSearch {
         }
         // Beside another candidate, commas that all stand between digits are decimal commas.
         return !cells.dropLast().allSatisfy {
-            $0.end > $0.start && $0.end + 1 < line.endIndex && line[$0.end - 1].isDecimalDigit
-                && line[$0.end + 1].isDecimalDigit
+            $0.end > $0.start && $0.end + 1 < line.endIndex && line[$0.end - 1].isDigit
+                && line[$0.end + 1].isDigit
         }
     }
 }

@@ -31,7 +31,7 @@ struct CellNumber {
         var (digits, scale, markIndex) = (Int64(0), 1.0, -1)
         for index in start..<bytes.count {
             let byte = bytes[index]
-            if byte.isDecimalDigit {
+            if byte.isDigit {
                 digits = digits &* 10 &+ Int64(byte &- 0x30)
                 if markIndex >= 0 { scale *= 10 }
             } else {

@@ -138,7 +138,7 @@ struct TimeScanner {
             guard let given = pair() else { return nil }
             second = given
             var scale: Int64 = skip(".") || skip(",") ? 100_000 : 0
-            while !isAtEnd, text[position].isDecimalDigit {
+            while !isAtEnd, text[position].isDigit {
                 fraction += scale * Int64(text[position] - 0x30)
                 scale /= 10
                 position += 1
@@ -218,7 +218,7 @@ struct TimeScanner {
     @inline(__always)
     private mutating func number() -> (value: Int, digits: Int)? {
         var (value, end) = (0, position)
-        while end < text.count, text[end].isDecimalDigit {
+        while end < text.count, text[end].isDigit {
             value = value &* 10 &+ Int(text[end] &- 0x30)
             end &+= 1
         }
