@@ -24,8 +24,8 @@ struct NamesTests {
         #expect(DeviceID(String(repeating: "é", count: 64) + "x") == nil)
         #expect(Metric(String(repeating: "x", count: 128)) != nil)
         #expect(Metric(String(repeating: "x", count: 129)) == nil)
-        #expect(Metric(String(repeating: "😀", count: 16)) != nil)
-        #expect(Metric(String(repeating: "😀", count: 16) + "x") == nil)
+        #expect(Metric(String(repeating: "😀", count: 32)) != nil)
+        #expect(Metric(String(repeating: "😀", count: 32) + "x") == nil)
     }
 
     @Test func canonicallyEqualNamesAreTwo() {
