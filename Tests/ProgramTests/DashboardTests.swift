@@ -182,6 +182,8 @@ extension ProgramTests {
                 try await browser.open(url)
                 try await browser.wait(until: "document.querySelectorAll('article[data-device]').length === 6")
                 try await browser.wait(until: "document.getElementById('node').textContent === 'n2'")
+                // The tabs elect a holder before the stream opens, and only an open stream can be lost.
+                try await browser.wait(until: "document.getElementById('freshness').innerText === 'live'")
                 _ = try await browser.value(
                     of: """
                         window.seen = []; window.fewest = 6;
