@@ -26,9 +26,9 @@ extension Handlers {
         }
         if let cause { alarms.removeAll { $0.alert.causeName != cause.rawValue } }
         if let limit { alarms = Self.cut(alarms, to: limit, keepingNewest: states.contains(.ended)) }
-        alarms = await node.detailed(alarms)
         let now = node.receiptTime()
         if wantsCSV { return Answer(csvOf: alarms, names: names, at: now) }
+        alarms = await node.detailed(alarms)
         var json = JSONWriter(capacity: 64 + alarms.count * 400)
         json.array(alarms) { $0.write($1, at: now, names: names) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
