@@ -81,13 +81,15 @@ extension Handlers {
 extension Call {
     /// The author of an action. The key's name always stays beside `person`, which the node cannot verify.
     func author(_ person: String?) throws(Problem) -> String {
-        guard let person = person?.trimmingCharacters(in: .whitespaces), !person.isEmpty else { return caller.name }
+        guard var person else { return caller.name }
         let isPlain = !person.unicodeScalars.contains {
             $0.properties.generalCategory == .control || $0.properties.isBidiControl
         }
         guard isPlain, person.utf8.count <= KeyEntry.nameBytesMax else {
             throw JSONObject.bad("by", "must be at most \(KeyEntry.nameBytesMax) bytes without control characters")
         }
+        person = person.trimmingCharacters(in: .whitespaces)
+        if person.isEmpty { return caller.name }
         guard case .holder = caller, person != caller.name else { return person }
         return "\(person) (\(caller.name))"
     }

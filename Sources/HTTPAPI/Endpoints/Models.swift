@@ -127,10 +127,11 @@ extension Handlers {
     // MARK: Inbound
 
     /// The metric in the path. This is the only place that percent-decodes it.
-    private static func metric(of call: Call) throws(Problem) -> Metric {
+    static func metric(of call: Call) throws(Problem) -> Metric {
         let named = try call.query().metric()
-        if call.namesInQuery, let named { return named }
-        guard let text = PercentCoding.decode(call.parameter, plusIsSpace: false) else {
+        let part = call.request.route == .metricNames ? call.request.match?.metric ?? "" : call.parameter
+        if part == "-", let named { return named }
+        guard let text = PercentCoding.decode(part, plusIsSpace: false) else {
             throw .badRequest("the type in the path is not percent-encoded UTF-8")
         }
         guard let metric = Metric(text) else {

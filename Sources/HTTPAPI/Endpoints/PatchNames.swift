@@ -17,7 +17,7 @@ extension Handlers {
             change.relabelled = [device]
         } else if let labels = try patch.object("labels") {
             fields = try labels.names.map { name in
-                guard let key = LabelText.key(name) else {
+                guard LabelKey(name) != nil, let key = LabelText.key(name) else {
                     throw JSONObject.bad("labels", "must each have \(LabelText.keyRule)")
                 }
                 return (name, .label(key))
@@ -32,7 +32,7 @@ extension Handlers {
     }
 
     func patchMetric(_ call: Call) async throws -> Answer {
-        let (device, metric) = (try Self.device(of: call), try Self.metricOfDevice(in: call))
+        let (device, metric) = (try Self.device(of: call), try Self.metric(of: call))
         let patch = try await patch(
             call, members: ["name", "unit"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
         let values = try Self.values(of: [("name", .metricName(metric)), ("unit", .unit(metric))], in: patch)
@@ -70,21 +70,10 @@ extension Handlers {
     {
         var values: [NameField: String] = [:]
         for (name, field) in fields {
-            guard let text = patch.isRemoval(name) ? "" : try patch.text(name)?.withoutOuterBlanks else { continue }
+            guard let text = patch.isRemoval(name) ? "" : try patch.text(name) else { continue }
             if let fault = field.fault(of: text) { throw JSONObject.bad(name, fault) }
-            values[field] = text
+            values[field] = text.withoutOuterBlanks
         }
         return values
-    }
-
-    /// The metric in the path, or in the query if the path has `-` (see `Call.namesInQuery`).
-    private static func metricOfDevice(in call: Call) throws(Problem) -> Metric {
-        let part = call.request.match?.metric ?? ""
-        if part == "-", let named = try call.query().metric() { return named }
-        guard let text = PercentCoding.decode(part, plusIsSpace: false), let metric = Metric(text) else {
-            throw .badRequest(
-                "a type must be 1 to \(Metric.utf8CountMax) bytes of percent-encoded UTF-8 without control characters")
-        }
-        return metric
     }
 }

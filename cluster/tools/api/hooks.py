@@ -28,7 +28,7 @@ def strings(value: object) -> Iterator[str]:
     if isinstance(value, str):
         yield value
     elif isinstance(value, dict):
-        for item in value.values():
+        for item in [*value, *value.values()]:
             yield from strings(item)
     elif isinstance(value, list):
         for item in value:
@@ -81,11 +81,23 @@ def in_time(message: object) -> None:
             message["timestamp"] = rfc3339(now)
 
 
+def end_soon(shelving: object) -> None:
+    """Moves a shelving's `until` into the next week, and drops the `for` that it excludes."""
+    if isinstance(shelving, dict) and shelving.get("until") is not None:
+        shelving["until"] = rfc3339(int(time.time()) + UNITS["d"])
+        shelving.pop("for", None)
+
+
 @schemathesis.hook
 def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any], kwargs: dict[str, Any]) -> None:
     if case.operation.path in LINE_PATHS and is_good(case):
         # The schema describes lines as any string, so send the string as a field of a valid line.
         case.body = f"temperature,device=device-00 value=20,note={json.dumps(str(case.body))}"
+    if case.operation.label == "POST /names" and is_good(case):
+        # The schema describes a sheet as any string, so substitute a valid one.
+        case.body = "device_id,name\ndevice-00,Milk tank\n"
+    if case.operation.path == "/alarms/{id}/shelve" and is_good(case):
+        end_soon(case.body)
     if case.operation.path != "/data" or not is_good(case):
         return
     if case.media_type == "application/x-ndjson":
