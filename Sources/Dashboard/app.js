@@ -16,12 +16,7 @@ import { wellBeing } from "./parts/format.js";
 import { Freshness } from "./parts/freshness.js";
 import { offerSignOut } from "./parts/sign-out.js";
 import { currentTheme, nextTheme, onThemeChange } from "./parts/theme.js";
-import { AnomaliesPage } from "./pages/anomalies.js";
-import { ClusterPage } from "./pages/cluster.js";
-import { DevicePage } from "./pages/device.js";
-import { ModelsPage } from "./pages/models.js";
-import { NamesPage } from "./pages/names.js";
-import { OverviewPage } from "./pages/overview.js";
+import { loadOtherPages, pageNamed } from "./pages/routes.js";
 
 /** Render interval. The stream sends at most four updates a second for each series. */
 const SHOW_EVERY_MILLISECONDS = 250;
@@ -61,6 +56,7 @@ const feed = new Feed({
     history.makeRoomBeside((id) => fleet.get(id) !== undefined);
     if (!site.isKnown) {
       site.isKnown = true;
+      loadOtherPages();
       for (const device of fleet.devices) for (const row of device.metrics.values()) changed(device, row);
     }
     isChanged = true;
@@ -96,16 +92,7 @@ const site = {
 
 // Routing
 
-/** @type {[string, new (site: Site, query: URLSearchParams, id: string) => Page][]} */
-const routes = [
-  ["", OverviewPage],
-  ["device", DevicePage],
-  ["anomalies", AnomaliesPage],
-  ["names", NamesPage],
-  ["cluster", ClusterPage],
-  ["models", ModelsPage],
-];
-const pages = new Map(routes);
+let visits = 0;
 
 /** @param {string} text */
 function decoded(text) {
@@ -116,18 +103,21 @@ function decoded(text) {
   }
 }
 
-function go() {
+async function go() {
+  const visit = ++visits;
   const [path, query = ""] = location.hash.replace(/^#\/?/, "").split("?");
-  const [name, ...rest] = path.split("/");
-  const Page = pages.get(name) ?? OverviewPage;
-  const id = decoded(rest.join("/"));
-  if (Page === DevicePage) history.makeRoom(id);
-  const next = new Page(site, new URLSearchParams(query), id);
+  const [asked, ...rest] = path.split("/");
   page?.dispose();
-  page = next;
+  page = null;
+  byId("page").replaceChildren();
+  const { name, Page } = await pageNamed(asked);
+  if (visit !== visits) return;
+  const id = decoded(rest.join("/"));
+  if (name === "device") history.makeRoom(id);
+  page = new Page(site, new URLSearchParams(query), id);
   byId("page").replaceChildren(page.element);
   for (const link of document.querySelectorAll(".nav a")) {
-    if (link.getAttribute("href") === `#/${pages.has(name) ? name : ""}`) link.setAttribute("aria-current", "page");
+    if (link.getAttribute("href") === `#/${name}`) link.setAttribute("aria-current", "page");
     else link.removeAttribute("aria-current");
   }
   page.show();
@@ -139,8 +129,8 @@ find(document, ".skip").addEventListener("click", (event) => {
   event.preventDefault();
   byId("page").focus();
 });
-addEventListener("hashchange", () => {
-  go();
+addEventListener("hashchange", async () => {
+  await go();
   scrollTo(0, 0);
   byId("page").focus({ preventScroll: true });
 });
@@ -177,7 +167,7 @@ function showTheme() {
 byId("theme").addEventListener("click", nextTheme);
 onThemeChange(() => {
   showTheme();
-  page?.redraw();
+  page?.redraw?.();
 });
 showTheme();
 

@@ -40,8 +40,8 @@ package struct DashboardFiles: Sendable {
 
     /// The placeholder for the version in `index.html`.
     private static let versionMark = "__VERSION__"
-    /// The placeholder for the preload links, which let the browser fetch all modules in parallel instead of
-    /// discovering them import by import.
+    /// The placeholder for the preload links, which let the browser fetch the first page's modules in parallel
+    /// instead of discovering them import by import.
     private static let modulesMark = "  <!-- modules -->\n"
     private static let chartFileNames = ["chart.min.js", "Chart.min.js", "chart.js", "Chart.js"]
     private static let types = [
@@ -84,15 +84,25 @@ package struct DashboardFiles: Sendable {
             assets[entry.key] = Self.types[ending].map { File(type: $0, bytes: entry.value) }
         }
         let text = String(decoding: page, as: UTF8.self)
-            .replacing(Self.modulesMark, with: Self.preloads(of: contents.keys.sorted()))
+            .replacing(Self.modulesMark, with: Self.preloads(of: contents))
             .replacing(Self.versionMark, with: version)
         index = File(type: MediaType.html, bytes: Array(text.utf8))
         openAPI = File(type: MediaType.json, bytes: try Self.read(Self.resources + "/openapi.json"))
     }
 
-    private static func preloads(of paths: [String]) -> String {
-        paths.lazy.filter { $0.hasSuffix(".js") && $0 != "chart.js" }
-            .map { "  <link rel=\"modulepreload\" href=\"/assets/\(versionMark)/\($0)\">\n" }.joined()
+    /// Links to the modules that `app.js` imports statically, directly or through others.
+    private static func preloads(of contents: [String: [UInt8]]) -> String {
+        var found: Set<String> = []
+        var waiting = ["app.js"]
+        while let path = waiting.popLast() {
+            guard let bytes = contents[path], found.insert(path).inserted else { continue }
+            for line in bytes.split(separator: UInt8(ascii: "\n")) where line.starts(with: "import ".utf8) {
+                guard let quoted = line.split(separator: UInt8(ascii: "\"")).dropFirst().first else { continue }
+                let url = URL(string: String(decoding: quoted, as: UTF8.self), relativeTo: URL(filePath: "/" + path))
+                if let url { waiting.append(String(url.absoluteURL.path.dropFirst())) }
+            }
+        }
+        return found.sorted().map { "  <link rel=\"modulepreload\" href=\"/assets/\(versionMark)/\($0)\">\n" }.joined()
     }
 
     private static var resources: String { Bundle.module.resourcePath ?? Bundle.module.bundlePath }

@@ -65,6 +65,7 @@ struct DashboardAlarmsTests {
 
     private func inAFlood(_ browser: Browser) async throws {
         try await browser.click("[data-alarms=low]", saying: "299 low")
+        try await browser.wait(until: Browser.element("[data-alarms=low][aria-pressed=true]"))
         try await browser.click("button", saying: "Mark 6 shown as seen")
         try await browser.wait(until: Browser.element("button", saying: "Undo for 6"))
         let seen = node.now.alarms.filter { $0.acknowledgement != nil }.map(\.alert.episode.series.device.text)

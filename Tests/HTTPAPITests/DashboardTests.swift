@@ -161,9 +161,8 @@ import Testing
             let painted = try await browser.value(
                 of: """
                     (() => {
-                        const canvas = \(graph).querySelector('canvas');
-                        const pixels = canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data;
-                        return pixels.some(byte => byte !== 0);
+                        const line = \(graph).querySelector('path');
+                        return line.getBoundingClientRect().width > 50 && getComputedStyle(line).stroke !== 'none';
                     })()
                     """)
             #expect(painted as? Bool == true)

@@ -26,12 +26,17 @@ import Testing
     @Test func everyFileThePageNamesIsThereForEver() async throws {
         let page = try await answer(FakeNode(), .get, "/").text
         let names = page.matches(of: /\/assets\/[0-9a-f]+\/[a-z0-9_.\/-]+/).map { String($0.output) }
-        // The page also lists its modules, so that they load in parallel.
         let folder = #filePath.components(separatedBy: "/Tests/")[0] + "/Sources/Dashboard"
         let files = try #require(FileManager.default.enumerator(atPath: folder)).compactMap { $0 as? String }
-        let wanted = Set(files.filter { $0.contains(".") && $0 != "index.html" } + ["chart.js"])
-        #expect(Set(names.map { $0.split(separator: "/").dropFirst(2).joined(separator: "/") }) == wanted)
-        for name in names where !name.hasSuffix("/chart.js") {
+        let assets = String(try #require(page.firstMatch(of: /\/assets\/[0-9a-f]+\//)).output)
+        let all = Set(files.filter { $0.contains(".") && $0 != "index.html" }.map { assets + $0 })
+        let modules = all.filter { $0.hasSuffix(".js") }
+        // The page lists the modules that it needs at once, so that they load in parallel, and no others.
+        let first = try await Self.modules(in: assets, following: /(?:from|import) "(\.\.?\/[a-z0-9_.\/-]+)"/)
+        #expect(Set(names) == all.subtracting(modules).union(first))
+        #expect(first.contains(assets + "alarms/alarm-row.js") && !first.contains(assets + "pages/device.js"))
+        #expect(try await Self.modules(in: assets, following: /"(\.\.?\/[a-z0-9_.\/-]+\.js)"/) == modules)
+        for name in all {
             let response = try await answer(FakeNode(), .get, name)
             #expect(response.status == .ok, "\(name)")
             #expect(response.headers[.cacheControl] == "public, max-age=31536000, immutable")
@@ -42,24 +47,25 @@ import Testing
         }
     }
 
-    @Test func modulesNameOnlyFilesThatAreThere() async throws {
-        let page = try await answer(FakeNode(), .get, "/").text
-        let folder = try #require(page.firstMatch(of: /\/assets\/[0-9a-f]+\//)).output
+    /// The modules that can be reached from `app.js`. Each must be served.
+    private static func modules(in folder: String, following link: Regex<(Substring, Substring)>) async throws -> Set<
+        String
+    > {
         var wanted = ["app.js"]
         var seen: Set<String> = []
         while let name = wanted.popLast() {
-            guard seen.insert(name).inserted else { continue }
+            guard name != "chart.js", seen.insert(folder + name).inserted else { continue }
             let response = try await answer(FakeNode(), .get, folder + name)
             #expect(response.status == .ok, "\(name)")
             #expect(response.headers[.contentType] == "text/javascript; charset=utf-8")
             #expect(!response.text.contains("innerHTML"), "\(name) makes markup of text")
             let module = try #require(URL(string: "http://node/" + name))
-            for match in response.text.matches(of: /(?:from|import) "(\.\.?\/[a-z0-9_.\/-]+)"/) {
+            for match in response.text.matches(of: link) {
                 let path = try #require(URL(string: String(match.output.1), relativeTo: module)).path
                 wanted.append(String(path.dropFirst()))
             }
         }
-        #expect(seen.count >= 5)
+        return seen
     }
 
     @Test func filesOfAnotherVersionAreNotKeptForEver() async throws {

@@ -1,18 +1,15 @@
 // The card of one device. Each metric has its own line and scale beside its name, so colour is free to mean an alarm.
 
-import { Sparkline, lineColour } from "../charts/sparkline.js";
+import { Sparkline } from "../charts/sparkline.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { arrange } from "../parts/arrange.js";
 import { clone, find, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
 import { counted, number, span, timeOfDay, withUnit } from "../parts/format.js";
-import { palette } from "../parts/theme.js";
 import { conditionOf, metricsOf, stampOf } from "./condition.js";
 
 const METRICS_MAX = 4;
-/** The size of a line in rem, as in the style sheet. */
-const LINE = { width: 7, height: 1.8 };
 
 export class Card {
   element = clone("card-template");
@@ -78,16 +75,16 @@ export class Card {
 
 class Row {
   element = clone("metric-template");
-  #line = new Sparkline(find(this.element, "canvas"));
+  #line = new Sparkline();
   #id;
   #metric;
-  #rem = 0;
 
   /** @param {string} id @param {ShownMetric} metric */
   constructor(id, metric) {
     this.#id = id;
     this.#metric = metric;
     this.element.dataset.type = metric.row.type;
+    this.#part("graph").append(this.#line.element);
   }
 
   /** @param {string} name */
@@ -112,10 +109,7 @@ class Row {
   draw(points) {
     const { row, priority } = this.#metric;
     const values = points.length > 0 ? points.map((point) => point[1]) : row.trail;
-    const { rem } = palette();
-    if (rem !== this.#rem) this.#line.resize(LINE.width * rem, LINE.height * rem);
-    this.#rem = rem;
-    const scale = this.#line.draw(values, lineColour(priority), priority !== "none", points.map((point) => point[0]));
+    const scale = this.#line.draw(values, priority, points.map((point) => point[0]));
     const length = points.length > 1 ? span(points[points.length - 1][0] - points[0][0]) : "";
     mark(this.#part("graph"), "points", values.length);
     mark(this.#part("graph"), "drawn", scale !== null);

@@ -125,10 +125,6 @@ export class DeviceCards {
     if (this.#stale.size > 0) this.#frame = requestAnimationFrame(() => this.#draw());
   }
 
-  redraw() {
-    for (const card of this.#cards.values()) if (card.isVisible) card.draw();
-  }
-
   dispose() {
     cancelAnimationFrame(this.#frame);
     this.#sight.disconnect();

@@ -1,11 +1,10 @@
 // The view for large fleets: one row for each device and each place. Only visible rows are rendered.
 
-import { Sparkline, lineColour } from "../charts/sparkline.js";
+import { Sparkline } from "../charts/sparkline.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { childrenOf, clone, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count, number, span, withUnit } from "../parts/format.js";
-import { palette } from "../parts/theme.js";
 import { VirtualList } from "../parts/virtual-list.js";
 import { conditionOf, metricsOf, stampOf } from "./condition.js";
 import { addressOf, summaryOf } from "./grouping.js";
@@ -17,9 +16,6 @@ export class DeviceList {
   /** @type {VirtualList<Device | PlaceGroup, DeviceRow>} */
   #rows;
   #now;
-  /** Current sizes and colours. Rows detect a change by the object's identity. */
-  #look = look();
-  #abort = new AbortController();
 
   /** @param {HTMLElement} area @param {Site} site @param {PlantChoice} choice */
   constructor(area, site, choice) {
@@ -30,8 +26,7 @@ export class DeviceList {
     const head = element("div.rows-head", { role: "row", "aria-rowindex": "1" }, ...heads);
     const table = element("div.table", { role: "table", "aria-label": "Devices" }, element("div", { role: "rowgroup" }, head), list);
     area.replaceChildren(table);
-    addEventListener("resize", () => (this.#look = look()), { signal: this.#abort.signal });
-    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, this.#look, choice.type)));
+    this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, choice.type)));
   }
 
   /** @param {PlaceGroup[]} groups */
@@ -49,22 +44,10 @@ export class DeviceList {
     this.#rows.refresh();
   }
 
-  redraw() {
-    this.#look = look();
-    this.#rows.refresh();
-  }
-
   dispose() {
-    this.#abort.abort();
     this.#rows.dispose();
     this.#area.replaceChildren();
   }
-}
-
-/** The canvas of a row is 7 by 1.7 rem. */
-function look() {
-  const { rem } = palette();
-  return { width: 7 * rem, height: 1.7 * rem };
 }
 
 class DeviceRow {
@@ -74,14 +57,16 @@ class DeviceRow {
   /** @type {Device | null} */
   #device = null;
   #stamp = "";
-  /** @type {ReturnType<typeof look> | null} */
-  #look = null;
   #chips = find(this.element, ".chips");
   #age = find(this.element, ".row-age");
   #state = find(this.element, ".row-state");
-  #line = new Sparkline(find(this.element, "canvas"));
+  #line = new Sparkline();
   #scale = find(this.element, ".scale");
   #more = find(this.element, ".row-more");
+
+  constructor() {
+    this.#scale.after(this.#line.element);
+  }
 
   /** @param {PlaceGroup} group */
   showPlace(group) {
@@ -94,17 +79,16 @@ class DeviceRow {
     this.link.href = addressOf(group);
   }
 
-  /** @param {Device} device @param {number} now @param {{width: number, height: number}} look @param {string} chosen */
-  show(device, now, look, chosen) {
+  /** @param {Device} device @param {number} now @param {string} chosen */
+  show(device, now, chosen) {
     say(this.#age, span(Math.max(0, now - device.time)));
     const stamp = stampOf(device, chosen);
-    if (device === this.#device && stamp === this.#stamp && look === this.#look) return;
+    if (device === this.#device && stamp === this.#stamp) return;
     if (device !== this.#device) {
       this.element.dataset.device = device.id;
       this.link.href = deviceAddress(device.id);
     }
-    if (look !== this.#look) this.#line.resize(look.width, look.height);
-    [this.#device, this.#stamp, this.#look] = [device, stamp, look];
+    [this.#device, this.#stamp] = [device, stamp];
     const { priority, word } = conditionOf(device);
     const state = word === "online" && device.isAnomalous ? "unusual" : word;
     mark(this.element, "state", state);
@@ -114,8 +98,7 @@ class DeviceRow {
     const shown = metricsOf(device, CHIPS_MAX, chosen);
     this.#showChips(device.id, shown);
     say(this.#more, device.metrics.size > shown.length ? `+${count(device.metrics.size - shown.length)}` : "");
-    const tone = shown[0]?.priority ?? "none";
-    const scale = this.#line.draw(shown[0]?.row.trail ?? [], lineColour(tone), tone !== "none");
+    const scale = this.#line.draw(shown[0]?.row.trail ?? [], shown[0]?.priority ?? "none");
     say(firstChild(this.#scale), scale ? number(scale.high) : "");
     say(lastChild(this.#scale), scale ? number(scale.low) : "");
   }

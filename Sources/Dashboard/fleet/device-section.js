@@ -113,10 +113,6 @@ export class DeviceSection {
     return (this.#view = new (kind === "cards" ? DeviceCards : DeviceList)(this.#part.fleet, this.#site, this.#choice));
   }
 
-  redraw() {
-    this.#view?.redraw();
-  }
-
   dispose() {
     this.#view?.dispose();
   }

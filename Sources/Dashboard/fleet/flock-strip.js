@@ -3,7 +3,6 @@
 import { Sparkline } from "../charts/sparkline.js";
 import { element, lastChild, mark, say } from "../parts/dom.js";
 import { count, rate } from "../parts/format.js";
-import { palette } from "../parts/theme.js";
 
 const MEMBERS_SHOWN = 12;
 
@@ -11,17 +10,13 @@ export class FlockStrip {
   element;
   #watch;
   #part;
-  #canvas;
-  #line;
+  #line = new Sparkline();
   #stop;
   #names = "";
 
   /** @param {ClusterWatch} watch */
   constructor(watch) {
     this.#watch = watch;
-    const canvas = element("canvas.rate-line", { "aria-hidden": "true" });
-    this.#canvas = canvas;
-    this.#line = new Sparkline(canvas);
     this.#part = {
       rate: element("b.fact-value", { text: "–" }),
       stored: element("b.fact-value", { text: "–" }),
@@ -32,7 +27,7 @@ export class FlockStrip {
     this.element = element(
       "section.strip",
       { "aria-label": "The flock" },
-      element("div.fact.rate", {}, element("span.fact-name", { text: "readings a second" }), this.#part.rate, canvas),
+      element("div.fact.rate", {}, element("span.fact-name", { text: "readings a second" }), this.#part.rate, this.#line.element),
       element("div.fact.stored", {}, element("span.fact-name", { text: "stored" }), this.#part.stored, this.#part.ledger),
       element("div.fact.nodes", {}, element("span.fact-name", { text: "nodes and their share" }), this.#part.members, this.#part.pruner),
     );
@@ -44,7 +39,7 @@ export class FlockStrip {
     const { view, ledger } = this.#watch;
     if (!view) return;
     say(this.#part.rate, rate(this.#watch.rate));
-    this.#draw();
+    this.#line.draw(this.#watch.trail, "none");
     say(this.#part.stored, count(ledger?.stored));
     say(this.#part.ledger, balance(ledger, view.partial));
     mark(this.#part.ledger, "bad", isLossy(ledger));
@@ -81,16 +76,6 @@ export class FlockStrip {
       const isHere = member.status === "alive" || member.status === "suspect";
       say(lastChild(this.#part.members.children[index]), isHere ? `${Math.round(member.ring_share * 100)} %` : "down");
     });
-  }
-
-  #draw() {
-    const { clientWidth, clientHeight } = this.#canvas;
-    this.#line.resize(clientWidth, clientHeight);
-    this.#line.draw(this.#watch.trail, palette().accent, false);
-  }
-
-  redraw() {
-    this.#draw();
   }
 
   dispose() {

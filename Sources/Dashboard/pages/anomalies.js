@@ -106,8 +106,6 @@ export class AnomaliesPage {
     if (performance.now() - this.#answeredAt >= (this.#isNews ? SOON_MILLISECONDS : AGAIN_MILLISECONDS)) this.#ask();
   }
 
-  redraw() {}
-
   dispose() {
     this.#tools.dispose();
     for (const stop of this.#stops) stop();

@@ -227,7 +227,6 @@ export class ClusterPage {
   }
 
   redraw() {
-    this.#strip.redraw();
     this.#draw();
   }
 

@@ -185,7 +185,6 @@ export class ModelsPage {
     if (performance.now() - this.#askedAt >= AGAIN_MILLISECONDS && !this.#isBusy) this.#ask();
   }
 
-  redraw() {}
   dispose() {}
 }
 

@@ -81,8 +81,6 @@ export class NamesPage {
   }
 
   tick() {}
-  redraw() {}
-
   dispose() {
     this.#stop();
     this.#places.dispose();

@@ -103,10 +103,6 @@ export class OverviewPage {
     this.#showSentence();
   }
 
-  redraw() {
-    this.#devices.redraw();
-  }
-
   dispose() {
     this.#attention.dispose();
     this.#devices.dispose();

@@ -27,11 +27,36 @@ extension Browser {
 
     /// Scrolls to an element, waits until it stands still and nothing covers it, and clicks its middle.
     package func click(_ selector: String, saying text: String = "") async throws {
-        _ = try await value(of: "window.clickPoint = null")
+        for _ in 0..<Self.clickTriesMax {
+            try await clickOnce(selector, saying: text)
+            // A click that leaves the page ends the script's context.
+            if (try? await value(of: "window.clickGuard?.abort(), window.clickMissed")) as? Bool != true { return }
+        }
+        throw Failure(description: "\(selector) moved away from every click")
+    }
+
+    private static let clickTriesMax = 5
+
+    /// The layout can change between aiming and clicking. This script keeps such a click from reaching the page.
+    private static let clickGuard = """
+        window.clickMissed = false;
+        window.clickGuard = new AbortController();
+        for (const name of ['mousedown', 'mouseup', 'click']) addEventListener(name, event => {
+            clickMissed ||= !event.composedPath().includes(clickTarget);
+            if (name === 'click') clickGuard.abort();
+            if (!clickMissed) return;
+            event.preventDefault();
+            event.stopImmediatePropagation();
+        }, { capture: true, signal: clickGuard.signal });
+        """
+
+    private func clickOnce(_ selector: String, saying text: String) async throws {
+        _ = try await value(of: Self.clickGuard + "window.clickPoint = null")
         try await wait(
             until: """
                 (target => {
                     if (!target) return false;
+                    window.clickTarget = target;
                     const box = target.getClientRects()[0], before = String(window.clickPoint);
                     window.clickPoint = [box.x + box.width / 2, box.y + box.height / 2];
                     if (target.contains(document.elementFromPoint(...clickPoint))) return before === String(clickPoint);

@@ -4,7 +4,7 @@ import Testing
 
 /// What a person sees and does on the charts of a device's page.
 extension Shift {
-    static let firstChart = "Chart.getChart(document.querySelector('.metric-panel canvas'))"
+    static let firstChart = "globalThis.Chart?.getChart(document.querySelector('.metric-panel canvas'))"
 
     /// Opens a device's page as a sent link does.
     func openDevice(_ address: String) async throws {

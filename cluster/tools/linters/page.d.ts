@@ -25,7 +25,8 @@ interface Page {
   show(): void;
   changed(): void;
   tick(): void;
-  redraw(): void;
+  /** Called when the colours change, for pages with a canvas. */
+  redraw?(): void;
   dispose(): void;
 }
 

@@ -1,0 +1,53 @@
+// The pages by their names in the address. Only the first page loads at the start, so that its alarms show sooner.
+
+import { element } from "../parts/dom.js";
+import { OverviewPage } from "./overview.js";
+
+/** @typedef {new (site: Site, query: URLSearchParams, id: string) => Page} PageClass */
+
+/** @type {Record<string, () => Promise<PageClass>>} */
+const OTHERS = {
+  device: async () => (await loadCharts().then(() => import("./device.js"))).DevicePage,
+  anomalies: async () => (await import("./anomalies.js")).AnomaliesPage,
+  names: async () => (await import("./names.js")).NamesPage,
+  cluster: async () => (await import("./cluster.js")).ClusterPage,
+  models: async () => (await import("./models.js")).ModelsPage,
+};
+
+/** @type {Map<string, Promise<PageClass>>} */
+const loaded = new Map();
+
+/** Resolves even if the node lacks the library, because the device's page works without charts. */
+function loadCharts() {
+  const src = new URL("../chart.js", import.meta.url).href;
+  return new Promise((done) => document.head.append(element("script", { src, on: { load: done, error: done } })));
+}
+
+/** @param {string} name an unknown one gives the first page */
+export async function pageNamed(name) {
+  if (!Object.hasOwn(OTHERS, name)) return { name: "", Page: /** @type {PageClass} */ (OverviewPage) };
+  const loading = loaded.get(name) ?? OTHERS[name]().catch(() => MissingPage);
+  loaded.set(name, loading);
+  return { name, Page: await loading };
+}
+
+/** Loads the pages before they are needed, so that they also open after the node has failed or was upgraded. */
+export async function loadOtherPages() {
+  for (const name of Object.keys(OTHERS)) await pageNamed(name);
+}
+
+/** Browsers remember a failed import, so only a reload brings the page. */
+class MissingPage {
+  title = "";
+  element = element(
+    "div.empty",
+    {},
+    element("h1.empty-title", { text: "This page did not load, because the node did not answer" }),
+    element("button.button", { type: "button", text: "Reload", on: { click: () => location.reload() } }),
+  );
+
+  show() {}
+  changed() {}
+  tick() {}
+  dispose() {}
+}
