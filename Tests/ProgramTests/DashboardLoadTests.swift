@@ -41,6 +41,8 @@ extension ProgramTests {
                 ], output: folder.file("fleet.log"))
             try await Browser.run { browser in
                 try await browser.command("Page.addScriptToEvaluateOnNewDocument", ["source": Self.watch])
+                // Chromium gives few frames to a page that it does not consider on screen.
+                try await browser.command("Emulation.setFocusEmulationEnabled", ["enabled": true])
                 try await browser.resize(1440, 900, isDark: false)
                 try await browser.open(urls[0])
                 try await browser.wait(until: "document.querySelector('.count b')?.textContent === '10,000'")
