@@ -7,7 +7,7 @@ struct DashboardLiveTests {
         try await inBrowser(FakeNode()) { browser, address in
             try await browser.command("Page.addScriptToEvaluateOnNewDocument", ["source": Self.spy])
             try await browser.open(address)
-            try await browser.wait(until: "freshness.textContent.trim() === 'live'")
+            try await browser.wait(until: "freshness.textContent.trim() === 'live' && page.firstChild")
             for script in [Self.alarms, Self.poller, Self.election, Self.longList, Self.names, Self.address] {
                 let wrong = try await browser.failedChecks(of: script)
                 #expect(wrong == [])
@@ -31,6 +31,7 @@ struct DashboardLiveTests {
             id, priority, device_id: priority, type: 't', state: 'open', what: 'far', reason: '', rev: 1, devices: 1,
             start: `2024-03-05T0${hour}:00:00Z`, end: null,
         });
+        await alarms.refresh();
         let changes = 0;
         alarms.onChange(() => changes += 1);
         routes['/alarms'] = () => Response.json([alarm('a', 'low', 1), alarm('b', 'high', 3), alarm('c', 'high', 2), null]);

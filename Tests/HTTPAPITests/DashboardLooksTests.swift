@@ -118,6 +118,8 @@ import Testing
             try await browser.resize(1440, 900, isDark: false)
             try await browser.open(address)
             try await browser.wait(until: "document.querySelectorAll('.row:not([hidden])').length > 5")
+            // The notice about the suspect node pushes the list down when it arrives.
+            try await browser.wait(until: Browser.element(".system-trouble"))
             _ = try await browser.value(of: "document.querySelector('.row-link[tabindex=\"0\"]').focus()")
             let focused = "document.activeElement.closest('.row')?.getAttribute('aria-rowindex')"
             // The first row is the header.

@@ -133,10 +133,12 @@ private struct Desk {
 
     func waitForStreams(_ count: Int) async throws {
         let deadline = Deadline(in: .seconds(30))
-        while try streams() != Double(count), !deadline.isPast {
+        var found = try streams()
+        while found != Double(count), !deadline.isPast {
             _ = try await browser.value(of: "new Promise(resolve => setTimeout(resolve, 50))")
+            found = try streams()
         }
-        #expect(try streams() == Double(count))
+        #expect(found == Double(count))
     }
 
     private func streams() throws -> Double? {

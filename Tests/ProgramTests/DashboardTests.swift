@@ -110,7 +110,7 @@ extension ProgramTests {
                 let url = "http://127.0.0.1:\(node.port)/"
                 for (page, isShown) in [
                     ("#/", "document.querySelector('.device')?.textContent === name"),
-                    ("#/device/\(path)", "document.querySelector('h1').textContent === name"),
+                    ("#/device/\(path)", "document.querySelector('h1')?.textContent === name"),
                 ] {
                     try await browser.open("about:blank")
                     try await browser.open(url + page)

@@ -48,7 +48,9 @@ export class AlarmList {
   show(list, isAsked = false) {
     this.#alarms = list;
     const wanted = list.slice(0, this.#max);
-    const isWaiting = !isAsked && (isHeld(this.element) || performance.now() - this.#actedAt < LINGER_MILLISECONDS);
+    // A poll may bring an action's result before the action's own answer does.
+    const isActing = [...this.#rows.values()].some((row) => row.isBusy);
+    const isWaiting = !isAsked && (isActing || isHeld(this.element) || performance.now() - this.#actedAt < LINGER_MILLISECONDS);
     if (!isWaiting) this.#place(wanted);
     else if (isAimedAt(this.#list) || !isHeld(this.element)) {
       // A row at the end moves none above it, so a new alarm need not wait.

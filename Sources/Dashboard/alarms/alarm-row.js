@@ -159,6 +159,10 @@ export class AlarmRow {
     await alarms.refresh();
   }
 
+  get isBusy() {
+    return this.#isBusy;
+  }
+
   /**
    * A disabled button would lose the keyboard focus, so the buttons stay enabled and ignore clicks.
    * @param {boolean} isBusy

@@ -37,17 +37,17 @@ extension ProgramTests {
             let browser = shift.browser
             try await shift.job("the devices of one place") {
                 try await shift.see("Milk tank 3", in: ".card")
-                #expect(try await browser.texts(of: ".place-head a") == ["Cellar", "Reception/Line 2"])
+                try await shift.see(exactly: ["Cellar", "Reception/Line 2"], in: ".place-head a")
                 try await shift.click("[data-layout=list]")
                 try await shift.choose("Cellar", in: "#place")
                 try await browser.reload()
                 try await shift.see("Show 1 alarm outside this filter")
                 try await shift.see("Milk tank 1", in: ".row")
-                #expect(try await browser.texts(of: ".row-link, .alarm") == ["Cellar", "Milk tank 1"])
+                try await shift.see(exactly: ["Cellar", "Milk tank 1"], in: ".row-link, .alarm")
                 _ = try await browser.value(of: "history.back()")
                 try await shift.see("Milk tank 3", in: ".row")
                 try await browser.type("LINE milk", into: "#search")
-                #expect(try await browser.texts(of: ".row[data-device] .row-link") == ["Milk tank 3"])
+                try await shift.see(exactly: ["Milk tank 3"], in: ".row[data-device] .row-link")
                 #expect(try await browser.value(of: "location.hash") as? String == "#/?layout=list&q=LINE+milk")
             }
         }
@@ -71,8 +71,9 @@ extension ProgramTests {
                     try await shift.click("\(row) button", saying: "Under repair until")
                     try await shift.browser.type("New <b>compressor</b>", into: ".repair-note")
                     #expect(try await shift.browser.audit() == [])
-                    try await shift.click("dialog button", saying: choice)
-                    try await shift.see("set by Anna", in: row)
+                    try await shift.glimpse("set by Anna", in: row) {
+                        try await shift.click("dialog button", saying: choice)
+                    }
                     try plant.onlyAlarm(of: "tank-3") { $0.state == "shelved" }
                     let hours = """
                         fetch('/alarms').then(answer => answer.json())
@@ -92,8 +93,9 @@ extension ProgramTests {
 
         private func normal(_ shift: Shift, _ plant: Plant) async throws {
             try await shift.job("this is normal") {
-                try await shift.click("\(row) button", saying: "This is normal from now on")
-                try await shift.see("Called normal by Anna", in: row)
+                try await shift.glimpse("Called normal by Anna", in: row) {
+                    try await shift.click("\(row) button", saying: "This is normal from now on")
+                }
                 try plant.upload("tank-3", 0..<3, every: 1) { _ in 24 }
                 try plant.onlyAlarm(of: "tank-3") { $0.state == "ended" }
             }

@@ -45,6 +45,7 @@ extension ProgramTests {
                 try await shift.click("button", saying: "Name, place")
                 try await shift.submit(["name": "Kühltank 一", "place": "Hall 1", "label": "line", "label-value": "<b>"])
                 try await shift.see("Kühltank 一", in: "h1")
+                try await shift.see(exactly: [], in: ".editor")
                 try await shift.click("[data-type=t] button", saying: "Name, unit")
                 try await shift.submit(["name": "Milk", "unit": "°C"])
                 try await shift.see("Milk", in: ".metric-panel h2")
@@ -67,14 +68,17 @@ extension ProgramTests {
                     ["type": "mouseWheel", "x": x, "y": y, "deltaX": 0, "deltaY": -900, "modifiers": control])
                 try await shift.waitForChart("panel.points < 500")
                 let span = try await shift.chartSpan()
-                let file = try await shift.browser.download { try await shift.click("button", saying: "Export") }
+                let file = try await shift.browser.download {
+                    try await shift.glimpse("Saved Kühltank 一", in: ".note") {
+                        try await shift.click("button", saying: "Export")
+                    }
+                }
                 let rows = file.text.split(whereSeparator: \.isNewline).dropFirst()
                 let times = rows.compactMap { Instant(rfc3339: String($0.prefix { $0 != "," }))?.microseconds }
                 #expect(times.count == rows.count && times.allSatisfy { span.contains(Int($0 / 1_000)) })
                 #expect(abs(rows.count - 2 * span.count / 600_000) <= 2)
                 #expect(rows.allSatisfy { $0.contains("Kühltank 一") && $0.contains("Hall 1") })
                 #expect(rows.count { $0.contains("Milk") && $0.contains("°C") } == rows.count / 2)
-                try await shift.see("Saved Kühltank 一", in: ".note")
             }
         }
 

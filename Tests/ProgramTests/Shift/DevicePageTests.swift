@@ -41,7 +41,10 @@ extension ProgramTests {
 
         private func theAddressKeepsRangeAndZoom(_ shift: Shift) async throws {
             try await shift.openDevice("tank-3?range=6h")
+            // The alarm's row pushes the chart down when it arrives.
+            try await shift.see("Seen", in: ".alarm-record")
             try await shift.click(".segment", saying: "7 d")
+            try await shift.waitForChart("axis.max - axis.min > 6 * 864e5")
             try await shift.drag(from: shift.chartPoint(0.7, value: 10), to: shift.chartPoint(0.8, value: 10))
             try await shift.waitForChart("axis.max - axis.min < 864e5")
             let span = try await shift.chartSpan()
@@ -74,8 +77,7 @@ extension ProgramTests {
             try await shift.see("No other events", in: ".past-events")
             #expect(try await shift.browser.texts(of: ".alarm").count == 1)
             let calm = ".metric-panel[data-anomalies='0'][data-alarm=''][data-result=normal] h2"
-            try await shift.see("speed", in: calm)
-            #expect(try await shift.browser.texts(of: calm) == ["flow", "power", "speed"])
+            try await shift.see(exactly: ["flow", "power", "speed"], in: calm)
             // Each line has its own chart and title, so no colour has to tell two metrics apart.
             let lines =
                 "Object.values(Chart.instances).map(one => one.data.datasets.filter(set => set.borderColor).length)"

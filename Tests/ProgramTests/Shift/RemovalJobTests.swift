@@ -33,8 +33,9 @@ extension ProgramTests {
                     try await shift.see("Remove 2 silent devices?")
                     try await shift.click(".removals button", saying: "Approve removal")
                     try await shift.see("deleted with its history after 4 seconds", in: "dialog")
-                    try await shift.click("dialog button", saying: "Approve removal")
-                    try await shift.see("The removal is approved.")
+                    try await shift.glimpse("The removal is approved.", in: ".note") {
+                        try await shift.click("dialog button", saying: "Approve removal")
+                    }
                 }
             }
             try wait(for: "/devices", at: node) { list in Self.devices.filter { list.contains($0) } == ["barn-2"] }

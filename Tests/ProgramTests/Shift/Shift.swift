@@ -66,6 +66,33 @@ final class Shift {
     func see(_ text: String, in selector: String = "body") async throws {
         try await browser.wait(until: Browser.element(selector, saying: text))
     }
+
+    /// Waits for a text that `action` shows only for seconds. The page watches for it, so a slow test cannot miss it.
+    func glimpse(_ text: String, in selector: String, after action: () async throws -> Void) async throws {
+        _ = try await browser.value(
+            of: """
+                window.glimpsed = false;
+                new MutationObserver((_, observer) => {
+                    window.glimpsed = Boolean(\(Browser.element(selector, saying: text)));
+                    if (glimpsed) observer.disconnect();
+                }).observe(document.body, { subtree: true, childList: true, attributes: true })
+                """)
+        try await action()
+        try await browser.wait(until: "window.glimpsed")
+    }
+
+    /// Waits until the visible elements that match `selector` have exactly these texts.
+    func see(exactly texts: [String], in selector: String, sourceLocation: SourceLocation = #_sourceLocation)
+        async throws
+    {
+        let deadline = Deadline(in: .seconds(60))
+        var shown = try await browser.texts(of: selector)
+        while shown != texts, !deadline.isPast {
+            _ = try await browser.value(of: "new Promise(resolve => setTimeout(resolve, 50))")
+            shown = try await browser.texts(of: selector)
+        }
+        #expect(shown == texts, sourceLocation: sourceLocation)
+    }
 }
 
 extension Plant {

@@ -79,8 +79,9 @@ extension ProgramTests {
                     try await shift.click(".nav a", saying: "System")
                     try await shift.click(".give-up")
                     try await shift.see("Give up node n1?", in: "dialog")
-                    try await shift.click("dialog button", saying: "Give up")
-                    try await shift.see("no longer waits", in: ".note")
+                    try await shift.glimpse("no longer waits", in: ".note") {
+                        try await shift.click("dialog button", saying: "Give up")
+                    }
                     #expect(try flock.running[0].get("/audit").text.contains(#""approve""#))
                 }
                 try flock.start([1])
