@@ -170,12 +170,19 @@ import Testing
     }
 
     @Test func aNodeThatIsAwayLeavesTheCardsAndSaysHowOldTheyAre() async throws {
-        let api = try makeAPI(fleet(count: 2), files: files(charts: HTTPSettings.defaultChartFolder))
+        let node = fleet(count: 1)
+        node.change { state in
+            state.devices.append(LatestDevice("tank", [LatestMetric("t", 24)]))
+            state.alarms = [AlarmsTests.alarm("tank", 1)]
+        }
+        let api = try makeAPI(node, files: files(charts: HTTPSettings.defaultChartFolder))
         try await Browser.run { browser in
             try await withServer(api) { port, _ in
                 try await browser.open("http://127.0.0.1:\(port)/")
                 try await browser.wait(until: "document.querySelectorAll('[data-device]').length === 3")
+                try await browser.wait(until: Browser.element(".alarm-present", saying: "now 24"))
             }
+            try await browser.wait(until: Browser.element(".alarm-present", saying: "last 24"))
             try await browser.wait(until: "/data is \\d+ s old/.test(document.getElementById('freshness').innerText)")
             #expect(try await browser.value(of: "document.querySelectorAll('[data-device]').length") as? Int == 3)
         }

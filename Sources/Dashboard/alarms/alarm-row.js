@@ -8,10 +8,9 @@ import { counted, span, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { act, newest } from "./acts.js";
 import { isActive, isGroup, isOnMetric, isUnseen, linkOf, subjectOf } from "./facts.js";
+import { NAMELESS } from "./person.js";
 import { askRepair } from "./repair-dialog.js";
 
-/** What a node without keys records if the person gave no name. */
-const NAMELESS = "anybody";
 /** @type {Record<string, string>} */
 const LABELS = {
   acknowledge: "Seen",
@@ -36,21 +35,21 @@ function actionsFor(alarm) {
   ];
 }
 
-/** @param {string} words @param {AlarmAct | null | undefined} deed */
-function told(words, deed) {
+/** @param {string} words @param {AlarmAct | null | undefined} deed @param {(time: number) => string} timeText */
+function told(words, deed, timeText) {
   if (!deed) return element("span", { text: words });
   const note = deed.note ? [": ", element("bdi", { text: deed.note })] : [];
   const by = deed.by === NAMELESS ? [] : [" by ", element("bdi", { text: deed.by }), ","];
-  return element("span", {}, words, ...by, ` ${when(Date.parse(deed.at))}`, ...note);
+  return element("span", {}, words, ...by, ` ${timeText(Date.parse(deed.at))}`, ...note);
 }
 
-/** @param {Alarm} alarm */
-export function recordOf(alarm) {
+/** @param {Alarm} alarm @param {(time: number) => string} timeText */
+export function recordOf(alarm, timeText = when) {
   const record = [];
-  if (alarm.accepted) record.push(told("Called normal", alarm.accepted));
-  else if (alarm.acknowledged) record.push(told("Seen", alarm.acknowledged));
-  if (alarm.shelved_until) record.push(told(`Under repair until ${when(Date.parse(alarm.shelved_until))}${alarm.shelved ? ", set" : ""}`, alarm.shelved));
-  if (alarm.muted) record.push(told("Muted: no notification was sent", null));
+  if (alarm.accepted) record.push(told("Called normal", alarm.accepted, timeText));
+  else if (alarm.acknowledged) record.push(told("Seen", alarm.acknowledged, timeText));
+  if (alarm.shelved_until) record.push(told(`Under repair until ${timeText(Date.parse(alarm.shelved_until))}${alarm.shelved ? ", set" : ""}`, alarm.shelved, timeText));
+  if (alarm.muted) record.push(told("Muted: no notification was sent", null, timeText));
   return record;
 }
 
@@ -145,7 +144,7 @@ export class AlarmRow {
     // The second half of a double click would hit the undo.
     if (!action || this.#isBusy || (event instanceof MouseEvent && event.detail > 1)) return;
     const { alarm } = this;
-    const details = action === "shelve" ? await askRepair(alarm) : {};
+    const details = action === "shelve" ? await askRepair(alarm, this.#context.now()) : {};
     if (!details) return;
     this.#busy = true;
     try {

@@ -69,7 +69,7 @@ export class Attention {
    */
   #present(alarm) {
     const row = this.#site.fleet.get(alarm.device_id)?.metrics.get(alarm.type);
-    return row && !row.isSilent && isOnMetric(alarm) ? `now ${withUnit(row.value, subjectOf(alarm).unit)}` : "";
+    return row && !row.isSilent && isOnMetric(alarm) ? `${this.#site.clusterWatch.failures > 0 ? "last" : "now"} ${withUnit(row.value, subjectOf(alarm).unit)}` : "";
   }
 
   /**

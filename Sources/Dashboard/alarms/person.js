@@ -3,6 +3,8 @@
 import { storage } from "../fleet/history.js";
 import { element } from "../parts/dom.js";
 
+/** What a node without keys records if the person gave no name. */
+export const NAMELESS = "anybody";
 const KEY = "starling.person";
 /** The node's limit for a name, in UTF-8. */
 const BYTES_MAX = 64;

@@ -2,6 +2,7 @@
 
 import { element } from "../parts/dom.js";
 import { fieldTime, when } from "../parts/format.js";
+import { answerOf } from "../parts/notice.js";
 import { isGroup, subjectOf } from "./facts.js";
 import { personField } from "./person.js";
 
@@ -14,10 +15,10 @@ const LENGTHS = [[1, "1 hour"], [8, "8 hours"], [24, "1 day"], [HOURS_MAX, "7 da
 
 /**
  * @param {Alarm} alarm
+ * @param {number} now by the node's clock, which judges the chosen time
  * @returns {Promise<ActDetails | null>} null if the person cancelled
  */
-export function askRepair(alarm) {
-  const now = Date.now();
+export async function askRepair(alarm, now) {
   const note = element("input.input.repair-note", { type: "text", dir: "auto", maxlength: NOTE_LENGTH_MAX, placeholder: "Note (optional)", "aria-label": "Note (optional)" });
   const until = element("input.input", { type: "datetime-local", required: true, min: fieldTime(now + 60000), max: fieldTime(now + HOURS_MAX * HOUR), value: fieldTime(now + 8 * HOUR) });
   const dialog = element("dialog.ask.repair", { "aria-labelledby": "ask-title" });
@@ -45,14 +46,7 @@ export function askRepair(alarm) {
       ),
     ),
   );
-  document.body.append(dialog);
-  dialog.showModal();
-  return new Promise((resolve) => {
-    dialog.addEventListener("close", () => {
-      dialog.remove();
-      const choice = dialog.returnValue;
-      const end = choice === "until" ? { until: new Date(until.value).toISOString() } : { for: choice };
-      resolve(choice ? { ...end, note: note.value.trim() } : null);
-    });
-  });
+  const choice = await answerOf(dialog);
+  const end = choice === "until" ? { until: new Date(until.value).toISOString() } : { for: choice };
+  return choice ? { ...end, note: note.value.trim() } : null;
 }

@@ -135,9 +135,9 @@ export class Gestures {
     const actions = {
       ArrowLeft: () => listener.pan(-PAN_SHARE),
       ArrowRight: () => listener.pan(PAN_SHARE),
-      "+": () => listener.zoom(ZOOM_STEP, 0.5),
-      "=": () => listener.zoom(ZOOM_STEP, 0.5),
-      "-": () => listener.zoom(1 / ZOOM_STEP, 0.5),
+      "+": () => listener.zoom(ZOOM_STEP, null),
+      "=": () => listener.zoom(ZOOM_STEP, null),
+      "-": () => listener.zoom(1 / ZOOM_STEP, null),
       0: () => listener.reset(),
       Escape: () => listener.reset(),
     };

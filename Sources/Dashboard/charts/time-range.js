@@ -108,8 +108,14 @@ export class TimeRange {
     this.#set(this.from + from * length, this.from + to * length, now);
   }
 
-  /** @param {number} factor @param {number} at @param {number} now */
+  /**
+   * @param {number} factor
+   * @param {number | null} at the share of the range that stays in place. Null means the middle, or the end of a range
+   * that reaches the present, where an ongoing alarm is.
+   * @param {number} now
+   */
   zoom(factor, at, now) {
+    at ??= this.following !== null || this.to >= now ? 1 : 0.5;
     const length = this.to - this.from;
     const wanted = Math.min(LONGEST, Math.max(SHORTEST, length * factor));
     const centre = this.from + at * length;

@@ -10,9 +10,14 @@ import { delayText, hasWildcard, limitText, matchesPattern } from "./limits.js";
 const DELAYS = ["0s", "1m", "5m", "10m", "30m", "1h", "4h"];
 const PRIORITIES = ["low", "medium", "high"];
 
-/** @param {HTMLInputElement} control @returns {number | null} null if the field is empty or not a number */
-function boundIn(control) {
-  const value = parseNumber(control.value);
+/**
+ * @param {HTMLInputElement} control
+ * @param {string} unit may follow the number
+ * @returns {number | null} null if the field is empty or not a number
+ */
+function boundIn(control, unit) {
+  const text = control.value.trim();
+  const value = parseNumber(/^\D/.test(unit) && text.endsWith(unit) ? text.slice(0, -unit.length) : text);
   return Number.isNaN(value) ? null : value;
 }
 
@@ -60,7 +65,7 @@ export class LimitForm {
   }
 
   get bounds() {
-    return { low: boundIn(this.#part.low), high: boundIn(this.#part.high) };
+    return { low: boundIn(this.#part.low, this.#unit), high: boundIn(this.#part.high, this.#unit) };
   }
 
   /** @param {number} value */
@@ -85,7 +90,7 @@ export class LimitForm {
     const part = this.#part;
     const { low, high } = this.bounds;
     for (const control of [part.high, part.low]) {
-      if (control.value.trim() && boundIn(control) === null) throw mistake(control, `type a number, such as ${exact(7.5)}`);
+      if (control.value.trim() && boundIn(control, this.#unit) === null) throw mistake(control, `type a number, such as ${exact(7.5)}`);
     }
     if (low === null && high === null) throw mistake(part.high, "type a value to warn above or below");
     if (low !== null && high !== null && low >= high) throw mistake(part.low, "“Warn below” must be less than “Warn above”");

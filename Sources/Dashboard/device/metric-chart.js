@@ -104,7 +104,7 @@ export class MetricChart {
     const values = points.map((point) => point.y);
     const facts = `lowest ${withUnit(Math.min(...values), unit)}, highest ${withUnit(Math.max(...values), unit)}, last ${withUnit(values.at(-1), unit)}, ${counted(anomalies, "unusual reading")}`;
     canvas.setAttribute("aria-label", `${names.metric(id, this.#type)} from ${moment(from)} to ${moment(to)}: ${values.length > 0 ? facts : "no readings"}`);
-    let note = points.length === 0 ? "No readings in this period." : "";
+    let note = points.length === 0 ? "No readings in this period." : series.marksTrouble && `Unusual readings may be unmarked: ${series.marksTrouble}.`;
     if (series.trouble) note = `${points.length > 0 ? "Readings may be missing" : "No history"}: ${series.trouble}.`;
     if (!hasCharts) note = "Charts are off: the charting library is not on this node (Debian package libjs-chart.js).";
     this.#note.hidden = note === "";

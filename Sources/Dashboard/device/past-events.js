@@ -3,6 +3,7 @@
 import * as api from "../live/api.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
+import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { explain } from "../parts/explain.js";
 import { counted, duration, when } from "../parts/format.js";
@@ -48,7 +49,7 @@ export class PastEvents {
     if (isCut) say(this.#summary, `At least ${counted(others.length, noun)} in this period; zoom in for older ones`);
     else if (this.#episodes) say(this.#summary, `${others.length > 0 ? counted(others.length, noun) : `No ${noun}s`} in this period`);
     const shown = JSON.stringify([others, names.revision, new Date().getDate()]);
-    if (shown !== this.#shown) this.#list.replaceChildren(...others.map((episode) => this.#item(episode)));
+    if (shown !== this.#shown) renew(this.#list, others.map((episode) => this.#item(episode)));
     this.#shown = shown;
   }
 

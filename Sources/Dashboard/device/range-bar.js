@@ -42,7 +42,7 @@ export class RangeBar {
     /** @param {string} text @param {string} name @param {() => void} click */
     const step = (text, name, click) => element("button.button.small", { type: "button", text, "aria-label": name, title: name, on: { click } });
     const { pan, zoom } = this.moved;
-    const steps = [step("‹", "Earlier", () => pan(-0.5)), step("›", "Later", () => pan(0.5)), step("+", "Zoom in", () => zoom(0.5, 0.5)), step("−", "Zoom out", () => zoom(2, 0.5))];
+    const steps = [step("‹", "Earlier", () => pan(-0.5)), step("›", "Later", () => pan(0.5)), step("+", "Zoom in", () => zoom(0.5, null)), step("−", "Zoom out", () => zoom(2, null))];
     this.element = element("div.range", {}, this.#presets, element("div.steps", { role: "group", "aria-label": "Move and zoom" }, ...steps), this.#period);
     this.#show();
   }

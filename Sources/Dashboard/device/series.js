@@ -1,8 +1,9 @@
 // The data behind one chart: stored and live readings, episodes and the usual range.
 
+import { alarms } from "../live/alarms.js";
 import * as api from "../live/api.js";
 import { explain } from "../parts/explain.js";
-import { isSilence, isTogether, timesOf } from "./events.js";
+import { isSilence, isTogether, metricOf, timesOf } from "./events.js";
 import { usual } from "./requests.js";
 
 const EPISODES_MAX = 1000;
@@ -20,6 +21,8 @@ export class Series {
   usual = [];
   /** Why the readings are incomplete; empty if they are not. */
   trouble = "";
+  /** Why unusual readings may lack their marks; empty if they do not. */
+  marksTrouble = "";
   isLoaded = false;
   /** @type {Episode[]} */
   #episodes = [];
@@ -57,6 +60,7 @@ export class Series {
     if (round !== this.#round) return false;
     const [found, episodes, ranges] = answers;
     if (episodes.status === "fulfilled") this.#episodes = episodes.value.filter((episode) => !isSilence(episode));
+    this.marksTrouble = episodes.status === "rejected" ? episodes.reason.message : "";
     if (ranges.status === "fulfilled") this.usual = ranges.value;
     this.trouble = found.status === "rejected" && found.reason.status !== 404 ? found.reason.message : "";
     if (found.status === "fulfilled") this.points = this.#points(found.value.map((point) => [Date.parse(point.timestamp), point.value, Number(point.result === "anomaly")]));
@@ -70,12 +74,16 @@ export class Series {
   }
 
   /**
-   * Leaves readings unmarked if the finding was about the whole device.
+   * Leaves readings unmarked if the finding was about the whole device. Only episodes tell the two apart, so while they
+   * cannot be read, a mark needs a known alarm or episode of this metric.
    * @param {HistoryPoint[]} readings
    */
   #points(readings) {
     const together = this.#episodes.filter(isTogether).map(timesOf);
-    return readings.map(([x, y, anomaly]) => ({ x, y, isAnomaly: anomaly === 1 && !together.some(([start, end]) => start <= x && x <= end) }));
+    const own = this.marksTrouble ? [...this.#episodes, ...alarms.ofDevice(this.#context.id)].filter((event) => metricOf(event) === this.#type).map(timesOf) : null;
+    /** @param {number} x @param {number[][]} spans */
+    const isIn = (x, spans) => spans.some(([start, end]) => start <= x && x <= end);
+    return readings.map(([x, y, anomaly]) => ({ x, y, isAnomaly: anomaly === 1 && !isIn(x, together) && (!own || isIn(x, own)) }));
   }
 
   /** @param {number} time */

@@ -1,7 +1,8 @@
 // A table of devices with their names, places, labels and units.
 
 import { deviceAddress } from "../parts/address.js";
-import { element } from "../parts/dom.js";
+import { renew } from "../parts/arrange.js";
+import { element, find } from "../parts/dom.js";
 import { count, isolated } from "../parts/format.js";
 
 const METRICS_SHOWN = 6;
@@ -12,6 +13,9 @@ export function namesTable(label, devices) {
   const head = element("tr", {}, ...COLUMNS.map((text) => element("th", { scope: "col", text })));
   return element("div.table-area", { tabindex: "0", role: "region", "aria-label": label }, element("table.names-table", {}, element("thead", {}, head), element("tbody", {}, ...devices.map(row))));
 }
+
+/** @param {HTMLElement} table made by `namesTable` @param {NamedDevice[]} devices */
+export const refill = (table, devices) => renew(find(table, "tbody"), devices.map(row));
 
 /** @param {NamedDevice} device */
 function row({ device_id: id, name, place, labels = {}, metrics = [] }) {

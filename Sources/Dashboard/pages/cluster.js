@@ -3,11 +3,11 @@
 import { drawRing } from "../charts/ring-picture.js";
 import { FlockStrip } from "../fleet/flock-strip.js";
 import * as api from "../live/api.js";
-import { names } from "../live/names.js";
-import { deviceAddress } from "../parts/address.js";
+import { renew } from "../parts/arrange.js";
 import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
+import { auditItem } from "../system/audit.js";
 import { GiveUp } from "../system/give-up.js";
 import { healthOf } from "../system/health.js";
 
@@ -100,7 +100,7 @@ export class ClusterPage {
   async #askRefused() {
     try {
       const rows = await api.rejected({ limit: REFUSED_SHOWN });
-      this.#part.refused.replaceChildren(...rows.map(refusedItem));
+      renew(this.#part.refused, rows.map(refusedItem));
       say(this.#part.refusedSaid, rows.length === 0 ? "None within the last day." : "");
     } catch (error) {
       say(this.#part.refusedSaid, `Not known: ${error.message}.`);
@@ -110,7 +110,7 @@ export class ClusterPage {
   async #askAudit() {
     try {
       const rows = await api.audit(AUDIT_SHOWN);
-      this.#part.audit.replaceChildren(...rows.map(decision));
+      renew(this.#part.audit, rows.map(auditItem));
       say(this.#part.auditSaid, rows.length === 0 ? "Nothing was hidden, deleted or restored yet." : "");
     } catch (error) {
       say(this.#part.auditSaid, `Not known: ${error.message}.`);
@@ -246,10 +246,4 @@ function replaceFacts(list, facts) {
     say(row.children[1], value);
     if (row.children[2]) say(row.children[2], meaning ?? "");
   });
-}
-
-/** @param {Decision} row */
-function decision(row) {
-  const device = typeof row.device_id === "string" ? element("a.where", { href: deviceAddress(row.device_id), dir: "auto", text: names.device(row.device_id) }) : null;
-  return element("li.decision", { data: { decision: row.decision } }, element("time", { datetime: row.time, text: moment(Date.parse(row.time)) }), element("b", { text: String(row.decision) }), device, element("span.decision-reason", { text: String(row.reason ?? "") }));
 }

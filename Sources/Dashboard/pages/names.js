@@ -2,8 +2,9 @@
 
 import { names } from "../live/names.js";
 import { Sheet } from "../naming/sheet.js";
-import { namesTable } from "../naming/table.js";
+import { namesTable, refill } from "../naming/table.js";
 import { setQuery } from "../parts/address.js";
+import { arrange } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { count, counted } from "../parts/format.js";
 import { PlaceSelect } from "../parts/place-select.js";
@@ -24,6 +25,7 @@ export class NamesPage {
   #part = {
     said: element("p.quiet", { role: "status" }),
     list: element("div.panel.names-list"),
+    table: namesTable("Devices", []),
     more: element("button.more", { type: "button", hidden: true, on: { click: () => this.#showMore() } }),
   };
 
@@ -54,6 +56,7 @@ export class NamesPage {
   #showMore() {
     this.#shownMax += SHOWN_STEP;
     this.show();
+    this.#part.table.querySelectorAll("a")[this.#shownMax - SHOWN_STEP]?.focus();
   }
 
   show() {
@@ -69,7 +72,9 @@ export class NamesPage {
     this.#part.more.hidden = found.length === rows.length;
     const empty = !isKnown ? "Loading…" : all.length > 0 ? "No device matches." : "No device has reported yet.";
     const text = JSON.stringify([rows, empty]);
-    if (text !== this.#shown.rows) this.#part.list.replaceChildren(rows.length > 0 ? namesTable("Devices", rows) : element("p.quiet", { text: empty }));
+    if (text === this.#shown.rows) return;
+    refill(this.#part.table, rows);
+    arrange(this.#part.list, [rows.length > 0 ? this.#part.table : element("p.quiet", { text: empty })]);
     this.#shown.rows = text;
   }
 

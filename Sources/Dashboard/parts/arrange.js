@@ -18,3 +18,19 @@ export function arrange(parent, children) {
   }
   if (focused !== focusedElement()) focused?.focus({ preventScroll: true });
 }
+
+/**
+ * Replaces the content of `parent`. A child that equals its replacement stays, and keeps the focus and selected text.
+ * @param {Element} parent
+ * @param {Element[]} children
+ */
+export function renew(parent, children) {
+  const old = new Map([...parent.children].map((child) => [child.outerHTML, child]));
+  const kept = children.map((child) => {
+    const markup = child.outerHTML;
+    const equal = old.get(markup);
+    old.delete(markup);
+    return equal ?? child;
+  });
+  arrange(parent, kept);
+}

@@ -6,7 +6,7 @@ import { names } from "../live/names.js";
 import { deviceAddress } from "./address.js";
 import { element } from "./dom.js";
 import { explain } from "./explain.js";
-import { counted, duration, minuteOf } from "./format.js";
+import { counted, dateOf, duration, minuteOf, moment } from "./format.js";
 
 const KINDS = { anomaly: "unusual", silence: "missing", fleet: "group" };
 /** A link to a short alarm shows at least this much of the chart on each side. */
@@ -18,7 +18,8 @@ export function episodeItem(entry, now) {
   const end = entry.end ? Date.parse(entry.end) : null;
   const length = end === null ? `going on for ${duration(now - start)}` : end > start ? `lasted ${duration(end - start)}` : "one reading";
   const alarm = "priority" in entry ? entry : null;
-  const record = alarm ? recordOf(alarm) : [];
+  // The line stands under the day of its start, so a time without a date means that day.
+  const record = alarm ? recordOf(alarm, (time) => (dateOf(time) === dateOf(start) ? minuteOf(time) : moment(time, start))) : [];
   return element(
     "li.episode",
     { data: { open: end === null, episode: entry.id } },

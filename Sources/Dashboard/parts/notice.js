@@ -19,27 +19,26 @@ export function tell(text, kind = "good") {
  * @param {string} word
  * @returns {Promise<boolean>} whether it was confirmed
  */
-export function confirmed(question, detail, word) {
-  return new Promise((resolve) => {
-    const dialog = element("dialog.ask", { "aria-labelledby": "ask-title" });
-    const form = element(
-      "form",
-      { method: "dialog" },
-      element("h2", { id: "ask-title", text: question }),
-      element("p", { text: detail }),
-      element(
-        "div.buttons",
-        {},
-        element("button.button", { value: "no", text: "Cancel" }),
-        element("button.button.primary", { value: "yes", text: word, autofocus: true }),
-      ),
-    );
-    dialog.append(form);
-    dialog.addEventListener("close", () => {
-      dialog.remove();
-      resolve(dialog.returnValue === "yes");
-    });
-    document.body.append(dialog);
-    dialog.showModal();
-  });
+export async function confirmed(question, detail, word) {
+  // The focus starts on Cancel, so that an Enter key that is held or bounces confirms nothing.
+  const cancel = element("button.button", { value: "no", text: "Cancel", autofocus: true });
+  const buttons = element("div.buttons", {}, cancel, element("button.button.primary", { value: "yes", text: word }));
+  const form = element("form", { method: "dialog" }, element("h2", { id: "ask-title", text: question }), element("p", { text: detail }), buttons);
+  return (await answerOf(element("dialog.ask", { "aria-labelledby": "ask-title" }, form))) === "yes";
+}
+
+/**
+ * Shows a modal dialog. Leaving the page that it belongs to, as with Back, cancels it.
+ * @param {HTMLDialogElement} dialog
+ * @returns {Promise<string>} its return value
+ */
+export async function answerOf(dialog) {
+  const cancel = () => dialog.close();
+  addEventListener("hashchange", cancel);
+  document.body.append(dialog);
+  dialog.showModal();
+  await new Promise((resolve) => dialog.addEventListener("close", resolve));
+  removeEventListener("hashchange", cancel);
+  dialog.remove();
+  return dialog.returnValue;
 }

@@ -104,7 +104,7 @@ extension ProgramTests {
             try await shift.see("type a number", in: ".editor-error")
             try await shift.submit(["high": "7,5", "low": "9"])
             try await shift.see("must be less", in: ".editor-error")
-            try await shift.submit(["low": "-0,5"])
+            try await shift.submit(["low": "-0,5 °C"])
             try await shift.see("above 7.5 °C or below -0.5 °C", in: ".limit-key")
             #expect(try limits(plant) == [Limit(devices: "tank-1", low: -0.5, high: 7.5)])
             try await shift.click(".limit-key")

@@ -129,6 +129,11 @@ extension ProgramTests {
             try await shift.see("not known", in: ".past-events")
             let offered = try await shift.browser.texts(of: ":is(.device-head, .device-alarms, .panels) button")
             #expect(offered == ["ch-287", "CSV"])
+            try await shift.openDevice("pump")
+            try await shift.see(exactly: ["flow", "power", "speed"], in: ".metric-panel[data-anomalies='0'] h2")
+            try await shift.see("may be unmarked", in: ".plot-note")
+            try await shift.openDevice("tank-3")
+            try await shift.waitForChart("panel.anomalies === '8'")
         }
     }
 }

@@ -115,7 +115,7 @@ interface Palette {
 }
 
 interface GestureListener {
-  zoom(factor: number, at: number): void;
+  zoom(factor: number, at: number | null): void;
   pan(share: number): void;
   choose(from: number, to: number): void;
   reset(): void;

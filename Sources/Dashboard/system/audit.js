@@ -1,0 +1,41 @@
+// One line of the audit log, in the words of the page's buttons and in the reader's time zone.
+
+import { NAMELESS } from "../alarms/person.js";
+import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
+import { element } from "../parts/dom.js";
+import { isolated, moment, when } from "../parts/format.js";
+
+/** @type {Record<string, string>} */
+const ALARM_ACTS = {
+  acknowledge: "seen",
+  unacknowledge: "seen undone",
+  shelve: "under repair",
+  unshelve: "back in service",
+  accept: "called normal",
+  reopen: "not normal after all",
+};
+/** The text of an action, as AlarmAct.swift writes it. An alarm's id ends with its start in microseconds. */
+const ALARM_ACT = /^(.*?)(?: until (\d{4}-\S+Z))?: alarm \S+:(\d+)(?:: (.*))?$/s;
+
+/** @param {Decision} row */
+function reasonOf(row) {
+  const reason = String(row.reason ?? "");
+  const parts = row.decision in ALARM_ACTS && ALARM_ACT.exec(reason);
+  if (!parts) return reason.replace(new RegExp(`^${NAMELESS}: `), "");
+  const [, by, until, start, note] = parts;
+  const facts = [until && `until ${when(Date.parse(until))}`, by !== NAMELESS && `by ${isolated(by)}`, `alarm of ${when(Number(start) / 1000)}`];
+  return facts.filter(Boolean).join(", ") + (note ? `: ${isolated(note)}` : "");
+}
+
+/** @param {Decision} row */
+export function auditItem(row) {
+  return element(
+    "li.decision",
+    { data: { decision: row.decision } },
+    element("time", { datetime: row.time, text: moment(Date.parse(row.time)) }),
+    element("b", { text: ALARM_ACTS[row.decision] ?? String(row.decision) }),
+    typeof row.device_id === "string" ? element("a.where", { href: deviceAddress(row.device_id), dir: "auto", text: names.device(row.device_id) }) : null,
+    element("span.decision-reason", { text: reasonOf(row), title: row.reason }),
+  );
+}
