@@ -112,6 +112,7 @@ import Testing
                 for (let start = 1.79e12; start < 1.79e12 + 1e9; start += 1.37e8) {
                     const { values, label } = ticks(start, start + length, 8);
                     check(`${values.length} ticks for ${length}`, values.length >= 2 && values.length <= 10);
+                    for (const most of [2, 3]) check(`a scale on a phone for ${length}`, ticks(start, start + length, most).values.length >= 2);
                     check('within', values.every(value => value >= start && value <= start + length));
                     check('each once', new Set(values.map(label)).size === values.length);
                 }

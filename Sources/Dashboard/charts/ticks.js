@@ -12,6 +12,8 @@ const STEPS = [
   ...[1, 2, 3, 6, 12].map((count) => count * HOUR),
   ...[1, 2, 5, 10].map((count) => count * DAY),
 ];
+/** Two steps span at most this many of the next finer one. */
+const FINER_MAX = 5;
 
 /**
  * @param {number} from ms
@@ -21,10 +23,19 @@ const STEPS = [
  */
 export function ticks(from, to, most) {
   const step = STEPS.find((one) => (to - from) / one <= most) ?? STEPS[STEPS.length - 1];
+  const values = multiples(from, to, step, most + 2);
+  if (values.length >= 2 || step === STEPS[0]) return { values, label: labelOf(step) };
+  // A single tick gives no scale, so a narrow axis gets the outer two of the next finer step.
+  const finer = STEPS[STEPS.indexOf(step) - 1];
+  return { values: multiples(from, to, finer, FINER_MAX).filter((_, index, all) => index === 0 || index === all.length - 1), label: labelOf(finer) };
+}
+
+/** @param {number} from @param {number} to @param {number} step @param {number} max */
+function multiples(from, to, step, max) {
   const values = [];
   // Ticks use local time, and the UTC offset may change within the range.
-  for (let value = firstAfter(from, step); value <= to && values.length <= most + 1; value = firstAfter(value + step / 2, step)) values.push(value);
-  return { values, label: labelOf(step) };
+  for (let value = firstAfter(from, step); value <= to && values.length < max; value = firstAfter(value + step / 2, step)) values.push(value);
+  return values;
 }
 
 /** @param {number} time @param {number} step */
