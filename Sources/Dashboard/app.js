@@ -2,6 +2,7 @@
 // The types named in JSDoc comments are declared in cluster/tools/linters/page.d.ts.
 
 import { announceAlarms, showTitle } from "./alarms/herald.js";
+import { isUnusual } from "./device/events.js";
 import { Backfill } from "./fleet/backfill.js";
 import { Fleet } from "./fleet/fleet.js";
 import { History, storage } from "./fleet/history.js";
@@ -42,7 +43,7 @@ function changed(device, row) {
   // The fleet's size is unknown until the first snapshot is complete.
   if ((!site.isKnown || fleet.size > REMEMBERED_FLEET_MAX) && !history.has(device.id)) return;
   if (device.metrics.size > REMEMBERED_METRICS_MAX && history.points(device.id, row.type).length === 0) return;
-  history.add(device.id, row.type, row.time, row.value, row.result === "anomaly", row.expected);
+  history.add(device.id, row.type, row.time, row.value, isUnusual(row), row.expected);
 }
 
 const feed = new Feed({

@@ -4,7 +4,7 @@ import Platform
 
 /// The dashboard's sign-in page, where the user enters an API key.
 struct SignInPage: Sendable {
-    /// Allows the page's own style sheet by its digest, and nothing else.
+    /// Allows the page's own style sheet and script by their digests, and nothing else.
     let contentSecurityPolicy: String
     private let before: String
     private let after: String
@@ -12,17 +12,25 @@ struct SignInPage: Sendable {
     /// The placeholder for the message.
     private static let messageMark = "__MESSAGE__"
 
-    /// - Returns: nil if the template lacks the message placeholder or a style sheet.
+    /// - Returns: nil if the template lacks the message placeholder, the style sheet or the script.
     init?(_ text: String) {
-        guard let mark = text.firstRange(of: Self.messageMark), let start = text.firstRange(of: "<style>"),
-            let end = text.firstRange(of: "</style>"), start.upperBound <= end.lowerBound
+        guard let mark = text.firstRange(of: Self.messageMark), let style = Self.source(of: "style", in: text),
+            let script = Self.source(of: "script", in: text)
         else { return nil }
         before = String(text[..<mark.lowerBound])
         after = String(text[mark.upperBound...])
-        let digest = Data(SHA256.hash(Array(text[start.upperBound..<end.lowerBound].utf8)))
         contentSecurityPolicy =
-            "default-src 'none'; style-src 'sha256-\(digest.base64EncodedString())'; img-src data:; form-action 'self'; "
+            "default-src 'none'; style-src \(style); script-src \(script); img-src data:; form-action 'self'; "
             + "base-uri 'none'; frame-ancestors 'none'"
+    }
+
+    /// The policy's hash source for the content of the first element with this tag.
+    private static func source(of tag: String, in text: String) -> String? {
+        guard let start = text.firstRange(of: "<\(tag)>"), let end = text.firstRange(of: "</\(tag)>"),
+            start.upperBound <= end.lowerBound
+        else { return nil }
+        let digest = Data(SHA256.hash(Array(text[start.upperBound..<end.lowerBound].utf8)))
+        return "'sha256-\(digest.base64EncodedString())'"
     }
 
     /// - Parameter message: Trusted text without markup. It is not escaped.

@@ -68,6 +68,9 @@ import Testing
             fleet.takeReadings([{ device_id: 'b', ...metric('t', 9, 4) }], now);
             check('the older changes nothing', fleet.get('b').metrics.get('t').value === 1);
             fleet.takeReadings([{ device_id: 'b', ...metric('t', 9, 6, { result: 'anomaly', reason: 'why' }) }], now);
+            const { metricsOf } = await import(folder + 'fleet/condition.js');
+            const word = model => metricsOf({ id: 'b', metrics: new Map([['t', { ...fleet.get('b').metrics.get('t'), model }]]) }, 1, '')[0].word;
+            check('a finding on the device blames no metric', word('m@1') === 'unusual' && word('device-watch@1') === '');
             check('the anomalous first', ids() === 'b,a' && ids('anomaly') === 'b');
             fleet.takeReadings([{ device_id: 'b', ...metric('t', 8, 7) }], now += 1000);
             check('and for a while after', ids() === 'b,a' && ids('anomaly') === '');

@@ -21,7 +21,9 @@ import Testing
         #expect(response.status == .unauthorized)
         #expect(response.headers[.contentType] == "text/html; charset=utf-8")
         #expect(response.text.contains("<form method=\"post\" action=\"/session\">"))
-        #expect(!response.text.contains("<script") && !response.text.contains("__"))
+        let rest = response.text.replacing(
+            "<script>document.querySelector('button').formAction = '/session' + location.hash</script>", with: "")
+        #expect(!rest.contains("<script") && !response.text.contains("__"))
         let policy = try #require(response.headers[.contentSecurityPolicy])
         #expect(policy.contains("default-src 'none'") && policy.contains("'sha256-") && !policy.contains("unsafe"))
         // Other requests get a problem document, even at the page's URL.

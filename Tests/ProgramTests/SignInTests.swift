@@ -13,7 +13,7 @@ extension ProgramTests {
         private static func signIn(_ key: String, in browser: Browser) async throws {
             _ = try await browser.value(of: "document.querySelector('#key').value = '\(key)', 1")
             // Submit after a delay, so that the evaluation returns before the page navigates.
-            _ = try await browser.value(of: "setTimeout(() => document.querySelector('form').requestSubmit(), 50), 1")
+            _ = try await browser.value(of: "setTimeout(() => document.querySelector('button').click(), 50), 1")
         }
 
         @Test func theKeyIsAskedForOnceAndNeverSeenAgain() async throws {
@@ -38,6 +38,9 @@ extension ProgramTests {
                             try await browser.screenshot(), named: "sign-in-\(width)-\(isDark ? "dark" : "light").png")
                     }
                 }
+                let link = url + "#/?q=press"
+                try await browser.open("about:blank")
+                try await browser.open(link)
                 // Try a wrong key, a key without the read scope, and the right key.
                 try await Self.signIn("wrong", in: browser)
                 try await browser.wait(acrossPagesUntil: "document.body.innerText.includes('not recognized')")
@@ -45,7 +48,7 @@ extension ProgramTests {
                 try await browser.wait(acrossPagesUntil: "document.body.innerText.includes('lacks the read scope')")
                 try await Self.signIn(Self.reader, in: browser)
                 try await browser.wait(acrossPagesUntil: Self.isDashboard)
-                #expect(try await browser.value(of: "location.href") as? String == url)
+                #expect(try await browser.value(of: "location.href") as? String == link)
                 #expect(try await browser.value(of: "document.cookie") as? String == "", "no script sees the key")
                 // The session survives a reload and ends on sign-out.
                 try await browser.reload()

@@ -1,6 +1,6 @@
 // A line that unfolds into details.
 
-import { element, say } from "../parts/dom.js";
+import { byId, element, say } from "../parts/dom.js";
 import { isHeld } from "../parts/hand.js";
 
 export class Fold {
@@ -24,6 +24,7 @@ export class Fold {
     say(this.#title, title || "None left");
     say(this.#hint, hint);
     if (!isAsked && isHeld(this.element)) return;
+    if (title === "" && this.element.contains(document.activeElement)) byId("page").focus({ preventScroll: true });
     this.element.hidden = title === "";
     if (!this.#isChosen && !this.element.contains(document.activeElement)) this.element.open = isOpen;
   }

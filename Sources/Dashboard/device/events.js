@@ -9,6 +9,12 @@ const DEVICE_MODEL = "device-watch@";
  */
 export const isTogether = ({ what, model }) => what === "together" || String(model).startsWith(DEVICE_MODEL);
 
+/**
+ * Whether the reading itself is unusual, and not just the one that carries a finding on its device.
+ * @param {MetricRow} row
+ */
+export const isUnusual = (row) => row.result === "anomaly" && !isTogether(row);
+
 /** @param {Alarm | Episode} event */
 export const isSilence = (event) => event.what === "silence" || ("kind" in event && event.kind === "silence");
 

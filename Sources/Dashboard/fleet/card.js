@@ -1,6 +1,7 @@
 // The card of one device. Each metric has its own line and scale beside its name, so colour is free to mean an alarm.
 
 import { Sparkline } from "../charts/sparkline.js";
+import { isUnusual } from "../device/events.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { arrange } from "../parts/arrange.js";
@@ -67,7 +68,7 @@ export class Card {
     for (const [type, row] of this.#rows) {
       // In a large fleet or device, the history follows a series only once it has a first point.
       const newest = metrics.get(type);
-      if (newest) this.#history.add(id, type, newest.time, newest.value, newest.result === "anomaly");
+      if (newest) this.#history.add(id, type, newest.time, newest.value, isUnusual(newest));
       row.draw(this.#history.points(id, type));
     }
   }

@@ -1,6 +1,7 @@
 // How a device and its metrics stand, from their newest readings and their alarms. Cards and list rows share it.
 
 import { PRIORITIES, isActive, isOnMetric } from "../alarms/facts.js";
+import { isUnusual } from "../device/events.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 
@@ -26,7 +27,7 @@ export function metricsOf(device, max, chosen) {
   const isCrowded = device.metrics.size > max;
   const ranked = [...device.metrics.values()].map((row) => {
     const priority = own.find((alarm) => alarm.type === row.type)?.priority ?? "none";
-    const calmRank = row.type === chosen ? 0 : isCrowded && row.result === "anomaly" ? 1 : 2;
+    const calmRank = row.type === chosen ? 0 : isCrowded && isUnusual(row) ? 1 : 2;
     return { row, priority, rank: priority === "none" ? PRIORITIES.length + calmRank : PRIORITIES.indexOf(priority) };
   });
   ranked.sort((one, other) => one.rank - other.rank);
@@ -38,7 +39,8 @@ function wordFor(row, priority) {
   // The last verdict of a silent series is out of date.
   if (row.isSilent) return "silent";
   if (priority !== "none") return "alarm";
-  return { anomaly: "unusual", learning: "learning", unscored: "not checked" }[row.result] ?? "";
+  if (isUnusual(row)) return "unusual";
+  return { learning: "learning", unscored: "not checked" }[row.result] ?? "";
 }
 
 /**

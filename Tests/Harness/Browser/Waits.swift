@@ -6,8 +6,9 @@ extension Browser {
                 new Promise((resolve, reject) => {
                     const limit = Date.now() + 60000;
                     const look = () => {
-                        if (\(condition)) resolve(true);
-                        else if (Date.now() > limit) reject(new Error(document.body.innerText));
+                        let thrown = '';
+                        try { if (\(condition)) return resolve(true); } catch (error) { thrown = `${error}: `; }
+                        if (Date.now() > limit) reject(new Error(thrown + document.body.innerText));
                         else setTimeout(look, 20);
                     };
                     look();
