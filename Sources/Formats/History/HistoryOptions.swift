@@ -18,6 +18,8 @@ package struct HistoryOptions: Sendable {
     package var zone: FileZone?
     /// The machine's zone, unless that is UTC. Times without a zone could then be in either.
     package var machineZone: String?
+    /// Numbers that a logger writes in place of a missing value.
+    package var missingValues: [Double] = []
     /// Readings outside this span are skipped.
     package var span = Instant.distantPast...Instant.distantFuture
 

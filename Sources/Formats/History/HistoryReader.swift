@@ -95,6 +95,11 @@ package struct HistoryReader: ~Copyable {
             resolver.decimals.assumesPoint = separator == .comma
             resolver.fallsBackToPoint = separator != .semicolon || options.purpose != .importing
             resolver.local.unclearZone = time.unclearZone
+            resolver.catalog.isPlain = next.isPlain
+            if isWindowsText, found.looksGarbled {
+                resolver.report.warn(
+                    "the names do not look like Windows-1252: save the file as CSV UTF-8, or convert it with iconv")
+            }
         } else {
             for row in found.titles { resolver.report.bad.add(line: row.line, "between two tables") }
         }
@@ -103,6 +108,7 @@ package struct HistoryReader: ~Copyable {
             resolver.local.zone = zone
         }
         resolver.decimals.widen(to: found.columns.count)
+        resolver.report.warn(next.roles.warning)
         sectionsCount += 1
         section = next
         for row in found.body { try row.withView { try read($0) } }
@@ -112,10 +118,6 @@ package struct HistoryReader: ~Copyable {
         guard let ended = section.take() else { return }
         let mixture = ended.watch.mixture(ended.sample)
         if let mixture, options.purpose == .importing { throw mixture }
-        if let warning = mixture?.description ?? ended.watch.warning,
-            resolver.report.warnings.count < HistoryReport.Skipped.namedCountMax
-        {
-            resolver.report.warnings.append(warning)
-        }
+        resolver.report.warn(mixture?.description ?? ended.watch.warning)
     }
 }

@@ -25,6 +25,10 @@ package struct HistoryReport: Hashable, Sendable {
     package internal(set) var gaps = Skipped()
     /// Missing values in rows that have others.
     package internal(set) var emptyCellsCount = 0
+
+    mutating func warn(_ warning: String?) {
+        if let warning, warnings.count < Skipped.namedCountMax, !warnings.contains(warning) { warnings.append(warning) }
+    }
 }
 
 extension String {
@@ -51,6 +55,9 @@ extension String {
         }
         return String(String.UnicodeScalarView(scalars)).tidied
     }
+
+    /// The text within `="…"`, which exports write to keep a spreadsheet from reformatting a cell.
+    var withoutFormula: String { hasPrefix("=\"") && hasSuffix("\"") ? String(dropFirst(2).dropLast()) : self }
 
     var words: [String] { split(whereSeparator: \.isWhitespace).map(String.init) }
 }

@@ -14,6 +14,8 @@ struct ReadingResolver {
     static let heldCountMax = 2_000_000
     /// Held readings are tried again whenever this many more have arrived.
     private static let retryCount = 1024
+    /// Numbers that loggers commonly write for a missing value. They can also be measurements.
+    private static let placeholders: [Double] = [-999, -999.9, -6999, -7999, -9999, -99999, -3276.8, -32768]
 
     var dates: DateOrderSearch
     var decimals: DecimalSearch
@@ -24,6 +26,8 @@ struct ReadingResolver {
     /// Whether `1.234` is read with a decimal point and a warning if the whole file leaves it open.
     var fallsBackToPoint = false
     private let span: ClosedRange<Int64>
+    private let missingValues: [Double]
+    private var hasSeenPlaceholder = false
     private var held: [Draft] = []
 
     init(_ options: HistoryOptions, catalog: SeriesCatalog) {
@@ -31,6 +35,7 @@ struct ReadingResolver {
         decimals = DecimalSearch(given: options.decimalMark)
         local = LocalTimes(options)
         span = options.span.lowerBound.microseconds...options.span.upperBound.microseconds
+        missingValues = options.missingValues
         self.catalog = catalog
     }
 
@@ -102,6 +107,11 @@ struct ReadingResolver {
             let fault =
                 microseconds < span.lowerBound ? "before 2000" : "in the future (see --time-zone and --date-order)"
             return report.bad.add(line: line, "\(reading.time) is \(fault)")
+        }
+        if missingValues.contains(value) { return report.gaps.add(line: line, "\(value) is a missing value") }
+        if value < 0, !hasSeenPlaceholder, Self.placeholders.contains(value) {
+            hasSeenPlaceholder = true
+            report.warn("line \(line): \(value) is read as a value; if it marks a missing one, pass --missing \(value)")
         }
         catalog.count(reading)
         report.readingsCount += 1

@@ -42,6 +42,9 @@ package struct SeriesCatalog: Sendable {
     static let noDevice = HistoryProblem(
         "neither a column nor the file's name gives a device: pass --device or --device-column")
 
+    /// Whether the series come from a `timestamp,value` file, where they may be parts of one recording.
+    var isPlain = false
+    private var sequence = RowSequence()
     private var numbers: [Name: Int] = [:]
     private var names: [Name] = []
     private var units: [String?] = []
@@ -66,16 +69,20 @@ package struct SeriesCatalog: Sendable {
     }
 
     mutating func set(unit: String, of series: Int, line: Int) throws {
-        if let known = units[series], known != unit {
+        if let known = units[series], !UnitText.areSame(known, unit) {
             throw HistoryProblem(
                 line: line,
                 "the unit of \(names[series].metric?.text ?? "the values") changes from \(known.cited) to \(unit.cited): "
-                    + "export the values in one unit, or pass a column of units as --tag-column")
+                    + "export the values in one unit (in Grafana, without 'Formatted data'), or pass a column of units as --tag-column"
+            )
         }
         units[series] = unit
     }
 
-    mutating func count(_ reading: HistoryReading) { extents[reading.series].add(Extent(reading)) }
+    mutating func count(_ reading: HistoryReading) {
+        extents[reading.series].add(Extent(reading))
+        if isPlain { sequence.see(reading) }
+    }
 
     /// The series by their numbers, with nil for those that have no readings or that the options leave out.
     package func entries(_ options: HistoryOptions) throws -> [Entry?] {
@@ -83,20 +90,35 @@ package struct SeriesCatalog: Sendable {
         try select(options.device, \.device, "--device", from: &kept)
         try select(options.metric, \.metric, "--type", from: &kept)
         // A replay of one series is named after its file, whatever its columns say.
-        let isPlain =
-            options.purpose == .replay && kept.count == 1 && options.deviceColumn == nil
-            && options.metricColumn == nil && options.valueColumns.isEmpty
+        let isOne =
+            options.purpose != .importing && options.deviceColumn == nil && options.metricColumn == nil
+            && options.valueColumns.isEmpty
+            && (kept.count == 1
+                || isPlain && (differingNames(of: kept).isEmpty || RowSequence.areSuccessive(kept.map { extents[$0] })))
         var entries = [Entry?](repeating: nil, count: names.count)
         for number in kept {
             let name = names[number]
-            guard let device = options.device ?? (isPlain ? name.fallback : nil) ?? name.device ?? name.fallback else {
+            guard let device = options.device ?? (isOne ? name.fallback : nil) ?? name.device ?? name.fallback else {
                 throw Self.noDevice
             }
-            let metric = options.metric ?? (isPlain ? nil : name.metric) ?? Metric(unchecked: "value")
+            let metric = options.metric ?? (isOne ? nil : name.metric) ?? Metric(unchecked: "value")
             entries[number] = Entry(
                 series: Series(device: device, metric: metric), unit: units[number], extent: extents[number])
         }
         return entries
+    }
+
+    /// The different names that `entries` joins in one series.
+    package func joinedNames(in entries: [Entry?]) -> [String] {
+        guard isPlain else { return [] }
+        let groups = Dictionary(grouping: entries.indices.filter { entries[$0] != nil }) { entries[$0]?.series }
+        return Set(groups.values.flatMap(differingNames)).sorted().map(\.cited)
+    }
+
+    private func differingNames(of series: [Int]) -> [String] {
+        let devices = Set(series.compactMap { names[$0].device?.text })
+        let metrics = Set(series.compactMap { names[$0].metric?.text })
+        return [devices, metrics].filter { $0.count > 1 }.flatMap(\.self)
     }
 
     /// Groups of names that differ only in case, spacing, a final point or the encoding of their letters.
@@ -114,8 +136,11 @@ package struct SeriesCatalog: Sendable {
         guard let wanted else { return }
         let found = Set(kept.compactMap { part(names[$0]) })
         if found.contains(wanted) {
-            kept.removeAll { part(names[$0]) ?? wanted != wanted }
+            let nameless = isPlain && found.count > 1 ? nil : wanted
+            kept.removeAll { part(names[$0]) ?? nameless != wanted }
         } else if found.count > 1 {
+            let parts = kept.map { extents[$0] }
+            if isPlain, RowSequence.areSuccessive(parts) || sequence.takeTurns(parts) { return }
             throw HistoryProblem(
                 "\(option) \(wanted.text.cited) is not among \(found.sorted().map(\.text.cited).abridged), and one name would "
                     + "mix their readings: choose one of them, or pass --ignore-column for their column")

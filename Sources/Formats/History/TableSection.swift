@@ -10,6 +10,8 @@ struct TableSection {
     private let fallback: DeviceID?
     private let isCommaSeparated: Bool
     private let width: Int
+    /// Home Assistant and InfluxDB export series of text beside those of numbers.
+    private let hasTextSeries: Bool
     private let valueColumns: [Int]
     /// The columns that name a row's series. Rows that agree in them have the same source.
     private let nameColumns: [Int]
@@ -34,8 +36,16 @@ struct TableSection {
             values: options.valueColumns.isEmpty && roles.values.count > 1 ? roles.values.map(\.column) : [])
         isCommaSeparated = separator == .comma
         width = sample.columns.count
+        let deviceKey = roles.device.map { sample.columns[$0].key }
+        hasTextSeries = roles.isInflux || deviceKey == "entityid"
         valueColumns = roles.values.map(\.column)
-        nameColumns = [roles.device, roles.measurement, roles.metric, roles.unit].compactMap(\.self) + roles.tags
+        nameColumns =
+            [roles.device, roles.measurement, roles.metric, roles.unit, roles.tagList].compactMap(\.self) + roles.tags
+    }
+
+    /// Whether the table is a `timestamp,value` file, whose other columns may only be labels.
+    var isPlain: Bool {
+        roles.plain != nil && options.deviceColumn == nil && options.metricColumn == nil && options.tagColumns.isEmpty
     }
 
     /// - Returns: false if the row is the header of another table.
@@ -54,6 +64,10 @@ struct TableSection {
         guard let source = try source(of: row, &resolver) else { return true }
         let midnight = resolver.dates.midnight(time.date) ?? time.date.midnight(.dmy) ?? 0
         watch.see(row, source: source, time: midnight + time.microseconds)
+        if let status = roles.status.map(row.text), PointStatus.isInvalid(status) {
+            resolver.report.gaps.add(line: row.line, "the value is marked \(status.cited)")
+            return true
+        }
         var missingCount = 0
         for index in 0..<valueColumns.count {
             let (column, series) = (valueColumns[index], series[source * valueColumns.count + index])
@@ -62,6 +76,10 @@ struct TableSection {
                 switch CellNumber.read(row[column]) {
                 case .missing:
                     missingCount += 1
+                    continue
+                case .text where hasTextSeries:
+                    resolver.report.gaps.add(
+                        line: row.line, "\(row.text(column).cited) in \(sample.label(column)) is text")
                     continue
                 case .text: break
                 case .number(let found, let unit):
@@ -105,8 +123,9 @@ struct TableSection {
     /// Whether a row with more cells than its header may have its values in the wrong columns.
     private func isShifted(_ row: TableReader.Row) -> Bool {
         guard (width..<row.count).contains(where: { !row[$0].isEmpty }) else { return false }
-        guard options.purpose != .importing, valueColumns == [1] else { return true }
-        return isCommaSeparated && !row[1].contains(UInt8(ascii: ".")) && row[2].first?.isDigit == true
+        let column = roles.plain?.value ?? 1
+        guard options.purpose != .importing, valueColumns == [column] else { return true }
+        return isCommaSeparated && !row[column].contains(UInt8(ascii: ".")) && row[column + 1].first?.isDigit == true
     }
 
     /// - Returns: nil if the row was skipped for its names.
@@ -126,15 +145,19 @@ struct TableSection {
         func text(_ column: Int) -> String {
             CSVWriter.unguarded(row.text(column)).trimmingCharacters(in: .whitespaces)
         }
-        let tags = roles.tags.map { SeriesTag(name: sample.columns[$0].heading, value: text($0)) }.filter {
+        var tags = roles.tags.map { SeriesTag(name: sample.columns[$0].heading, value: text($0)) }.filter {
             !$0.value.isEmpty
+        }
+        for pair in roles.tagList.map(text)?.split(separator: ",") ?? [] {
+            let name = pair.prefix { $0 != "=" }
+            tags.append(SeriesTag(name: String(name), value: String(pair[name.endIndex...].dropFirst())))
         }
         let (deviceName, instance) =
             roles.isInflux
             ? TagRules().place(Dictionary(tags.map { ($0.name, $0.value) }) { first, _ in first })
             : (roles.device.map(text), SeriesName.Instance(tags: tags))
         let device = deviceName.flatMap { DeviceID($0) }
-        if let deviceName, device == nil {
+        if let deviceName, device == nil, !isPlain {
             resolver.report.bad.add(
                 line: row.line,
                 "the device \(deviceName.cited) must be 1 to \(DeviceID.utf8CountMax) bytes without control characters")
@@ -146,15 +169,19 @@ struct TableSection {
         for value in roles.values {
             let family = family(of: value, text) ?? (tags.isEmpty ? nil : "value")
             let metric = family.flatMap { SeriesName.metric(family: $0, instance: instance) }
-            if let family, metric == nil {
+            if let family, metric == nil, !isPlain {
                 resolver.report.bad.add(line: row.line, "the metric \(family.cited) is empty or has control characters")
                 return nil
             }
-            let isNamedByFile = options.device == nil && (device == nil || options.purpose == .replay)
+            let isNamedByFile = options.device == nil && (device == nil || options.purpose != .importing)
             let number = try resolver.catalog.number(
                 of: .init(device: device, fallback: isNamedByFile ? fallback : nil, metric: metric), line: row.line)
             if let unit = roles.unit.flatMap({ UnitText.bare(text($0)) }) ?? value.unit {
-                try resolver.catalog.set(unit: unit, of: number, line: row.line)
+                do { try resolver.catalog.set(unit: unit, of: number, line: row.line) } catch let problem
+                    where roles.plain != nil
+                {
+                    resolver.report.warn("\(problem)")
+                }
             }
             numbers.append(Int32(number))
         }

@@ -18,6 +18,11 @@ struct FileOptions: ParsableArguments {
     @Option(help: .init("The character between cells, or 'tab'.", valueName: "character"))
     var separator: String?
 
+    @Option(
+        parsing: .unconditionalSingleValue,
+        help: .init("A number that marks a missing value, such as -9999. Repeatable.", valueName: "number"))
+    var missing: [Double] = []
+
     @Option(help: .init("The column of times. Repeat it for a date and a time of day.", valueName: "column"))
     var timeColumn: [String] = []
 
@@ -43,7 +48,7 @@ struct FileOptions: ParsableArguments {
 
     var isAnyGiven: Bool {
         [timeZone, dateOrder, decimal, separator, deviceColumn, typeColumn].contains { $0 != nil }
-            || [timeColumn, valueColumn, tagColumn, ignoreColumn].contains { !$0.isEmpty }
+            || [timeColumn, valueColumn, tagColumn, ignoreColumn].contains { !$0.isEmpty } || !missing.isEmpty
     }
 
     func options(for purpose: HistoryOptions.Purpose, device: String?, type: String?) throws -> HistoryOptions {
@@ -75,6 +80,7 @@ struct FileOptions: ParsableArguments {
         guard timeColumn.count <= Self.timeColumnsMax else {
             throw ValidationError("give --time-column at most \(Self.timeColumnsMax) times")
         }
+        options.missingValues = missing
         options.timeColumns = timeColumn
         options.deviceColumn = deviceColumn
         options.metricColumn = typeColumn

@@ -9,6 +9,7 @@ struct HistoryFiles {
     private(set) var reports: [(name: String, report: HistoryReport)] = []
     /// The series by their numbers, with nil for those that are left out.
     private(set) var entries: [SeriesCatalog.Entry?] = []
+    private var joinedNames: [String] = []
 
     /// - Parameter nameless: The device of a pipe that names none.
     init(
@@ -36,6 +37,7 @@ struct HistoryFiles {
         do { entries = try catalog.entries(options) } catch {
             throw Failure("\(reports.map(\.name).abridged): \(error)")
         }
+        joinedNames = catalog.joinedNames(in: entries)
     }
 
     /// The readings of each series of one file, in the file's order.
@@ -53,7 +55,10 @@ struct HistoryFiles {
             throw Failure("\(path), \(first) (\(bad.count) bad rows). Fix or remove them, then try again")
         }
         files.tellProblems()
-        return Dictionary(grouping: all, by: \.series).sorted { $0.key < $1.key }.compactMap { number, readings in
+        let firsts = Dictionary(zip(files.entries.map { $0?.series }, 0...)) { first, _ in first }
+        let numbers = files.entries.map { firsts[$0?.series] ?? 0 }
+        return Dictionary(grouping: all) { numbers[$0.series] }.sorted { $0.key < $1.key }.compactMap {
+            number, readings in
             files.entries[number].map { ($0.series, readings) }
         }
     }
@@ -86,6 +91,11 @@ struct HistoryFiles {
             "'" + $0.joined(separator: "' and '") + "'"
         }
         if !alike.isEmpty { StandardError.put("These names look alike but stay apart: \(alike.abridged)") }
+        if !joinedNames.isEmpty {
+            StandardError.put(
+                "The rows of \(joinedNames.abridged) are read as one series. To keep them apart, pass --device-column or --type-column"
+            )
+        }
         for (name, report) in reports {
             for skipped in [report.gaps, report.bad] {
                 for problem in skipped.named { StandardError.put("\(name), \(problem): skipped") }

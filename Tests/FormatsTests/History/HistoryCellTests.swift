@@ -22,6 +22,10 @@ import Testing
         "1732127400", "1732127400000", "1732127400000000000", "1.7321274e9", "2024年11月20日 18:30",
         "2024-11-20T13:30-05:00", "2024-11-20 19:30:00 +0100 CET", "2024-11-21 04:30 AEST",
         "2024-11-20T19:30:00+01:00[Europe/Berlin]", "11/21/2024 12:00 AM +05:30",
+        "2024-11-20 오후 6:30", "2024/11/20 下午 06:30:00", "2024年11月20日 18时30分", "20/11/2024 6:30 μμ",
+        "20 nov. 2024 18h30", "20.11.2024 г. 18:30", "November 20, 2024 at 06:30PM", "20 de novembro de 2024 18:30",
+        "2024-11-20 18:30:00:000", "2024-11-20T13:30:00-05:00 New_York", "2024-11-20T18:30:00Z UTC",
+        "=\"2024-11-20 18:30\"",
     ])
     func spellingsOfOneTime(cell: String) throws {
         #expect(try ReadFile(times([cell])).times == ["2024-11-20T18:30:00.000Z"])
@@ -50,6 +54,22 @@ import Testing
         #expect(file.report.gaps.named.map(\.line) == [3, 4])
         #expect(file.report.bad.named.map(\.line) == [5, 6, 7, 8, 9, 10])
         #expect(try ReadFile(times(["1.73213E+12", "5"])).report.bad.count == 2)
+    }
+
+    @Test func aPlaceholderIsPointedOutOrLeftOut() throws {
+        let text = numbers(["1", "-9999", "-9999,0"])
+        #expect(try ReadFile(text).report.warnings.map { $0.contains("--missing -9999") } == [true])
+        #expect(try ReadFile(text) { $0.missingValues = [-9999] }.values == [1])
+    }
+
+    @Test func namesInAnotherCodePageArePointedOut() throws {
+        for (name, count) in [([0xD2, 0xE5, 0xEC, 0xEF], 1), ([0x47, 0x72, 0xF6, 0xDF, 0x65], 0)] as [([UInt8], Int)] {
+            var reader = HistoryReader(HistoryOptions(for: .importing), fallback: DeviceID("d"))
+            _ = try reader.read(Array("time,".utf8) + name + Array("\n1700000000,1".utf8))
+            _ = try reader.finish()
+            let warnings = reader.report.warnings
+            #expect(warnings.count == count)
+        }
     }
 
     @Test func aLateRowDecidesTheDecimalMark() throws {

@@ -48,6 +48,7 @@ import Testing
         ("time,tank,p\n@,x,1\n@,y,2\n@,z,1", "--device-column 2"),
         ("time,tank,p\n@,1,1.5\n@,2,2.5\n^,1,1.6\n^,2,2.6", "--device-column 2"),
         ("time,tank,p\n@,x,1\n^,x,2\n@,y,1\n^,y,2", "--device-column 2"), ("time,p\n@,900 W\n^,1.2 kW", "one unit"),
+        ("time,timezone,p\n@,Europe/Berlin,1", "--time-zone"), ("date,time,p\n2024-11-20,6.50,1", "no time of day"),
     ])
     func unclearColumnsNameTheOption(text: String, remedy: String) {
         #expect(ReadFile.refusal(of: timed(text)).contains(remedy))
@@ -65,7 +66,9 @@ import Testing
         #expect(try ReadFile(wide) { $0.valueColumns = ["temperature=t"] }.text == "file t=2.0°C")
         for purpose in [HistoryOptions.Purpose.importing, .replay, .training] {
             #expect(try ReadFile(wide, for: purpose) { $0.metric = Metric("temperature") }.values == [2])
-            #expect(ReadFile.refusal(of: wide, for: purpose) { $0.metric = Metric("p") }.contains("--value-column"))
+            #expect(
+                ReadFile.refusal(of: wide, for: purpose) { $0.metric = Metric(purpose == .importing ? "p" : "temp") }
+                    .contains("--value-column"))
             #expect(
                 try ReadFile(timed("time,temp\n@,1"), for: purpose) { $0.metric = Metric("x") }.text == "file x=1.0")
         }
@@ -78,6 +81,74 @@ import Testing
     ])
     func aReplayReadsPlainFilesByPosition(text: String) throws {
         #expect(try ReadFile(timed(text), for: .replay).text == "file value=5.0")
+    }
+
+    @Test(
+        arguments: [
+            "time,T1,T2\n@,5,1\n^,6,2", "time,temp_in,temp_out\n@,5,1\n^,6,2", "name,boiler,timestamp\na,5,@\na,6,^",
+            "timestamp,value,unit\n@,5,C\n^,6,Celsius", "timestamp,value,device\n@,5,old\n^,6,new",
+            "timestamp,value,type\n@,5,auto\n^,6,manual", "timestamp,value,device,type\n@,5,,a\n^,6,b,",
+            "timestamp,value,temperature\n@,5,ok\n^,6,ok", "timestamp,x,value\n@,a,5,b\n^,a,6,b",
+            "when,value,created_at\n@,5,^\n^,6,^", "t,v,date\n1732082400,5,2024-11-20\n1732082460,6,2024-11-20",
+            "time,level,val\n@,5,ok\n^,6,ok", "title\n@,5\n^,6", "timestamp,value,quality\n@,5,good\n^,6,bad",
+        ], [HistoryOptions.Purpose.replay, .training])
+    func furtherColumnsLeaveAPlainFileOneSeries(text: String, purpose: HistoryOptions.Purpose) throws {
+        for name in [nil, "temperature"] {
+            let file = try ReadFile(timed(text), for: purpose) {
+                $0.device = name.flatMap { DeviceID($0) }
+                $0.metric = name.flatMap { Metric($0) }
+            }
+            let names = Set(file.entries.compactMap { $0.map { "\($0.series.device) \($0.series.metric)" } })
+            #expect(names == [name == nil ? "file value" : "temperature temperature"])
+            #expect(file.values == [5, 6] && file.report.bad.count == 0)
+            #expect(file.times == ["2024-11-20T06:00:00.000Z", "2024-11-20T06:01:00.000Z"])
+        }
+    }
+
+    @Test(arguments: [HistoryOptions.Purpose.replay, .training])
+    func aPlainFileIsNeitherGuessedNorMixedInSilence(purpose: HistoryOptions.Purpose) throws {
+        func name(_ options: inout HistoryOptions) { options.metric = Metric("p") }
+        let wide = try ReadFile(timed("time,humidity,temperature\n@,1,2"), for: purpose, name)
+        #expect(wide.values == [1] && wide.report.warnings.joined().contains("'humidity' is read"))
+        let header = "timestamp,value,type\n"
+        #expect(try ReadFile(header + "1,5,a\n2,6,b\n3,7,a", for: purpose, name).values == [5, 6, 7])
+        for rows in ["1,5,a\n1,6,b\n2,7,a", "1,5,a\n2,900,b\n3,7,a", "1,5,a\n3,7,a\n2,6,b\n4,6,b"] {
+            #expect(ReadFile.refusal(of: header + rows, for: purpose, name).contains("would mix"))
+        }
+    }
+
+    @Test(arguments: [
+        "Date,Time,AM/PM,p\n2024-11-20,06:00,PM,1", "Time,,p\n2024-11-20 6:00,PM,1",
+        "Date,Time,Time Zone,p\n2024-11-20,20:00,+02:00,1", "time,p,tz\n2024-11-20 19:00,1,CET",
+        "Date,Time,p\n20241120,1800,1", "Date,Time,p\n2024-11-20,180000,1", "Päivä;Aika;p\n20.11.2024;18.00;1",
+        "MESS_DATUM;p\n2024112018;1", "time,tz,p\n2024-11-20T18:00:00Z,CET,1",
+    ])
+    func everyPartOfATimeIsRead(text: String) throws {
+        let file = try ReadFile(text)
+        #expect(file.text == "file p=1.0" && file.times == ["2024-11-20T18:00:00.000Z"])
+    }
+
+    @Test(arguments: [
+        ("entity_id,state,last_changed\ns.a,1,@\nsun.sun,above_horizon,@", "s.a state=1.0"),
+        ("Timestamp,Status,Value\n@,{ok},1\n^,\"{down,stale}\",0", "file value=1.0"),
+        ("Timestamp,Value\n@,1 °C {alarm}\n^,0 °C {fault}", "file value=1.0°C"),
+        ("Time,Value,Quality\n@,1,Good\n^,0,BadNotConnected", "file value=1.0"),
+        ("name,time,host,t\nair,1732082400000000000,h,1", "h air_t=1.0"),
+        ("name,tags,time,idle\ncpu,\"cpu=cpu3,host=h\",@,1", "h cpu_idle[cpu3]=1.0"),
+        ("Series;Time;Value\na;@;1\nb;@;2", "a value=1.0; b value=2.0"),
+        ("VarName;TimeString;VarValue;Validity;Time_ms\na;@;2;1;45616250000", "a value=2.0"),
+        ("Line#,Date,Excel Time,Value\n1,@,45616.25,=\"2\"", "file value=2.0"),
+        ("Time,p,Serial Number\n@,1,0123\n^,2", "file p=1.0; file p=2.0"),
+        ("time,p\n@,1 deg C\n^,2 °C", "file p=1.0°C; file p=2.0°C"),
+    ])
+    func exportsOfOtherProducts(text: String, expected: String) throws {
+        let file = try ReadFile(timed(text))
+        #expect(file.text == expected && file.report.bad.count == 0)
+    }
+
+    @Test func aFirstColumnThatNumbersTheRowsIsNoMetric() throws {
+        let rows = (1...10).map { "\($0),\(1_700_000_000 + $0),0.5\n" }
+        #expect(try Set(ReadFile("Fridge,Time,p\n" + rows.joined()).values) == [0.5])
     }
 
     @Test func namesThatLookAlikeAreFound() {

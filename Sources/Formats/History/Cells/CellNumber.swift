@@ -19,9 +19,11 @@ struct CellNumber {
     /// Up to this many digits, one division gives the correctly rounded value.
     private static let exactDigitsMax = 15
     private static let missingWords = Set(
-        #"na n/a n.a. #n/a #nv nan -nan null nil none - -- --- ? \n unavailable unknown undefined"#.words)
+        #"na n/a n.a. #n/a #nv #n/d #n/b #н/д nan -nan null nil none - -- --- ? \n unavailable unknown undefined"#.words
+    )
     private static let states: [String: Double] = [
         "true": 1, "false": 0, "on": 1, "off": 0, "yes": 1, "no": 0, "wahr": 1, "falsch": 0, "vrai": 1, "faux": 0,
+        "verdadero": 1, "verdadeiro": 1, "vero": 1, "falso": 0, "waar": 1, "onwaar": 0, "ein": 1, "aus": 0,
     ]
 
     /// The fast path: a sign, digits and at most one mark.
@@ -55,7 +57,11 @@ struct CellNumber {
         guard bytes.count <= bytesCountMax else { return .text }
         if bytes.contains(where: { $0 >= 0x41 }), let number = scientific(bytes) { return .number(number, unit: nil) }
         let raw = TableEncoding.text(of: bytes)
-        let text = bytes.allSatisfy { (0x21..<0x80).contains($0) } ? raw : raw.narrowed
+        var text = (bytes.allSatisfy { (0x21..<0x80).contains($0) } ? raw : raw.narrowed).withoutFormula
+        if text.last == "}", let brace = text.firstIndex(of: "{"), brace != text.startIndex {
+            if PointStatus.isInvalid(String(text[brace...])) { return .missing }
+            text = String(text[..<brace]).tidied
+        }
         let word = text.lowercased()
         if word.isEmpty || missingWords.contains(word) { return .missing }
         if let state = states[word] { return .number(CellNumber(value: state), unit: nil) }

@@ -60,6 +60,8 @@ struct CellTime {
         case anyEpoch
         /// Days since 1899-12-30, as spreadsheets count.
         case serial
+        /// `2026112018`, as weather services write an hour.
+        case dateAndHour
     }
 
     static var hour: Int64 { 3_600_000_000 }
@@ -78,7 +80,7 @@ struct CellTime {
         if let time = TimeScanner.time(bytes) { return time }
         if let number = CellNumber.plain(bytes) { return time(number.value, bytes.count, numbers) }
         if let time = Instant(iso8601: bytes) { return CellTime(microseconds: time.microseconds, zone: .applied) }
-        let text = TableEncoding.text(of: bytes).narrowed
+        let text = TableEncoding.text(of: bytes).narrowed.withoutFormula
         if let time = Instant(iso8601: String(text.map { $0 == "_" ? " " : $0 }) + "Z") {
             return CellTime(microseconds: time.microseconds)
         }
@@ -87,10 +89,13 @@ struct CellTime {
             let isRounded = text.prefix { $0 != "E" && $0 != "e" }.count <= 7
             return isRounded && numbers == .epoch ? nil : time(number, bytes.count, numbers)
         }
-        return String(text.map { "年月".contains($0) ? "/" : $0 == "日" ? " " : $0 }).withBytes(TimeScanner.time)
+        return TimeWords.rewritten(text).withBytes(TimeScanner.time)
     }
 
     private static func time(_ number: Double, _ length: Int, _ numbers: Numbers) -> CellTime? {
+        if numbers == .dateAndHour {
+            return length == 10 ? Int(exactly: number).flatMap { "\($0)00".withBytes(TimeScanner.time) } : nil
+        }
         if numbers == .serial {
             guard serialDays.contains(number) else { return nil }
             // Eight decimals of a day or fewer cannot hold milliseconds.

@@ -137,7 +137,8 @@ struct TimeScanner {
         if skip(separator) {
             guard let given = pair() else { return nil }
             second = given
-            var scale: Int64 = skip(".") || skip(",") ? 100_000 : 0
+            let hasMilliseconds = text.count - position == 4 && skip(":")
+            var scale: Int64 = hasMilliseconds || skip(".") || skip(",") ? 100_000 : 0
             while !isAtEnd, text[position].isDigit {
                 fraction += scale * Int64(text[position] - 0x30)
                 scale /= 10
@@ -171,7 +172,7 @@ struct TimeScanner {
         _ = skip(" ")
         if skip("Z") || skip("z") {
             time.zone = .applied
-            return true
+            return !skip(" ") || word().count != 2
         }
         var shift: Int64?
         if isAtLetter, case let name = word(), name != "uhr" {
@@ -182,9 +183,10 @@ struct TimeScanner {
         if next == "+" || next == "-" {
             shift = offset()
             guard shift != nil else { return false }
-            // Go and JavaScript add the zone's name.
+            // Go, JavaScript and Haystack add the zone's name.
             if skip(" ") {
                 if next == "(" { position = text.count } else if word().count == 2 { return false }
+                while skip("_") { _ = word() }
             }
         }
         if let shift { (time.microseconds, time.zone) = (time.microseconds - shift, .applied) }

@@ -27,6 +27,15 @@ enum UnitText {
             }
     }
 
+    /// Whether two texts spell one unit, as `°C`, `deg C` and `C` do.
+    static func areSame(_ one: String, _ other: String) -> Bool {
+        func plain(_ unit: String) -> String {
+            unit.filter { $0 != "º" }.precomposedStringWithCompatibilityMapping
+                .replacingOccurrences(of: "deg", with: "", options: .caseInsensitive).filter { !"° ^".contains($0) }
+        }
+        return one == other || plain(one) == plain(other)
+    }
+
     /// Splits a heading such as `Temp (°C)`, `Temp [°C]`, `Temp, °C` or `Temp °C`.
     /// - Returns: Also the stem, which is the heading without its brackets whatever they hold.
     static func split(_ heading: String) -> (name: String, unit: String?, stem: String) {

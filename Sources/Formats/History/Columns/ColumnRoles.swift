@@ -12,11 +12,17 @@ struct ColumnRoles {
     let time: TimeColumns
     /// Whether the table is an export of InfluxDB, whose tags name its series as they do in the line protocol.
     let isInflux: Bool
+    let plain: PlainColumns?
     private(set) var device: Int?
     private(set) var metric: Int?
     /// InfluxDB's `_measurement`, which goes before the metric's name.
     private(set) var measurement: Int?
     private(set) var unit: Int?
+    /// InfluxDB 1's `tags`, with cells such as `host=a,cpu=1`.
+    private(set) var tagList: Int?
+    /// The column that marks a row's only value as invalid.
+    private(set) var status: Int?
+    private(set) var warning: String?
     /// The columns whose cells go in brackets after the metric's name.
     private(set) var tags: [Int] = []
     private(set) var values: [Value] = []
@@ -40,15 +46,26 @@ struct ColumnRoles {
         let open = sample.columns.indices.filter { !taken.contains($0) }
         let time = try TimeColumns(sample, options, among: open)
         self.time = time
-        free = open.filter { !time.columns.contains($0) }
+        free = open.filter { !(time.columns + time.suffixes).contains($0) }
+        plain = PlainColumns(sample, options, among: open).flatMap { time.columns == [$0.time] ? $0 : nil }
+        let headings = sample.columns.map { $0.heading.lowercased() }
+        let isFlux = headings[time.columns[0]] == "_time"
+        // InfluxDB 1 writes the measurement first, and times in nanoseconds.
+        let isInfluxQL =
+            open.first == 0
+            && (headings.starts(with: ["name", "tags", "time"])
+                || headings.starts(with: ["name", "time"])
+                    && sample.columns[1].cells.first.flatMap { Double($0) } ?? 0 > 1e17)
         isInflux =
-            sample.columns[time.columns[0]].heading.lowercased() == "_time" && options.deviceColumn == nil
-            && options.tagColumns.isEmpty
-            && sample.columns.contains { ["_field", "_measurement"].contains($0.heading.lowercased()) }
-        if sample.columns[time.columns[0]].heading.lowercased() == "_time" {
+            options.deviceColumn == nil && options.tagColumns.isEmpty
+            && (isInfluxQL || isFlux && headings.contains { $0 == "_field" || $0 == "_measurement" })
+        if isFlux {
             free.removeAll { Headings.influxExtras.contains(sample.columns[$0].key) }
             measurement = take(["measurement"], sample)
             if metric == nil { metric = take(["field"], sample) }
+        } else if isInflux {
+            measurement = take(["name"], sample)
+            tagList = take(["tags"], sample)
         }
         if !isInflux { findNames(sample, valuesCount: given.count) }
         let chosen = given.isEmpty ? try findValues(sample, options) : given.map(\.column)
@@ -57,6 +74,9 @@ struct ColumnRoles {
             let isLong = metric != nil
             tags += free.filter { !sample.columns[$0].heading.isEmpty && (isLong || !sample.columns[$0].hasNumbers) }
             free = Set(free).subtracting(tags).sorted()
+        }
+        if plain == nil, chosen.count == 1, Headings.values.contains(sample.columns[chosen[0]].key) {
+            status = take(["status", "quality"], sample, where: PointStatus.fills)
         }
         values = Self.named(chosen, sample)
         if chosen.count == 1, let wanted = options.metric, metric == nil, measurement == nil,
@@ -70,8 +90,9 @@ struct ColumnRoles {
 
     func description(_ sample: TableSample) -> String {
         let roles: [(String, [Int?])] = [
-            ("time", time.columns), ("device", [device]), ("metric", [measurement, metric]), ("tags", tags),
-            ("unit", [unit]),
+            ("time", time.columns + time.suffixes), ("device", [device]), ("metric", [measurement, metric]),
+            ("tags", tags), ("tags", [tagList]),
+            ("unit", [unit]), ("status", [status]),
             ("values", values.map(\.column)),
             ("not read", free.filter { !sample.columns[$0].cells.isEmpty || !sample.columns[$0].heading.isEmpty }),
         ]
@@ -97,7 +118,10 @@ struct ColumnRoles {
         }
         let hasValue = valuesCount == 1 || free.contains { Headings.values.contains(sample.columns[$0].key) }
         guard free.count + valuesCount > 1 else { return }
-        if device == nil { device = take(Headings.devices, sample, where: isName) }
+        if let plain, numeric(sample) == [plain.value], Headings.devices.contains(sample.columns[plain.value].key) {
+            return
+        }
+        if device == nil { device = take(Headings.devices, sample) { isName($0) && !Self.isNameplate($0, sample) } }
         if device == nil {
             device = take(Headings.possibleDevices, sample) {
                 $0.key == "id"
@@ -111,20 +135,30 @@ struct ColumnRoles {
         unit = take(Headings.units, sample) { $0.cells.contains(where: UnitText.isKnown) }
     }
 
+    /// Some loggers write their serial number in the first row only.
+    private static func isNameplate(_ column: TableSample.Column, _ sample: TableSample) -> Bool {
+        column.cells.count == 1 && sample.body.count > 1 && column.key.hasPrefix("serial")
+    }
+
     private func numeric(_ sample: TableSample) -> [Int] {
         free.filter { index in
             let column = sample.columns[index]
-            let isIndex = index == 0 && sample.header != nil && column.heading.isEmpty
-            return column.hasNumbers && !isIndex && !Headings.isCounter(column.heading)
+            let isIndex =
+                index == 0 && sample.header != nil
+                && (column.heading.isEmpty
+                    || column.numbersRows && free.dropFirst().contains { sample.columns[$0].hasNumbers })
+            if sample.header != nil, column.heading.isEmpty, free.count > 1, column.numbersRows { return false }
+            return column.hasNumbers && !isIndex && !Self.isNameplate(column, sample)
+                && !Headings.isCounter(column.heading)
                 && !(column.isMostly(\.isTime) && Headings.timeRank(column.heading) > 0)
         }
     }
 
-    private func findValues(_ sample: TableSample, _ options: HistoryOptions) throws -> [Int] {
+    private mutating func findValues(_ sample: TableSample, _ options: HistoryOptions) throws -> [Int] {
         let all = sample.columns
         let numeric = numeric(sample)
         let keys = Headings.values + (device.map { all[$0].key } == "entityid" ? ["state"] : [])
-        let generic = keys.lazy.compactMap { key in free.first { all[$0].key == key } }.first
+        let generic = keys.compactMap { key in free.first { all[$0].key == key } }.first
         let wantsOne = options.metric != nil || options.purpose != .importing || metric != nil
         guard wantsOne else {
             // A sensor that was added later has no cells in the sample.
@@ -137,9 +171,27 @@ struct ColumnRoles {
         }
         let wanted = options.metric?.text ?? ""
         if metric == nil, !wanted.isEmpty, Int(wanted) == nil, let named = sample.column(named: wanted),
-            free.contains(named)
+            free.contains(named), plain == nil || all[named].hasNumbers
         {
             return [named]
+        }
+        if let column = plain?.value, free.contains(column), numeric.contains(column) || numeric.isEmpty,
+            generic.map({
+                $0 == column || !all[$0].hasNumbers || all[$0].numbersRows
+                    || Headings.resembles(all[column].heading, wanted)
+            }) ?? true
+        {
+            let others = numeric.filter { $0 != column }
+            if column == generic || others.isEmpty || wanted.isEmpty { return [column] }
+            let rivals = others.filter { Headings.resembles(all[$0].heading, wanted) }
+            // In `temp_in,temp_out` both columns fit `temperature`, so their position decides.
+            let stem = String(wanted.prefix(while: \.isLetter))
+            if rivals.isEmpty || Headings.resembles(all[column].heading, stem) {
+                warning =
+                    "no column is named \(wanted.cited), so \(sample.label(column)) is read; to read "
+                    + "\(others.map(sample.label).abridged), pass --value-column"
+                return [column]
+            }
         }
         if let generic { return [generic] }
         if options.purpose != .importing, time.columns == [0], free.contains(1), numeric.isEmpty || numeric.contains(1),

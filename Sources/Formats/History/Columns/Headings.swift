@@ -4,7 +4,8 @@ enum Headings {
         timestamp time datetime lastchanged zeitstempel datumzeit date datum zeit zeitpunkt horodatage fecha data tijd \
         日時 时间 время дата epoch unixtime lastupdated createdat ts
         """.words
-    static let clocks = "time uhrzeit zeit heure hora ora tijd 時刻 时间 время".words
+    static let clocks =
+        "time uhrzeit zeit heure hora ora tijd aika klo tid klokkeslæt czas godzina čas saat 時刻 时间 время".words
     /// The tags that name a device in the line protocol come first, in its order.
     static let devices = TagRules.defaultDeviceTags.map(key).filter { !possibleDevices.contains($0) } + otherDevices
     private static let otherDevices = """
@@ -12,23 +13,33 @@ enum Headings {
         serialnumber mac
         """.words
     /// These name the device only if no column in `devices` does and their cells look like names.
-    static let possibleDevices =
-        "sensor sensorname id name logger meter station node tag tagname point room raum location site".words
+    static let possibleDevices = """
+        sensor sensorname id name logger meter station node tag tagname point pointname varname objectname series room \
+        raum location site
+        """.words
     static let metrics = "type metric field metricname measurement parameter variable quantity messgröße sensortype key"
         .words
     /// These name the metric if another column names the device.
-    static let possibleMetrics = "sensor channel tag tagname point".words
-    static let values = "value wert messwert valeur valor valore waarde reading val".words
+    static let possibleMetrics = "sensor channel tag tagname point pointname varname objectname series".words
+    static let values = "value wert messwert valeur valor valore waarde reading val varvalue objectvalue presentvalue"
+        .words
+    static let zones = "timezone tz zeitzone utcoffset".words
     static let units = "unit units uom unitofmeasurement einheit unité".words
-    static let counters = "# no. nr nr. index idx row record recno id seq unnamed:_0".words
+    static let counters = "# line# no. nr nr. index idx row record recno id seq unnamed:_0".words
     /// Numbers about the reading in a column named `value`.
-    static let annotations = "score quality status label flag confidence".words
+    static let annotations = "score quality status label flag confidence validity exceltime timems millitm".words
     /// Columns of InfluxDB's exports that are neither tags nor fields.
     static let influxExtras = "result table start stop".words
 
     /// A heading without its unit, case, spaces and punctuation.
     static func key(_ heading: String) -> String {
         UnitText.split(heading).name.narrowed.lowercased().filter { $0.isLetter || $0.isNumber }
+    }
+
+    /// Whether a word of one name begins a word of the other, as in `temp_c` and `temperature`.
+    static func resembles(_ heading: String, _ name: String) -> Bool {
+        func stems(_ text: String) -> [Substring] { text.lowercased().split { !$0.isLetter }.filter { $0.count > 2 } }
+        return stems(heading).contains { word in stems(name).contains { $0.hasPrefix(word) || word.hasPrefix($0) } }
     }
 
     /// How surely a heading names a time: 0 if it does not, 1 if one of its words does, and more if it is in `times`.

@@ -29,8 +29,16 @@ struct TableSample {
         func isMostly(_ test: (Kind) -> Bool) -> Bool { !kinds.isEmpty && 2 * kinds.count(where: test) >= kinds.count }
         /// A sensor may report errors most of the time.
         var hasNumbers: Bool { !kinds.isEmpty && 10 * kinds.count(where: \.isNumber) >= kinds.count }
+
+        /// Whether the cells count up by one from 0 or 1, for too long to be measurements.
+        var numbersRows: Bool {
+            cells.count >= TableSample.patternRowsCountMin
+                && (0...1).contains { start in zip(cells, start...).allSatisfy { Int($0) == $1 } }
+        }
     }
 
+    /// Fewer rows may show a pattern by chance.
+    static let patternRowsCountMin = 10
     static let rowsCountMax = 500
     static let bytesCountMax = 2 << 20
     /// A header, and rows of units and of statistics below it.
@@ -51,7 +59,7 @@ struct TableSample {
         let data = Self.firstData(rows, kinds)
         let found = Self.header(rows, kinds, data: data)
         let header = found.map { rows[$0] }
-        var start = found.map { $0 + 1 } ?? 0
+        var start = found.map { $0 + 1 } ?? (data == 1 && kinds[0] == [.text] ? 1 : 0)
         if let found, let data {
             let time = kinds[data].firstIndex(where: \.isTime) ?? 0
             while start < min(data, found + Self.headRowsCountMax),
@@ -79,6 +87,13 @@ struct TableSample {
                 columns[column].cells.append(rows[index][column])
                 columns[column].kinds.append(kind)
             }
+        }
+    }
+
+    /// Whether a cell has a run of characters outside ASCII that is too long for a language of Windows-1252.
+    var looksGarbled: Bool {
+        columns.flatMap { [$0.heading] + $0.cells.prefix(1) }.contains {
+            $0.unicodeScalars.split(whereSeparator: \.isASCII).contains { $0.count > 2 }
         }
     }
 
