@@ -28,7 +28,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     /// Caches which devices the key allows, so that patterns are not matched again for each message.
     private var allowed: [DeviceID: Bool] = [:]
     /// The longest retry delay among the rate-limited messages.
-    private var waitSeconds: Int?
+    package private(set) var waitSeconds: Int?
     private var isForeign = false
     private var isFull = false
 

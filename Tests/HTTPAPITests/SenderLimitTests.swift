@@ -49,6 +49,18 @@ import Testing
         #expect(node.now.rejected == 4)
     }
 
+    @Test func anAcceptedBodySaysWhereToResumeEvenBeyondTheListedErrors() async throws {
+        try await talk(settings: { $0.deviceRate = 0.001 }) { post in
+            let start = String(repeating: "{}\n", count: 120)
+            #expect(try await post(start + Self.message("a"), nil).object["retry"] == nil)
+            let body = start + ["b", "a", "c", "a"].map { Self.message($0) }.joined(separator: "\n")
+            let answer = try await post(body, nil).object
+            let retry = try #require(answer["retry"] as? [String: Int])
+            #expect(retry["index"] == 121 && retry["rejected_before"] == 120)
+            #expect((1...1_000).contains(retry["after_seconds"] ?? 0))
+        }
+    }
+
     @Test func aKeyHasARateOfItsOwn() async throws {
         let book = KeyRegistry(try KeyEntry.parseList("ingest:one,ingest:other"))
         try await talk(settings: {

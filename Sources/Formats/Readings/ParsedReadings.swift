@@ -24,6 +24,21 @@ package struct ItemError: Hashable, Sendable {
     }
 }
 
+/// The place at which a rate limit began to refuse the messages of a body.
+package struct RetryPoint: Hashable, Sendable {
+    /// The first refused message, counted like `ItemError.index`.
+    package let index: Int
+    /// The rejected readings of earlier messages.
+    package let rejectedBefore: Int
+    package var afterSeconds: Int
+
+    package init(index: Int, rejectedBefore: Int, afterSeconds: Int) {
+        self.index = index
+        self.rejectedBefore = rejectedBefore
+        self.afterSeconds = afterSeconds
+    }
+}
+
 /// The result of parsing a body: the valid readings and the errors of the rest.
 package struct ParsedReadings: Hashable, Sendable {
     /// The accepted readings, in the order of the body.
@@ -34,12 +49,16 @@ package struct ParsedReadings: Hashable, Sendable {
     package let errors: [ItemError]
     /// The rejections grouped by device, for the operator.
     package let rejections: [Rejection]
+    package let retry: RetryPoint?
 
-    package init(batch: ReadingBatch, rejected: Int, errors: [ItemError], rejections: [Rejection] = []) {
+    package init(
+        batch: ReadingBatch, rejected: Int, errors: [ItemError], rejections: [Rejection] = [], retry: RetryPoint? = nil
+    ) {
         self.batch = batch
         self.rejected = rejected
         self.errors = errors
         self.rejections = rejections
+        self.retry = retry
     }
 
     /// Keeps responses readable. `rejected` still has the total.

@@ -41,6 +41,7 @@ struct ReadingAssembler {
         }
         if let reason = collector.gate.refusal(of: name(device), readings: Int(message.metrics_count)) {
             let readings = Int(message.metrics_count)
+            collector.noteRefusal(at: index)
             return collector.reject(index, "device_id", reason: reason, readings: readings, of: name(device))
         }
         append(UnsafeBufferPointer(start: message.metrics, count: message.metrics_count), device, time, index)

@@ -22,6 +22,7 @@ struct ReadingCollector {
     private var rejected = 0
     private var errors: [ItemError] = []
     private var rejections = RejectionList()
+    private var retry: RetryPoint?
 
     init(
         byteCount: Int, receivedAt: Instant, gate: any ReadingGate, stamp: @escaping () -> Instant
@@ -49,7 +50,7 @@ struct ReadingCollector {
         let batch = ReadingBatch(
             receivedAt: receivedAt, series: series, seriesIndices: seriesIndices, times: times, values: values)
         return ParsedReadings(
-            batch: batch, rejected: rejected, errors: errors, rejections: rejections.rejections)
+            batch: batch, rejected: rejected, errors: errors, rejections: rejections.rejections, retry: retry)
     }
 
     /// - Returns: nil for a series that the gate has no room for.
@@ -78,6 +79,13 @@ struct ReadingCollector {
         seriesIndices.append(UInt32(truncatingIfNeeded: series))
         times.append(time)
         values.append(value == 0 ? 0 : value)  // normalizes −0 to 0
+    }
+
+    /// Call this before rejecting a message that the gate has refused.
+    mutating func noteRefusal(at index: Int) {
+        guard let seconds = gate.waitSeconds else { return }
+        if retry == nil { retry = RetryPoint(index: index, rejectedBefore: rejected, afterSeconds: seconds) }
+        retry?.afterSeconds = seconds
     }
 
     mutating func reject(

@@ -4,6 +4,8 @@ package import Telemetry
 package protocol ReadingGate {
     /// The reason to refuse this device's readings, or nil. Called once per message, so it may count them.
     func refusal(of device: DeviceID, readings: Int) -> String?
+    /// The longest wait that a rate limit has asked for, or nil if none has refused a message.
+    var waitSeconds: Int? { get }
     /// Whether the series is known or fits within the series limit.
     func hasRoom(for series: Series) -> Bool
     /// The rejection reason for a series beyond the limit.
@@ -16,5 +18,6 @@ package struct OpenGate: ReadingGate {
 
     package func refusal(of device: DeviceID, readings: Int) -> String? { nil }
     package func hasRoom(for series: Series) -> Bool { true }
+    package var waitSeconds: Int? { nil }
     package var noRoom: String { "" }
 }

@@ -71,6 +71,17 @@ struct PostData: WriteFormat {
             json.value(parsed.batch.count)
             json.key("rejected")
             json.value(parsed.rejected)
+            if let retry = parsed.retry {
+                json.key("retry")
+                json.object { json in
+                    json.key("index")
+                    json.value(retry.index)
+                    json.key("rejected_before")
+                    json.value(retry.rejectedBefore)
+                    json.key("after_seconds")
+                    json.value(retry.afterSeconds)
+                }
+            }
             if !parsed.errors.isEmpty {
                 json.key("errors")
                 json.array(parsed.errors) { $0.write(Problem.Item($1)) }

@@ -1,4 +1,5 @@
 package import AsyncHTTPClient
+import Formats
 import Foundation
 package import NIOCore
 import NIOHTTP1
@@ -77,7 +78,7 @@ package struct HTTPReadingSender: ReadingSender {
                     RetryAfter.microseconds($0, now: now)
                 },
                 readings: readings)
-            return PostReply(outcome, status: Int(response.status.code), limit: answer.limit)
+            return PostReply(outcome, status: Int(response.status.code), retry: answer.retry)
         } catch {
             return PostReply(.again(reason: Self.reason(of: error), retryAfterMicroseconds: nil), status: nil)
         }
@@ -102,14 +103,18 @@ private struct Answer {
     var accepted: Int?
     var rejected: Int?
     var reason: String?
-    var limit: PostReply.Limit?
+    var retry: RetryPoint?
 
     init(_ body: Data) {
         guard let object = try? JSONSerialization.jsonObject(with: body) as? [String: Any] else { return }
         accepted = object["accepted"] as? Int
         rejected = object["rejected"] as? Int
         let errors = object["errors"] as? [[String: Any]] ?? []
-        limit = PostReply.Limit(errors: errors.map { ($0["index"] as? Int ?? 0, $0["reason"] as? String ?? "") })
+        if let point = object["retry"] as? [String: Any], let index = point["index"] as? Int,
+            let before = point["rejected_before"] as? Int, let seconds = point["after_seconds"] as? Int
+        {
+            retry = RetryPoint(index: index, rejectedBefore: before, afterSeconds: seconds)
+        }
         let first = errors.first
         if let reason = first?["reason"] as? String {
             let field = first?["field"] as? String

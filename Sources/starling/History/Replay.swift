@@ -1,3 +1,4 @@
+import Formats
 import ServiceLifecycle
 import Synchronization
 import Telemetry
@@ -59,7 +60,7 @@ package final class Replay: Service {
                 if next == nil { next = try batches.next() }
                 let reply = await answer
                 core.answered(reply, now: clock.now())
-                if core.failure == nil, reply.limit?.rejectedBefore != 0 {
+                if core.failure == nil, reply.retry?.rejectedBefore != 0 {
                     ledger.note(reply.outcome, of: servers[server])
                 }
             }

@@ -1,3 +1,4 @@
+import Formats
 package import Telemetry
 
 /// The state machine of a replay or import: what to send or retry, when and where. It does no I/O.
@@ -13,6 +14,7 @@ package struct ReplaySender: Sendable {
 
     /// How long an import retries without progress.
     package static let patienceMicroseconds: Int64 = 600_000_000
+    private static let waitSecondsMax = 3600
 
     package private(set) var counts = FleetCounts()
     private var rotation: ServerRotation
@@ -60,15 +62,16 @@ package struct ReplaySender: Sendable {
         hasContact = hasContact || reply.status != nil
         switch reply.outcome {
         case .answered(let accepted, let rejected, _):
-            guard let limit = reply.limit, (0..<(batch.messages.count - message)).contains(limit.message) else {
+            guard let retry = reply.retry, (0..<(batch.messages.count - message)).contains(retry.index) else {
                 self.batch = nil
                 return settle(accepted: accepted, rejected: rejected, by: server, now: now)
             }
-            message += limit.message
+            message += retry.index
             let taken = batch.messages[message].reading - first
-            let refused = min(taken, limit.rejectedBefore)
+            let refused = min(taken, max(0, retry.rejectedBefore))
             settle(accepted: taken - refused, rejected: refused, by: server, now: now)
-            rotation.failed(server: server, retryAfterMicroseconds: limit.waitMicroseconds, now: now)
+            let seconds = min(max(1, retry.afterSeconds), Self.waitSecondsMax)
+            rotation.failed(server: server, retryAfterMicroseconds: Int64(seconds) * 1_000_000, now: now)
         case .refused:
             self.batch = nil
             settle(accepted: 0, rejected: batch.readingsCount - first, by: server, now: now)

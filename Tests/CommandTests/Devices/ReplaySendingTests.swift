@@ -95,9 +95,9 @@ extension ReplayBatches {
     @Test func messagesBeyondARateLimitAreSentAgain() throws {
         var core = sender(try batches(seconds: [1, 2, 3, 4]))
         _ = core.step(now: start)
-        let limit = PostReply.Limit(errors: [(0, "is before 2000"), (2, "too fast; send it again in 2 s")])
+        let retry = RetryPoint(index: 2, rejectedBefore: 1, afterSeconds: 2)
         core.answered(
-            PostReply(.answered(accepted: 1, rejected: 3, reason: nil), status: 202, limit: limit), now: start)
+            PostReply(.answered(accepted: 1, rejected: 3, reason: nil), status: 202, retry: retry), now: start)
         let rest = try batches(seconds: [3, 4])[0].body
         #expect(core.step(now: start) == .wait(until: later))
         #expect(core.step(now: later) == .send(server: 0, body: rest, readings: 2))
