@@ -54,12 +54,15 @@ package struct Metric: ByteName {
     }
 
     /// `cpu` for `cpu[3]`: the instances of a family share one model. Nil for a name of any other form.
-    package var family: Metric? {
+    package var family: Metric? { familyBytes.map { Metric(unchecked: String(decoding: $0, as: UTF8.self)) } }
+
+    /// The name of the family, without the allocation that a copy may need.
+    package var familyBytes: Substring.UTF8View? {
         let bytes = text.utf8
         guard bytes.last == UInt8(ascii: "]"), let bracket = bytes.firstIndex(of: UInt8(ascii: "[")),
             bracket != bytes.startIndex
         else { return nil }
-        return Metric(unchecked: String(decoding: bytes[..<bracket], as: UTF8.self))
+        return bytes[..<bracket]
     }
 }
 

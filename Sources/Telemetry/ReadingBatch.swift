@@ -71,10 +71,24 @@ package struct ReadingBatch: Hashable, Sendable {
 
     /// The readings of `range`, with only the series they use.
     package func slice(_ range: Range<Int>) -> ReadingBatch {
-        if range == 0..<count { return self }
+        range == 0..<count ? self : picking(range)
+    }
+
+    /// A batch with history in the order in which detectors learn: each series oldest first.
+    package func historyInOrder() -> ReadingBatch {
+        guard holdsHistory else { return self }
+        var newest = [Instant](repeating: .distantPast, count: series.count)
+        for (number, time) in zip(seriesIndices, times) {
+            if time < newest[Int(number)] { return picking(times.indices.sorted { times[$0] < times[$1] }) }
+            newest[Int(number)] = time
+        }
+        return self
+    }
+
+    private func picking(_ indices: some Sequence<Int>) -> ReadingBatch {
         var builder = Builder(receivedAt: receivedAt)
         var renumbered = [UInt32](repeating: .max, count: series.count)
-        for index in range {
+        for index in indices {
             let old = Int(seriesIndices[index])
             if renumbered[old] == .max { renumbered[old] = builder.add(series[old]) }
             builder.append(series: renumbered[old], time: times[index], value: values[index])

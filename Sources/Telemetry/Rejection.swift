@@ -2,7 +2,7 @@
 package struct Rejection: Hashable, Sendable {
     /// The device, or nil if the input names none.
     package let device: DeviceID?
-    /// Number of rejected readings. A wholly invalid message or body counts as 1.
+    /// Number of rejected readings. A wholly invalid message or body counts as 1. 0 marks a warning.
     package var readings: Int
     /// The offending field and the error of the first rejected reading.
     package let field: String

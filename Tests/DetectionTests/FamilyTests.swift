@@ -25,4 +25,14 @@ struct FamilyTests {
         #expect(models.model(for: disks[0])?.id.name == "disk[0]")
         #expect(disks.dropFirst().allSatisfy { models.model(for: $0)?.id.name == "disk" })
     }
+
+    @Test func aKnownFamilysNameIsNotCopied() throws {
+        var models = ModelRegistry()
+        let family = String(repeating: "usage", count: 8)
+        let series = Series(device: DeviceID(unchecked: "pi"), metric: Metric(unchecked: family + "[a]"))
+        _ = models.observe(1, at: .epoch, series: series)
+        let names = ["[a]", "[b]"].map { models.modelName(of: Metric(unchecked: family + $0)).text }
+        let addresses = names.map { $0.utf8.withContiguousStorageIfAvailable { Int(bitPattern: $0.baseAddress) } }
+        #expect(addresses[0] != nil && addresses[0] == addresses[1] && names == [family, family])
+    }
 }

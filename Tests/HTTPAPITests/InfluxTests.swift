@@ -153,4 +153,35 @@ extension TestClient {
         #expect(shown.status == .ok && shown.text.contains(#""values":[["farm"]]}]},{"statement_id":1,"error":"#))
         try expectInfluxError(try await answer(node, .get, "/query"), 400)
     }
+
+    @Test(
+        arguments: [("host=h,room=top", "host=h,duct=top"), ("room=top", "duct=top"), ("topic=aa", "topic=bb")],
+        [false, true])
+    func tagsThatShareASeriesAreReportedUntilASettingPartsThem(tags: (String, String), isSet: Bool) async throws {
+        let api = try makeAPI(node) { if isSet { $0.tagRules = TagRules(ignoredTags: [], namedTags: ["duct"]) } }
+        try await api.withClient { client in
+            for tags in [tags.0, tags.1] { #expect(try await client.write("air,\(tags) t=1").status == .noContent) }
+        }
+        #expect(series.count == 2 && Set(series).count == (isSet ? 2 : 1))
+        #expect(
+            node.now.rejections.map { $0.readings == 0 && $0.reason.contains("--named-tags") } == (isSet ? [] : [true]))
+    }
+
+    @Test func oneSensorGivesNoWarningAndAWarningHidesNoRejection() async throws {
+        let lines = [
+            "a,host=h,x=pp,y=qq,dr=1 t=1", "a,y=qq,x=pp,hostname=h,dr=2 t=1", "a,host=h,x=pp,z=qq u=1",
+            "a,host=g,x=pp t=1", "a,host=g,y=pp t=1", "a,host=g t=NaN",
+        ]
+        _ = try await answer(node, .post, "/write", [:], body: lines.joined(separator: "\n"))
+        #expect(node.now.rejections.map { "\($0.readings) \($0.field)" } == ["1 value"])
+    }
+
+    @Test(arguments: [[4, 3, 2, 1], [3, 2, 1, 4]])
+    func historyReachesTheNodeOldestFirst(seconds: [Int]) async throws {
+        let lines = seconds.map { "t,host=h\($0 % 2) value=\($0) 100000000\($0)\n" }
+        _ = try await answer(node, .post, "/write", [:], body: lines.joined())
+        let batch = try #require(node.now.batches.first)
+        #expect(batch.holdsHistory && batch.values == [1, 2, 3, 4] && batch.times == batch.times.sorted())
+        #expect(series == ["h1 t", "h0 t"] && batch.seriesIndices == [0, 1, 0, 1])
+    }
 }

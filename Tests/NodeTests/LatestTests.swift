@@ -1,7 +1,8 @@
-import Core
+import Detection
 import Telemetry
 import Testing
 
+@testable import Core
 @testable import Node
 
 /// How long a `/latest` response may be cached.
@@ -89,5 +90,17 @@ import Testing
         #expect(cache.entry(for: queries[2], now: Moment(microseconds: 99)).answer != nil)
         let late = cache.entry(for: queries[2], now: Moment(microseconds: 100))
         #expect(late.parts.isEmpty && late.answer == nil)
+    }
+
+    @Test(arguments: [(10_800 as Int64, 1), (10_801, 0)])
+    func anHourlyDeviceStaysAfterItsSecondReading(heard: Int64, count: Int) {
+        var (state, models) = (SeriesState(), ModelRegistry())
+        for ago in [heard + 3_600, heard] {
+            let time = Self.now.advanced(byMicroseconds: -ago * 1_000_000)
+            _ = state.judge(
+                .init(time: time, value: 1, receivedAt: time), of: Self.series("d"), &models,
+                now: Moment(microseconds: 0))
+        }
+        #expect(Self.rows([Self.series("d"): state]).devices.count == count)
     }
 }

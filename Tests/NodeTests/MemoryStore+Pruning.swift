@@ -26,9 +26,9 @@ extension MemoryStore {
     }
 
     func silentDevices(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int
     ) async throws(StoreError) -> [SilentDevice] {
-        try prune { $0.silentDevices(heardThrough: time, isHidden: isHidden, limit: limit) }
+        try prune { $0.silentDevices(heardThrough: time, grace: grace, isHidden: isHidden, limit: limit) }
     }
 
     func write(_ tick: Tick, keepingFrom oldest: Int64, _ token: FencingToken) async throws(StoreError) {
@@ -40,10 +40,10 @@ extension MemoryStore {
     }
 
     func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [DeviceID] {
         try prune { store throws(StoreError) in
-            try store.hide(heardThrough: time, limit: limit, reason: reason, token)
+            try store.hide(heardThrough: time, grace: grace, limit: limit, reason: reason, token)
         }
     }
 

@@ -27,7 +27,7 @@ import Testing
         let flock = SetFlock()
         var pruner: Pruner
 
-        init(_ silent: Int, of count: Int, retention: Int64? = nil) async throws {
+        init(_ silent: Int, of count: Int, retention: Int64? = nil, rules: PruneRules? = nil) async throws {
             let token = try await store.elect("n0")
             store.content.withLock { content in
                 content.pruning.virtualTime = Instant(microseconds: 1_000_000_000)
@@ -36,15 +36,17 @@ import Testing
                     content.pruning.devices[DeviceID(unchecked: "d\(number)")] = .init(lastHeard: heard, readings: 1)
                 }
             }
-            let rules = PruneRules(
-                period: 1_000_000, inactiveAfter: 10_000_000, deleteAfter: 20_000_000, retention: retention)
+            let rules =
+                rules
+                ?? PruneRules(
+                    period: 1_000_000, inactiveAfter: 10_000_000, deleteAfter: 20_000_000, retention: retention)
             pruner = Pruner(rules, store, flock, token) { true }
         }
 
-        /// Runs the pruner a second later, after the `live` devices have reported.
-        mutating func run(hearing live: Range<Int> = 0..<0) async throws -> Pruner.Outcome {
+        /// Runs the pruner some seconds later, after the `live` devices have reported.
+        mutating func run(hearing live: Range<Int> = 0..<0, after seconds: Int64 = 1) async throws -> Pruner.Outcome {
             store.content.withLock { content in
-                content.pruning.virtualTime = content.pruning.virtualTime.advanced(byMicroseconds: 1_000_000)
+                content.pruning.virtualTime = content.pruning.virtualTime.advanced(byMicroseconds: seconds * 1_000_000)
                 for number in live { content.pruning.hear(DeviceID(unchecked: "d\(number)")) }
             }
             return try await pruner.run()
@@ -117,5 +119,29 @@ import Testing
         #expect(try await bench.store.audit(limit: 1).map(\.decision) == [.revoke])
         bench.flock.set([here, gone])
         #expect(Self.waiting(try await bench.run(hearing: 0..<4))?.reason.hasPrefix("n1 is dead") == true)
+    }
+
+    private static let defaults = PruneRules(
+        period: 60_000_000, inactiveAfter: 60_000_000, deleteAfter: 604_800_000_000, retention: nil)
+
+    @Test func newDevicesStopThePrunerButNeedNoApprovalForADay() async throws {
+        var bench = try await Bench(0, of: 4, rules: Self.defaults)
+        for seconds: Int64 in [60, 60, 3_600, 82_800] {
+            let waiting = try #require(Self.waiting(try await bench.run(after: seconds)))
+            #expect(waiting.approval.ifAny == nil)
+        }
+        #expect(Self.waiting(try await bench.run(after: 3_600))?.approval.heardThrough != nil)
+        #expect(bench.ticksCount == 0)
+    }
+
+    @Test func aSlowPlantIsLeftAloneUntilItIsCutOff() async throws {
+        var bench = try await Bench(0, of: 4, rules: Self.defaults)
+        bench.store.content.withLock { content in
+            for device in Array(content.pruning.devices.keys) {
+                content.pruning.devices[device]?.usualInterval = 300_000_000
+            }
+        }
+        for _ in 1..<15 { #expect(try await bench.run(after: 60) == .done(PruneCounts())) }
+        #expect(Self.waiting(try await bench.run(after: 60))?.approval.heardThrough != nil)
     }
 }

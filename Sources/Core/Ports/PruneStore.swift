@@ -28,7 +28,7 @@ package protocol PruneStore: Sendable {
     /// Up to `limit` devices that have not reported after `time`, longest silence first.
     /// - Parameter isHidden: nil includes both hidden and visible devices.
     func silentDevices(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int
     ) async throws(StoreError) -> [SilentDevice]
 
     /// Adds a tick and deletes those whose total is below `oldest`, except the newest of them.
@@ -40,7 +40,7 @@ package protocol PruneStore: Sendable {
     /// Hides up to `limit` visible devices that have not reported after `time`, with an audit row for each.
     /// - Returns: the newly hidden devices.
     func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [DeviceID]
 
     /// Deletes those `devices` with no activity or new readings since they were read, with an audit row for each.
@@ -93,7 +93,7 @@ extension PruneStore {
     package func approve() async throws(StoreError) -> Waiting? { try await approve(nil) }
 
     package func silentDevices(heardThrough time: Instant, limit: Int) async throws(StoreError) -> [SilentDevice] {
-        try await silentDevices(heardThrough: time, isHidden: nil, limit: limit)
+        try await silentDevices(heardThrough: time, grace: nil, isHidden: nil, limit: limit)
     }
 }
 

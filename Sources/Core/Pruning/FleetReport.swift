@@ -128,6 +128,11 @@ extension Census {
     /// - Parameter query: the query that produced this census.
     package func obstacle(_ query: CensusQuery) -> Waiting? {
         guard fellSilent > heard + late else { return nil }
+        guard fellSilent - newcomers > heard + late + newcomers else {
+            return Waiting(
+                reason: "new devices have not shown yet how often they report: pruning resumes when they have",
+                approval: Approval())
+        }
         // Omit counts, so that the reason stays the same from run to run.
         return Waiting(
             reason: "more than half of the devices fell silent together: look for what they share, or approve it "

@@ -11,12 +11,13 @@ extension PrunePlan {
                 delete = try await store.silentDevices(heardThrough: until.through, limit: limit)
             }
             if let until = try await store.tick(atMost: totals.hide) {
-                hide = try await store.silentDevices(heardThrough: until.through, isHidden: false, limit: limit)
+                hide = try await store.silentDevices(
+                    heardThrough: until.through, grace: rules.grace(at: tick), isHidden: false, limit: limit)
             }
         }
         var silent: [SilentDevice] = []
         if let until = job?.waiting?.approval.heardThrough {
-            silent = try await store.silentDevices(heardThrough: until, isHidden: nil, limit: limit)
+            silent = try await store.silentDevices(heardThrough: until, limit: limit)
         }
         self.init(
             job: job, inactiveAfter: rules.inactiveAfter, deleteAfter: rules.deleteAfter, hide: hide, delete: delete,

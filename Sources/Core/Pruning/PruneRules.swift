@@ -53,6 +53,17 @@ package struct PruneRules: Hashable, Sendable {
     /// and a network outage is detected before a device that reports twice as often could be deleted.
     package var crowdAfter: Int64 { patience / 2 }
 
+    /// The most that a device's own rhythm delays hiding it or asking about it. Both must come well before deletion.
+    private var graceMax: Int64 { min((deleteAfter ?? .max) / 4, Rhythm.silenceMax) }
+
+    package func grace(at tick: Tick) -> HidingGrace { HidingGrace(now: tick.through, longest: graceMax) }
+
+    /// How long the pruner asks for no approval on account of devices with an unknown interval. A `patience` below the
+    /// shortest silence limit declares that all devices report often.
+    package var newcomerPause: Int64 { patience < Rhythm.silenceMin ? 0 : min(graceMax, Self.newcomerPauseMax) }
+    /// 25 hours, enough for a device that reports daily.
+    private static let newcomerPauseMax: Int64 = 90_000_000_000
+
     /// The longest a network outage can have lasted when a run first detects it, not counting the devices' own pauses.
     package var unseenCut: Int64 { crowdAfter + period }
 

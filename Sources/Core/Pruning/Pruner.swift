@@ -115,7 +115,7 @@ package struct Pruner: Sendable {
         if !isWatched { unbrokenSince = tick.total }
         var counts = PruneCounts()
         counts.held = census.isUnclear ? doomed.count : 0
-        let isActed = try await act(totals, census.isUnclear ? [] : doomed, at: start.time, &counts)
+        let isActed = try await act(tick, census.isUnclear ? [] : doomed, at: start.time, &counts)
         guard isActed else { return .stopped }
         return try await finish(counts)
     }
@@ -146,21 +146,24 @@ package struct Pruner: Sendable {
         let old = try await store.tick(atMost: totals.old)?.through ?? .distantPast
         // Ignore an approval dated in the future: the clock has been set back since.
         let known = approved?.heardThrough.flatMap { $0 <= through ? $0 : nil }
-        return CensusQuery(through: through, crowdAfter: rules.crowdAfter, old: old, approved: known)
+        return CensusQuery(
+            through: through, crowdAfter: rules.crowdAfter, old: old, approved: known,
+            newcomerPause: rules.newcomerPause)
     }
 
     // MARK: Acting
 
     /// - Returns: false if the lease ended partway through.
     private mutating func act(
-        _ totals: PruneRules.Totals, _ doomed: [SilentDevice], at now: Instant, _ counts: inout PruneCounts
+        _ tick: Tick, _ doomed: [SilentDevice], at now: Instant, _ counts: inout PruneCounts
     ) async throws(StoreError) -> Bool {
-        if let limit = try await store.tick(atMost: totals.hide) {
+        if let limit = try await store.tick(atMost: rules.totals(at: tick).hide) {
             let reason = "not heard for \(SpanText(microseconds: rules.inactiveAfter)) while the flock listened"
             while counts.hidden < Self.hiddenMax {
                 guard await mayAct() else { return false }
                 let part = try await store.hide(
-                    heardThrough: limit.through, limit: Self.hiddenAtOnceMax, reason: reason, token)
+                    heardThrough: limit.through, grace: rules.grace(at: tick), limit: Self.hiddenAtOnceMax,
+                    reason: reason, token)
                 counts.hidden += part.count
                 guard part.count == Self.hiddenAtOnceMax else { break }
             }

@@ -31,6 +31,8 @@ package struct Rhythm: Hashable, Sendable {
     package static let silenceMin: Int64 = 60_000_000
     /// Maximum silence timeout: three days. Longer pauses are not learned.
     package static let silenceMax: Int64 = 259_200_000_000
+    /// Minimum time that a device with an unknown rhythm stays listed: ten minutes.
+    package static let newcomerStays: Int64 = 600_000_000
     /// Number of pauses required before the rhythm is known.
     package static let pausesMin: UInt8 = 5
     /// Minimum total length of those pauses, a third of the shortest timeout. A device may send five readings in its

@@ -10,7 +10,7 @@ import { counted, moment } from "./format.js";
  * @param {Rejected} row
  */
 export function refusal(row) {
-  const readings = `${counted(row.readings, "reading was", "readings were")} refused`;
+  const readings = row.readings === 0 ? "Readings were accepted with a warning" : `${counted(row.readings, "reading was", "readings were")} refused`;
   const sender = row.sender ? `, sent by ${row.sender}` : "";
   return `${readings}, the last at ${moment(Date.parse(row.last))}${sender}: ${row.field} ${row.reason}`;
 }

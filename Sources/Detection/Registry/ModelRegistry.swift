@@ -17,6 +17,8 @@ package struct ModelRegistry: Hashable, Sendable {
     }
 
     private var entries: [Metric: Entry] = [:]
+    /// The keys of `entries` by their hash, so that a reading finds its family without copying the name.
+    private var names: [UInt64: Metric] = [:]
     private var shadows: [Metric: Model] = [:]
     private var shadowScores: [ShadowScore] = []
 
@@ -42,8 +44,17 @@ package struct ModelRegistry: Hashable, Sendable {
 
     /// The name under which a metric's model is kept: its family's, unless the full name has a model of its own.
     package func modelName(of metric: Metric) -> Metric {
-        guard let family = metric.family, entries[metric] == nil else { return metric }
-        return family
+        guard let family = metric.familyBytes, entries[metric] == nil else { return metric }
+        let known = family.withContiguousStorageIfAvailable { bytes in
+            names[Self.hash(bytes)].flatMap { $0.text.utf8.elementsEqual(bytes) ? $0 : nil }
+        }
+        return known.flatMap(\.self) ?? metric.family ?? metric
+    }
+
+    private static func hash(_ name: some Sequence<UInt8>) -> UInt64 {
+        var hash = FNV1a()
+        hash.combine(name)
+        return hash.value
     }
 
     /// The model that scores a metric; nil while its readings are `learning`.
@@ -133,6 +144,7 @@ package struct ModelRegistry: Hashable, Sendable {
             return trainer.isReady
         case nil:
             guard entries.count < Self.metricsCountMax else { return false }
+            names[Self.hash(name.text.utf8)] = name
             var trainer = DetectorTrainer()
             trainer.append(value, at: time, series: series)
             entries[name] = .learning(trainer)
@@ -146,6 +158,7 @@ package struct ModelRegistry: Hashable, Sendable {
     @discardableResult
     package mutating func activate(_ model: Model, for metric: Metric) -> Bool {
         guard entries[metric] != nil || entries.count < Self.metricsCountMax else { return false }
+        names[Self.hash(metric.text.utf8)] = metric
         entries[metric] = .active(model)
         return true
     }

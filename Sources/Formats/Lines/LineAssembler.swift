@@ -97,7 +97,9 @@ struct LineAssembler {
         do {
             let text = try head.metric(ofField: name).text
             guard case .success(let metric) = collector.metrics.index(of: text) else { return .bad(.control) }
-            return collector.seriesNumber(device: device, metric: metric).map(Target.series) ?? .noRoom
+            guard let number = collector.seriesNumber(device: device, metric: metric) else { return .noRoom }
+            if let warning = parser.merges?.note(head.source, of: collector.series[number]) { collector.warn(warning) }
+            return .series(number)
         } catch {
             return .bad(error)
         }

@@ -4,6 +4,8 @@ import Telemetry
 struct LineHead {
     /// Nil if no tag names a device.
     let device: String?
+    /// See `TagRules.source`.
+    let source: UInt64
     private let measurement: String
     private let instance: SeriesName.Instance
 
@@ -23,6 +25,7 @@ struct LineHead {
             rest = more
         }
         (device, instance) = rules.place(tags)
+        source = rules.source(measurement: measurement, tags: tags)
     }
 
     func metric(ofField text: UnsafeRawBufferPointer) throws(LineFault) -> Metric {

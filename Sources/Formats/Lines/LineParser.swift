@@ -5,9 +5,13 @@ package struct LineParser: Sendable {
     let rules: TagRules
     let database: String
     let precision: LinePrecision
+    let merges: MergeWatch?
 
     /// - Parameter database: The device of lines whose tags name none.
-    package init(rules: TagRules = TagRules(), database: String, precision: LinePrecision = .auto) {
+    package init(
+        rules: TagRules = TagRules(), database: String, precision: LinePrecision = .auto, merges: MergeWatch? = nil
+    ) {
+        self.merges = merges
         self.rules = rules
         self.database = database
         self.precision = precision

@@ -14,10 +14,12 @@ package enum SeriesName {
             hash = SeriesName.hash(text)
         }
 
-        /// Lists the tags' values, sorted by the bytes of the tags' names. An ambiguous value keeps its tag's name.
-        package init(tags: [SeriesTag]) {
+        /// Lists the tags' values, sorted by the bytes of the tags' names. Some tags keep their names.
+        package init(tags: [SeriesTag], namedTags: [String] = TagRules.defaultNamedTags) {
             let sorted = tags.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }
-            self.init(sorted.map { $0.isAmbiguous ? "\($0.name)=\($0.value)" : $0.value }.joined(separator: ","))
+            self.init(
+                sorted.map { $0.keepsName(namedTags: namedTags) ? "\($0.name)=\($0.value)" : $0.value }.joined(
+                    separator: ","))
         }
     }
 

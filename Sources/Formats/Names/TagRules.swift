@@ -1,3 +1,5 @@
+import Telemetry
+
 /// A tag of the line protocol. Other protocols call it a label or an attribute.
 package struct SeriesTag: Hashable, Sendable {
     package let name: String
@@ -12,12 +14,17 @@ package struct SeriesTag: Hashable, Sendable {
 
     /// Whether any other tag could have this value too: a number, a single letter or a state, as in `pump=1` and
     /// `valve=1`. The value alone decides, so every node gives the same name whatever it has seen before.
-    var isAmbiguous: Bool {
+    private var isAmbiguous: Bool {
         let bytes = value.utf8
-        if bytes.contains(where: \.isDigit) { return bytes.allSatisfy { $0.isDigit || "+-.".utf8.contains($0) } }
+        if bytes.contains(where: \.isDigit) {
+            let marks = bytes.drop { "+-".utf8.contains($0) }.lazy.filter { !$0.isDigit }
+            return marks.isEmpty || marks.elementsEqual(".".utf8)
+        }
         if bytes.count == 1 { return bytes.allSatisfy { (0x61...0x7A).contains($0 | 0x20) } }
         return Self.states.contains { bytes.elementsEqual($0.utf8) { $0 | 0x20 == $1 } }
     }
+
+    func keepsName(namedTags: [String]) -> Bool { isAmbiguous || namedTags.contains(name) }
 }
 
 /// Decides which tag names the device, and which tags name the instance.
@@ -31,14 +38,26 @@ package struct TagRules: Hashable, Sendable {
         "application_name", "device_name", "domain", "dr", "f_port", "frequency", "fstype", "mode", "source", "SSID",
         "topic", "unit",
     ]
+    /// The parts of a machine are commonly called after the same places, as in `pump=north` and `valve=north`.
+    package static let defaultNamedTags = [
+        "blower", "burner", "compressor", "damper", "fan", "heater", "motor", "pump", "valve",
+    ]
+    /// Tags that are ignored by default, although some senders tell their sensors apart by nothing else.
+    private static let doubtfulTags = ["domain", "mode", "source", "topic", "unit"]
 
+    private let namedTags: [String]
     private let deviceTags: [String]
     private let ignoredTags: Set<String>
 
     /// - Parameters:
     ///   - deviceTags: The tags that can name the device, in order of precedence.
     ///   - ignoredTags: The tags that tell no two series apart.
-    package init(deviceTags: [String] = defaultDeviceTags, ignoredTags: [String] = defaultIgnoredTags) {
+    ///   - namedTags: The tags that keep their names in the instance, whatever their values.
+    package init(
+        deviceTags: [String] = defaultDeviceTags, ignoredTags: [String] = defaultIgnoredTags,
+        namedTags: [String] = defaultNamedTags
+    ) {
+        self.namedTags = namedTags
         self.deviceTags = deviceTags
         self.ignoredTags = Set(ignoredTags)
     }
@@ -50,8 +69,21 @@ package struct TagRules: Hashable, Sendable {
         let rest = tags.compactMap { name, value in
             name == key || ignoredTags.contains(name) ? nil : SeriesTag(name: name, value: value)
         }
-        guard key == nil, rest.count == 1 else { return (key.flatMap { tags[$0] }, .init(tags: rest)) }
+        guard key == nil, rest.count == 1 else {
+            return (key.flatMap { tags[$0] }, .init(tags: rest, namedTags: namedTags))
+        }
         // As the only tags of their lines, `pump=1` and `valve=1` name the same device, so they stay in the instance.
-        return (rest[0].value, .init(tags: rest.filter(\.isAmbiguous)))
+        return (rest[0].value, .init(tags: rest.filter { $0.keepsName(namedTags: namedTags) }, namedTags: namedTags))
+    }
+
+    /// A hash of what tells a sensor from the others of its device, including the parts that its series' name omits.
+    func source(measurement: String, tags: [String: String]) -> UInt64 {
+        let key = deviceTags.first { tags[$0] != nil }
+        var sum = FNV1a.hash(measurement)
+        for (name, value) in tags where name != key && (!ignoredTags.contains(name) || Self.doubtfulTags.contains(name))
+        {
+            sum &+= FNV1a.hash(value, seed: FNV1a.hash(name))
+        }
+        return sum
     }
 }

@@ -10,7 +10,7 @@ struct ReadingCollector {
     var metrics: NamePool<Metric>
     private var pairs: PairTable
 
-    private var series: [Series] = []
+    private(set) var series: [Series] = []
     /// The last receipt timestamp assigned to each series, or `distantPast`.
     private var lastStamps: [Instant] = []
     private var seriesIndices: [UInt32] = []
@@ -86,6 +86,11 @@ struct ReadingCollector {
         guard let seconds = gate.waitSeconds else { return }
         if retry == nil { retry = RetryPoint(index: index, rejectedBefore: rejected, afterSeconds: seconds) }
         retry?.afterSeconds = seconds
+    }
+
+    /// Tells the operator, but not the sender.
+    mutating func warn(_ warning: Rejection) {
+        if !rejections.add(0, of: warning.device) { rejections.begin(warning) }
     }
 
     mutating func reject(

@@ -12,11 +12,12 @@ struct PostLines: WriteFormat {
     var dialect: Dialect { .influx }
     var isHistory: Bool { true }
 
-    init(_ query: Query, rules: TagRules) throws(Problem) {
+    init(_ query: Query, rules: TagRules, merges: MergeWatch) throws(Problem) {
         guard let precision = LinePrecision(name: query.text("precision") ?? "") else {
             throw .badParameter("precision", "must be ns, us, ms, s, m, h or auto")
         }
-        parser = LineParser(rules: rules, database: query.database ?? Query.defaultDatabase, precision: precision)
+        parser = LineParser(
+            rules: rules, database: query.database ?? Query.defaultDatabase, precision: precision, merges: merges)
         acceptsPartial = query.text("accept_partial")?.lowercased() != "false"
     }
 

@@ -11,6 +11,7 @@ final class Intake: Sendable {
     private let node: any NodeService
     private let admission: AdmissionControl
     private let tagRules: TagRules
+    private let merges = MergeWatch()
     private let parser = ReadingParser()
 
     /// The largest batch that the node takes at once. No body of `POST /data` can hold more.
@@ -28,7 +29,7 @@ final class Intake: Sendable {
     func format(of request: Request) throws(Problem) -> any WriteFormat {
         switch request.dialect {
         case .starling: return try PostData(request, parser: parser)
-        case .influx: return try PostLines(try request.query(), rules: tagRules)
+        case .influx: return try PostLines(try request.query(), rules: tagRules, merges: merges)
         }
     }
 
@@ -58,7 +59,7 @@ final class Intake: Sendable {
             let detail = "nothing of the body was accepted: a device " + rejection.reason
             return finish(format.dialect.answer(.retryLater(.tooManyReadings, detail, seconds: seconds)))
         }
-        let batch = format.isHistory ? parsed.batch.markedAsHistory() : parsed.batch
+        let batch = format.isHistory ? parsed.batch.markedAsHistory().historyInOrder() : parsed.batch
         offer(batch, through: gate, on: channel.eventLoop) { refusal in
             if let refusal { return finish(format.dialect.answer(Problem(refusal))) }
             finish(self.answer(to: parsed, as: format, at: gate, on: channel))

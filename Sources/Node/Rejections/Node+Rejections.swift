@@ -7,6 +7,13 @@ extension Node {
     package func noteRejected(_ rejections: [Rejection], from sender: String) {
         for line in rejected.note(rejections, from: sender) {
             switch line {
+            case .device(let row) where row.readings == 0:
+                logger.warning(
+                    "accepted readings with a warning",
+                    metadata: [
+                        "device": "\(row.device?.text ?? "not given")", "reason": "\(row.reason)",
+                        "sender": "\(row.sender)",
+                    ])
             case .device(let row):
                 logger.warning(
                     "refused readings; the response gives the reason",

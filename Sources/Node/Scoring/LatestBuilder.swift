@@ -13,9 +13,6 @@ struct LatestBuilder {
     /// The models that supply expected ranges.
     var models = ModelRegistry()
 
-    /// Minimum time that a device with an unknown reporting interval stays listed, in microseconds.
-    static let newcomerStays: Int64 = 600_000_000
-
     /// Rows and how long they stay valid without new readings, since devices turn silent or hidden over time.
     struct Rows {
         var devices: [LatestDevice] = []
@@ -87,12 +84,18 @@ struct LatestBuilder {
         if !query.all {
             let silence = now.microseconds(since: max(lastHeard, shown[device] ?? lastHeard))
             let ownLimit = Rhythm.dueFirst(of: entries.map { ($0.lastHeard, $0.rhythm) })?.silentAfter
-            let limit = max(inactiveAfter, ownLimit ?? Self.newcomerStays)
+            let limit = max(inactiveAfter, ownLimit ?? Self.stay(ofNewcomer: entries))
             guard silence <= limit else { return nil }
             rows.expire(after: limit - silence)
         }
         guard !metrics.isEmpty else { return nil }
         return LatestDevice(device: device, time: time, isSilent: isSilent, metrics: metrics)
+    }
+
+    /// The first pauses are too few to report a silence, but enough to keep a slow device listed.
+    private static func stay(ofNewcomer entries: some Sequence<Entry>) -> Int64 {
+        let interval = entries.map(\.rhythm.usualInterval).filter { $0 > 0 }.min() ?? 0
+        return max(Rhythm.newcomerStays, Rhythm.silentAfter(usualInterval: interval))
     }
 
     private func isWanted(_ entry: Entry) -> Bool {

@@ -10,18 +10,18 @@ extension SQLiteStore: PruneStore, KeepStore {
     }
 
     package func silentDevices(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int
     ) async throws(StoreError) -> [SilentDevice] {
         try await read("reading silent devices") { connection in
-            try SilentDevices.search(heardThrough: time, isHidden: isHidden, limit: limit, connection)
+            try SilentDevices.search(heardThrough: time, grace: grace, isHidden: isHidden, limit: limit, connection)
         }
     }
 
     package func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [DeviceID] {
         try await reaching { () async throws(StoreError) in
-            try await self.writer.hide(heardThrough: time, limit: limit, reason: reason, token)
+            try await self.writer.hide(heardThrough: time, grace: grace, limit: limit, reason: reason, token)
         }
     }
 

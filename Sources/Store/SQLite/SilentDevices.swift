@@ -45,12 +45,13 @@ enum SilentDevices {
     }
 
     static func search(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int, _ connection: SQLiteConnection
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int, _ connection: SQLiteConnection
     ) throws(StoreError) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
         let wanted = isHidden.map { " AND hidden = \($0 ? 1 : 0)" } ?? ""
-        let page = try connection.prepare(select("\(heard) <= ?\(wanted) ORDER BY heard, name LIMIT ?"))
+        let isDue = GraceSQL.isOver(grace, heard: heard)
+        let page = try connection.prepare(select("\(heard) <= ?\(wanted) AND \(isDue) ORDER BY heard, name LIMIT ?"))
         try page.bind(time.microseconds, 1)
         try page.bind(Int64(limit), 2)
         let count = try Counting(connection)

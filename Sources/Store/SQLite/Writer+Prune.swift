@@ -4,12 +4,13 @@ import Telemetry
 
 extension Writer {
     func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) throws(StoreError) -> [DeviceID] {
         try fenced(token, "hiding devices") { connection in
-            let select = try connection.statement(
+            let select = try connection.prepare(
                 """
                 SELECT id, name FROM devices WHERE hidden = 0 AND \(SilentDevices.heard) <= ?
+                AND \(GraceSQL.isOver(grace, heard: SilentDevices.heard))
                 AND \(KeptDevices.notKept) ORDER BY id LIMIT ?
                 """)
             try select.bind(time.microseconds, 1)

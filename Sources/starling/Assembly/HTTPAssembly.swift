@@ -22,7 +22,8 @@ enum HTTPAssembly {
         http.deviceRate = settings.deviceRate
         http.keyRate = settings.keyRate
         http.seriesMax = settings.seriesMax
-        http.tagRules = TagRules(deviceTags: settings.deviceTags, ignoredTags: settings.ignoredTags)
+        http.tagRules = TagRules(
+            deviceTags: settings.deviceTags, ignoredTags: settings.ignoredTags, namedTags: settings.namedTags)
         http.refusesForeignHosts = settings.apiKeys.isEmpty && !settings.isInsecureOpen
         http.connectionsMax = min(http.connectionsMax, max(1, OpenFiles.raise() - filesForOthers))
         var watches: [any Service] = []

@@ -46,6 +46,7 @@ package struct NodeSettings: Hashable, Sendable {
     package var seriesMax: Int? = 200_000
     package var deviceTags = TagRules.defaultDeviceTags
     package var ignoredTags = TagRules.defaultIgnoredTags
+    package var namedTags = TagRules.defaultNamedTags
     /// The time zone of the devices' daily and weekly patterns.
     package var timeZone = NamedTimeZone.ofMachine
     /// The time after which a steady low-priority alarm is accepted as the new normal. Nil means never.

@@ -72,6 +72,9 @@ package struct SettingTable: Sendable {
     package let ignoredTags = Setting(
         "ignored-tags", \.ignoredTags, .list(SettingValues.tags),
         help: "Tags of the line protocol to leave out of the names of series, or `none`. Use the same on all nodes.")
+    package let namedTags = Setting(
+        "named-tags", \.namedTags, .list(SettingValues.tags),
+        help: "Tags of the line protocol that keep their names in series, or `none`. Use the same on all nodes.")
     package let timeZone = Setting(
         "time-zone", \.timeZone, .timeZone, defaultNote: "the machine's time zone",
         help: "Time zone of the devices' daily and weekly cycles, such as `Europe/Berlin`. Use the same on all nodes.")

@@ -45,6 +45,7 @@ import starling
                 "--device-tags device_id,dev_eui,entity_id,host,hostname,device,device_name,instance,sensor_id,id,name",
                 "--ignored-tags application_name,device_name,domain,dr,f_port,"
                     + "frequency,fstype,mode,source,SSID,topic,unit",
+                "--named-tags blower,burner,compressor,damper,fan,heater,motor,pump,valve",
                 "--time-zone \(NamedTimeZone.ofMachine.name)", "--accept-after 7d",
                 "--webhook none",
                 "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-places none",

@@ -72,6 +72,9 @@ import Testing
         ("log s=\"an unset clock\" 1", []),
         ("flow,host=h,pump=1 value=1\nflow,host=h,valve=1 value=2", ["h|flow[pump=1]|1.0", "h|flow[valve=1]|2.0"]),
         ("flow,pump=1 value=1\nflow,valve=1 value=2", ["1|flow[pump=1]|1.0", "1|flow[valve=1]|2.0"]),
+        ("f,host=h,pump=north value=1\nf,host=h,valve=north value=2", ["h|f[pump=north]|1.0", "h|f[valve=north]|2.0"]),
+        ("f,fan=left value=1\nf,motor=left value=2", ["left|f[fan=left]|1.0", "left|f[motor=left]|2.0"]),
+        ("ping,host=h,url=10.0.0.1,day=2026-01-02,zone=north value=1", ["h|ping[2026-01-02,10.0.0.1,north]|1.0"]),
         ("u,host=h,phase=A,fan=ON,depth=-0.5,line=L1 value=1", ["h|u[depth=-0.5,fan=ON,L1,phase=A]|1.0"]),
     ]
 

@@ -59,10 +59,10 @@ extension PruneWorld: PruneStore {
     }
 
     package func silentDevices(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int
     ) async throws(StoreError) -> [SilentDevice] {
         try pass()
-        return store.silentDevices(heardThrough: time, isHidden: isHidden, limit: limit)
+        return store.silentDevices(heardThrough: time, grace: grace, isHidden: isHidden, limit: limit)
     }
 
     package func write(
@@ -80,10 +80,10 @@ extension PruneWorld: PruneStore {
     }
 
     package func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [DeviceID] {
         try pass()
-        let hidden = try store.hide(heardThrough: time, limit: limit, reason: reason, token)
+        let hidden = try store.hide(heardThrough: time, grace: grace, limit: limit, reason: reason, token)
         hiddenCount += hidden.count
         checkToken(token)
         return hidden

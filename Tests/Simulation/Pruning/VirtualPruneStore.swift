@@ -17,6 +17,10 @@ package struct VirtualPruneStore: Sendable {
         }
 
         var heard: Instant { max(lastHeard, restored) }
+
+        func isDue(_ time: Instant, _ grace: HidingGrace?) -> Bool {
+            heard <= time && grace?.spares(heard: heard, usualInterval: usualInterval) != true
+        }
     }
 
     /// The store's clock.
@@ -87,9 +91,13 @@ package struct VirtualPruneStore: Sendable {
         }
     }
 
-    package func silentDevices(heardThrough time: Instant, isHidden: Bool?, limit: Int) -> [SilentDevice] {
-        let silent = devices.filter { $0.value.heard <= time && $0.value.isHidden == isHidden ?? $0.value.isHidden }
-            .sorted { ($0.value.heard, $0.key) < ($1.value.heard, $1.key) }
+    package func silentDevices(heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int)
+        -> [SilentDevice]
+    {
+        let silent = devices.filter {
+            $0.value.isDue(time, grace) && $0.value.isHidden == isHidden ?? $0.value.isHidden
+        }
+        .sorted { ($0.value.heard, $0.key) < ($1.value.heard, $1.key) }
         return silent.prefix(limit).map {
             SilentDevice(
                 device: $0.key, lastHeard: $0.value.heard, readings: $0.value.readings, isHidden: $0.value.isHidden)
@@ -109,10 +117,10 @@ package struct VirtualPruneStore: Sendable {
     }
 
     package mutating func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) throws(StoreError) -> [DeviceID] {
         try check(token)
-        let found = devices.filter { !$0.value.isHidden && $0.value.heard <= time }.keys.sorted().prefix(limit)
+        let found = devices.filter { !$0.value.isHidden && $0.value.isDue(time, grace) }.keys.sorted().prefix(limit)
         for device in found {
             devices[device]?.isHidden = true
             note(.hide, device, reason, token)

@@ -79,7 +79,7 @@ extension ConformanceCase {
             ("begin", { _ = try await $0.beginRun($1, every: 0) }),
             ("tick back", { try await $0.takeBackTicks(after: .distantPast, $1) }),
             ("tick", { try await $0.write(Tick(through: Make.time(9), total: 9), keepingFrom: .max, $1) }),
-            ("hide", { _ = try await $0.hide(heardThrough: .distantFuture, limit: 10, reason: "r", $1) }),
+            ("hide", { _ = try await $0.hide(heardThrough: .distantFuture, grace: nil, limit: 10, reason: "r", $1) }),
             ("drop", { _ = try await $0.dropReadings(before: Make.time(86_400_000), after: nil, $1) }),
             ("delete", { _ = try await $0.delete(silent, reason: "r", $1) }),
             ("fail", { try await $0.failRun("failed", $1) }), ("revoke", { try await $0.revoke(["a 1"], $1) }),

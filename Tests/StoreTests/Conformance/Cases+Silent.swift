@@ -7,6 +7,10 @@ extension ConformanceCase {
         .init("a device is silent by its own rhythm", byRhythm),
         .init("devices are counted and told by when they were heard last", toldBySilence),
         .init("a device that is heard comes out of hiding", hiddenAndHeard),
+        .init("a fast device is not hidden for a minute") { try await spared(every: 1, for: 60, $0) },
+        .init("a slow device is not hidden between reports") { try await spared(every: 300, for: 900, $0) },
+        .init("a new device is not hidden for ten minutes") { try await spared(every: 0, for: 600, $0) },
+        .init("no device is spared beyond the longest grace") { try await spared(every: 900, for: 1_000, $0) },
         .init("a row that only moved is no sign of life", moved),
         .init("at most so many devices are hidden, each told in the audit", hideLimited),
         .init("a device that is restored counts as heard", restored),
@@ -54,12 +58,13 @@ extension ConformanceCase {
             let found = try await store.silentDevices(heardThrough: times[2], limit: limit)
             #expect(found == Array(all.prefix(min(3, max(0, limit)))))
         }
-        #expect(try await store.hide(heardThrough: times[1], limit: 10, reason: "r", token) == names(0..<2))
+        #expect(try await store.hide(heardThrough: times[1], grace: nil, limit: 10, reason: "r", token) == names(0..<2))
         #expect(try await store.census(after: times[3], old: .distantPast) == Census(heard: 2, fellSilent: 4))
         let hidden = try await store.silentDevices(heardThrough: times[2], limit: 10)
         #expect(hidden.map(\.isHidden) == [true, true, false])
         for isHidden in [true, false] {
-            let some = try await store.silentDevices(heardThrough: .distantFuture, isHidden: isHidden, limit: 3)
+            let some = try await store.silentDevices(
+                heardThrough: .distantFuture, grace: nil, isHidden: isHidden, limit: 3)
             #expect(some.map(\.device) == (isHidden ? names(0..<2) : names(2..<5)))
         }
     }
@@ -75,7 +80,8 @@ extension ConformanceCase {
         #expect(try await store.audit(limit: 9).map(\.decision) == [.keep, .keep, .keep])
         #expect(try await store.census(after: times[3], old: .distantPast) == Census(fellSilent: 4))
         #expect(try await store.silentDevices(heardThrough: .distantFuture, limit: 1).map(\.device) == names([3]))
-        #expect(try await store.hide(heardThrough: .distantFuture, limit: 9, reason: "r", token) == names([3]))
+        #expect(
+            try await store.hide(heardThrough: .distantFuture, grace: nil, limit: 9, reason: "r", token) == names([3]))
         #expect(try await store.delete(due, reason: "r", token).map(\.device) == names([3]), "also in mid-run")
         try await store.flush(latest: [
             Make.latest(Make.series("d0"), 1), Make.latest(Make.series("d2"), 1, isHeard: false),
@@ -112,11 +118,26 @@ extension ConformanceCase {
         }
     }
 
+    private static func spared(every interval: Int64, for seconds: Int64, _ store: any Store) async throws {
+        let second: Int64 = 1_000_000
+        let time = try await heard(1, every: interval * second, store)[0]
+        let token = try await store.elect("n0")
+        for (silence, due) in [(seconds * second - 1, []), (seconds * second, names([0]))] {
+            let grace = HidingGrace(now: time.advanced(byMicroseconds: silence), longest: 1_000 * second)
+            #expect(grace.spares(heard: time, usualInterval: interval * second) == due.isEmpty)
+            let planned = try await store.silentDevices(heardThrough: time, grace: grace, isHidden: false, limit: 9)
+            let hidden = try await store.hide(heardThrough: time, grace: grace, limit: 9, reason: "silent", token)
+            #expect(planned.map(\.device) == due && hidden == due)
+        }
+    }
+
     private static func hiddenAndHeard(_ store: any Store) async throws {
         let times = try await heard(3, store)
         let token = try await store.elect("n0")
-        #expect(try await store.hide(heardThrough: times[1], limit: 10, reason: "silent", token) == names(0..<2))
-        #expect(try await store.hide(heardThrough: times[1], limit: 10, reason: "again", token).isEmpty)
+        #expect(
+            try await store.hide(heardThrough: times[1], grace: nil, limit: 10, reason: "silent", token) == names(0..<2)
+        )
+        #expect(try await store.hide(heardThrough: times[1], grace: nil, limit: 10, reason: "again", token).isEmpty)
         let rows = try await store.audit(limit: 10)
         #expect(rows.reversed().map(\.device) == names(0..<2))
         #expect(rows.allSatisfy { $0.decision == .hide && $0.reason == "silent" && $0.token == token })
@@ -131,7 +152,7 @@ extension ConformanceCase {
     private static func moved(_ store: any Store) async throws {
         let times = try await heard(2, store)
         let token = try await store.elect("n0")
-        _ = try await store.hide(heardThrough: times[1], limit: 10, reason: "silent", token)
+        _ = try await store.hide(heardThrough: times[1], grace: nil, limit: 10, reason: "silent", token)
         let series = Make.series("d0")
         try await store.flush(latest: [Make.latest(series, 7, 7, isHeard: false)])
         // The row is written although it does not count as device activity.
@@ -153,11 +174,11 @@ extension ConformanceCase {
     private static func hideLimited(_ store: any Store) async throws {
         let times = try await heard(6, store)
         let token = try await store.elect("n0")
-        #expect(try await store.hide(heardThrough: times[5], limit: 0, reason: "r", token).isEmpty)
-        #expect(try await store.hide(heardThrough: times[5], limit: -1, reason: "r", token).isEmpty)
+        #expect(try await store.hide(heardThrough: times[5], grace: nil, limit: 0, reason: "r", token).isEmpty)
+        #expect(try await store.hide(heardThrough: times[5], grace: nil, limit: -1, reason: "r", token).isEmpty)
         var hidden: [DeviceID] = []
         for expected in [4, 2, 0] {
-            let part = try await store.hide(heardThrough: times[5], limit: 4, reason: "r", token)
+            let part = try await store.hide(heardThrough: times[5], grace: nil, limit: 4, reason: "r", token)
             #expect(part.count == expected)
             hidden += part
         }
@@ -169,7 +190,7 @@ extension ConformanceCase {
         let times = try await heard(2, store)
         let token = try await store.elect("n0")
         let silent = try await store.silentDevices(heardThrough: times[1], limit: 10)
-        _ = try await store.hide(heardThrough: times[1], limit: 10, reason: "silent", token)
+        _ = try await store.hide(heardThrough: times[1], grace: nil, limit: 10, reason: "silent", token)
         #expect(try await store.restore(DeviceID(unchecked: "nobody")) == nil)
         let device = DeviceID(unchecked: "d0")
         let time = try #require(try await store.restore(device))
@@ -182,7 +203,7 @@ extension ConformanceCase {
         #expect(try await store.silentDevices(heardThrough: times[1], limit: 10).map(\.device) == names([1]))
         #expect(try await store.silentDevices(heardThrough: time, limit: 10).map(\.lastHeard) == [times[1], time])
         #expect(try await store.census(after: times[1], old: .distantPast) == Census(heard: 1, fellSilent: 1))
-        #expect(try await store.hide(heardThrough: times[1], limit: 10, reason: "silent", token).isEmpty)
+        #expect(try await store.hide(heardThrough: times[1], grace: nil, limit: 10, reason: "silent", token).isEmpty)
         // The earlier snapshot of the device is stale, so the device is not deleted.
         let gone = try await store.delete(silent, reason: "silent", token)
         #expect(gone.map(\.device) == names([1]))

@@ -67,7 +67,7 @@ struct PostgresPruneTests {
         let silent = try await store.silentDevices(heardThrough: .distantFuture, limit: 10)
         _ = try await store.beginRun(token, every: 0)
         try await store.write(Tick(through: .epoch, total: 0), keepingFrom: 0, token)
-        _ = try await store.hide(heardThrough: .distantFuture, limit: 5, reason: "r", token)
+        _ = try await store.hide(heardThrough: .distantFuture, grace: nil, limit: 5, reason: "r", token)
         #expect(try await store.dropReadings(before: .distantFuture, after: nil, token).dropped == 400)
         let waiting = Waiting(reason: "r", approval: Approval())
         try await store.endRun("done", waiting: waiting, token)
@@ -163,7 +163,8 @@ struct PostgresPruneTests {
         #expect(try await store.census(after: .epoch, old: .distantPast) == Census(heard: 20, fellSilent: 0))
         let silent = try await store.silentDevices(heardThrough: .distantFuture, limit: 100)
         #expect(silent.map(\.readings) == .init(repeating: 20, count: 20))
-        #expect(try await store.hide(heardThrough: .distantFuture, limit: 100, reason: "r", token).count == 20)
+        #expect(
+            try await store.hide(heardThrough: .distantFuture, grace: nil, limit: 100, reason: "r", token).count == 20)
         #expect(try await store.delete(silent, reason: "r", token).count == 20)
         await store.close()
     }
@@ -216,7 +217,7 @@ struct PostgresPruneTests {
             census = try await store.census(after: old, old: .distantPast)
         }
         let hiding = try await clock.measure {
-            hidden = try await store.hide(heardThrough: old, limit: 1_000, reason: "silent", token)
+            hidden = try await store.hide(heardThrough: old, grace: nil, limit: 1_000, reason: "silent", token)
         }
         let reading = try await clock.measure {
             silent = try await store.silentDevices(heardThrough: old, limit: 1_000)

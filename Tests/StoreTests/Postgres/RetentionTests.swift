@@ -205,7 +205,7 @@ struct RetentionTests {
             group.addTask {
                 for step in 0..<30 {
                     let token = try await stores[2].elect("n")
-                    _ = try await stores[2].hide(heardThrough: .distantFuture, limit: 3, reason: "r", token)
+                    _ = try await stores[2].hide(heardThrough: .distantFuture, grace: nil, limit: 3, reason: "r", token)
                     let silent = try await stores[2].silentDevices(heardThrough: .distantFuture, limit: 3)
                     let named = silent.filter { $0.device.text != "d" }
                     _ = try await stores[2].delete(named, reason: "r", token)

@@ -119,7 +119,8 @@ import Testing
             try await store.census(after: .epoch, old: .distantPast) == Census(heard: 4, fellSilent: 0))
         let silent = try await store.silentDevices(heardThrough: .distantFuture, limit: 10)
         #expect(silent.map(\.readings) == [10, 10, 10, 10])
-        #expect(try await store.hide(heardThrough: .distantFuture, limit: 10, reason: "r", token).count == 4)
+        #expect(
+            try await store.hide(heardThrough: .distantFuture, grace: nil, limit: 10, reason: "r", token).count == 4)
         #expect(try await store.delete(silent, reason: "r", token).count == 4)
         await store.close()
     }
@@ -180,7 +181,7 @@ import Testing
             census = try await store.census(after: old, old: .distantPast)
         }
         let hiding = try await clock.measure {
-            hidden = try await store.hide(heardThrough: old, limit: 1_000, reason: "silent", token)
+            hidden = try await store.hide(heardThrough: old, grace: nil, limit: 1_000, reason: "silent", token)
         }
         let reading = try await clock.measure {
             silent = try await store.silentDevices(heardThrough: old, limit: 1_000)

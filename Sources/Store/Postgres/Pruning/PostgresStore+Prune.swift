@@ -10,18 +10,18 @@ extension PostgresStore: PruneStore, KeepStore {
     }
 
     package func silentDevices(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int
     ) async throws(StoreError) -> [SilentDevice] {
         try await use(pruner, "reading silent devices", isRead: true) { link throws(Failure) in
-            try SilentDeviceSQL.silent(heardThrough: time, isHidden: isHidden, limit: limit, link)
+            try SilentDeviceSQL.silent(heardThrough: time, grace: grace, isHidden: isHidden, limit: limit, link)
         }
     }
 
     package func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [DeviceID] {
         try await use(pruner, "hiding devices") { link throws(Failure) in
-            try SilentDeviceSQL.hide(heardThrough: time, limit: limit, reason: reason, token, link)
+            try SilentDeviceSQL.hide(heardThrough: time, grace: grace, limit: limit, reason: reason, token, link)
         }
     }
 

@@ -7,6 +7,7 @@ import Telemetry
 enum SilentDeviceSQL {
     /// The pruner treats a restore as activity of the device. `greatest` ignores NULL arguments.
     private static let heard = "greatest(devices.last_heard, devices.restored)"
+    private static let heardMicroseconds = "(extract(epoch FROM \(heard)) * 1000000)::bigint"
 
     static func census(_ query: CensusQuery, _ link: Link) throws(Failure) -> Census {
         let approved = query.approved ?? .distantPast
@@ -37,13 +38,14 @@ enum SilentDeviceSQL {
     }
 
     static func silent(
-        heardThrough time: Instant, isHidden: Bool?, limit: Int, _ link: Link
+        heardThrough time: Instant, grace: HidingGrace?, isHidden: Bool?, limit: Int, _ link: Link
     ) throws(Failure) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
         let wanted = isHidden.map { " AND hidden = \($0)" } ?? ""
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(heard) <= $1\(wanted)
+            AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
             AND \(KeptDevices.notKept) ORDER BY heard, name LIMIT $2
             """
         let rows = try counted(page, [.time(time), .int64(Int64(limit))], link)
@@ -89,7 +91,7 @@ enum SilentDeviceSQL {
 
     /// Locks devices in ID order, as flushes do. A device that a flush just updated is rechecked and skipped.
     static func hide(
-        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken, _ link: Link
+        heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken, _ link: Link
     ) throws(Failure) -> [DeviceID] {
         try Fence.transaction(token, link) { link throws(Failure) in
             let limit = min(max(0, limit), PostgresLimits.hiddenAtOnceMax)
@@ -97,6 +99,7 @@ enum SilentDeviceSQL {
                 """
                 WITH silent AS MATERIALIZED (
                     SELECT id FROM devices WHERE NOT hidden AND \(heard) <= $1 AND \(KeptDevices.notKept)
+                    AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
                     ORDER BY id LIMIT $2 FOR NO KEY UPDATE),
                 gone AS (
                     UPDATE devices SET hidden = true FROM silent WHERE devices.id = silent.id RETURNING devices.name)

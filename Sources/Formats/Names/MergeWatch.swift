@@ -1,0 +1,30 @@
+import Synchronization
+import Telemetry
+
+/// Notices when different tags lead to one series, so that the operator can part them. It never changes a name.
+package final class MergeWatch: Sendable {
+    /// The watch starts afresh after this many series, which take 8 MB.
+    private static let seriesMax = 390_000
+
+    /// The last `TagRules.source` by the hash of its series.
+    private let sources = Mutex<[Int: UInt64]>([:])
+
+    package init() {}
+
+    /// Records the source of a series' readings.
+    /// - Returns: A warning if the series had another source before. It rejects no readings.
+    func note(_ source: UInt64, of series: Series) -> Rejection? {
+        let key = series.hashValue
+        let before = sources.withLock { sources in
+            if sources.count >= Self.seriesMax { sources.removeAll(keepingCapacity: true) }
+            return sources.updateValue(source, forKey: key)
+        }
+        guard let before, before != source else { return nil }
+        return Rejection(
+            device: series.device, readings: 0, field: "series",
+            reason: """
+                \(series.metric) mixes lines with different tags or measurements: to part them, add the tag to \
+                --named-tags, remove it from --ignored-tags, or rename the measurement
+                """)
+    }
+}

@@ -1,0 +1,19 @@
+import Core
+import Telemetry
+
+/// `HidingGrace.spares` in SQL.
+enum GraceSQL {
+    /// A condition on `devices`: the grace, if any, does not spare the device.
+    /// - Parameter heard: An expression for the device's last report, in microseconds since the epoch.
+    static func isOver(_ grace: HidingGrace?, heard: String) -> String {
+        guard let grace else { return "TRUE" }
+        let silence = "(\(grace.now.microseconds) - \(heard))"
+        let intervals = CensusQuery.silentIntervals
+        return """
+            (\(silence) >= \(grace.longest) OR (\(silence) >= \(Rhythm.silenceMin) AND \(silence) / \(intervals) >= (
+                SELECT coalesce(min(latest.usual_interval), \(Rhythm.newcomerStays / intervals))
+                FROM series JOIN latest ON latest.series = series.id
+                WHERE series.device = devices.id AND latest.usual_interval > 0)))
+            """
+    }
+}
