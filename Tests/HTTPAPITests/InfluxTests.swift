@@ -160,7 +160,10 @@ extension TestClient {
     func tagsThatShareASeriesAreReportedUntilASettingPartsThem(tags: (String, String), isSet: Bool) async throws {
         let api = try makeAPI(node) { if isSet { $0.tagRules = TagRules(ignoredTags: [], namedTags: ["duct"]) } }
         try await api.withClient { client in
-            for tags in [tags.0, tags.1] { #expect(try await client.write("air,\(tags) t=1").status == .noContent) }
+            for tags in [tags.0, tags.1] {
+                let response = try await client.write("air,\(tags) t=1")
+                #expect(response.status == .noContent)
+            }
         }
         #expect(series.count == 2 && Set(series).count == (isSet ? 2 : 1))
         #expect(
