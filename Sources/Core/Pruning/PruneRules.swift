@@ -56,7 +56,7 @@ package struct PruneRules: Hashable, Sendable {
     /// The most that a device's own rhythm delays hiding it or asking about it. Both must come well before deletion.
     private var graceMax: Int64 { min((deleteAfter ?? .max) / 4, Rhythm.silenceMax) }
 
-    package func grace(at tick: Tick) -> HidingGrace { HidingGrace(now: tick.through, longest: graceMax) }
+    package func grace(at tick: Tick) -> HidingGrace { HidingGrace(through: tick.through, longest: graceMax) }
 
     /// How long the pruner asks for no approval on account of devices with an unknown interval. A `patience` below the
     /// shortest silence limit declares that all devices report often.

@@ -7,7 +7,7 @@ enum GraceSQL {
     /// - Parameter heard: An expression for the device's last report, in microseconds since the epoch.
     static func isOver(_ grace: HidingGrace?, heard: String) -> String {
         guard let grace else { return "TRUE" }
-        let silence = "(\(grace.now.microseconds) - \(heard))"
+        let silence = "(\(grace.through.microseconds) - \(heard))"
         let intervals = CensusQuery.silentIntervals
         return """
             (\(silence) >= \(grace.longest) OR (\(silence) >= \(Rhythm.silenceMin) AND \(silence) / \(intervals) >= (

@@ -123,7 +123,7 @@ extension ConformanceCase {
         let time = try await heard(1, every: interval * second, store)[0]
         let token = try await store.elect("n0")
         for (silence, due) in [(seconds * second - 1, []), (seconds * second, names([0]))] {
-            let grace = HidingGrace(now: time.advanced(byMicroseconds: silence), longest: 1_000 * second)
+            let grace = HidingGrace(through: time.advanced(byMicroseconds: silence), longest: 1_000 * second)
             #expect(grace.spares(heard: time, usualInterval: interval * second) == due.isEmpty)
             let planned = try await store.silentDevices(heardThrough: time, grace: grace, isHidden: false, limit: 9)
             let hidden = try await store.hide(heardThrough: time, grace: grace, limit: 9, reason: "silent", token)
