@@ -82,6 +82,8 @@ enum PostgresLimits {
     static let fencedStatementMilliseconds = 2_500
     /// Attempts to lock the job row in an election, each lasting up to `fencedLockMilliseconds`.
     static let electionAttemptsMax = 3
+    /// Time between attempts to take a lock, in which the sessions that waited behind the attempt go first.
+    static let lockRetryPauseSeconds = 0.25
     /// No attempt starts after this time, so that an election returns within three seconds.
     static let electionMicroseconds: Int64 = 2_200_000
     /// Maximum number of devices hidden or deleted per call. Deletions block writers.

@@ -22,7 +22,8 @@ enum Fence {
     static func contending<T>(
         within microseconds: Int64 = .max, _ link: Link, _ body: (Link) throws(Failure) -> T
     ) throws(Failure) -> T {
-        try link.retryingLocks(PostgresLimits.electionAttemptsMax, within: microseconds) { link throws(Failure) in
+        try link.retryingLocks(PostgresLimits.electionAttemptsMax, within: microseconds, pauses: false) {
+            link throws(Failure) in
             try held(link, body)
         }
     }
@@ -45,7 +46,8 @@ extension Link {
     /// Retries a whole transaction after a lock timeout. Each wait is short because other sessions queue behind it.
     /// - Parameter microseconds: The time after which no new attempt starts.
     func retryingLocks<T>(
-        _ attemptsMax: Int, within microseconds: Int64 = .max, _ body: (Link) throws(Failure) -> T
+        _ attemptsMax: Int, within microseconds: Int64 = .max, pauses: Bool = true,
+        _ body: (Link) throws(Failure) -> T
     ) throws(Failure) -> T {
         let start = SystemClock().moment
         for _ in 1..<attemptsMax {
@@ -55,6 +57,8 @@ extension Link {
                 guard case .server(let state, _) = error, state.isLockTimeout,
                     SystemClock().moment.microseconds - start.microseconds < microseconds
                 else { throw error }
+                // PostgreSQL does not hand a row lock to its waiter, so an immediate retry could starve an election.
+                if pauses { try script("SELECT pg_sleep(\(PostgresLimits.lockRetryPauseSeconds))") }
             }
         }
         return try body(self)
