@@ -82,6 +82,7 @@ let pure: [Target] = [
     core("Telemetry"),
     core("Detection", ["Telemetry", numerics]),
     core("Core", ["Telemetry", "Detection"]),
+    core("MQTTCore", ["Telemetry"]),
     core("Evaluation", ["Core"]),
     core("Simulation", ["Core"], path: "Tests/Simulation"),
 ]
@@ -100,7 +101,9 @@ let drivers: [Target] = [
     library(
         "HTTPAPI", ["Core", "Formats", "Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
         resources: [.copy("../Dashboard"), .copy("sign-in.html"), .copy("openapi.json")]),
-    program("starling", ["Node", "Store", "HTTPAPI", "Evaluation", argumentParser, unixSignals], in: "Sources"),
+    library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
+    program(
+        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", argumentParser, unixSignals], in: "Sources"),
 ]
 
 let systemLibraries: [Target] = [
@@ -137,6 +140,8 @@ let testTargets: [Target] = [
     tests("NodeTests", ["Node", "Harness"]),
     tests("StoreTests", ["Store", "Harness", nioEmbedded]),
     tests("HTTPAPITests", ["HTTPAPI", "Harness"]),
+    tests("MQTTCoreTests", ["MQTTCore"]),
+    tests("MQTTTests", ["MQTT"]),
     tests("CommandTests", ["starling"]),
     // These tests run the built program. With STARLING_ONLY, run `swift build --product starling` first.
     tests("ProgramTests", ["Harness", "Platform", "CDatabases"]),
@@ -168,6 +173,7 @@ let fuzzers: [Target] = [
     fuzzer("HTTPFuzz", ["Core", "Formats", "Platform", httpTypes, nioCore, nioEmbedded, nioHTTP1]),
     fuzzer("LineFuzz", ["Formats"]),
     fuzzer("LogFuzz", ["Core"]),
+    fuzzer("MQTTFuzz", ["MQTTCore", "Core", "Formats"]),
     fuzzer("ModelFuzz", ["Formats"]),
     fuzzer("ReadingFuzz", ["Formats"]),
     fuzzer("StateFuzz", ["Core"]),

@@ -109,6 +109,7 @@ package final class Node: Service {
     let latestCache = Mutex(LatestCache())
     let catalogue = Mutex(NameCatalogue())
     let rejected: Rejected
+    let mqttBoard = MQTTBoard()
     let farewells: LeaveNotices
     let state = Mutex(State.starting("starting"))
     /// The ring that the roles last adopted.
@@ -184,8 +185,8 @@ package final class Node: Service {
         self.schedulers = schedulers
         let farewells = LeaveNotices()
         self.farewells = farewells
-        overview = system.start(Peers.Role.overview) {
-            Overview(actorSystem: system, rejected: rejected) {
+        overview = system.start(Peers.Role.overview) { [mqttBoard] in
+            Overview(actorSystem: system, rejected: rejected, readers: mqttBoard) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count
                 return NodeStatus(

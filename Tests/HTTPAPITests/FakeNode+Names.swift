@@ -3,6 +3,8 @@ import Core
 extension FakeNode {
     var names: NameCatalogue { now.names }
 
+    func mqtt() async -> MQTTOverview { MQTTOverview([], missing: []) { _ in nil } }
+
     func rename(_ wanted: NameChange) async throws(StoreError) -> NameChange.Outcome {
         if let error = now.storeError { throw error }
         let plan = wanted.plan(over: now.nameEntries.reversed())

@@ -18,6 +18,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var silences: [Series: [Silence]] = [:]
         /// Every entry ever written; its position is its revision.
         var names: [NameEntry] = []
+        var mqttRecords: [MQTTRecord.Key: String] = [:]
         var isAway = false
         var answersLost = 0
         /// Makes `latest` hang until the test releases it.
@@ -187,7 +188,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
                     guard one.start == end.start, one.end == nil else { return one }
                     return Silence(
                         series: one.series, start: one.start, noticed: one.noticed, end: end.end, value: one.value,
-                        usualInterval: one.usualInterval)
+                        usualInterval: one.usualInterval, cause: one.cause)
                 }
             }
             return silences.map(\.series).filter { !known.contains($0) }

@@ -137,6 +137,19 @@ extern "C" starling_json_outcome starling_json_parse_document(
     return outcome;
 }
 
+extern "C" starling_json_fault starling_json_parse_tree(
+    starling_json_parser *parser, const uint8_t *body, size_t count, void *context, starling_json_visit_node visit) {
+    const uint8_t *text = parser->with_padding(body, count);
+    starling_json_fault fault = parser->tokenize(text, count);
+    if (fault == starling_json_fault_none) {
+        parser->scratch.unescaped_count = 0;
+        starling::Walker walker = parser->walker(text, count);
+        if (!walker.tree({}, 0, context, visit) || !walker.end()) { fault = walker.fault; }
+    }
+    parser->shrink();
+    return fault;
+}
+
 extern "C" void starling_json_parse_lines(
     starling_json_parser *parser, const uint8_t *body, size_t count, void *context,
     starling_json_visit visit) {

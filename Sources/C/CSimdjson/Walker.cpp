@@ -180,6 +180,35 @@ bool Walker::array_goes_on(bool &goes_on) {
 
 // MARK: Values
 
+bool Walker::tree(starling_json_value key, size_t depth, void *context, starling_json_visit_node visit) {
+    const uint8_t first = peek();
+    const bool is_object = first == '{';
+    starling_json_value node = {};
+    if (!is_object && first != '[') {
+        if (!value(node)) { return false; }
+        if (node.kind == starling_json_kind_boolean) { node.number = first == 't'; }
+        visit(context, key, node);
+        return true;
+    }
+    if (depth == STARLING_JSON_TREE_DEPTH_MAX) { return fail(starling_json_fault_too_deep); }
+    ++next_;
+    node.kind = is_object ? starling_json_kind_object : starling_json_kind_array;
+    visit(context, key, node);
+    bool goes_on = !take(is_object ? '}' : ']');
+    while (goes_on) {
+        starling_json_value name = {};
+        if (is_object) {
+            if (peek() != '"') { return fail(starling_json_fault_key_expected); }
+            if (!text(name)) { return false; }
+            if (!take(':')) { return fail(starling_json_fault_colon_expected); }
+        }
+        if (!tree(name, depth + 1, context, visit)) { return false; }
+        if (!(is_object ? object_goes_on(goes_on) : array_goes_on(goes_on))) { return false; }
+    }
+    visit(context, {}, {});
+    return true;
+}
+
 /// Reads any value. For an array or an object, only the kind is recorded.
 bool Walker::value(starling_json_value &value) {
     value = {};

@@ -19,7 +19,7 @@ struct Scratch {
 /// Walks over the tokens of one JSON text and checks its grammar (RFC 8259) to the last byte.
 ///
 /// Each method consumes the construct it is named after, or returns false with `fault` and `fault_offset` set. The
-/// walker is unusable after a fault. No method recurses, so deep nesting cannot overflow the stack.
+/// walker is unusable after a fault. Only `tree` recurses, to a fixed depth, so nesting cannot overflow the stack.
 class Walker {
 public:
     /// `tokens` are the offsets that simdjson's first stage found in `text`. At least 64 bytes after `text` must be
@@ -32,6 +32,8 @@ public:
 
     /// Reads one message, which may be any JSON value. The caller sets its index.
     bool message(starling_json_message &message);
+    /// Reads any value and visits all that it contains.
+    bool tree(starling_json_value key, size_t depth, void *context, starling_json_visit_node visit);
     /// Consumes the next token if it is `wanted`.
     bool take(char wanted);
     /// Checks that no tokens remain.

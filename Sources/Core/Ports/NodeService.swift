@@ -98,6 +98,9 @@ package protocol NodeService: ModelService, OperatorService, NameService {
 
     func cluster() async -> ClusterView
 
+    /// The state of the MQTT readers on all nodes.
+    func mqtt() async -> MQTTOverview
+
     func vitals() async -> NodeVitals
 
     /// Fetches and sums the ledgers of all live nodes.

@@ -2,6 +2,16 @@ package import Telemetry
 
 /// A period in which a series did not report, starting at its last reading.
 package struct Silence: Hashable, Sendable {
+    /// How the silence became known. Raw values are stored and on the wire: never renumber.
+    package enum Cause: UInt8, Hashable, Sendable, CaseIterable {
+        /// The pause outlasted the device's usual ones.
+        case pause = 0
+        /// The device, its gateway or its broker said so.
+        case offline = 1
+        /// The pause outlasted the limit that the device announced.
+        case expired = 2
+    }
+
     package let series: Series
     /// The device's timestamp of the last reading before the silence. With the series, it identifies the silence.
     package let start: Instant
@@ -13,16 +23,36 @@ package struct Silence: Hashable, Sendable {
     package let value: Double
     /// The usual time between two readings, in microseconds; 0 while unknown.
     package let usualInterval: Int64
+    package let cause: Cause
 
     package init(
-        series: Series, start: Instant, noticed: Instant, end: Instant?, value: Double, usualInterval: Int64
+        series: Series, start: Instant, noticed: Instant, end: Instant?, value: Double, usualInterval: Int64,
+        cause: Cause = .pause
     ) {
+        self.cause = cause
         self.series = series
         self.start = start
         self.noticed = noticed
         self.end = end
         self.value = value
         self.usualInterval = usualInterval
+    }
+}
+
+/// Tells a device's owner that the device is silent, before its pause would show it.
+package struct OfflineReport: Hashable, Sendable {
+    package let device: DeviceID
+    package let cause: Silence.Cause
+    /// The receive time of the report. A later reading overrules it.
+    package let time: Instant
+    /// The receive time of the device's last reading, which the owner must score first.
+    package let after: Instant?
+
+    package init(device: DeviceID, cause: Silence.Cause, time: Instant, after: Instant?) {
+        self.device = device
+        self.cause = cause
+        self.time = time
+        self.after = after
     }
 }
 

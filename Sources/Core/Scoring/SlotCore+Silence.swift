@@ -28,10 +28,21 @@ extension SlotCore {
         watch.wait(until: silent.count > limit ? now : next, now)
         return silent.prefix(limit).map { heard in
             open.markSilent(heard.series.device, true)
-            return Silence(
-                series: heard.series, start: heard.time, noticed: noticed, end: nil, value: heard.value,
-                usualInterval: heard.usualInterval)
+            return heard.silence(noticed: noticed, cause: .pause)
         }
+    }
+
+    /// Starts the silence of a device that is reported offline.
+    /// - Returns: nil if the report must be repeated, and no silence if the device is unknown, silent or heard since.
+    package mutating func take(_ report: OfflineReport, noticed: Instant) -> [Silence]? {
+        guard holder == .me, case .open(var open) = state else { return nil }
+        let heard = open.hearing(of: report.device)
+        if let after = report.after, (heard?.instant ?? .distantPast) < after { return nil }
+        guard let heard, !heard.isSilenceNoticed, heard.instant <= report.time else { return [] }
+        state = .cold
+        open.markSilent(report.device, true)
+        state = .open(open)
+        return [heard.silence(noticed: noticed, cause: report.cause)]
     }
 }
 
@@ -69,6 +80,12 @@ struct DeviceActivity {
         let due = Rhythm.dueFirst(of: heard.map { ($0.1.lastHeard, $0.1.rhythm) })
         silentAfter = due?.silentAfter
         usualInterval = due?.usualInterval ?? 0
+    }
+
+    func silence(noticed: Instant, cause: Silence.Cause) -> Silence {
+        Silence(
+            series: series, start: time, noticed: noticed, end: nil, value: value, usualInterval: usualInterval,
+            cause: cause)
     }
 }
 

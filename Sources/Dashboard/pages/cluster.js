@@ -1,4 +1,4 @@
-// The System page: one sentence on the nodes' health, then members, ledger, ring, pruner, refused readings and audit log.
+// The System page: one sentence on the nodes' health, then the broker, members, ledger, ring, pruner, refused readings and audit log.
 
 import { drawRing } from "../charts/ring-picture.js";
 import { FlockStrip } from "../fleet/flock-strip.js";
@@ -8,6 +8,7 @@ import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../
 import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
 import { auditItem } from "../system/audit.js";
+import { BrokerPanel } from "../system/broker.js";
 import { GiveUp } from "../system/give-up.js";
 import { healthOf } from "../system/health.js";
 
@@ -34,6 +35,7 @@ export class ClusterPage {
   #part;
   #strip;
   #giveUp = new GiveUp();
+  #broker = new BrokerPanel();
   /** @type {{digest: string, owners: number[], members: string[]} | null} */
   #ring = null;
   #isAskingRing = false;
@@ -73,6 +75,7 @@ export class ClusterPage {
       element(
         "div.cluster-grid",
         {},
+        this.#broker.element,
         element("section.panel.wide", { "aria-label": "Nodes" }, element("h2", { text: "Nodes" }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
         element("section.panel", { "aria-label": "Ledger" }, element("h2", { text: "Where every reading is" }), this.#part.ledger),
         element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts, this.#giveUp.element),
@@ -86,6 +89,7 @@ export class ClusterPage {
   }
 
   show() {
+    this.#broker.tick();
     this.#show();
     this.#askLists();
   }
@@ -223,6 +227,7 @@ export class ClusterPage {
   changed() {}
 
   tick() {
+    this.#broker.tick();
     if (performance.now() - this.#askedAt >= AGAIN_MILLISECONDS) this.#askLists();
   }
 

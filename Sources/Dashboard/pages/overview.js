@@ -5,6 +5,7 @@ import { Attention } from "../alarms/attention.js";
 import { sentence, systemTrouble } from "../alarms/sentence.js";
 import { DeviceSection } from "../fleet/device-section.js";
 import { alarms } from "../live/alarms.js";
+import { BrokerWatch } from "../live/broker.js";
 import { names } from "../live/names.js";
 import { setQuery } from "../parts/address.js";
 import { element, firstChild, mark, say } from "../parts/dom.js";
@@ -27,6 +28,7 @@ export class OverviewPage {
     id: "search", type: "search", dir: "auto", placeholder: "Search", "aria-label": "Find alarms and devices by name, place or label",
     autocomplete: "off", spellcheck: "false", enterkeyhint: "search", on: { input: (event) => this.#choose({ q: event.currentTarget.value.trim() }, false) },
   });
+  #broker = new BrokerWatch(() => this.#showSentence());
   #place;
   #stops;
   #isLinkToDevices;
@@ -85,7 +87,7 @@ export class OverviewPage {
     say(this.#lead, lead);
     say(this.#rest, rest);
     if (isStill) return;
-    const trouble = systemTrouble(this.#site.clusterWatch.view);
+    const trouble = [systemTrouble(this.#site.clusterWatch.view), this.#broker.trouble].filter(Boolean).join(" ");
     this.#trouble.hidden = trouble === "";
     say(firstChild(this.#trouble), trouble);
   }
@@ -100,6 +102,7 @@ export class OverviewPage {
   tick() {
     this.changed();
     this.#attention.tick();
+    this.#broker.tick();
     this.#showSentence();
   }
 

@@ -48,6 +48,8 @@ const OTHERS = [
   [/^(not )?above (\S+) for (.+), longer than ever before$/, ([not, value, span], measure) => `${not ? "at or below" : "above"} ${measure.of(value)} for at least ${spelled(span)}, longer than ever before`],
   [/^its last day was (\S+) (above|below) the days before$/, ([by, side], measure) => `drifting: ${measure.of(by)} ${measure.word(side)} over the last day than on the days before`],
   [/^not a number$/, () => "the device sent a value that is not a number"],
+  [/^reported offline$/, (_, __, alarm) => `${silence(alarm)}; it is reported offline`],
+  [/^nothing heard within/, (_, __, alarm) => `${silence(alarm)}; its last value has expired`],
   [/^nothing heard (?:for ([^:;]+)(?:: it usually reports every (.+))?|since)/, ([span, interval], _, alarm) => silence(alarm, span, interval)],
   [/^(\d+) devices (fell silent|became anomalous) together: (.*?)(?: and (\d+) more)?(?:; (\d+) of (\d+) are back, .*)?$/, group],
   [/^(.+) \S+ σ (above|below) its usual level$/, ([type, side], _, { device_id }) => `${metric(device_id, type)} stays ${new Measure({ device_id, type, reason: "" }).word(side)} than usual`],

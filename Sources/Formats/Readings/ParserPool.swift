@@ -29,6 +29,18 @@ final class JSONParser: @unchecked Sendable {
     }
 }
 
+extension JSONParser {
+    /// - Returns: whether the text is JSON.
+    func parse(_ text: UnsafeRawBufferPointer, into builder: inout JSONTreeBuilder) -> Bool {
+        withUnsafeMutablePointer(to: &builder) { builder in
+            let bytes = text.baseAddress?.assumingMemoryBound(to: UInt8.self)
+            return starling_json_parse_tree(parser, bytes, text.count, builder) { context, key, value in
+                context?.assumingMemoryBound(to: JSONTreeBuilder.self).pointee.add(value, as: key)
+            } == .none
+        }
+    }
+}
+
 /// A pool of idle parsers, which saves a busy node the allocations of creating one per body.
 final class ParserPool: Sendable {
     /// Each idle parser retains up to about 3 MiB (`STARLING_JSON_KEPT_BYTES` of text, plus 4 bytes per token).

@@ -130,6 +130,7 @@ struct FrontDoor: Sendable {
         case .query: return try await handlers.answerQuery(call)
         case .influxHealth: return handlers.getInfluxHealth()
         case .rejected: return try await handlers.getRejected(call)
+        case .mqtt: return await handlers.getMQTT()
         case .latest: return try await handlers.getLatest(call)
         case .history: return try await handlers.getHistory(call)
         case .anomalies: return try await handlers.getAnomalies(call)

@@ -9,7 +9,7 @@ package enum Route: Int, CaseIterable, Sendable {
     case unacknowledgeAlarm, usual, refuse
     case limits, limit, relearn
     case mutes, models, model, trainModel, activateModel, shadowModel, rollBackModel, stream
-    case names, metricNames
+    case names, metricNames, mqtt
     case cluster, health, livez, readyz, metrics, openAPI, session
     case writeV1, writeV2, writeV3, ping, query, influxHealth
 
@@ -27,6 +27,7 @@ package enum Route: Int, CaseIterable, Sendable {
         case .device: "/devices/{device_id}"
         case .metricNames: "/devices/{device_id}/metrics/{type}"
         case .names: "/names"
+        case .mqtt: "/mqtt"
         case .restore: "/devices/{device_id}/restore"
         case .audit: "/audit"
         case .prune: "/prune"
@@ -121,6 +122,7 @@ struct RouteMatch {
         case "/anomalies": self.init(.anomalies)
         case "/devices": self.init(.devices)
         case "/names": self.init(.names)
+        case "/mqtt": self.init(.mqtt)
         case "/audit": self.init(.audit)
         case "/prune": self.init(.prune)
         case "/prune/approve": self.init(.approve)

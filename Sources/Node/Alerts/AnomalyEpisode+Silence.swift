@@ -6,17 +6,23 @@ extension AnomalyEpisode {
     /// - Parameter now: the time up to which an ongoing silence is measured.
     init(_ silence: Silence, at now: Instant) {
         let line = Rhythm.silentAfter(usualInterval: silence.usualInterval)
-        let length = Self.length(of: silence, line, at: now)
+        let length = Self.length(of: silence, silence.cause == .pause ? line : 0, at: now)
         let noticed = max(silence.start, silence.noticed)
         let rhythm =
             silence.usualInterval > 0
             ? ": it usually reports every \(SpanText(microseconds: silence.usualInterval))"
             : "; how often it reports is not known yet"
+        let reason =
+            switch silence.cause {
+            case .pause: "nothing heard for \(SpanText(microseconds: length))\(rhythm)"
+            case .offline: "reported offline"
+            case .expired: "nothing heard within its announced expiry time"
+            }
         self.init(
             id: .silence(of: silence.series, from: silence.start), kind: .silence, series: silence.series,
             start: silence.start, peak: silence.end.map { min(noticed, max(silence.start, $0)) } ?? noticed,
             end: silence.end, score: min(1, max(0.5, Double(length) / (2 * Double(line)))), value: silence.value,
-            reason: "nothing heard for \(SpanText(microseconds: length))\(rhythm)", model: .none)
+            reason: reason, model: .none)
     }
 
     /// The newest `limit` episodes and silences, latest start first.

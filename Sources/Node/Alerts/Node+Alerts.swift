@@ -27,7 +27,7 @@ extension Node {
             let alerts = Alerts(
                 settings: settings, poster: telling.poster,
                 node: Alerts.Surroundings(
-                    store: store, clock: clock, isSender: { self.isAlertSender },
+                    store: store, clock: clock, isSender: { self.owns(Self.alertSlot) },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     names: { self.names }),
                 seed: random.next(), logger: logger)
@@ -36,9 +36,10 @@ extension Node {
         }
     }
 
-    private var isAlertSender: Bool {
+    /// Whether this node is ready and owns the slot. Roles that one node plays for all go with a fixed slot.
+    package func owns(_ slot: Slot) -> Bool {
         guard case .ready = state.withLock({ $0 }) else { return false }
-        return ring.withLock { $0.owner(of: Self.alertSlot) } == owner
+        return ring.withLock { $0.owner(of: slot) } == owner
     }
 
     /// The cluster's device count, as far as peers have reported it.

@@ -23,6 +23,7 @@ extension Scoring: WireActor {
             WireCall(9, "learn") {
                 _ = try await $0.learn(FeedbackCall(.accept, device: DeviceID(unchecked: "-"), metric: nil))
             },
+            WireCall(10, "offline") { _ = try await $0.offline(OfflineCall([])) },
         ]
     }
 }
@@ -39,6 +40,7 @@ extension Overview: WireActor {
                 _ = try await $0.remember(
                     LeaveNotice(log: LogID(high: 0, low: 0), writer: WriterID(0), position: nowhere, end: nowhere))
             },
+            WireCall(6, "mqtt") { _ = try await $0.mqtt() },
         ]
     }
 }

@@ -8,19 +8,22 @@ package distributed actor Overview {
     private let answer: @Sendable () async -> NodeStatus
     private let tellStore: @Sendable () async -> Bool
     private let rejections: Rejected
+    private let readers: MQTTBoard
     private let hear: @Sendable (LeaveNotice) -> Void
 
     /// - Parameters:
     ///   - settle: flushes this node's device activity to the store; returns true on success.
     ///   - hear: records a leaving node's notice.
     package init(
-        actorSystem: ClusterActorSystem, rejected: Rejected, answer: @escaping @Sendable () async -> NodeStatus,
+        actorSystem: ClusterActorSystem, rejected: Rejected, readers: MQTTBoard = MQTTBoard(),
+        answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
         self.actorSystem = actorSystem
         self.answer = answer
         tellStore = settle
         rejections = rejected
+        self.readers = readers
         self.hear = hear
     }
 
@@ -35,6 +38,8 @@ package distributed actor Overview {
     }
 
     package distributed func forgetRejected(_ device: DeviceID) async throws { rejections.forget(device) }
+
+    package distributed func mqtt() async throws -> MQTTReply { MQTTReply(readers: readers.all) }
 
     /// Records the notice of a node that is leaving with unstored readings in its log.
     package distributed func remember(_ word: LeaveNotice) async throws -> Flag {

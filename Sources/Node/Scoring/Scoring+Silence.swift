@@ -1,5 +1,6 @@
 import Core
 import CoreMetrics
+import Distributed
 import Logging
 import Platform
 import Telemetry
@@ -9,13 +10,28 @@ extension Scoring {
     /// Collects a slot's new silences on each of its ticks.
     func noticeSilences(in index: Int) {
         guard listens else { return }
-        let now = clock.moment
-        let noticed = slots[index].takeSilences(now, noticed: clock.instant, atMost: silences.room)
+        announce(slots[index].takeSilences(clock.moment, noticed: clock.instant, atMost: silences.room), in: index)
+    }
+
+    /// Starts the silences of those reported devices that this node owns.
+    package distributed func offline(_ call: OfflineCall) async throws -> OfflineCall {
+        OfflineCall(
+            call.reports.filter { report in
+                let index = Int(Slot(of: report.device).number)
+                guard silences.room > 0, let noticed = slots[index].take(report, noticed: clock.instant) else {
+                    return false
+                }
+                announce(noticed, in: index)
+                return true
+            })
+    }
+
+    private func announce(_ noticed: [Silence], in index: Int) {
         guard !noticed.isEmpty else { return }
         changes &+= 1
         silences.note(noticed)
         NodeMetrics.silences.increment(by: noticed.count)
-        guard feed.isWatched(now) else { return }
+        guard feed.isWatched(clock.moment) else { return }
         for silence in noticed {
             for metric in slots[index].metrics(of: silence.series.device) {
                 let series = Series(device: silence.series.device, metric: metric)

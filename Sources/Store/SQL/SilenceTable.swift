@@ -20,14 +20,19 @@ extension SQLStore {
 
 /// A silence as both stores select it. Their searches differ because their indexes do.
 enum SilenceTable {
+    /// The addition that stores `Silence.Cause`.
+    static let causes = (
+        table: "silences", column: "cause", script: "ALTER TABLE silences ADD COLUMN cause bigint NOT NULL DEFAULT 0"
+    )
+
     static let columns = """
         devices.name, series.metric, silences.start, silences.noticed, silences.ended, silences.value,
-            silences.usual_interval
+            silences.usual_interval, silences.cause
         """
 
     static func row(_ row: some SQLRow) -> Silence {
         Silence(
             series: row.series(0, 1), start: row.time(2), noticed: row.time(3), end: row.timeIfAny(4),
-            value: row.double(5), usualInterval: row.int64(6))
+            value: row.double(5), usualInterval: row.int64(6), cause: row.enumeration(7) ?? .pause)
     }
 }

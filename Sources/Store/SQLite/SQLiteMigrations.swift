@@ -284,6 +284,6 @@ enum SQLiteMigrations {
             ) WITHOUT ROWID;
             """
         ),
-        shelvingAuthors, keptDevices,
+        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition,
     ]
 }

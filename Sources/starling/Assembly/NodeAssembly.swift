@@ -5,6 +5,7 @@ import Gate
 import Glibc
 import HTTPAPI
 import Logging
+import MQTT
 import Node
 import Platform
 import ServiceLifecycle
@@ -20,11 +21,13 @@ enum NodeAssembly {
     private static let stopMax = Duration.milliseconds(6_000)
 
     static func run(_ settings: NodeSettings, version: String, logger: Logger) async throws {
-        let metrics = PrometheusMetrics(help: HTTPAPI.metricsHelp.merging(NodeMetrics.help) { first, _ in first })
+        let help = [NodeMetrics.help, MQTTService.metricsHelp].joined().map { ($0.key, $0.value) }
+        let metrics = PrometheusMetrics(help: HTTPAPI.metricsHelp.merging(help) { first, _ in first })
         MetricsSystem.bootstrap(metrics)
         NodeMetrics.begin()
         let scheduling = try LeaseAssembly.scheduling(settings)
         let telling = try WebhookAssembly.telling(settings, version: version)
+        let mqtt = try MQTTAssembly.settings(settings)
         let store = try await StoreAssembly.open(settings.store, logger)
         let log = try openLog(settings, logger)
         let file = FlockFile(dataDirectory: settings.dataDirectory)
@@ -37,8 +40,10 @@ enum NodeAssembly {
             logger: logger)
         let door = try HTTPAssembly.door(settings, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
+        let readers: [any Service] =
+            mqtt.map { [MQTTService($0, node: node, store: store, admission: http.admission, logger: logger)] } ?? []
         let services: [any Service] =
-            [node] + door.watches
+            [node] + door.watches + readers
             + [http.makeSeriesRosterSync(), http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)

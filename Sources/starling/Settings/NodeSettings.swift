@@ -47,6 +47,11 @@ package struct NodeSettings: Hashable, Sendable {
     package var deviceTags = TagRules.defaultDeviceTags
     package var ignoredTags = TagRules.defaultIgnoredTags
     package var namedTags = TagRules.defaultNamedTags
+    /// The broker's address, which may hold a password.
+    package var mqtt: Secret?
+    package var mqttTopics = ["presets"]
+    package var mqttReaders = 1
+    package var publishesMQTTAlarms = true
     /// The time zone of the devices' daily and weekly patterns.
     package var timeZone = NamedTimeZone.ofMachine
     /// The time after which a steady low-priority alarm is accepted as the new normal. Nil means never.

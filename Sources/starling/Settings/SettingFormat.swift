@@ -23,6 +23,9 @@ extension SettingFormat {
     static var folder: SettingFormat<String> { .init("folder", SettingValues.path) }
     static var file: SettingFormat<String?> { .init("file", SettingValues.path, text: textOrNone) }
     static var secret: SettingFormat<Secret?> { .init("text", SettingValues.secret, text: textOrNone) }
+    static var onOrOff: SettingFormat<Bool> { .init("on|off", SettingValues.onOrOff) { $0 ? "on" : "off" } }
+    static var broker: SettingFormat<Secret?> { .init("address", SettingValues.broker, text: textOrNone) }
+    static var readerCount: SettingFormat<Int> { .init("number", SettingValues.readers) }
     static var hostPort: SettingFormat<HostPort> { .init("host:port", HostPort.parse) }
     static var reachableHostPort: SettingFormat<HostPort> { .init("host:port", SettingValues.reachable) }
     static var store: SettingFormat<StoreAddress> { .init("address", StoreAddress.parse) }

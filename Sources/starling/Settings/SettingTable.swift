@@ -75,6 +75,24 @@ package struct SettingTable: Sendable {
     package let namedTags = Setting(
         "named-tags", \.namedTags, .list(SettingValues.tags),
         help: "Tags of the line protocol that keep their names in series, or `none`. Use the same on all nodes.")
+    package let mqtt = Setting(
+        "mqtt", \.mqtt, .broker, isSecret: true,
+        help: """
+            MQTT broker to take readings from: `mqtt://user:password@host:1883`, or with TLS \
+            `mqtts://…?sslrootcert=PATH`. Use the same on all nodes.
+            """)
+    package let mqttTopics = Setting(
+        "mqtt-topics", \.mqttTopics, .list(SettingValues.topics),
+        help: """
+            Topics to read: patterns such as `plant/{device}/{type}`, and the presets `starling`, `tasmota`, \
+            `esphome`, `shelly`, `zigbee2mqtt`, `chirpstack`, `ttn` and `homeassistant`. `presets` names all of these.
+            """)
+    package let mqttReaders = Setting(
+        "mqtt-readers", \.mqttReaders, .readerCount,
+        help: "Number of sessions with the broker, 1 to 10. More than one needs shared subscriptions.")
+    package let mqttAlarms = Setting(
+        "mqtt-alarms", \.publishesMQTTAlarms, .onOrOff,
+        help: "Publish a problem sensor for each device to Home Assistant, if its preset is in use: `on` or `off`.")
     package let timeZone = Setting(
         "time-zone", \.timeZone, .timeZone, defaultNote: "the machine's time zone",
         help: "Time zone of the devices' daily and weekly cycles, such as `Europe/Berlin`. Use the same on all nodes.")

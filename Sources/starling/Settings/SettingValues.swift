@@ -136,6 +136,39 @@ package enum SettingValues {
         return names
     }
 
+    /// `MQTTAssembly` checks the rest of the address, and the patterns of `topics`.
+    static func broker(_ text: String) throws(ValueError) -> Secret {
+        guard text.hasPrefix("mqtt://") || text.hasPrefix("mqtts://") else {
+            throw ValueError(expected: "mqtt://USER:PASSWORD@HOST:PORT, or mqtts://… for TLS")
+        }
+        return Secret(text)
+    }
+
+    static func topics(_ text: String) throws(ValueError) -> [String] {
+        guard let topics = try? patterns(text) else {
+            throw ValueError(
+                expected: "at most \(patternsMax) comma-separated presets and patterns such as plant/{device}/{type}")
+        }
+        return topics
+    }
+
+    /// One digit of the client id numbers the readers.
+    package static let readersMax = 10
+
+    static func readers(_ text: String) throws(ValueError) -> Int {
+        guard let count = Int(text), (1...readersMax).contains(count) else {
+            throw ValueError(expected: "a number from 1 to \(readersMax)")
+        }
+        return count
+    }
+
+    static func onOrOff(_ text: String) throws(ValueError) -> Bool {
+        guard let isOn = ["on": true, "off": false][text.lowercased()] ?? (try? flag(text)) else {
+            throw ValueError(expected: "on or off")
+        }
+        return isOn
+    }
+
     /// Origins as browsers send them: scheme, host, port, no path; or `*`.
     package static func origins(_ text: String) throws(ValueError) -> [String] {
         var origins: [String] = []

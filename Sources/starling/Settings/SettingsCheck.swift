@@ -17,6 +17,12 @@ enum SettingsCheck {
                 throw SettingsError("\(setting.flag) needs --webhook")
             }
         }
+        if settings.mqtt == nil {
+            let table = Setting.table
+            for setting in [table.mqttTopics, table.mqttReaders, table.mqttAlarms] where given[setting] != nil {
+                throw SettingsError("\(setting.flag) needs --mqtt")
+            }
+        }
         if settings.store == .sqlite(path: settings.dataDirectory) {
             throw SettingsError(
                 "--store and --data-dir name the same path; the store must be a file and --data-dir a folder")

@@ -12,6 +12,8 @@ import Testing
         "--join": "nodes:5", "--store": "sqlite:/x.db", "--lease": "file:/x", "--webhook": "http://127.0.0.1:9/",
         "--webhook-after": "low=1m", "--cluster-key": "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=",
         "--api-keys": "read:first,ingest:second", "--cors": "https://example.org", "--webhook-places": "Yard,Hall 1",
+        "--mqtt": "mqtt://user:secret@broker", "--mqtt-topics": "plant/{device}", "--mqtt-readers": "2",
+        "--mqtt-alarms": "off",
     ]
 
     /// The settings that `setting` requires, and a fixed `--advertise` and `--data-dir`, whose defaults follow others.

@@ -46,6 +46,7 @@ import starling
                 "--ignored-tags application_name,device_name,domain,dr,f_port,"
                     + "frequency,fstype,mode,source,SSID,topic,unit",
                 "--named-tags blower,burner,compressor,damper,fan,heater,motor,pump,valve",
+                "--mqtt none", "--mqtt-topics presets", "--mqtt-readers 1", "--mqtt-alarms on",
                 "--time-zone \(NamedTimeZone.ofMachine.name)", "--accept-after 7d",
                 "--webhook none",
                 "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-places none",
@@ -119,6 +120,9 @@ import starling
         (.tlsCertificate, "c.pem", "--tls-cert needs --tls-key"), (.tlsKey, "k.pem", "--tls-key needs --tls-cert"),
         (.webhookSecret, "s", "--webhook-secret needs --webhook"),
         (.webhookTypes, "t*", "--webhook-types needs --webhook"),
+        (Setting.table.mqttTopics, "tasmota", "--mqtt-topics needs --mqtt"),
+        (Setting.table.mqtt, "http://broker", "mqtt://USER:PASSWORD@HOST:PORT"),
+        (Setting.table.mqttReaders, "11", "a number from 1 to 10"),
         (.webhookPlaces, "Hall 1", "--webhook-places needs --webhook"),
         (.webhookPlaces, "Hall*", "--webhook-places: 'Hall*'"),
         (.webhookDevices, "d*,e", "--webhook-devices needs --webhook"),

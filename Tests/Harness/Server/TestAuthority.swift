@@ -24,7 +24,7 @@ package final class TestAuthority {
         try make(identity, ["basicConstraints = critical, CA:TRUE", "keyUsage = critical, keyCertSign"])
     }
 
-    /// Makes a server's certificate.
+    /// Makes a certificate for a server or a client.
     /// - Parameter names: as openssl writes them: `DNS:localhost`, `IP:127.0.0.1`.
     package func issue(for names: String...) throws -> Identity {
         issued += 1
@@ -32,7 +32,7 @@ package final class TestAuthority {
         try make(
             made,
             [
-                "basicConstraints = critical, CA:FALSE", "extendedKeyUsage = serverAuth",
+                "basicConstraints = critical, CA:FALSE", "extendedKeyUsage = serverAuth, clientAuth",
                 "subjectAltName = \(names.joined(separator: ", "))",
             ], ["-CA", identity.certificate, "-CAkey", identity.key])
         return made

@@ -53,4 +53,5 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
         + devices
         + models + naming
         + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + mutes + names
+        + mqtt
 }

@@ -114,6 +114,22 @@ interface Decision {
   reason: string;
 }
 
+interface Broker {
+  enabled: boolean;
+  broker: string | null;
+  readers: BrokerReader[];
+  unmapped: { topic: string; sample: string; reason: string; messages: number; last: string }[];
+}
+
+interface BrokerReader {
+  node: string;
+  state: "connecting" | "connected" | "paused" | "disconnected";
+  since: string;
+  protocol: string | null;
+  trouble: string[];
+  counts: Record<"messages" | "readings" | "unmapped" | "unreadable", number>;
+}
+
 interface Rejected {
   device_id?: string | null;
   readings: number;

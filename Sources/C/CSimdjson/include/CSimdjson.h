@@ -18,6 +18,8 @@ extern "C" {
 enum {
     /// Maximum nesting depth. A message needs 4 levels. Nesting uses no call stack.
     STARLING_JSON_DEPTH_MAX = 1024,
+    /// Maximum nesting depth for `starling_json_parse_tree`, which recurses.
+    STARLING_JSON_TREE_DEPTH_MAX = 32,
     /// Maximum metrics kept for one message. An 8 MiB body holds at most 364,722 valid ones, at 23 bytes each.
     STARLING_JSON_METRICS_MAX = 400000,
     /// A parser that grew beyond this size for one body releases the memory afterwards.
@@ -109,6 +111,10 @@ typedef struct {
 
 typedef void (*starling_json_visit)(void *context, const starling_json_message *message);
 
+/// `key` has the kind `absent` outside an object. A boolean is 0 or 1 in `number`. The members of an array or object
+/// follow it, and then a value of the kind `absent`.
+typedef void (*starling_json_visit_node)(void *context, starling_json_value key, starling_json_value value);
+
 /// Buffers reused between bodies. Any thread may use a parser, for one body at a time.
 typedef struct starling_json_parser starling_json_parser;
 
@@ -122,6 +128,10 @@ starling_json_outcome starling_json_parse_document(
 /// Parses one message per line. Blank lines are counted and skipped. A malformed line is visited with its fault.
 void starling_json_parse_lines(
     starling_json_parser *parser, const uint8_t *body, size_t count, void *context, starling_json_visit visit);
+
+/// Parses any JSON text, and visits its values in order. After a fault the caller must discard them.
+starling_json_fault starling_json_parse_tree(
+    starling_json_parser *parser, const uint8_t *body, size_t count, void *context, starling_json_visit_node visit);
 
 #ifdef __cplusplus
 }

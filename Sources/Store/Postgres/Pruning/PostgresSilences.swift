@@ -35,10 +35,11 @@ enum PostgresSilences {
     private static func begin(_ silences: [Silence]) -> Link.Statement {
         .init(
             """
-            INSERT INTO silences (series, start, noticed, value, usual_interval)
+            INSERT INTO silences (series, start, noticed, value, usual_interval, cause)
             SELECT DISTINCT ON (series.id, given.start) series.id, given.start, given.noticed, given.value,
-                given.usual_interval
-            FROM unnest($1, $2, $3, $4, $5, $6) AS given (device, metric, start, noticed, value, usual_interval)
+                given.usual_interval, given.cause
+            FROM unnest($1, $2, $3, $4, $5, $6, $7)
+                AS given (device, metric, start, noticed, value, usual_interval, cause)
             JOIN devices ON devices.name = given.device
             JOIN series ON series.device = devices.id AND series.metric = given.metric
             ORDER BY series.id, given.start
@@ -47,7 +48,7 @@ enum PostgresSilences {
             """,
             NameDirectory.names(silences.map(\.series)) + [
                 .times(silences.map(\.start)), .times(silences.map(\.noticed)), .doubles(silences.map(\.value)),
-                .int64s(silences.map(\.usualInterval)),
+                .int64s(silences.map(\.usualInterval)), .int64s(silences.map { Int64($0.cause.rawValue) }),
             ])
     }
 

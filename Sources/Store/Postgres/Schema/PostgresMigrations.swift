@@ -9,7 +9,7 @@ enum PostgresMigrations {
     static let tables = [
         "devices", "series", "reading_counts", "deleted_series", "model_ids", "readings", "outlines", "latest",
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
-        "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp",
+        "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -275,6 +275,6 @@ enum PostgresMigrations {
             )
             """
         ),
-        shelvingAuthors, keptDevices,
+        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition,
     ]
 }

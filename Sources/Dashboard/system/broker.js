@@ -1,0 +1,48 @@
+// The MQTT panel: the connection, what is wrong with it, and the topics that were not understood.
+
+import { BrokerWatch } from "../live/broker.js";
+import { renew } from "../parts/arrange.js";
+import { element } from "../parts/dom.js";
+import { count, counted, isolated, moment, when } from "../parts/format.js";
+
+const STATES = { connecting: "is connecting to", connected: "reads from", paused: "has paused reading from", disconnected: "is not connected to" };
+
+/** @param {BrokerReader} reader @param {string | null} broker */
+function readerLines({ node, state, since, protocol, trouble, counts }, broker) {
+  const connection = `Node ${isolated(node)} ${STATES[state] ?? state} ${broker}${protocol ? ` (MQTT ${protocol})` : ""}, since ${when(Date.parse(since))}.`;
+  const figures = `${counted(counts.messages, "message")} gave ${counted(counts.readings, "reading")}; ${count(counts.unmapped + counts.unreadable)} not understood.`;
+  return [element("p", { text: `${connection} ${figures}` }), ...trouble.map((text) => element("p.broker-trouble", { text }))];
+}
+
+/** @param {Broker["unmapped"][number]} row */
+function topicItem({ topic, sample, reason, messages, last }) {
+  return element(
+    "li.decision",
+    {},
+    element("time", { datetime: last, text: moment(Date.parse(last)) }),
+    element("b", { dir: "auto", text: topic }),
+    element("span.decision-reason", { text: `${counted(messages, "message")}: ${reason}` }),
+    element("code", { dir: "auto", text: sample }),
+  );
+}
+
+export class BrokerPanel {
+  #readers = element("div");
+  #heading = element("h3", { text: "Topics that were not understood" });
+  #topics = element("ol.audit");
+  element = element("section.panel.wide.broker", { "aria-label": "MQTT broker", hidden: true }, element("h2", { text: "MQTT broker" }), this.#readers, this.#heading, this.#topics);
+  #watch = new BrokerWatch(() => this.#show());
+
+  tick() {
+    this.#watch.tick();
+  }
+
+  #show() {
+    const { view } = this.#watch;
+    this.element.hidden = !view;
+    if (!view) return;
+    renew(this.#readers, view.readers.flatMap((reader) => readerLines(reader, view.broker)));
+    renew(this.#topics, view.unmapped.map(topicItem));
+    this.#heading.hidden = view.unmapped.length === 0;
+  }
+}

@@ -1,0 +1,74 @@
+import CSimdjson
+
+/// A JSON value of any shape, for payloads whose fields are not known in advance. Objects keep their order.
+package enum JSONTree: Hashable, Sendable {
+    package struct Member: Hashable, Sendable {
+        package let key: String
+        package let value: JSONTree
+    }
+
+    /// Also stands for `NaN`, infinite numbers and strings that are no Unicode.
+    case null
+    case boolean(Bool)
+    case number(Double)
+    case text(String)
+    case array([JSONTree])
+    case object([Member])
+
+    private static let pool = ParserPool()
+
+    /// - Returns: nil unless the bytes are one JSON text, nested at most 32 levels deep.
+    package init?(parsing bytes: ArraySlice<UInt8>) {
+        var builder = JSONTreeBuilder()
+        let parser = Self.pool.take()
+        defer { Self.pool.giveBack(parser) }
+        let isJSON = bytes.withUnsafeBytes { parser.parse(ReadingParser.withoutByteOrderMark($0), into: &builder) }
+        guard isJSON else { return nil }
+        self = builder.root
+    }
+
+    /// The last member of that name, or the element at that index.
+    package subscript(key: String) -> JSONTree? {
+        switch self {
+        case .object(let members): members.last { $0.key == key }?.value
+        case .array(let elements): Int(key).flatMap { elements.indices.contains($0) ? elements[$0] : nil }
+        default: nil
+        }
+    }
+
+    package subscript(path path: [String]) -> JSONTree? { path.reduce(self) { $0?[$1] } }
+
+    package var text: String? { if case .text(let text) = self { text } else { nil } }
+    package var members: [Member] { if case .object(let members) = self { members } else { [] } }
+    /// The elements of an array; any other value counts as a list of itself.
+    package var elements: [JSONTree] { if case .array(let elements) = self { elements } else { [self] } }
+}
+
+/// Assembles the values that the parser visits.
+struct JSONTreeBuilder {
+    private(set) var root = JSONTree.null
+    private var open: [(key: String, isObject: Bool, members: [JSONTree.Member])] = []
+
+    mutating func add(_ value: starling_json_value, as key: starling_json_value) {
+        let key = Self.text(key)
+        switch value.kind {
+        case .array, .object: open.append((key, value.kind == .object, []))
+        case .absent:
+            guard let (key, isObject, members) = open.popLast() else { return }
+            append(isObject ? .object(members) : .array(members.map(\.value)), as: key)
+        case .boolean: append(.boolean(value.number != 0), as: key)
+        case .number: append(.number(value.number), as: key)
+        case .text: append(.text(Self.text(value)), as: key)
+        case .null, .infinite, .not_finite, .broken_text: append(.null, as: key)
+        }
+    }
+
+    private mutating func append(_ value: JSONTree, as key: String) {
+        if open.isEmpty { root = value } else { open[open.count - 1].members.append(.init(key: key, value: value)) }
+    }
+
+    private static func text(_ value: starling_json_value) -> String {
+        guard value.kind == .text else { return "" }
+        return String(decoding: UnsafeBufferPointer(start: value.text, count: Int(value.text_count)), as: UTF8.self)
+    }
+}

@@ -1,0 +1,76 @@
+import Foundation
+import MQTTCore
+import NIOSSL
+
+/// `mqtt://user:password@host:port`, or with TLS `mqtts://…?sslrootcert=PATH&sslcert=PATH&sslkey=PATH`.
+///
+/// The parameters are named as in PostgreSQL's addresses. Descriptions and mirrors omit the password.
+struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
+    let isEncrypted: Bool
+    let host: String
+    let port: Int
+    let user: String?
+    let password: String?
+    private var files: [String: String] = [:]
+
+    private static let bytesMax = 4_096
+
+    init(_ text: String) throws(MQTTSettingsError) {
+        guard text.utf8.count <= Self.bytesMax, let url = URLComponents(string: text), let host = url.host,
+            !host.isEmpty, ["mqtt", "mqtts"].contains(url.scheme), (1...65_535).contains(url.port ?? 1),
+            ["", "/"].contains(url.path), url.fragment == nil
+        else {
+            throw Self.mistake(
+                "write the address as mqtt://user:password@host:1883; in user and password, write / ? # @ and % "
+                    + "as %2F %3F %23 %40 and %25")
+        }
+        isEncrypted = url.scheme == "mqtts"
+        self.host = host.trimmingCharacters(in: ["[", "]"])
+        port = url.port ?? (isEncrypted ? 8883 : 1883)
+        user = url.user.flatMap { $0.isEmpty ? nil : $0 }
+        password = url.password
+        guard user != nil || password == nil else { throw Self.mistake("a password needs a user name") }
+        for item in url.queryItems ?? [] {
+            guard isEncrypted, ["sslrootcert", "sslcert", "sslkey"].contains(item.name), let path = item.value else {
+                throw Self.mistake(
+                    "only mqtts:// takes parameters: sslrootcert, sslcert and sslkey; write a ? in a password as %3F")
+            }
+            files[item.name] = path
+        }
+        guard (files["sslcert"] == nil) == (files["sslkey"] == nil) else {
+            throw Self.mistake("a client certificate needs both sslcert and sslkey")
+        }
+        _ = try tlsContext()
+    }
+
+    private static func mistake(_ text: String) -> MQTTSettingsError {
+        MQTTSettingsError(description: "--mqtt: " + text)
+    }
+
+    /// Reads the files anew, so that a renewed certificate takes effect with the next connection.
+    /// - Returns: nil without TLS.
+    func tlsContext() throws(MQTTSettingsError) -> NIOSSLContext? {
+        guard isEncrypted else { return nil }
+        func read<Value>(_ name: String, _ load: (String) throws -> [Value]) throws(MQTTSettingsError) -> [Value]? {
+            guard let path = files[name] else { return nil }
+            guard let values = try? load(path), !values.isEmpty else {
+                throw Self.mistake("\(name): \(path) cannot be read, or is no PEM file of that kind")
+            }
+            return values
+        }
+        var tls = TLSConfiguration.makeClientConfiguration()
+        tls.minimumTLSVersion = .tlsv12
+        if let roots = try read("sslrootcert", NIOSSLCertificate.fromPEMFile) { tls.trustRoots = .certificates(roots) }
+        tls.certificateChain = try read("sslcert", NIOSSLCertificate.fromPEMFile)?.map { .certificate($0) } ?? []
+        tls.privateKey = try read("sslkey") { [try NIOSSLPrivateKey(file: $0, format: .pem)] }?.first.map {
+            .privateKey($0)
+        }
+        do { return try NIOSSLContext(configuration: tls) } catch {
+            throw Self.mistake("TLS cannot be set up: \(error)")
+        }
+    }
+
+    var place: String { "\(host.contains(":") ? "[\(host)]" : host):\(port)" }
+    var description: String { "\(isEncrypted ? "mqtts" : "mqtt")://\(place)" }
+    var customMirror: Mirror { Mirror(self, children: ["address": description]) }
+}

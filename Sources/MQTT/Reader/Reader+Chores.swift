@@ -1,0 +1,100 @@
+import Core
+import MQTTCore
+import Platform
+import Telemetry
+
+/// The reader's work with the store and with other nodes. Each runs in its own task, so that none holds up readings.
+extension Reader {
+    private static let chorePeriod = Duration.milliseconds(250)
+    private static let problemsPeriod = Duration.seconds(2)
+    /// How often a standby reads the records, which it needs if it takes over while the store is away, and how often
+    /// announced names are compared with the stored ones. In microseconds.
+    private static let refreshPeriod: Int64 = 60_000_000
+    /// How long a failed call of the store is not repeated.
+    private static let failurePause = Duration.seconds(2)
+
+    /// Repeats a chore until the task is cancelled.
+    private func every(_ period: Duration, _ chore: () async throws -> Void) async {
+        var pause = Duration.zero
+        while (try? await Task.sleep(for: pause)) != nil {
+            pause = (try? await chore()) == nil ? Self.failurePause : period
+        }
+    }
+
+    func takeDiscoveries() {
+        guard !interpreter.discovery.changes.isEmpty else { return }
+        records.note(configs: exchange(&interpreter.discovery.changes, with: [:]))
+        naming.compareAgain()
+        presence.forgetExpiries()
+        subscribe()
+    }
+
+    func keepRecords() async {
+        await every(Self.tickPeriod) {
+            while case let written = records.nextWrite, !written.isEmpty {
+                try await service.store.put(mqttRecords: written)
+                records.noteWritten(written)
+            }
+            let now = clock.moment
+            guard records.loadedAt < ownerSince ?? now.advanced(byMicroseconds: -Self.refreshPeriod) else { return }
+            adopt(try await service.store.mqttRecords())
+            records.loadedAt = now
+        }
+    }
+
+    private func adopt(_ stored: [MQTTRecord.Key: String]) {
+        var (configs, filters): ([String: String], Set<String>) = ([:], [])
+        for (key, value) in stored {
+            if key.scope == Records.configScope { configs[key.topic] = value }
+            if key.scope == clientID, key.topic.utf8.count <= MQTTLimits.stringBytesMax { filters.insert(key.topic) }
+        }
+        interpreter.discovery.adopt(configs, keeping: Set(records.unsaved.keys.map(\.topic)))
+        records.note(stored: filters)
+        subscribe()
+        handle(.inherit(filters))
+    }
+
+    func writeNames() async {
+        var comparedAt = clock.moment
+        await every(Self.chorePeriod) {
+            if comparedAt.advanced(byMicroseconds: Self.refreshPeriod) <= clock.moment {
+                naming.compareAgain()
+                comparedAt = clock.moment
+            }
+            while let change = naming.change {
+                _ = try await service.node.rename(change)
+                naming.noteWritten(change)
+            }
+        }
+    }
+
+    func reportSilences() async {
+        await every(Self.chorePeriod) {
+            if session.phase != .connected || session.pauseReason != nil { presence.restartExpiries(clock.moment) }
+            guard session.pauseReason == nil else { return }
+            let reports = presence.due(at: clock.instant, clock.moment)
+            guard !reports.isEmpty else { return }
+            let taken = await service.node.report(reports)
+            presence.settle(taken)
+        }
+    }
+
+    func publishProblems() async {
+        var wasRefused = false
+        await every(Self.problemsPeriod) {
+            guard service.settings.publishesAlarms, number == 0, session.phase == .connected else { return }
+            let node = service.node
+            let devices = try await node.devices(after: nil, limit: ProblemSensors.quietDevicesMax + 1)
+            var alarms = try await node.alarms(AlarmQuery(limit: ProblemSensors.alarmsMax), in: [.open, .acknowledged])
+            let incidents = await node.detailed(alarms.filter { $0.alert.episode.kind == .fleet })
+            alarms = alarms.map { alarm in incidents.first { $0.id == alarm.id } ?? alarm }
+            // The broker has dropped the messages that it refused.
+            let isRefused = session.publishingRefusal != nil
+            if exchange(&wasRefused, with: isRefused) != isRefused { problems.publishAllAgain() }
+            let changes = problems.changes(
+                devices: devices.map(\.device), alarms: alarms, names: node.names,
+                retained: interpreter.discovery.problemSensors)
+            handle(.publish(changes))
+        }
+    }
+}

@@ -1,0 +1,137 @@
+import Core
+import Logging
+import MQTTCore
+import Platform
+import ServiceLifecycle
+import Telemetry
+
+/// Drives one `MQTTSession`: it performs the session's effects and feeds it the events of socket, log and clock.
+actor Reader {
+    static let tickPeriod = Duration.milliseconds(100)
+    /// How long a new reader waits for the store's records before it connects with those it has, in microseconds.
+    private static let recordsPatience: Int64 = 2_000_000
+    /// Maximum time from the shutdown signal to the end of the reader, in microseconds.
+    private static let stopTimeout: Int64 = 1_200_000
+
+    let service: MQTTService
+    let number: Int
+    let flock: String
+    let clientID: String
+    let clock = SystemClock()
+    var logger: Logger
+
+    var session: MQTTSession
+    private var link: BrokerLink?
+    /// Holds few events, because the link reads only on demand and one batch is in progress at a time.
+    private let events = AsyncStream.makeStream(of: SessionEvent.self)
+    /// Since when this node has owned the reader's slot.
+    private(set) var ownerSince: Moment?
+
+    var interpreter: Interpreter
+    var offer: Offer?
+    var presence = Presence()
+    var naming = Naming()
+    var problems: ProblemSensors
+    var tally = Tally()
+    var records = Records()
+    var status: MQTTReaderStatus
+    var metrics: ReaderMetrics
+    var log = TroubleLog()
+
+    init(_ number: Int, flock: String, of service: MQTTService) {
+        let address = service.settings.address
+        self.service = service
+        self.number = number
+        self.flock = flock
+        clientID = "starling\(flock)\(number)"
+        logger = service.logger
+        logger[metadataKey: "broker"] = "\(address)"
+        logger[metadataKey: "client_id"] = "\(clientID)"
+        session = MQTTSession(
+            login: MQTTLogin(clientID: clientID, user: address.user, password: address.password),
+            seed: UInt64.random(in: 0...UInt64.max))
+        interpreter = Interpreter(rules: service.settings.rules)
+        problems = ProblemSensors(flock: flock)
+        metrics = ReaderMetrics(number: number)
+        status = MQTTReaderStatus(number: number, broker: "\(address)", since: SystemClock().instant)
+        status.clientID = clientID
+    }
+
+    func run() async {
+        subscribe()
+        await withTaskGroup { group in
+            group.addTask { await self.tick() }
+            group.addTask { await self.followEvents() }
+            group.addTask { await self.keepRecords() }
+            group.addTask { await self.writeNames() }
+            group.addTask { await self.reportSilences() }
+            group.addTask { await self.publishProblems() }
+            await group.next()
+            group.cancelAll()
+        }
+        link?.close()
+    }
+
+    private func followEvents() async {
+        for await event in events.stream { handle(event) }
+    }
+
+    /// Returns when the node shuts down and the session has ended.
+    private func tick() async {
+        var stopAt: Moment?
+        repeat {
+            let now = clock.moment
+            if Task.isShuttingDownGracefully { stopAt = stopAt ?? now.advanced(byMicroseconds: Self.stopTimeout) }
+            let node = service.node
+            let isOwner = stopAt == nil && node.unreadiness == nil && node.owns(MQTTReaderStatus.slot(of: number))
+            ownerSince = isOwner ? ownerSince ?? now : nil
+            let isReader = ownerSince.map {
+                records.loadedAt >= $0 || $0.advanced(byMicroseconds: Self.recordsPatience) <= now
+            }
+            takeDiscoveries()
+            handle(.tick(isReader: isReader ?? false))
+            showStatus()
+            if let stopAt, session.isIdle || stopAt <= now { return }
+        } while (try? await Task.sleep(for: Self.tickPeriod)) != nil
+    }
+
+    /// Queues an event from any thread.
+    nonisolated func post(_ event: SessionEvent) { events.continuation.yield(event) }
+
+    func handle(_ event: SessionEvent) {
+        for effect in session.handle(event, at: clock.moment) {
+            switch effect {
+            case .connect(let number):
+                link = BrokerLink(number, to: service.settings.address) { [input = events.continuation] in
+                    input.yield($0)
+                }
+                link?.open()
+            case .send(_, let packets, let version): link?.send(packets.flatMap { $0.bytes(version) })
+            case .read: link?.readMore()
+            case .close(let number): if link?.number == number { link.take()?.close() }
+            case .ingest(let messages): ingest(messages)
+            case .retry: offerNextPart()
+            case .began(let version, let hasSession): noteBeginning(version, hasSession: hasSession)
+            case .remember(let filters): records.note(filters: filters, of: clientID)
+            }
+        }
+    }
+
+    func subscribe() {
+        let group = service.settings.readers > 1 ? "starling\(flock)" : nil
+        handle(.want(interpreter.rules.subscriptions(discovered: interpreter.discovery.topics, group: group)))
+    }
+
+    private func noteBeginning(_ version: MQTTVersion, hasSession: Bool) {
+        problems.publishAllAgain()
+        presence.restartExpiries(clock.moment)
+        logger.notice("connected to the MQTT broker", metadata: ["protocol": "\(version)"])
+        if !hasSession, !records.filters.isEmpty {
+            logger.warning(
+                """
+                the MQTT broker has forgotten the session, with any messages that it had queued: turn on its \
+                persistence to keep them across a restart
+                """)
+        }
+    }
+}

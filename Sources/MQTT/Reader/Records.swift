@@ -1,0 +1,36 @@
+import Core
+import Telemetry
+
+/// A reader's part of the `MQTTStore`: what it has read, and what it has yet to write.
+struct Records: Sendable {
+    static let configScope = "config"
+    /// Maximum number of records in one write.
+    private static let writtenMax = 200
+
+    /// When the last successful read began.
+    var loadedAt = Moment(microseconds: .min)
+    /// The filters of the session, as stored once `unsaved` is written.
+    private(set) var filters: Set<String> = []
+    private(set) var unsaved: [MQTTRecord.Key: String] = [:]
+
+    mutating func note(filters held: Set<String>, of clientID: String) {
+        for filter in held.symmetricDifference(filters) {
+            unsaved[MQTTRecord.Key(scope: clientID, topic: filter)] = held.contains(filter) ? "held" : ""
+        }
+        filters = held
+    }
+
+    mutating func note(configs: [String: String]) {
+        for (topic, text) in configs { unsaved[MQTTRecord.Key(scope: Self.configScope, topic: topic)] = text }
+    }
+
+    mutating func note(stored: Set<String>) { filters.formUnion(stored) }
+
+    var nextWrite: [MQTTRecord.Key: String] {
+        Dictionary(unsaved.prefix(Self.writtenMax).map { ($0.key, $0.value) }) { first, _ in first }
+    }
+
+    mutating func noteWritten(_ written: [MQTTRecord.Key: String]) {
+        for (key, value) in written where unsaved[key] == value { unsaved[key] = nil }
+    }
+}

@@ -1,0 +1,87 @@
+import MQTTCore
+
+/// Decides what a topic is for, from `--mqtt-topics`. The first matching rule wins, so a message is read once.
+struct TopicRules: Sendable {
+    enum Role: Hashable, Sendable {
+        case readings(Sender)
+        case availability(device: String)
+        /// A config of Home Assistant's discovery.
+        case config
+        /// Home Assistant says that it has started.
+        case birth
+        /// A known topic without readings, such as a command.
+        case ignored
+    }
+
+    private static let configFilters = ["homeassistant/+/+/config", "homeassistant/+/+/+/config"].map(TopicFilter.init)
+    private static let birthFilter = TopicFilter("homeassistant/status")
+
+    /// The operator's patterns, which have no preset, come first.
+    private var readings: [(pattern: TopicPattern, preset: Preset?)] = []
+    private let availability: [TopicPattern]
+    let hasDiscovery: Bool
+
+    init(_ entries: [String]) throws(MQTTSettingsError) {
+        for entry in entries where entry != "presets" && Preset(rawValue: entry) == nil {
+            readings.append((try TopicPattern(checking: entry), nil))
+        }
+        let presets = Preset.allCases.filter { entries.contains("presets") || entries.contains($0.rawValue) }
+        for preset in presets { readings += preset.patterns.map { (TopicPattern($0), preset) } }
+        availability = presets.compactMap(\.availability).map(TopicPattern.init(_:))
+        hasDiscovery = presets.contains(.homeassistant)
+    }
+
+    /// - Returns: nil for a topic that no rule knows.
+    func role(of topic: [Substring]) -> Role? {
+        if hasDiscovery, Self.configFilters.contains(where: { $0.covers(topic) }) { return .config }
+        if hasDiscovery, Self.birthFilter.covers(topic) { return .birth }
+        if ProblemTopics.isOwn(topic) { return .ignored }
+        for (pattern, preset) in readings {
+            guard let (device, type) = pattern.match(topic) else { continue }
+            switch preset {
+            case .zigbee2mqtt: return Self.zigbeeRole(topic.dropFirst())
+            // Shelly numbers the components that measure; `sys` and `wifi` have no number.
+            case .shelly where !type.contains(":"): continue
+            case nil where topic.last == "availability": return .availability(device: device)
+            default: return .readings(Sender(preset: preset, device: device, type: type))
+            }
+        }
+        return availability.lazy.compactMap { $0.match(topic) }.first.map { .availability(device: $0.device) }
+    }
+
+    private static func zigbeeRole(_ name: ArraySlice<Substring>) -> Role {
+        if name.last == "availability" { return .availability(device: name.dropLast().joined(separator: "/")) }
+        let isCommand = name.dropFirst().suffix(2).contains { $0 == "set" || $0 == "get" }
+        if name.first == "bridge" || isCommand { return .ignored }
+        return .readings(Sender(preset: .zigbee2mqtt, device: name.joined(separator: "/"), type: ""))
+    }
+
+    /// The filters to subscribe to, without those that another one covers.
+    /// - Parameters:
+    ///   - discovered: the topics that discovery names.
+    ///   - group: the group of shared subscriptions. Every reader needs discovery, so that is never shared.
+    func subscriptions(discovered: [String], group: String?) -> [Subscription] {
+        var filters: [TopicFilter] = []
+        for filter in readings.map(\.pattern.filter) + availability.map(\.filter)
+        where !filters.contains(where: { $0.covers(filter) }) {
+            filters = filters.filter { !filter.covers($0) } + [filter]
+        }
+        let more = discovered.map(TopicFilter.init).filter { topic in !filters.contains { $0.covers(topic) } }
+        let discovery = Self.configFilters.map { Subscription($0.text, wantsRetained: true) }
+        return (hasDiscovery ? discovery + [Subscription(Self.birthFilter.text)] : [])
+            + (filters + more.filter { $0 != Self.birthFilter }).map { Subscription($0.text, group: group) }
+    }
+}
+
+/// The topics on which Starling publishes a device's alarms.
+struct ProblemTopics {
+    let id: String
+
+    var config: String { "homeassistant/binary_sensor/starling_\(id)/config" }
+    var state: String { "starling/\(id)/problem" }
+    var attributes: String { "starling/\(id)/attributes" }
+
+    static func isOwn(_ topic: [Substring]) -> Bool {
+        topic.count == 3 && topic[0] == "starling" && (topic[2] == "problem" || topic[2] == "attributes")
+    }
+}

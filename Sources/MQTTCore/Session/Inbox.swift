@@ -1,0 +1,99 @@
+import Telemetry
+
+/// Holds messages from their arrival until their acknowledgement, and recognises those that arrive twice.
+///
+/// Acknowledgements leave in the order of arrival (MQTT-4.6.0-2). The first copy of a message is therefore in the log
+/// before a repeated one is acknowledged.
+struct Inbox: Sendable {
+    private struct Entry {
+        /// Nil for a repeated message, which needs only its acknowledgement.
+        let message: MQTTMessage?
+        /// Nil for QoS 0, and once the connection has ended.
+        var id: UInt16?
+    }
+
+    /// Identifies a message across connections. The DUP flag would not do: some brokers never set it.
+    private struct Delivery: Hashable {
+        let id: UInt16
+        let content: UInt64
+    }
+
+    private var entries: [Entry] = []
+    private var bytes = 0
+    /// The number of leading entries that are on their way into the log.
+    private var inProgress = 0
+    /// Messages of this connection whose acknowledgement the broker may not have read, oldest first.
+    private var unconfirmed: ArraySlice<Delivery> = []
+    /// The number of leading `unconfirmed` whose acknowledgement was sent, and was sent before the open ping.
+    private var acknowledged = 0
+    private var pinged = 0
+    /// Messages of earlier connections that the broker may send again.
+    private var expected: Set<Delivery> = []
+    private var copies = CopyWatch()
+    private(set) var repeatedCount = 0
+
+    var isEmpty: Bool { entries.isEmpty }
+    var isFull: Bool { entries.count >= MQTTLimits.queuedMessagesMax || bytes >= MQTTLimits.queuedBytesMax }
+
+    /// - Parameter filters: counts the session's filters that match the message's topic.
+    mutating func add(_ message: MQTTMessage, at now: Moment, filters: () -> Int) {
+        var hash = FNV1a()
+        hash.combine(message.topic.utf8)
+        hash.combine(message.payload)
+        var isRepeated = copies.isCopy(hash.value, for: message.subscriptions, at: now, filters: filters)
+        if let id = message.id {
+            let delivery = Delivery(id: id, content: hash.value)
+            // A broker repeats messages before it sends new ones (MQTT-4.4.0-1), so the first new one ends the search.
+            if expected.remove(delivery) != nil { isRepeated = true } else if !expected.isEmpty { expected = [] }
+            unconfirmed.append(delivery)
+            if unconfirmed.count > MQTTLimits.rememberedMax, acknowledged > 0 { confirm(1) }
+        }
+        if isRepeated { repeatedCount += 1 } else { bytes += message.topic.utf8.count + message.payload.count }
+        entries.append(Entry(message: isRepeated ? nil : message, id: message.id))
+    }
+
+    /// Starts a batch of all waiting messages.
+    /// - Returns: nil if none waits, or a batch is in progress.
+    mutating func beginBatch() -> [MQTTMessage]? {
+        guard inProgress == 0, !entries.isEmpty else { return nil }
+        inProgress = entries.count
+        return entries.compactMap(\.message)
+    }
+
+    /// - Returns: the packet ids to acknowledge.
+    mutating func endBatch() -> [UInt16] {
+        let ids = entries.prefix(inProgress).compactMap(\.id)
+        entries.removeFirst(inProgress)
+        inProgress = 0
+        bytes = entries.reduce(0) { $0 + ($1.message.map { $0.topic.utf8.count + $0.payload.count } ?? 0) }
+        acknowledged += ids.count
+        return ids
+    }
+
+    mutating func notePing() { pinged = acknowledged }
+
+    mutating func notePingAnswer() { confirm(pinged) }
+
+    private mutating func confirm(_ count: Int) {
+        unconfirmed = unconfirmed.dropFirst(count)
+        acknowledged -= count
+        pinged = max(0, pinged - count)
+    }
+
+    /// Waiting messages still go into the log, because the broker may have lost them.
+    mutating func noteClosing() {
+        for index in entries.indices { entries[index].id = nil }
+        expected.formUnion(unconfirmed)
+        (unconfirmed, acknowledged, pinged, copies) = ([], 0, 0, CopyWatch())
+    }
+
+    /// Call this when packet ids no longer identify earlier messages.
+    mutating func forgetExpected() { expected = [] }
+
+    /// Leaves all unacknowledged messages to the broker, after the connection has closed.
+    mutating func drop() { self = Inbox(repeatedCount: repeatedCount) }
+
+    init(repeatedCount: Int = 0) {
+        self.repeatedCount = repeatedCount
+    }
+}

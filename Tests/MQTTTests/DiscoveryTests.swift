@@ -1,0 +1,88 @@
+import Core
+import MQTTCore
+import Telemetry
+import Testing
+
+@testable import MQTT
+
+struct DiscoveryTests {
+    private static let topic = "homeassistant/sensor/boiler/flow/config"
+    private static let config = """
+        {"~":"heat/b1","name":"Flow","stat_t":"~/state","val_tpl":"{{ value_json.a['b c'] }}","unit_of_meas":"°C",\
+        "dev_cla":"temperature","exp_aft":"90","avty_t":"~/up","pl_not_avail":"0","dev":{"ids":["b1"],"name":"Boiler",\
+        "sa":"Cellar"}}
+        """
+
+    @Test func aConfigAddsASensorAndAnEmptyOneRemovesIt() throws {
+        var interpreter = try Interpreter()
+        #expect(interpreter.read(Self.topic, Self.config, isRetained: true).fault == nil)
+        #expect(interpreter.discovery.topics == ["heat/b1/state", "heat/b1/up"])
+        let meaning = interpreter.read("heat/b1/state", #"{"a":{"b c":"61.5"},"other":1}"#)
+        #expect(meaning.lines == ["b1 temperature[flow]=61.5 °C"])
+        #expect(
+            meaning.samples.first?.labels
+                == .init(device: "Boiler", place: "Cellar", metric: "Flow", unit: "°C", expiry: 90_000_000))
+        #expect(interpreter.read("heat/b1/up", "0").availability == [DeviceID(unchecked: "b1"): false])
+        interpreter.read(Self.topic, "")
+        #expect(interpreter.discovery.topics == [] && interpreter.discovery.changes == [Self.topic: ""])
+    }
+
+    @Test func aValueThatAPresetReadsTooIsStoredOnce() throws {
+        var interpreter = try Interpreter()
+        interpreter.read(
+            "homeassistant/sensor/0x01/voltage/config",
+            """
+            {"state_topic":"zigbee2mqtt/barn","value_template":"{{ value_json.voltage }}","unit_of_measurement":"mV",\
+            "device":{"identifiers":["zigbee2mqtt_0x01"],"name":"Barn"}}
+            """)
+        let meaning = interpreter.read("zigbee2mqtt/barn", #"{"voltage":3000,"battery":90}"#)
+        #expect(meaning.lines == ["barn voltage=3000.0 mV", "barn battery=90.0 %"])
+    }
+
+    @Test func aDeviceConfigHasComponentsThatShareItsTopic() throws {
+        var interpreter = try Interpreter()
+        interpreter.read(
+            "homeassistant/device/gate/config",
+            """
+            {"dev":{"ids":"g"},"stat_t":"+/gate","cmps":{"open":{"p":"binary_sensor","val_tpl":"{{value_json.s}}",\
+            "pl_on":"open"},"n":{"p":"sensor","val_tpl":"{{value_json.n}}"},"b":{"p":"button"}}}
+            """)
+        #expect(interpreter.read("yard/gate", #"{"s":"open","n":4}"#).lines == ["g open=1.0", "g n=4.0"])
+    }
+
+    @Test(
+        arguments: [
+            ("{{ value }}", []), ("{{value_json[\"a\"][0].b | float(0) | round(1)}}", ["a", "0", "b"]),
+            ("{{ value_json.a / 10 }}", nil), ("{{ value_json.a | float * 2 }}", nil), ("{{ value_json['a }}", nil),
+            ("{{ value_json.a | multiply(2) }}", nil), ("{{ value_json.a }}{{ value_json.b }}", nil), ("{{}", nil),
+        ] as [(String, [String]?)])
+    func onlyTemplatesThatSelectAreRead(template: String, path: [String]?) {
+        #expect(ValueTemplate.path(template) == path)
+    }
+
+    @Test func aProblemSensorFollowsItsAlarmAndGoesWithItsDevice() throws {
+        var sensors = ProblemSensors(flock: "f")
+        var interpreter = try Interpreter()
+        let device = DeviceID(unchecked: "barn/north")
+        func changes(_ devices: [DeviceID], _ alarms: [Alarm] = []) -> [String] {
+            let all = sensors.changes(
+                devices: devices, alarms: alarms, names: NameCatalogue(), retained: interpreter.discovery.problemSensors
+            )
+            for one in all {
+                #expect(interpreter.read(one.topic, String(decoding: one.payload, as: UTF8.self)).fault == nil)
+            }
+            return all.filter { !$0.topic.hasSuffix("attributes") }.map {
+                String(decoding: $0.payload.prefix(3), as: UTF8.self)
+            }
+        }
+        let episode = AnomalyEpisode(
+            id: "a", kind: .anomaly, series: Series(device: device, metric: Metric(unchecked: "t")), start: .epoch,
+            peak: .epoch, end: nil, score: 1, value: 1, reason: "\"hot\"", model: .none)
+        #expect(changes([device]) == [#"{"n"#, "OFF"])
+        #expect(changes([device]) == [])
+        #expect(changes([device], [Alarm(Alert(episode, fate: .told))]) == ["ON"])
+        #expect(interpreter.discovery.topics == [], "Starling does not read its own sensors")
+        #expect(changes([]) == ["", ""])
+        #expect(ProblemSensors.id(of: device) != ProblemSensors.id(of: DeviceID(unchecked: "barn north")))
+    }
+}
