@@ -15,7 +15,7 @@ enum Wire {
     }
 
     static func publish(_ message: MQTTMessage, _ version: MQTTVersion) -> [UInt8] {
-        let properties = message.subscriptions.flatMap { [0x0B] + varint($0) }
+        let properties: [UInt8] = message.subscriptions.flatMap { [UInt8(0x0B)] + varint($0) }
         var body = short(UInt16(message.topic.utf8.count)) + message.topic.utf8 + (message.id.map(short) ?? [])
         if version == .v5 { body += varint(properties.count) + properties }
         return packet(0x30 | (message.id == nil ? 0 : 2) | (message.isRetained ? 1 : 0), body + message.payload)

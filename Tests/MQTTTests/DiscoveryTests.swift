@@ -6,7 +6,7 @@ import Testing
 @testable import MQTT
 
 struct DiscoveryTests {
-    private static let topic = "homeassistant/sensor/boiler/flow/config"
+    private static let topic = "homeassistant/sensor/b1/flow/config"
     private static let config = """
         {"~":"heat/b1","name":"Flow","stat_t":"~/state","val_tpl":"{{ value_json.a['b c'] }}","unit_of_meas":"°C",\
         "dev_cla":"temperature","exp_aft":"90","avty_t":"~/up","pl_not_avail":"0","dev":{"ids":["b1"],"name":"Boiler",\
@@ -39,10 +39,45 @@ struct DiscoveryTests {
         #expect(meaning.lines == ["barn voltage=3000.0 mV", "barn battery=90.0 %"])
     }
 
+    @Test(arguments: ["homeassistant/sensor/bedroom/state", "house/sensor/bedroom/state"])
+    func aTopicThatOnlyLooksLikeESPHomesIsReadByItsConfigs(topic: String) throws {
+        var interpreter = try Interpreter()
+        for key in ["t", "h"] {
+            interpreter.read(
+                "homeassistant/sensor/\(key)/config",
+                #"{"stat_t":"\#(topic)","val_tpl":"{{value_json.\#(key)}}","dev":{"ids":"bed"}}"#)
+        }
+        #expect(interpreter.read(topic, #"{"t":23,"h":43}"#).lines == ["bed h=43.0", "bed t=23.0"])
+    }
+
+    @Test func sensorsOfOneDeviceWithEqualObjectIdsStayApart() throws {
+        var interpreter = try Interpreter()
+        let lines = ["n1", "n2"].flatMap { node in
+            interpreter.read("homeassistant/sensor/\(node)/t/config", #"{"stat_t":"\#(node)","dev":{"ids":"d"}}"#)
+            return interpreter.read(node, "1").lines
+        }
+        #expect(lines == ["d t[n1]=1.0", "d t[n2]=1.0"])
+    }
+
+    @Test func aDeviceExpiresWithItsShortestSensorAsLastAnnounced() {
+        var presence = Presence()
+        func hear(_ metric: String, expiry: Int64?, at time: Int64) {
+            let series = Series(device: DeviceID(unchecked: "d"), metric: Metric(unchecked: metric))
+            presence.hear(series, expiry: expiry, receivedAt: .epoch, Moment(microseconds: time))
+        }
+        hear("fast", expiry: 10, at: 0)
+        hear("slow", expiry: 90, at: 5)
+        #expect(presence.due(at: .epoch, Moment(microseconds: 14)) == [])
+        #expect(presence.due(at: .epoch, Moment(microseconds: 15)).map(\.cause) == [.expired])
+        hear("fast", expiry: 10, at: 20)
+        hear("fast", expiry: nil, at: 21)
+        #expect(presence.due(at: .epoch, Moment(microseconds: 99)) == [])
+    }
+
     @Test func aDeviceConfigHasComponentsThatShareItsTopic() throws {
         var interpreter = try Interpreter()
         interpreter.read(
-            "homeassistant/device/gate/config",
+            "homeassistant/device/g/config",
             """
             {"dev":{"ids":"g"},"stat_t":"+/gate","cmps":{"open":{"p":"binary_sensor","val_tpl":"{{value_json.s}}",\
             "pl_on":"open"},"n":{"p":"sensor","val_tpl":"{{value_json.n}}"},"b":{"p":"button"}}}

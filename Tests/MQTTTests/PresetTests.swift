@@ -39,7 +39,8 @@ struct PresetTests {
             ["barn/north temperature=27.34 °C", "barn/north linkquality=99.0"]
         ),
         ("zigbee2mqtt/bridge/info", #"{"a":1}"#, []), ("zigbee2mqtt/lamp/set", #"{"state":"ON"}"#, []),
-        ("zigbee2mqtt/lamp/set/state", "ON", []),
+        ("zigbee2mqtt/lamp/set/state", "ON", []), ("plug/status/sys", #"{"uptime":1}"#, []),
+        ("meter/status/em:0", #"{"a_act_power":1}"#, ["meter a_act_power[em:0]=1.0 W"]),
         (
             "application/7/device/0101/event/up",
             #"{"time":"2026-12-18T15:15:00+00:00","fCnt":3,"object":{"a":{"b":2}}}"#,
@@ -86,7 +87,7 @@ struct PresetTests {
     @Test(arguments: [
         ("a/sensor/b/state", "0x10", MQTTReaderStatus.Count.unmapped), ("a/sensor/b/state", "21,5", .unmapped),
         ("tele/a/SENSOR", #"{"a":"#, .unreadable), ("tele/a/SENSOR", String(repeating: "[", count: 9_999), .unreadable),
-        ("a/status/sys", #"{"uptime":1}"#, .unmapped), ("tele//SENSOR", #"{"a":1}"#, .unmapped),
+        ("a/status/other", #"{"uptime":1}"#, .unmapped), ("tele//SENSOR", #"{"a":1}"#, .unmapped),
         ("starling/a/data", "21.5", .unreadable), ("application/7/device/1/event/up", #"{"data":"AQ=="}"#, .unmapped),
     ])
     func whatIsNotUnderstoodHasAReason(topic: String, payload: String, count: MQTTReaderStatus.Count) throws {

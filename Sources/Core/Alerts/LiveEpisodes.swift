@@ -99,14 +99,15 @@ extension AnomalyEpisode {
 
     /// Creates a silence from a metric's newest row, which is all that the live feed has.
     fileprivate init(silent row: LiveReading, noticed: Instant) {
-        self.init(silent: row.series, value: row.metric.value, from: row.metric.time, noticed: noticed)
+        self.init(silent: row.series, value: row.metric.value, from: row.metric.time, noticed: noticed, like: row)
     }
 
-    private init(silent series: Series, value: Double, from start: Instant, noticed: Instant) {
+    private init(silent series: Series, value: Double, from start: Instant, noticed: Instant, like row: LiveReading) {
+        let reported = Silence.Cause.allCases.compactMap(\.reason).first { $0 == row.metric.verdict.reason }
         self.init(
             id: .silence(of: series, from: start), kind: .silence, series: series, start: start,
             peak: max(start, noticed), end: nil, score: 0.5, value: value,
-            reason: "nothing heard since its reading of \(start)", model: .none)
+            reason: reported ?? "nothing heard since its reading of \(start)", model: .none)
     }
 
     /// Adds another of the device's metrics. The silence is named after the first and starts at the latest reading.
@@ -114,6 +115,6 @@ extension AnomalyEpisode {
         let isFirst = row.series < series
         return Self(
             silent: isFirst ? row.series : series, value: isFirst ? row.metric.value : value,
-            from: max(start, row.metric.time), noticed: peak)
+            from: max(start, row.metric.time), noticed: peak, like: row)
     }
 }

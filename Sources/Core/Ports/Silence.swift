@@ -10,6 +10,15 @@ package struct Silence: Hashable, Sendable {
         case offline = 1
         /// The pause outlasted the limit that the device announced.
         case expired = 2
+
+        /// The alarm's reason. That of a pause depends on its length.
+        package var reason: String? {
+            switch self {
+            case .pause: nil
+            case .offline: "reported offline"
+            case .expired: "nothing heard within its announced expiry time"
+            }
+        }
     }
 
     package let series: Series

@@ -172,9 +172,9 @@ export const device = (id) => json(named("/devices", "device_id", id));
  */
 export const rejected = ({ device, limit } = {}) => list(`/rejected${query({ device_id: device, limit })}`, isRejected);
 /** @param {number} limit */
+export const audit = (limit) => list(`/audit${query({ limit })}`, isDecision);
 /** @returns {Promise<Broker>} */
 export const mqtt = () => json("/mqtt");
-export const audit = (limit) => list(`/audit${query({ limit })}`, isDecision);
 export const models = () => list("/models", isModel);
 /** @param {string} type */
 export async function modelVersions(type) {

@@ -66,7 +66,10 @@ struct Announcement: Sendable {
         guard !ProblemTopics.isOwn(levels) else { return }
         // Where a preset or pattern reads the topic, it names the series, so that the value is stored once.
         var sender: Sender?
-        if case .readings(let known) = rules.role(of: levels), !levels.contains("+"), !levels.contains("#") {
+        let path = ValueTemplate.path(fields["value_template"]?.text)
+        if case .readings(let known) = rules.role(of: levels), !levels.contains("+"), !levels.contains("#"),
+            path.map(known.names(valueAt:)) ?? true
+        {
             sender = known
         }
         let about = Fields([fields["device"] ?? .null])
@@ -74,13 +77,14 @@ struct Announcement: Sendable {
         let candidates = [sender?.device] + ids + [node, object]
         guard let device = candidates.lazy.compactMap({ $0.flatMap(DeviceID.init(_:)) }).first else { return }
         addWatches(fields, of: device)
-        guard let path = ValueTemplate.path(fields["value_template"]?.text) else {
+        guard let path else {
             if sender == nil { fault = "the value_template computes a value; only {{ value_json.a.b }} is supported" }
             return
         }
         // Sensors of one class share a model, whatever their devices call them.
         let family = fields["device_class"]?.text ?? object
-        let own = Sender.metric([family], in: family == object ? "" : object)
+        let instance = [node == device.text ? nil : node, object == family ? nil : object].compactMap(\.self)
+        let own = Sender.metric([family], in: instance.joined(separator: ","))
         guard let metric = sender == nil || sender?.preset == .starling ? own : sender?.metric(at: path) else { return }
         var labels = Sample.Labels(
             device: about["name"]?.text, place: about["suggested_area"]?.text, metric: fields["name"]?.text,

@@ -10,18 +10,21 @@ struct Presence: Sendable {
 
     /// The receive time of each device's last reading.
     private var heard: [DeviceID: Instant] = [:]
-    /// The shortest expiry among a device's sensors, and when it passes.
-    private var expiries: [DeviceID: (span: Int64, at: Moment)] = [:]
+    /// The sensor of each device with the shortest expiry, and when that passes.
+    private var expiries: [DeviceID: (metric: Metric, span: Int64, at: Moment)] = [:]
     private var reports: [DeviceID: (report: OfflineReport, until: Moment?)] = [:]
 
-    mutating func hear(_ device: DeviceID, expiry: Int64?, receivedAt: Instant, _ now: Moment) {
+    mutating func hear(_ series: Series, expiry: Int64?, receivedAt: Instant, _ now: Moment) {
+        let device = series.device
         if heard.count >= Self.devicesMax { (heard, expiries) = ([:], [:]) }
         heard[device] = receivedAt
         if !reports.isEmpty { reports[device] = nil }
-        guard expiry != nil || !expiries.isEmpty,
-            let span = [expiry, expiries[device]?.span].compactMap(\.self).min()
-        else { return }
-        expiries[device] = (span, now.advanced(byMicroseconds: span))
+        guard expiry != nil || !expiries.isEmpty else { return }
+        var shortest = expiry.map { (metric: series.metric, span: $0) }
+        if let known = expiries[device], known.metric != series.metric, known.span <= expiry ?? .max {
+            shortest = (known.metric, known.span)
+        }
+        expiries[device] = shortest.map { ($0.metric, $0.span, now.advanced(byMicroseconds: $0.span)) }
     }
 
     mutating func note(_ device: DeviceID, isOnline: Bool, at time: Instant) {
@@ -35,11 +38,8 @@ struct Presence: Sendable {
 
     /// Call this while the reader cannot hear devices, so that its own outage is not their silence.
     mutating func restartExpiries(_ now: Moment) {
-        expiries = expiries.mapValues { ($0.span, now.advanced(byMicroseconds: $0.span)) }
+        expiries = expiries.mapValues { ($0.metric, $0.span, now.advanced(byMicroseconds: $0.span)) }
     }
-
-    /// Call this when configs have changed. The next reading of each device brings its expiry again.
-    mutating func forgetExpiries() { expiries = [:] }
 
     /// The reports that owners have yet to take.
     mutating func due(at time: Instant, _ now: Moment) -> [OfflineReport] {

@@ -25,7 +25,6 @@ extension Reader {
         guard !interpreter.discovery.changes.isEmpty else { return }
         records.note(configs: exchange(&interpreter.discovery.changes, with: [:]))
         naming.compareAgain()
-        presence.forgetExpiries()
         subscribe()
     }
 

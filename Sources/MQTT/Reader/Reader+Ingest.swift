@@ -52,7 +52,7 @@ extension Reader {
                 naming.note(sample, catalogue)
                 // With several readers, none hears all messages of a device.
                 let expiry = service.settings.readers == 1 ? sample.labels.expiry : nil
-                presence.hear(series.device, expiry: expiry, receivedAt: receivedAt, now)
+                presence.hear(series, expiry: expiry, receivedAt: receivedAt, now)
             }
             for (device, isOnline) in meaning.availability { presence.note(device, isOnline: isOnline, at: receivedAt) }
         }

@@ -73,7 +73,7 @@ struct Interpreter: Sendable {
             expectsReadings = true
             if sender.preset == .starling {
                 meaning.read(messages: payload, of: sender.device, receivedAt: receivedAt)
-            } else {
+            } else if entities.allSatisfy({ sender.names(valueAt: $0.path) }) {
                 meaning.read(payload, from: sender, receivedAt: receivedAt)
             }
         case .config, .ignored, nil: break
@@ -84,7 +84,10 @@ struct Interpreter: Sendable {
             return Meaning(fault: (.unreadable, "the payload has more than \(Self.samplesMax) values"))
         }
         if meaning.samples.isEmpty, meaning.fault == nil, expectsReadings, payload != .null {
-            meaning.fault = (.unmapped, "the payload has no number, boolean, ON or OFF where one is expected")
+            meaning.fault = (
+                .unmapped,
+                "the payload has no number, boolean, ON or OFF where its preset, pattern or config expects one"
+            )
         }
         // A retained message is a state of some time ago.
         if message.isRetained { meaning.samples.removeAll { $0.time == nil } }

@@ -36,6 +36,11 @@ struct Sender: Hashable, Sendable {
         }
     }
 
+    /// Whether a config that selects this value describes such a sender. If not, only the topic is alike.
+    func names(valueAt path: [String]) -> Bool {
+        preset == nil || path.isEmpty == (preset == .esphome)
+    }
+
     static func metric(_ parts: some Sequence<String>, in instance: String = "") -> Metric? {
         SeriesName.metric(family: parts.joined(separator: "."), instance: SeriesName.Instance(instance))
     }
@@ -66,8 +71,12 @@ struct Sender: Hashable, Sendable {
         switch preset {
         case .tasmota:
             if key.hasSuffix("Temperature") || key == "DewPoint" { return payload["TempUnit"]?.text.map { "°" + $0 } }
+            if key == "RSSI" { return path[0] == "Wifi" ? "%" : nil }
             return key.hasSuffix("Pressure") ? payload["PressureUnit"]?.text : Units.tasmota[key]
-        case .shelly: return key == "total" && path[0].hasSuffix("aenergy") ? "Wh" : Units.shelly[key]
+        case .shelly:
+            if key == "total", path[0].hasSuffix("aenergy") { return "Wh" }
+            // A meter for three phases writes `a_voltage` and `total_act_power`.
+            return Units.shelly[key] ?? Units.shelly[String(key.drop { $0 != "_" }.dropFirst())]
         case .zigbee2mqtt: return Units.zigbee[key]
         case nil: return path == ["value"] ? payload["unit"]?.text : nil
         default: return nil
@@ -80,7 +89,7 @@ private enum Units {
     static let tasmota = [
         "Humidity": "%", "Illuminance": "lx", "CarbonDioxide": "ppm", "Total": "kWh", "Today": "kWh",
         "Yesterday": "kWh", "Power": "W", "ApparentPower": "VA", "ReactivePower": "var", "Voltage": "V",
-        "Current": "A", "Frequency": "Hz", "RSSI": "%", "Signal": "dBm",
+        "Current": "A", "Frequency": "Hz", "Signal": "dBm",
     ]
     static let shelly = [
         "apower": "W", "act_power": "W", "aprt_power": "VA", "voltage": "V", "current": "A", "freq": "Hz", "tC": "°C",

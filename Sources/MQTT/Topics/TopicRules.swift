@@ -14,6 +14,7 @@ struct TopicRules: Sendable {
     }
 
     private static let configFilters = ["homeassistant/+/+/config", "homeassistant/+/+/+/config"].map(TopicFilter.init)
+    private static let shellyServices: Set = ["sys", "wifi", "eth", "ble", "cloud", "mqtt", "ws"]
     private static let birthFilter = TopicFilter("homeassistant/status")
 
     /// The operator's patterns, which have no preset, come first.
@@ -40,7 +41,10 @@ struct TopicRules: Sendable {
             guard let (device, type) = pattern.match(topic) else { continue }
             switch preset {
             case .zigbee2mqtt: return Self.zigbeeRole(topic.dropFirst())
-            // Shelly numbers the components that measure; `sys` and `wifi` have no number.
+            // Many senders put their states beside their configs, where the first level names no device.
+            case .esphome where device == "homeassistant": continue
+            case .shelly where Self.shellyServices.contains(type): return .ignored
+            // Shelly numbers the components that measure.
             case .shelly where !type.contains(":"): continue
             case nil where topic.last == "availability": return .availability(device: device)
             default: return .readings(Sender(preset: preset, device: device, type: type))

@@ -12,12 +12,7 @@ extension AnomalyEpisode {
             silence.usualInterval > 0
             ? ": it usually reports every \(SpanText(microseconds: silence.usualInterval))"
             : "; how often it reports is not known yet"
-        let reason =
-            switch silence.cause {
-            case .pause: "nothing heard for \(SpanText(microseconds: length))\(rhythm)"
-            case .offline: "reported offline"
-            case .expired: "nothing heard within its announced expiry time"
-            }
+        let reason = silence.cause.reason ?? "nothing heard for \(SpanText(microseconds: length))\(rhythm)"
         self.init(
             id: .silence(of: silence.series, from: silence.start), kind: .silence, series: silence.series,
             start: silence.start, peak: silence.end.map { min(noticed, max(silence.start, $0)) } ?? noticed,

@@ -35,7 +35,7 @@ extension Scoring {
         for silence in noticed {
             for metric in slots[index].metrics(of: silence.series.device) {
                 let series = Series(device: silence.series.device, metric: metric)
-                row(of: series, isSilent: true).map { feed.note(silent: $0) }
+                row(of: series, isSilent: true, because: silence.cause.reason).map { feed.note(silent: $0) }
             }
         }
     }
@@ -60,13 +60,18 @@ extension Scoring {
         silences.forget(began, ended: ended, but: Set(unknown), at: clock.instant)
     }
 
-    private func row(of series: Series, isSilent: Bool) -> LiveReading? {
+    /// - Parameter reason: replaces that of the verdict, and becomes the reason of the silence's alarm.
+    private func row(of series: Series, isSilent: Bool, because reason: String? = nil) -> LiveReading? {
         guard let state = slots[Int(Slot(of: series.device).number)].series?[series], let time = state.time else {
             return nil
         }
+        let last = state.verdict
+        let verdict = Verdict(
+            result: last.result, score: last.score, model: last.model, isLate: last.isLate,
+            reason: reason ?? last.reason)
         return LiveReading(
             device: series.device,
             metric: LatestMetric(
-                metric: series.metric, value: state.value, verdict: state.verdict, time: time, isSilent: isSilent))
+                metric: series.metric, value: state.value, verdict: verdict, time: time, isSilent: isSilent))
     }
 }

@@ -83,6 +83,7 @@ import Testing
             }
         }
         try broker.publish("heat/state", #"{"t":61.5}"#)
+        try broker.publish("homeassistant/sensor/unrelated/config", #"{"stat_t":"unrelated"}"#)
         try broker.publish("tele/hall/SENSOR", #"{"S":{"Power":1}}"#)
         try broker.publish("tele/hall/LWT", "Offline", "-r")
         try node.wait(for: "reported offline", at: "/alarms?device_id=hall")
