@@ -21,6 +21,10 @@ from collections.abc import Callable
 
 from live.node import free_port, temporary_node
 
+EXAMPLES = """examples:
+  cluster/tools/bench_mqtt.py --program .build/release/starling
+  cluster/tools/bench_mqtt.py --program .build/release/starling --messages 20000 --runs 1
+"""
 DEVICES = 1000
 WAIT_SECONDS = 120
 FILTER = "tele/+/SENSOR"
@@ -82,7 +86,9 @@ def compare(broker: str, folder: str, count: int, program: str) -> None:
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser = argparse.ArgumentParser(
+        description=__doc__, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
     parser.add_argument("--program", metavar="FILE", required=True, help="the program")
     parser.add_argument("--messages", metavar="N", type=int, default=200_000, help="messages in a run (200000)")
     parser.add_argument("--runs", metavar="N", type=int, default=3, help="runs (3)")
