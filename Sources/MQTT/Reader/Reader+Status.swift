@@ -10,10 +10,8 @@ extension Reader {
     private static let refusalsToldMax = 10
 
     func showStatus() {
-        let old = status
         let subscriptions = session.subscriptions
-        status.state = state
-        if status.state != old.state { status.since = clock.instant }
+        if status.state != state { (status.state, status.since) = (state, clock.instant) }
         status.version = session.version?.description
         status.filters = subscriptions.listed(atMost: MQTTReaderStatus.listedMax).map { filter in
             switch subscriptions.standing(of: filter) {

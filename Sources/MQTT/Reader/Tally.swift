@@ -40,18 +40,22 @@ struct ReaderMetrics: Sendable {
         "starling_mqtt_total": "MQTT messages and readings, by the counts of GET /mqtt.",
     ]
 
-    private let reader: (String, String)
+    private let connected: Gauge
+    private let totals: [(MQTTReaderStatus.Count, Counter)]
     private var exported: [MQTTReaderStatus.Count: UInt64] = [:]
 
     init(number: Int) {
-        reader = ("reader", "\(number)")
+        let reader = ("reader", "\(number)")
+        connected = Gauge(label: "starling_mqtt_connected", dimensions: [reader])
+        totals = MQTTReaderStatus.Count.allCases.map {
+            ($0, Counter(label: "starling_mqtt_total", dimensions: [reader, ("count", $0.rawValue)]))
+        }
     }
 
     mutating func export(_ status: MQTTReaderStatus) {
-        Gauge(label: "starling_mqtt_connected", dimensions: [reader]).record(status.version == nil ? 0 : 1)
-        for count in MQTTReaderStatus.Count.allCases {
-            Counter(label: "starling_mqtt_total", dimensions: [reader, ("count", count.rawValue)])
-                .increment(by: status.counts[count, default: 0] - exported[count, default: 0])
+        connected.record(status.version == nil ? 0 : 1)
+        for (count, total) in totals {
+            total.increment(by: status.counts[count, default: 0] - exported[count, default: 0])
         }
         exported = status.counts
     }
