@@ -88,14 +88,14 @@ let pure: [Target] = [
 ]
 
 let platform = library("Platform", ["Telemetry", "CCrypto"])
-let formats = library("Formats", ["Detection", "CSimdjson", "CZlib"])
+let formats = library("Formats", ["Detection", "CSimdjson", "CSnappy", "CZlib"])
 
 let drivers: [Target] = [
     platform,
     formats,
     library("Transport", ["Core", "Platform", logging, nioCore, nioPosix, lifecycle]),
     library("Gate", ["Core", "Platform", "Formats", logging, metrics, lifecycle]),
-    library("Node", ["Core", "Formats", "Transport", httpClient, nioHTTP1, metrics]),
+    library("Node", ["Core", "Formats", "Transport", "CCurl", httpClient, nioHTTP1, metrics]),
     library("Store", ["Core", "Platform", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
     library(
@@ -110,6 +110,8 @@ let systemLibraries: [Target] = [
     .target(
         name: "CSimdjson", path: "Sources/C/CSimdjson", cxxSettings: cxx, linkerSettings: [.linkedLibrary("simdjson")]),
     .systemLibrary(name: "CCrypto", path: "Sources/C/CCrypto", providers: [.apt(["libssl-dev"])]),
+    .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+    .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(
         name: "CDatabases", path: "Sources/C/CDatabases", pkgConfig: "libpq",
         providers: [.apt(["libpq-dev", "libsqlite3-dev", "libhiredis-dev"])]),

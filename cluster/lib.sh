@@ -56,7 +56,10 @@ ensure_home() {
 # --- packages -----------------------------------------------------------------------------------------------------
 
 # Build dependencies besides Swift, and the chart library that nodes serve.
-BUILD_PACKAGES=(git pkg-config g++ libsimdjson-dev zlib1g-dev libssl-dev libsqlite3-dev libpq-dev libhiredis-dev libjs-chart.js)
+BUILD_PACKAGES=(
+    git pkg-config g++ libsimdjson-dev zlib1g-dev libsnappy-dev libssl-dev libcurl4-openssl-dev libsqlite3-dev libpq-dev
+    libhiredis-dev libjs-chart.js
+)
 
 # Minimum library versions. Debian 12, Ubuntu 22.04 and later releases meet them.
 OLDEST_LIBRARIES=(libsimdjson-dev=1.0 libpq-dev=14 libssl-dev=3.0)

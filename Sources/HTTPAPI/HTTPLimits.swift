@@ -97,6 +97,14 @@ package enum HTTPLimits {
     /// Rows fetched from the store per page of a streamed response.
     package static let historyPageMax = 5_000
     package static let devicesPageMax = 1_000
+    /// The number of series in one JSON answer of `/history`. Exports have no such limit.
+    package static let chartsDefault = 100
+    package static let chartsMax = 1_000
+    /// Maximum number of patterns in `devices` or `types`.
+    package static let patternsMax = 256
+    /// The number of series in one scrape of `/metrics/readings`.
+    package static let scrapedDefault = 10_000
+    package static let scrapedMax = 200_000
     /// Maximum number of parameters in a query string.
     package static let queryParametersMax = 32
     /// Maximum number of statements in a request to `/query`, and the maximum size of its form.

@@ -21,6 +21,7 @@ struct Starling: AsyncParsableCommand {
             NodeCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self, ModelsCommand.self,
             ImportCommand.self,
             TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self, AlarmsCommand.self,
+            AlertsCommand.self,
             LimitsCommand.self, NamesCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
         ])
 

@@ -9,9 +9,10 @@ package struct AlertBody {
 
     /// - Parameter event: the alert event to report.
     /// - Parameter members: the devices of a fleet incident.
+    /// - Parameter publicURL: the dashboard's address, for a link to the alert.
     package static func bytes(
         of alert: Alert, _ event: AlertDelivery.Event, flock: String, node: String,
-        names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = []
+        names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], publicURL: String? = nil
     ) -> [UInt8] {
         let episode = alert.episode
         var body = AlertBody()
@@ -34,6 +35,7 @@ package struct AlertBody {
         body.add(names.of(episode), of: episode.series.metric)
         body.add("device_names", listing: members.compactMap { names[$0].name })
         body.add("places", listing: members.compactMap { names[$0].place })
+        if let publicURL { body.add("url", text: AlertLink.text(of: alert, isEnded: event.isEnd, under: publicURL)) }
         body.add("flock", text: flock)
         body.add("node", text: node)
         body.bytes.append(UInt8(ascii: "}"))

@@ -180,20 +180,6 @@ extension AlertCore {
         hasTargets && settings.filter.accepts(episode, names: names)
     }
 
-    /// Stores the alert and, unless it is suppressed, queues a delivery to every target.
-    mutating func tell(_ alert: Alert, _ event: AlertDelivery.Event, _ step: inout Step) {
-        write(alert)
-        guard alert.fate == .told else { return }
-        step.effects.append(.note(.told(alert, event)))
-        let body = AlertBody.bytes(
-            of: alert, event, flock: settings.flock, node: settings.node, names: names,
-            members: fleets[alert.id]?.devices ?? [])
-        for target in settings.targets {
-            let key = AlertDelivery.Key(alert: alert.id, event: event, target: target.id)
-            push(AlertDelivery(key: key, body: body, created: step.time, next: step.time), &step)
-        }
-    }
-
     // MARK: Eviction
 
     /// Drops entries that ended too long ago for a store poll to return them.

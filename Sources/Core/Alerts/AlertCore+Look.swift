@@ -43,6 +43,7 @@ extension AlertCore {
         activeDevices = look.activeDevices
         limitBook = LimitIndex(look.limits)
         taken = Dictionary(look.alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
+        audience.merge(look.audience) { $0.union($1) }
         for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
         for delivery in look.deliveries { restore(delivery, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
@@ -62,6 +63,7 @@ extension AlertCore {
         endAlarms(of: look.deleted, &step)
         rateOpen(&step)
         forgetOver(step)
+        catchUp(&step)
     }
 
     private static func isBefore(_ one: Alert, _ other: Alert) -> Bool { isBefore(one.episode, other.episode) }

@@ -82,18 +82,23 @@ extension AlertCore {
     }
 
     mutating func post(_ step: inout Step) {
-        guard !outbox.isEmpty else { return }
+        guard !outbox.isEmpty || !audience.isEmpty else { return }
         for target in settings.targets {
             var lane = lanes[target.id] ?? Lane()
-            let room = (lane.isWell ? limits.postsMax : 1) - lane.inFlight
-            guard room > 0, step.moment >= lane.pausedUntil else { continue }
+            defer { lanes[target.id] = lane }
+            guard step.moment >= lane.pausedUntil, !lane.isRepeating else { continue }
+            if target.forgets, step.moment >= lane.repeatAt {
+                guard lane.inFlight == 0 else { continue }
+                postRepetition(to: target, in: &lane, &step)
+            }
+            let room = (lane.isWell && target.spacing == 0 ? limits.postsMax : 1) - lane.inFlight
+            guard room > 0, !lane.isRepeating else { continue }
             let due = outbox.values.filter { mayGo($0, to: target.id, step) }
             for outgoing in due.sorted(by: Self.isBefore).prefix(room) {
                 outbox[outgoing.delivery.key]?.isInFlight = true
                 lane.inFlight += 1
                 step.effects.append(.post(outgoing.delivery))
             }
-            lanes[target.id] = lane
         }
     }
 
@@ -113,7 +118,12 @@ extension AlertCore {
     }
 
     mutating func note(_ answer: PostAnswer, to key: AlertDelivery.Key, _ step: inout Step) {
+        if key == .repetition(to: key.target) {
+            lanes[key.target]?.isRepeating = false
+            return pause(key.target, after: answer, step)
+        }
         guard var outgoing = outbox[key], outgoing.isInFlight else { return }
+        pause(key.target, after: answer, step)
         var lane = lanes[key.target] ?? Lane()
         lane.inFlight = max(0, lane.inFlight - 1)
         outgoing.isInFlight = false
@@ -127,14 +137,28 @@ extension AlertCore {
         case .givenUp(let reason):
             lane.isWell = true
             giveUp(outgoing.delivery, reason, &step)
-        case .again(let reason, let after):
+        case .again(let reason, _):
             lane.isWell = false
-            if let after {
-                lane.pausedUntil = step.moment.advanced(byMicroseconds: min(max(0, after), limits.retryAfterMax))
-            }
             retry(outgoing, reason, &step)
         }
         lanes[key.target] = lane
+    }
+
+    /// Keeps all requests from a target for its spacing, or for as long as its answer asks.
+    private mutating func pause(_ target: String, after answer: PostAnswer, _ step: Step) {
+        var lane = lanes[target] ?? Lane()
+        var wait: Int64 = 0
+        if case .again(_, let after?) = PostVerdict(answer) {
+            wait = min(max(0, after), limits.retryAfterMax)
+        } else if case .answered(status: 429, _) = answer {
+            wait = min(limits.throttledMax, limits.backOffMin << Int64(min(lane.throttled, 30)))
+            lane.throttled += 1
+        } else {
+            lane.throttled = 0
+        }
+        wait = max(wait, settings.targets.first { $0.id == target }?.spacing ?? 0)
+        lane.pausedUntil = max(lane.pausedUntil, step.moment.advanced(byMicroseconds: wait))
+        lanes[target] = lane
     }
 
     private mutating func retry(_ outgoing: Outgoing, _ reason: String, _ step: inout Step) {

@@ -99,6 +99,8 @@ package struct AlertCore: Hashable, Sendable {
     var upkeepAt = Moment(microseconds: .min)
     var isStoreAway = false
     var outbox: [AlertDelivery.Key: Outgoing] = [:]
+    /// The tracked targets (`AlertSettings.isTracked`) to which each alert was sent.
+    var audience: [AlertID: Set<String>] = [:]
     var lanes: [String: Lane] = [:]
     /// Recently finished deliveries, which a concurrent poll may still report as pending.
     var through: [AlertDelivery.Key: Moment] = [:]
@@ -173,6 +175,7 @@ package struct AlertCore: Hashable, Sendable {
         changedGroups = []
         fleets = [:]
         taken = [:]
+        audience = [:]
         hasPolled = false
         answersSince = nil
         lookAt = step.moment

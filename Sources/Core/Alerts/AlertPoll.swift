@@ -65,6 +65,8 @@ package struct AlertPoll: Hashable, Sendable {
     package var incidentShelvings: [Shelving] = []
     package var alerts: [Alert] = []
     package var deliveries: [AlertDelivery] = []
+    /// The tracked targets to which each of `alerts` was sent.
+    package var audience: [AlertID: Set<String>] = [:]
     package var episodes: [AnomalyEpisode] = []
     /// If the row limit truncated the anomalies, the time of the earliest one returned.
     package var cutAt: Instant?

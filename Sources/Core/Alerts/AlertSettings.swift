@@ -1,3 +1,5 @@
+package import Telemetry
+
 /// Which alerts are sent, and to which targets.
 package struct AlertSettings: Hashable, Sendable {
     /// The receivers. Even with none, fleet incidents are detected and stored for `/anomalies`.
@@ -7,6 +9,11 @@ package struct AlertSettings: Hashable, Sendable {
     package var flock: String
     package var node: String
     package var limits = AlertLimits()
+    package var rules: [AlertRule] = []
+    /// The time zone of the rules' hours.
+    package var clock = LocalClock.utc
+    /// The dashboard's address for links, without a slash at its end.
+    package var publicURL: String?
 
     package init(targets: [AlertTarget], filter: AlertFilter = AlertFilter(), flock: String = "", node: String) {
         self.targets = targets
@@ -14,6 +21,11 @@ package struct AlertSettings: Hashable, Sendable {
         self.flock = flock
         self.node = node
     }
+
+    func rules(of target: AlertTarget) -> [AlertRule] { rules.filter { $0.receiver ?? target.name == target.name } }
+
+    /// Whether the sender must know which alerts the target has got. Other targets get all.
+    package func isTracked(_ target: AlertTarget) -> Bool { target.forgets || !rules(of: target).isEmpty }
 }
 
 /// All timeouts and limits of alerting. Times are in microseconds.
@@ -113,9 +125,21 @@ package struct AlertLimits: Hashable, Sendable {
     package var backOffFloor: Int64 = 100_000
     /// Upper bound applied to a receiver's `Retry-After`.
     package var retryAfterMax: Int64 = 3_600_000_000
-    package var attemptsMax = 200
-    /// The age at which a delivery is abandoned.
-    package var givenUpAfter: Int64 = 86_400_000_000
+    /// Upper bound of the pause after a 429 without `Retry-After`. The pause doubles from `backOffMin`.
+    package var throttledMax: Int64 = 60_000_000
+    package var attemptsMax = 2_000
+    /// The age at which a delivery is abandoned. It outlasts a weekend.
+    package var givenUpAfter: Int64 = 3 * 86_400_000_000
+
+    // MARK: Repetitions
+
+    /// How often a target that forgets alerts is told their state.
+    package var repeatEvery: Int64 = 60_000_000
+    /// Maximum number of alerts in one request, and the pause before the next part.
+    package var repeatedMax = 500
+    package var repeatPartsEvery: Int64 = 1_000_000
+    /// How long an alert is still repeated after its end.
+    package var endsRepeatedFor: Int64 = 900_000_000
 
     package init() {}
 

@@ -15,8 +15,14 @@ struct Lane: Hashable, Sendable {
     var inFlight = 0
     /// False if the last request failed and must be retried.
     var isWell = true
-    /// The end of the pause that the receiver requested with `Retry-After`.
+    /// The end of the pause that the receiver requested, or that its spacing requires.
     var pausedUntil = Moment(microseconds: .min)
+    /// The number of 429 answers since the last success.
+    var throttled = 0
+    /// Whether a repetition is in flight, when the next one is due, and the last alert of an unfinished round.
+    var isRepeating = false
+    var repeatAt = Moment(microseconds: .min)
+    var repeatedThrough: AlertID?
 }
 
 /// Changes that are not stored yet.

@@ -8,6 +8,7 @@ package enum PostVerdict: Hashable, Sendable {
     package init(_ answer: PostAnswer) {
         switch answer {
         case .unanswered(let reason): self = .again(reason: reason, after: nil)
+        case .refused(let reason): self = .givenUp(reason: reason)
         case .answered(let status, let retryAfter):
             switch status {
             case 200..<300: self = .delivered

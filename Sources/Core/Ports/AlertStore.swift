@@ -34,6 +34,12 @@ package protocol AlertStore: Sendable {
         to targets: [String], after time: Instant, limit: Int
     ) async throws(StoreError) -> [AlertDelivery]
 
+    /// Which of `targets` have a delivery of each alert that is active or ended at or after `time`. Reads at most
+    /// `limit` alerts, latest start first.
+    func audience(
+        among targets: [String], endedSince time: Instant, limit: Int
+    ) async throws(StoreError) -> [AlertID: Set<String>]
+
     /// Adds a mute, or replaces the one with the same scope. Deletes expired mutes.
     /// - Returns: false if there are too many mutes.
     func mute(_ mute: Mute) async throws(StoreError) -> Bool
@@ -62,7 +68,7 @@ package protocol LimitStore: Sendable {
 package enum AlertRetention {
     /// How long an alert is kept after it ends, in microseconds.
     package static let alertsKept: Int64 = 30 * 86_400_000_000
-    /// How long a delivery is kept after it is created, in microseconds.
+    /// How long a delivery is kept after it is created and after its alert has ended, in microseconds.
     package static let deliveriesKept: Int64 = 7 * 86_400_000_000
     /// Maximum number of expired rows of each kind that one call deletes.
     package static let forgottenMax = 1_000

@@ -196,10 +196,19 @@ package struct AlertTarget: Hashable, Sendable {
     package let id: String
     /// For logs: scheme, host and port.
     package let label: String
+    /// The name by which rules select the receiver.
+    package let name: String
+    /// The pause between two messages that the receiver's service asks for, in microseconds.
+    package let spacing: Int64
+    /// Whether the receiver drops an alert that is not repeated.
+    package let forgets: Bool
 
-    package init(id: String, label: String) {
+    package init(id: String, label: String, name: String = "", spacing: Int64 = 0, forgets: Bool = false) {
         self.id = id
         self.label = label
+        self.name = name
+        self.spacing = spacing
+        self.forgets = forgets
     }
 }
 
@@ -208,6 +217,8 @@ package enum PostAnswer: Hashable, Sendable {
     /// - Parameter retryAfter: the value of the `Retry-After` header, in microseconds.
     case answered(status: Int, retryAfter: Int64?)
     case unanswered(reason: String)
+    /// A final refusal in a protocol other than HTTP.
+    case refused(reason: String)
 }
 
 /// Makes one delivery attempt and returns the outcome. Never throws or exceeds its own timeout.

@@ -8,10 +8,6 @@ package protocol MQTTHost: NodeService {
     /// Whether this node is ready and owns the slot.
     func owns(_ slot: Slot) -> Bool
 
-    /// Passes reports to the devices' owners.
-    /// - Returns: the reports that took effect or are obsolete. The caller repeats the others.
-    func report(_ reports: [OfflineReport]) async -> Set<OfflineReport>
-
     /// Sets what `NodeService.mqtt` says of one reader on this node.
     func show(_ status: MQTTReaderStatus)
 }

@@ -27,6 +27,10 @@ package protocol NodeService: ModelService, OperatorService, NameService {
     /// A strictly increasing receipt timestamp, also used for readings that have no time of their own.
     func receiptTime() -> Instant
 
+    /// Passes reports to the devices' owners.
+    /// - Returns: the reports that took effect or are obsolete. The caller repeats the others.
+    func report(_ reports: [OfflineReport]) async -> Set<OfflineReport>
+
     /// The whole fleet's latest readings, sorted bytewise by device id.
     func latest(_ query: LatestQuery) async -> LatestAnswer
 

@@ -45,7 +45,7 @@ package struct TagRules: Hashable, Sendable {
     /// Tags that are ignored by default, although some senders tell their sensors apart by nothing else.
     private static let doubtfulTags = ["domain", "mode", "source", "topic", "unit"]
 
-    private let namedTags: [String]
+    let namedTags: [String]
     private let deviceTags: [String]
     private let ignoredTags: Set<String>
 

@@ -50,6 +50,10 @@ package struct ParsedReadings: Hashable, Sendable {
     /// The rejections grouped by device, for the operator.
     package let rejections: [Rejection]
     package let retry: RetryPoint?
+    /// The number of samples that the format leaves out without an error.
+    package internal(set) var ignored = 0
+    /// The devices that the sender could not reach.
+    package internal(set) var offline: [DeviceID] = []
 
     package init(
         batch: ReadingBatch, rejected: Int, errors: [ItemError], rejections: [Rejection] = [], retry: RetryPoint? = nil

@@ -73,7 +73,7 @@ extension Route {
         // A client that signs in or out has no key yet, or one that is no longer valid.
         case .session where method == .post || method == .delete: nil
         case .device where method == .patch, .names where method == .post, .metricNames: .operate
-        case .data, .writeV1, .writeV2, .writeV3, .query: .ingest
+        case .data, .writeV1, .writeV2, .writeV3, .query, .remoteWrite, .otlpMetrics: .ingest
         case .device where method == .delete, .restore, .approve, .trainModel, .activateModel, .rollBackModel: .admin
         case .model where method == .put, .shadowModel where method == .post: .admin
         // Keeping a device loses nothing, but releasing it lets the pruner delete its history.

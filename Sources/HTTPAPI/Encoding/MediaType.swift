@@ -5,6 +5,7 @@ import HTTPTypes
 enum MediaType {
     static let json = "application/json"
     static let ndjson = "application/x-ndjson"
+    static let protobuf = "application/x-protobuf"
     static let problem = "application/problem+json"
     static let csv = "text/csv; charset=utf-8"
     static let eventStream = "text/event-stream"

@@ -16,34 +16,39 @@ extension Handlers {
 
     func getHistory(_ call: Call) async throws -> Answer {
         let query = try call.query()
-        let range = try range(of: query)
         let points = try query.integer("points", in: 1...HTTPLimits.pointsMax) ?? HTTPLimits.pointsDefault
         let offered = [MediaType.json, "text/csv", MediaType.ndjson]
-        let csv: ExportFormat = try query.flag("names") ? .namedCSV : .csv
         let type =
             query.text("format") == "csv" ? "text/csv" : MediaType.preferred(of: offered, by: call.headers[.accept])
-        // Fetch the first page before responding, so that an unknown series or an unavailable store gives an error
-        // status instead of a truncated body.
         var answer =
-            switch type {
-            case "text/csv": Answer(body: .stream(export(range, try await page(of: range, after: nil), as: csv)))
-            case MediaType.ndjson:
-                Answer(body: .stream(export(range, try await page(of: range, after: nil), as: .ndjson)))
-            default: Answer(json: try await reduced(range, points: points))
-            }
-        switch type {
-        case "text/csv": answer.headers[.contentType] = MediaType.csv
-        case MediaType.ndjson: answer.headers[.contentType] = MediaType.ndjson
-        default: break
-        }
+            try await SeriesSelector.isAsked(by: query)
+            ? getManyHistories(query, as: type, points: points) : getOneHistory(query, as: type, points: points)
+        answer.headers[.contentType] = type == "text/csv" ? MediaType.csv : type
         answer.headers[.vary] = "Accept"
         answer.headers[.cacheControl] = "no-store"
         return answer
     }
 
-    func range(of query: Query) throws(Problem) -> Range {
-        guard let device = try query.device() else { throw .badParameter("device_id", "is missing") }
-        guard let metric = try query.metric() else { throw .badParameter("type", "is missing") }
+    /// Fetches the first page before responding, so that an unknown series or an unavailable store gives an error
+    /// status instead of a truncated body.
+    private func getOneHistory(_ query: Query, as type: String, points: Int) async throws -> Answer {
+        let range = try range(of: query, otherwise: ", or select many series with `devices`, `types` or `place`")
+        let csv: ExportFormat = try query.flag("names") ? .namedCSV : .csv
+        guard type != MediaType.json else { return Answer(json: try await reduced(range, points: points)) }
+        let first = try await page(of: range, after: nil)
+        return Answer(body: .stream(export(range, first, as: type == MediaType.ndjson ? .ndjson : csv)))
+    }
+
+    /// - Parameter otherwise: What else the route takes, for the error about a missing parameter.
+    func range(of query: Query, otherwise: String = "") throws(Problem) -> Range {
+        let missing = "is missing" + (otherwise.isEmpty ? "" : ": give it" + otherwise)
+        guard let device = try query.device() else { throw .badParameter("device_id", missing) }
+        guard let metric = try query.metric() else { throw .badParameter("type", missing) }
+        let (from, to) = try span(of: query)
+        return Range(series: Series(device: device, metric: metric), from: from, to: to)
+    }
+
+    func span(of query: Query) throws(Problem) -> (from: Instant, to: Instant) {
         let now = node.receiptTime()
         let from = try query.instant("from")
         let to = try query.instant("to")
@@ -51,10 +56,10 @@ extension Handlers {
             from ?? min(now, to ?? now).advanced(byMicroseconds: -Self.defaultSpanMicroseconds)
         let end = to ?? max(start, now.advanced(byMicroseconds: Self.clockAheadMicrosecondsMax))
         guard start <= end else { throw .badParameter("from", "must not be later than `to`") }
-        return Range(series: Series(device: device, metric: metric), from: start, to: end)
+        return (start, end)
     }
 
-    private func page(of range: Range, after: HistoryPoint?) async throws(Problem) -> [HistoryPoint] {
+    func page(of range: Range, after: HistoryPoint?) async throws(Problem) -> [HistoryPoint] {
         do {
             return try await node.history(
                 of: range.series, from: range.from, to: range.to, after: after, limit: HTTPLimits.historyPageMax)
@@ -64,7 +69,7 @@ extension Handlers {
     }
 
     /// Passes each page to `take`, from `first` until a page is not full.
-    @concurrent private func forEachPage(
+    @concurrent func forEachPage(
         of range: Range, from first: [HistoryPoint], _ take: @concurrent ([HistoryPoint]) async throws -> Void
     ) async throws {
         var page = first
@@ -86,7 +91,7 @@ extension Handlers {
         }
     }
 
-    private func reduced(_ range: Range, points: Int) async throws -> JSONWriter {
+    func reduced(_ range: Range, points: Int) async throws -> JSONWriter {
         var reducer = HistoryReducer(pointsMax: points)
         if let outline = try await outline(of: range, points: points) {
             for point in outline { reducer.add(point) }
@@ -140,17 +145,17 @@ extension Handlers {
 }
 
 extension JSONWriter {
-    mutating func write(_ point: HistoryPoint) {
-        object { json in
-            json.key("timestamp")
-            json.value(point.time)
-            json.key("value")
-            json.value(point.value)
-            json.key("score")
-            json.value(point.score)
-            json.key("result")
-            json.value(point.result.name)
-        }
+    mutating func write(_ point: HistoryPoint) { object { $0.writeMembers(of: point) } }
+
+    mutating func writeMembers(of point: HistoryPoint) {
+        key("timestamp")
+        value(point.time)
+        key("value")
+        value(point.value)
+        key("score")
+        value(point.score)
+        key("result")
+        value(point.result.name)
     }
 
     mutating func writeNDJSON(_ point: HistoryPoint) {

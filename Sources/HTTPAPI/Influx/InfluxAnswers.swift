@@ -12,16 +12,9 @@ extension Answer {
     }()
 
     /// An error with the members of InfluxDB 1 and 3 (`error`) and of InfluxDB 2 (`code`, `message`).
-    ///
-    /// Senders drop their batch after most 4xx statuses, so every error that a retry can mend becomes a 503.
     /// - Parameter line: The first bad line, counted from 1.
     init(influx problem: Problem, line: Int? = nil) {
-        var status = problem.kind.status
-        var headers = problem.headers + Self.influxHeaders
-        if status.kind == .serverError || status == .tooManyRequests || status == .requestTimeout {
-            status = .serviceUnavailable
-            headers[.retryAfter] = headers[.retryAfter] ?? String(HTTPLimits.retryAfterSeconds)
-        }
+        let (status, headers) = problem.forSenders
         // Home Assistant recognises a wrong password by InfluxDB's words.
         let message = (status == .unauthorized ? "authorization failed: " : "") + problem.detail
         var json = JSONWriter()
@@ -37,7 +30,7 @@ extension Answer {
                 json.value(line)
             }
         }
-        self.init(status, json: json, headers: headers)
+        self.init(status, json: json, headers: headers + Self.influxHeaders)
     }
 
     private static func influxCode(of status: HTTPResponse.Status) -> String {

@@ -25,7 +25,7 @@ struct PostLines: WriteFormat {
         _ body: UnsafeRawBufferPointer, receivedAt: Instant, through gate: AdmissionGate, stamp: () -> Instant
     ) throws(UnreadableBody) -> ParsedReadings {
         guard let parsed = parser.parse(body, receivedAt: receivedAt, through: gate, stamp: stamp) else {
-            throw UnreadableBody(problem: Self.tooMany, rejections: [Rejection(body: Self.tooMany)])
+            throw UnreadableBody(problem: .tooManyInBody, rejections: [Rejection(body: .tooManyInBody)])
         }
         if acceptsPartial || parsed.rejected == 0 { return parsed }
         return ParsedReadings(
@@ -44,13 +44,6 @@ struct PostLines: WriteFormat {
             """
         return Answer(influx: .badRequest(detail), line: line)
     }
-
-    private static let tooMany = Problem(
-        kind: .tooLarge,
-        detail: """
-            a body may have at most \(LineLimits.readingsMax) readings of \(LineLimits.namesMax) series: send it in \
-            smaller parts
-            """)
 }
 
 extension Query {

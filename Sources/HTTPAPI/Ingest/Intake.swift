@@ -3,6 +3,7 @@ import Formats
 import Gate
 import HTTPTypes
 import NIOCore
+import Synchronization
 import Telemetry
 
 /// The path of every body of readings, whatever its `WriteFormat`. Checks run in the API contract's order: media type,
@@ -12,8 +13,12 @@ final class Intake: Sendable {
     private let admission: AdmissionControl
     private let tagRules: TagRules
     private let merges = MergeWatch()
+    private let rates = SumRates()
     private let parser = ReadingParser()
+    private let reporting = Atomic(0)
 
+    /// Maximum number of requests whose offline devices are being reported.
+    private static let reportingMax = 16
     /// The largest batch that the node takes at once. No body of `POST /data` can hold more.
     private static let offerReadingsMax = IngestLimits().waitingReadingsMax
     /// The parts of a larger batch leave room in the node's queue for other senders.
@@ -30,6 +35,8 @@ final class Intake: Sendable {
         switch request.dialect {
         case .starling: return try PostData(request, parser: parser)
         case .influx: return try PostLines(try request.query(), rules: tagRules, merges: merges)
+        case .prometheus: return try PostRemoteWrite(request.headers, rules: tagRules)
+        case .otlp: return try PostOTLP(request.headers, rules: tagRules, rates: rates)
         }
     }
 
@@ -52,6 +59,7 @@ final class Intake: Sendable {
             note(error.rejections, from: channel)
             return finish(format.dialect.answer(error.problem))
         }
+        report(offline: parsed.offline, at: parsed.batch.receivedAt)
         if parsed.batch.isEmpty { return finish(answer(to: parsed, as: format, at: gate, on: channel)) }
         if let (rejection, seconds) = gate.rate(parsed.batch) {
             node.countRejected(parsed.batch.count)
@@ -63,6 +71,19 @@ final class Intake: Sendable {
         offer(batch, through: gate, on: channel.eventLoop) { refusal in
             if let refusal { return finish(format.dialect.answer(Problem(refusal))) }
             finish(self.answer(to: parsed, as: format, at: gate, on: channel))
+        }
+    }
+
+    /// A report that is dropped or fails is not repeated here: the sender's next failed scrape makes another.
+    private func report(offline devices: [DeviceID], at time: Instant) {
+        guard !devices.isEmpty else { return }
+        guard reporting.add(1, ordering: .relaxed).newValue <= Self.reportingMax else {
+            reporting.subtract(1, ordering: .relaxed)
+            return
+        }
+        Task {
+            _ = await node.report(devices.map { OfflineReport(device: $0, cause: .offline, time: time, after: nil) })
+            reporting.subtract(1, ordering: .relaxed)
         }
     }
 
@@ -94,7 +115,8 @@ final class Intake: Sendable {
     func readAndIngest(_ call: Call) async throws -> Answer {
         let (bytesMax, tooLarge) = (call.body.bytesMax, call.body.tooLarge)
         let (format, isPacked) = try await noting(call) {
-            let form = (try self.format(of: call.request), try Handlers.isPacked(call.headers))
+            let format = try self.format(of: call.request)
+            let form = (format, try format.isGzipped(call.headers))
             if let announced = call.body.announcedCount, announced > bytesMax { throw tooLarge }
             return form
         }

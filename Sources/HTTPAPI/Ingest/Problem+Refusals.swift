@@ -1,8 +1,29 @@
 import Core
+import Formats
+import HTTPTypes
 
 extension Problem {
     static let foreignDevices = Problem(
         kind: .forbidden, detail: "this key is bound to other devices: use a key that covers these")
+
+    static let tooManyInBody = Problem(
+        kind: .tooLarge,
+        detail: """
+            a body may have at most \(LineLimits.readingsMax) readings of \(LineLimits.namesMax) series: send it in \
+            smaller parts
+            """)
+
+    /// The status and headers for the clients of other systems. They drop their batch after most 4xx statuses, and
+    /// some after a 500, so every error that a retry can mend becomes a 503.
+    var forSenders: (status: HTTPResponse.Status, headers: HTTPFields) {
+        let status = kind.status
+        guard status.kind == .serverError || status == .tooManyRequests || status == .requestTimeout else {
+            return (status, headers)
+        }
+        var all = headers
+        all[.retryAfter] = all[.retryAfter] ?? String(HTTPLimits.retryAfterSeconds)
+        return (.serviceUnavailable, all)
+    }
 
     /// Maps each refusal to a problem that suggests a remedy: another node, a later retry, or operator action.
     init(_ error: AcceptError) {

@@ -8,6 +8,9 @@ protocol WriteFormat: Sendable {
     /// Whether old readings in the body are history rather than a late upload (docs/HISTORY.md).
     var isHistory: Bool { get }
 
+    /// - Throws: 415 for a `Content-Encoding` that the format does not have.
+    func isGzipped(_ headers: RequestHeaders) throws(Problem) -> Bool
+
     /// The parameters are those of `ReadingParser.parse`. The batch may be empty.
     func parse(
         _ body: UnsafeRawBufferPointer, receivedAt: Instant, through gate: AdmissionGate, stamp: () -> Instant
@@ -15,6 +18,10 @@ protocol WriteFormat: Sendable {
 
     /// The answer once the batch, if it has any readings, is synced to the log.
     func answer(to parsed: ParsedReadings, at gate: AdmissionGate) -> Answer
+}
+
+extension WriteFormat {
+    func isGzipped(_ headers: RequestHeaders) throws(Problem) -> Bool { try Handlers.isPacked(headers) }
 }
 
 /// A body that is refused as a whole.

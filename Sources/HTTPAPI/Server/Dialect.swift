@@ -2,14 +2,15 @@ import Formats
 import Gate
 
 /// The conventions that the clients of a route expect: those of Starling's own API, or of a system that it stands in for.
-enum Dialect: Sendable {
-    case starling, influx
+enum Dialect: Hashable, Sendable {
+    case starling, influx, prometheus
+    case otlp(OTLPParser.Encoding)
 
     /// The maximum size of a body, both before and after decompression.
     var bodyBytesMax: Int {
         switch self {
         case .starling: HTTPLimits.bodyBytesMax
-        case .influx: LineLimits.bodyBytesMax
+        case .influx, .prometheus, .otlp: LineLimits.bodyBytesMax
         }
     }
 
@@ -20,6 +21,8 @@ enum Dialect: Sendable {
         switch self {
         case .starling: Answer(problem)
         case .influx: Answer(influx: problem)
+        case .prometheus: Answer(prometheus: problem)
+        case .otlp(let encoding): Answer(otlp: problem, encoding)
         }
     }
 }
@@ -28,6 +31,8 @@ extension Request {
     var dialect: Dialect {
         switch route {
         case .writeV1, .writeV2, .writeV3, .ping, .query, .influxHealth: .influx
+        case .remoteWrite: .prometheus
+        case .otlpMetrics: .otlp(OTLPParser.Encoding(headers) ?? .json)
         default: .starling
         }
     }

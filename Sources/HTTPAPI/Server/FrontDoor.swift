@@ -125,7 +125,8 @@ struct FrontDoor: Sendable {
                 kind: .methodNotAllowed, detail: "this path allows only \(route.allow)", headers: [.allow: route.allow])
         }
         switch route {
-        case .data, .writeV1, .writeV2, .writeV3: return try await intake.readAndIngest(call)
+        case .data, .writeV1, .writeV2, .writeV3, .remoteWrite, .otlpMetrics:
+            return try await intake.readAndIngest(call)
         case .ping: return try handlers.getPing(call)
         case .query: return try await handlers.answerQuery(call)
         case .influxHealth: return handlers.getInfluxHealth()
@@ -176,6 +177,7 @@ struct FrontDoor: Sendable {
         case .livez: return handlers.getLiveness()
         case .readyz: return try handlers.getReadiness()
         case .metrics: return await handlers.getMetrics()
+        case .readingMetrics: return try await handlers.getReadingMetrics(call)
         case .openAPI: return try handlers.getOpenAPI(call)
         case .session where call.method == .post: return try await handlers.postSession(call)
         case .session where call.method == .delete: return handlers.deleteSession(call)

@@ -12,6 +12,7 @@ package enum Route: Int, CaseIterable, Sendable {
     case names, metricNames, mqtt
     case cluster, health, livez, readyz, metrics, openAPI, session
     case writeV1, writeV2, writeV3, ping, query, influxHealth
+    case remoteWrite, otlpMetrics, readingMetrics
 
     /// The path, with parameters in braces.
     package var template: String {
@@ -67,6 +68,9 @@ package enum Route: Int, CaseIterable, Sendable {
         case .ping: "/ping"
         case .query: "/query"
         case .influxHealth: "/influx/health"
+        case .remoteWrite: "/api/v1/write"
+        case .otlpMetrics: "/v1/metrics"
+        case .readingMetrics: "/metrics/readings"
         }
     }
 
@@ -85,13 +89,18 @@ package enum Route: Int, CaseIterable, Sendable {
         case .metricNames: [.patch]
         case .names: [.get, .head, .post]
         case .session: [.get, .head, .post, .delete]
-        case .writeV1, .writeV2, .writeV3: [.post]
+        case .writeV1, .writeV2, .writeV3, .remoteWrite, .otlpMetrics: [.post]
         case .query: [.get, .head, .post]
         default: [.get, .head]
         }
     }
 
-    var takesReadings: Bool { self == .data || self == .writeV1 || self == .writeV2 || self == .writeV3 }
+    var takesReadings: Bool {
+        switch self {
+        case .data, .writeV1, .writeV2, .writeV3, .remoteWrite, .otlpMetrics: true
+        default: false
+        }
+    }
 
     var allow: String {
         (methods + [.options]).map(\.rawValue).joined(separator: ", ")
@@ -148,6 +157,9 @@ struct RouteMatch {
         case "/ping", "/influx/ping": self.init(.ping)
         case "/query", "/influx/query": self.init(.query)
         case "/influx/health": self.init(.influxHealth)
+        case "/api/v1/write": self.init(.remoteWrite)
+        case "/v1/metrics": self.init(.otlpMetrics)
+        case "/metrics/readings": self.init(.readingMetrics)
         default:
             if let parameter = Self.rest(of: path, after: "/devices/"), let match = Self.device(parameter) {
                 self = match

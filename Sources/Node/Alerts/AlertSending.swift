@@ -6,6 +6,9 @@ package struct AlertSending: Sendable {
     package var filter: AlertFilter
     package var limits: AlertLimits
     package var poster: any AlertPoster
+    /// See `AlertSettings`.
+    package var rules: [AlertRule] = []
+    package var publicURL: String?
 
     package init(
         filter: AlertFilter = AlertFilter(), limits: AlertLimits = AlertLimits(),

@@ -41,6 +41,8 @@ actor Alerts {
     private let heardInput: AsyncStream<[AnomalyEpisode]>.Continuation
     /// Maximum age of a delivery that is still sent, in microseconds.
     private let deliveriesSent: Int64
+    /// The ids of the targets whose past deliveries a poll reads.
+    private let tracked: [String]
     /// The store's deletion count when tombstones were last read.
     private var deletionsKnown: Int64?
     private var listener: AlertListener?
@@ -57,6 +59,7 @@ actor Alerts {
         self.logger = logger
         core = AlertCore(settings: settings, seed: seed)
         deliveriesSent = settings.limits.givenUpAfter
+        tracked = settings.targets.filter(settings.isTracked).map(\.id)
         // Bounded by the core, which has at most one poll, one write and a few posts in flight.
         (orders, ordersInput) = AsyncStream.makeStream()
         (heard, heardInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.heardMax))
@@ -179,6 +182,9 @@ actor Alerts {
             look.incidentShelvings = try await IncidentMembers(store: store, now: node.clock.instant).shelvings()
             look.limits = try await store.limits()
             look.alerts = try await store.alerts(endedSince: request.alertsFrom, limit: rows)
+            if !tracked.isEmpty {
+                look.audience = try await store.audience(among: tracked, endedSince: request.alertsFrom, limit: rows)
+            }
             // Deliveries that are expired or for other targets must not use up the row limit.
             look.deliveries = try await store.pendingDeliveries(
                 to: poster.targets.map(\.id), after: node.clock.instant.advanced(byMicroseconds: -deliveriesSent),

@@ -24,6 +24,8 @@ extension Node {
             var settings = AlertSettings(
                 targets: telling.poster.targets, filter: telling.filter, flock: "\(flock)", node: self.settings.name)
             settings.limits = telling.limits
+            (settings.rules, settings.publicURL) = (telling.rules, telling.publicURL)
+            settings.clock = self.settings.wallClock
             let alerts = Alerts(
                 settings: settings, poster: telling.poster,
                 node: Alerts.Surroundings(

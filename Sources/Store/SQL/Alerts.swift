@@ -27,6 +27,25 @@ extension SQLStore {
         }
     }
 
+    package func audience(
+        among targets: [String], endedSince time: Instant, limit: Int
+    ) async throws(StoreError) -> [AlertID: Set<String>] {
+        try await read("reading the receivers of alerts", on: .search) { connection in
+            guard !targets.isEmpty else { return [:] }
+            var values: [SQLValue] = [.time(time), .limit(limit)]
+            let places = targets.map { values.add(.text($0)) }.joined(separator: ", ")
+            let recent = connection.dialect.any(
+                of: [("alerts_open", "ended IS NULL"), ("alerts_by_end", "ended >= $1")], in: "alerts")
+            let rows = try connection.select(
+                """
+                SELECT alert, target FROM deliveries WHERE target IN (\(places))
+                    AND alert IN (SELECT id FROM alerts WHERE \(recent) ORDER BY start DESC, id LIMIT $2)
+                """, values
+            ) { (AlertID($0.text(0)), Set([$0.text(1)])) }
+            return Dictionary(rows) { $0.union($1) }
+        }
+    }
+
     package func pendingDeliveries(
         to targets: [String], after time: Instant, limit: Int
     ) async throws(StoreError) -> [AlertDelivery] {

@@ -58,7 +58,9 @@ enum SQLiteDeliveries {
     static let forget = """
         DELETE FROM deliveries WHERE (alert, event, target) IN (
             SELECT alert, event, target FROM deliveries INDEXED BY deliveries_by_age
-            WHERE created < ? ORDER BY created LIMIT ?)
+            WHERE created < ?1
+                AND NOT EXISTS (SELECT 1 FROM alerts WHERE id = alert AND (ended IS NULL OR ended >= ?1))
+            ORDER BY created LIMIT ?2)
         """
 
     static func bind(_ delivery: AlertDelivery, _ insert: PreparedStatement) throws(StoreError) {

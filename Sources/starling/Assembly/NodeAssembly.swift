@@ -59,13 +59,7 @@ enum NodeAssembly {
             name: settings.name, httpAddress: "\(http)", gossipAddress: "\(neighbourhood.address)",
             version: version, inactiveAfter: settings.inactiveAfter)
         node.acceptAfter = settings.acceptAfter
-        let zone = settings.timeZone.changes(around: Date())
-        node.wallClock = LocalClock(
-            first: zone.first * 1_000_000,
-            changes: zone.changes.map {
-                LocalClock.Change(
-                    time: Instant(microseconds: $0.secondsSince1970 * 1_000_000), offset: $0.offsetSeconds * 1_000_000)
-            })
+        node.wallClock = LocalClock(settings.timeZone)
         if case .sqlite = settings.store { node.limits.commitReadingsMax = sqliteCommitReadingsMax }
         return node
     }

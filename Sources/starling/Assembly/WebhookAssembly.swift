@@ -1,4 +1,6 @@
 import Core
+import Formats
+import Foundation
 import Node
 import Telemetry
 
@@ -7,10 +9,24 @@ enum WebhookAssembly {
     /// - Throws: `Failure` if an address cannot be used.
     static func telling(_ settings: NodeSettings, version: String) throws -> AlertSending {
         guard !settings.webhooks.isEmpty else { return AlertSending() }
-        let urls = try urls(settings)
-        return AlertSending(
-            filter: filter(settings),
-            poster: WebhookPoster(urls, secret: settings.webhookSecret?.revealed, version: version))
+        var sending = AlertSending(
+            filter: filter(settings), poster: try poster(urls(settings), settings, version: version))
+        (sending.rules, sending.publicURL) = (settings.webhookRules, settings.publicURL)
+        return sending
+    }
+
+    static func poster(_ urls: [WebhookURL], _ settings: NodeSettings, version: String) throws -> WebhookPoster {
+        WebhookPoster(
+            urls, secret: settings.webhookSecret?.revealed, version: version, mail: try mailServer(settings),
+            clock: LocalClock(settings.timeZone))
+    }
+
+    static func mailServer(_ settings: NodeSettings) throws -> MailServer? {
+        let server = try settings.smtp.map { try MailServer($0.revealed) }
+        if let path = server?.authoritiesPath, !FileManager.default.isReadableFile(atPath: path) {
+            throw Failure("--smtp: sslrootcert: \(path) cannot be read; name a PEM file of the server's authority")
+        }
+        return server
     }
 
     /// Which alerts are sent.

@@ -30,10 +30,7 @@ struct NodeCommand: AsyncParsableCommand {
     func run() async throws {
         let loaded: SettingsLoader
         do {
-            loaded = try SettingsLoader(
-                flags: flags.given, environment: ProcessInfo.processInfo.environment, file: try file(),
-                readFile: { try SmallFile.read($0, bytesMax: SettingsEnvironment.secretBytesMax) },
-                hostName: HostName.short, isTerminal: StandardError.isTerminal, machine: MachineAddress.all)
+            loaded = try SettingsLoader(flags: flags.given, config: config)
         } catch let error as SettingsError {
             throw UsageError.told(error.message, command: "node")
         }
@@ -63,15 +60,5 @@ struct NodeCommand: AsyncParsableCommand {
             throw ExitCode.failure
         }
         logger.info("stopped", metadata: ["node": "\(settings.name)"])
-    }
-
-    /// The `--config` file, if there is one.
-    private func file() throws -> SettingsFile? {
-        guard let config else { return nil }
-        let bytes: [UInt8]
-        do { bytes = try SmallFile.read(config, bytesMax: SettingsFile.bytesCountMax) } catch {
-            throw SettingsError("--config: \(error)")
-        }
-        return try SettingsFile(path: config, bytes: bytes)
     }
 }

@@ -56,7 +56,7 @@ package struct NodeSettings: Hashable, Sendable {
     package var timeZone = NamedTimeZone.ofMachine
     /// The time after which a steady low-priority alarm is accepted as the new normal. Nil means never.
     package var acceptAfter: Duration? = .seconds(7 * 86_400)
-    /// The URLs that alerts are posted to. Each may contain a password or be a secret itself.
+    /// The receivers of alerts. Each address may contain a password or be a secret itself.
     package var webhooks: [Secret] = []
     package var webhookSecret: Secret?
     /// Patterns of the metrics and devices for which alerts are sent.
@@ -64,6 +64,11 @@ package struct NodeSettings: Hashable, Sendable {
     package var webhookDevices = ["*"]
     package var webhookPlaces: [String] = []
     package var webhookAfter = PriorityDelays()
+    package var webhookRules: [AlertRule] = []
+    /// The mail server's address, which may hold a password.
+    package var smtp: Secret?
+    /// The dashboard's address in links, without a slash at its end.
+    package var publicURL: String?
     /// Base64 of 32 bytes each. The first encrypts and all decrypt. If empty, traffic is unencrypted and loopback-only.
     package var clusterKeys: [Secret] = []
     package var apiKeys: [KeyEntry] = []

@@ -25,6 +25,8 @@ extension SettingFormat {
     static var secret: SettingFormat<Secret?> { .init("text", SettingValues.secret, text: textOrNone) }
     static var onOrOff: SettingFormat<Bool> { .init("on|off", SettingValues.onOrOff) { $0 ? "on" : "off" } }
     static var broker: SettingFormat<Secret?> { .init("address", SettingValues.broker, text: textOrNone) }
+    static var mailServer: SettingFormat<Secret?> { .init("address", SettingValues.mailServer, text: textOrNone) }
+    static var publicURL: SettingFormat<String?> { .init("url", SettingValues.publicURL, text: textOrNone) }
     static var readerCount: SettingFormat<Int> { .init("number", SettingValues.readers) }
     static var hostPort: SettingFormat<HostPort> { .init("host:port", HostPort.parse) }
     static var reachableHostPort: SettingFormat<HostPort> { .init("host:port", SettingValues.reachable) }

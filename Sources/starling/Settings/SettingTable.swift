@@ -101,7 +101,11 @@ package struct SettingTable: Sendable {
         help: "Accept a steady low-priority alarm as the new normal after this time, or `never`.")
     package let webhook = Setting(
         "webhook", \.webhooks, .list(SettingValues.webhooks), isSecret: true,
-        help: "URLs to post alerts to. Use the same on all nodes.")
+        help: """
+            Receivers of alerts, each with an optional `NAME=` in front: `https://…`, `alertmanager+http://…`, \
+            `ntfy+https://…`, `slack+https://…`, `discord+https://…`, `telegram:TOKEN@CHAT`, `pagerduty:KEY` or \
+            `mailto:…`. Use the same on all nodes.
+            """)
     package let webhookSecret = Setting(
         "webhook-secret", \.webhookSecret, .secret, isSecret: true,
         help: "Key that signs webhook requests.")
@@ -123,6 +127,21 @@ package struct SettingTable: Sendable {
             How long an alarm must last before it is sent: one duration, or one per priority such as \
             `low=10m,medium=1m`. Shorter alarms are only listed.
             """)
+    package let webhookRules = Setting(
+        "webhook-rules", \.webhookRules, .list(SettingValues.rules),
+        help: """
+            Which alarms go to which receiver, such as `night: only high` or `phone: only place Barn`. A receiver gets \
+            the alarms that all its rules admit.
+            """)
+    package let smtp = Setting(
+        "smtp", \.smtp, .mailServer, isSecret: true,
+        help: """
+            Mail server for `mailto:` receivers: `smtp://user:password@host:587?from=ADDRESS` with STARTTLS, or \
+            `smtps://…`.
+            """)
+    package let publicURL = Setting(
+        "public-url", \.publicURL, .publicURL,
+        help: "Address at which people open the dashboard. With it, alerts link to their alarm.")
     package let clusterKey = Setting(
         "cluster-key", \.clusterKeys, .list(SettingValues.clusterKeys), isSecret: true,
         help: """

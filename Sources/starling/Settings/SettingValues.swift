@@ -92,23 +92,6 @@ package enum SettingValues {
         return count
     }
 
-    package static let webhooksMax = 16
-
-    /// Parses a comma-separated list. Commas within a URL must be percent-encoded.
-    package static func webhooks(_ text: String) throws(ValueError) -> [Secret] {
-        var addresses: [Secret] = []
-        for part in text.split(separator: ",", omittingEmptySubsequences: false) {
-            let address = part.trimmingCharacters(in: .whitespaces)
-            guard
-                let url = URLComponents(string: address), ["http", "https"].contains(url.scheme?.lowercased()),
-                let host = url.host, !host.isEmpty, (1...65535).contains(url.port ?? 80)
-            else { throw ValueError(expected: "comma-separated URLs such as https://example.org/hook") }
-            addresses.append(Secret(address))
-        }
-        guard addresses.count <= webhooksMax else { throw ValueError(expected: "at most \(webhooksMax) addresses") }
-        return addresses
-    }
-
     package static let patternsMax = 256
 
     package static func patterns(_ text: String) throws(ValueError) -> [String] {

@@ -1,4 +1,5 @@
 import Core
+import Formats
 
 /// Validates settings that depend on each other.
 enum SettingsCheck {
@@ -12,6 +13,7 @@ enum SettingsCheck {
             let table = Setting.table
             for setting in [
                 table.webhookSecret, table.webhookTypes, table.webhookDevices, table.webhookPlaces, table.webhookAfter,
+                table.webhookRules,
             ]
             where given[setting] != nil {
                 throw SettingsError("\(setting.flag) needs --webhook")
@@ -36,7 +38,27 @@ enum SettingsCheck {
         if settings.keyRate != nil, settings.apiKeys.isEmpty {
             throw SettingsError("\(source(\.keyRate, given)) needs --api-keys")
         }
+        try receivers(of: settings, given: given)
         try flock(of: settings, given: given)
+    }
+
+    private static func receivers(of settings: NodeSettings, given: [Setting: String]) throws(SettingsError) {
+        let addresses = settings.webhooks.compactMap { try? ReceiverAddress($0.revealed) }
+        for address in addresses {
+            if case .mail = address.form, settings.smtp == nil {
+                throw SettingsError("\(source(\.webhook, given)): mailto: needs the mail server in --smtp")
+            }
+            // Deliveries are known by address, so the second entry would never get one.
+            guard !addresses.contains(where: { $0.text == address.text && $0.name != address.name }) else {
+                throw SettingsError("\(source(\.webhook, given)): \(address) also has another name; list it once")
+            }
+        }
+        let names = addresses.map(\.name)
+        if let unknown = settings.webhookRules.compactMap(\.receiver).first(where: { !names.contains($0) }) {
+            throw SettingsError(
+                "\(source(\.webhookRules, given)): no receiver is called '\(unknown)'; --webhook has "
+                    + "\(names.joined(separator: ", ")). To name one, write \(unknown)=ADDRESS there")
+        }
     }
 
     /// `--insecure-open` does not apply here: any host that reaches unauthenticated gossip could take over the cluster.

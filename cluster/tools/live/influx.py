@@ -19,6 +19,7 @@ import influxdb_client
 import influxdb_client_3
 
 from live.node import Node, temporary_node
+from live.waiting import WAIT_SECONDS, expect, wait_until
 
 ADMIN_KEY = "starling_of-the-script-that-counts-readings"
 SENDER_KEY = "starling_of-the-clients-of-influxdb"
@@ -27,7 +28,6 @@ FIRST_SECOND = 1_600_000_000
 BATCH_LINES = 100
 KILLS = 3
 IMPORT_DEVICES = 100
-WAIT_SECONDS = 300
 # The client of version 1 doubles its pause each time, so this many attempts last about three minutes.
 ATTEMPTS = 15
 # The batching clients' settings, with times in milliseconds.
@@ -35,19 +35,6 @@ BATCHING = {"batch_size": BATCH_LINES, "retry_interval": 100, "max_retry_delay":
 
 # Writes lines with timestamps in seconds, and returns when the node has acknowledged all of them.
 Write = Callable[[list[str]], object]
-
-
-def expect(what: str, found: object, wanted: object) -> None:
-    if found != wanted:
-        sys.exit(f"Error: {what} is {found!r}, not {wanted!r}")
-
-
-def wait_until(what: str, holds: Callable[[], bool]) -> None:
-    end = time.monotonic() + WAIT_SECONDS
-    while not holds():
-        if time.monotonic() > end:
-            sys.exit(f"Error: waited {WAIT_SECONDS} s in vain until {what}")
-        time.sleep(0.05)
 
 
 class Receipts:

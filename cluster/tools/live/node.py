@@ -8,6 +8,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+import threading
 import time
 import urllib.error
 import urllib.request
@@ -97,7 +98,8 @@ def temporary_node(program: str, flags: list[str], key: str | None) -> Iterator[
     if not os.access(program, os.X_OK):
         sys.exit(f"Error: there is no program {program}; build it, or name another with --program")
     # Turn SIGTERM into an exit, so that the node is stopped too.
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
+    if threading.current_thread() is threading.main_thread():
+        signal.signal(signal.SIGTERM, lambda *_: sys.exit(128 + signal.SIGTERM))
     with tempfile.TemporaryDirectory(prefix="starling-api-") as folder:
         node = Node(program, flags, folder, key)
         try:

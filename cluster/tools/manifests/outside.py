@@ -20,7 +20,7 @@ def check_image(facts: Facts) -> Findings:
         yield "cluster/Dockerfile: USER differs from the one in k8s/30-node.yaml"
     if not re.search(r'^HEALTHCHECK .*CMD \["starling", "health"\]$', text, re.MULTILINE):
         yield "cluster/Dockerfile: HEALTHCHECK must be starling health, without a shell"
-    packages = required(r"BUILD_PACKAGES=\((.*?)\)", lib).group(1).split()
+    packages = required(r"BUILD_PACKAGES=\(([^)]*)\)", lib).group(1).split()
     for package in packages:
         if package not in text:
             yield f"cluster/Dockerfile: cluster/up installs {package}, the image does not"

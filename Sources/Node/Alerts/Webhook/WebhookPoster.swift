@@ -1,12 +1,13 @@
 import AsyncHTTPClient
 package import Core
+package import Formats
 import Foundation
 import NIOCore
 import NIOHTTP1
 import NIOPosix
 package import Telemetry
 
-/// Posts alerts over HTTP, with one attempt per call. The caller handles retries.
+/// Sends alerts in the form of each receiver, with one attempt per call. The caller handles retries.
 ///
 /// Redirects are not followed, since they would send the alert and its signature to an unconfigured address.
 /// Certificates are verified against the system's trust store.
@@ -16,7 +17,7 @@ package final class WebhookPoster: AlertPoster {
         /// The timeout from the start of a request to the response head.
         package var answer = Duration.seconds(10)
         package var connect = Duration.seconds(5)
-        /// Limits on draining a response body, which is read only so that the connection can be reused.
+        /// Limits on reading a response body. The status alone decides the outcome.
         package var drain = Duration.seconds(1)
         package var drainBytesMax = 64 << 10
         /// Maximum number of connections per receiver.
@@ -30,12 +31,20 @@ package final class WebhookPoster: AlertPoster {
     private let agent: String
     private let limits: Limits
     private let client: HTTPClient
+    private let mailer: Mailer?
+    private let clock: LocalClock
     package let targets: [AlertTarget]
 
     /// - Parameters:
     ///   - secret: the signing secret; nil disables signing.
     ///   - version: the program version, for `User-Agent`.
-    package init(_ urls: [WebhookURL], secret: String?, version: String, limits: Limits = Limits()) {
+    ///   - clock: the time zone of the times in messages for people.
+    package init(
+        _ urls: [WebhookURL], secret: String?, version: String, mail: MailServer? = nil, clock: LocalClock = .utc,
+        limits: Limits = Limits()
+    ) {
+        mailer = mail.map(Mailer.init)
+        self.clock = clock
         var known: Set<String> = []
         targets = urls.map(\.target).filter { known.insert($0.id).inserted }
         self.urls = Dictionary(urls.map { ($0.target.id, $0) }) { first, _ in first }
@@ -46,42 +55,71 @@ package final class WebhookPoster: AlertPoster {
         configuration.redirectConfiguration = .disallow
         // Set no read timeout, which would race with each request's deadline.
         configuration.timeout = .init(connect: TimeAmount(limits.connect))
-        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = limits.connectionsMax
+        // Receivers on one host share a pool, which a slow one must not exhaust.
+        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit =
+            limits.connectionsMax * max(1, targets.count)
         configuration.connectionPool.retryConnectionEstablishment = false
         configuration.httpVersion = .http1Only
         client = HTTPClient(configuration: configuration)
     }
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
-        guard let url = urls[delivery.key.target] else { return .unanswered(reason: "unknown webhook target") }
+        await send(delivery, at: time).answer
+    }
+
+    package func send(_ delivery: AlertDelivery, at time: Instant) async -> ReceiverReply {
+        guard let address = urls[delivery.key.target]?.address else {
+            return ReceiverReply(.unanswered(reason: "unknown webhook target"))
+        }
+        if address.form == .webhook { return await post(delivery.body, of: delivery.key, to: address, at: time) }
+        let messages = AlertMessage.all(in: delivery.body, clock: clock)
+        if case .mail(let recipient) = address.form, let mailer, let message = messages.first {
+            let sender = mailer.server.sender(to: recipient)
+            let mail = message.mail(from: sender, to: recipient, delivery: delivery.key.deliveryID, at: time)
+            return await mailer.send(mail, from: sender, to: recipient)
+        }
+        guard let body = address.form.body(of: messages, at: time) else {
+            return ReceiverReply(.refused(reason: "the stored message is damaged"))
+        }
+        return await post(body, of: delivery.key, to: address, at: time)
+    }
+
+    private func post(
+        _ body: [UInt8], of key: AlertDelivery.Key, to address: ReceiverAddress, at time: Instant
+    ) async -> ReceiverReply {
         do {
             let response = try await client.execute(
-                request(delivery, to: url, at: time), timeout: TimeAmount(limits.answer))
-            await drain(response.body)
-            let retryAfter = response.headers.first(name: "retry-after").flatMap {
+                request(body, of: key, to: address, at: time), timeout: TimeAmount(limits.answer))
+            let said = await drain(response.body)
+            let inHeader = response.headers.first(name: "retry-after").flatMap {
                 RetryAfter.microseconds($0, now: time)
             }
-            return .answered(status: Int(response.status.code), retryAfter: retryAfter)
+            let inBody = response.status == .tooManyRequests ? ReceiverAddress.Form.retryAfter(in: said) : nil
+            return ReceiverReply(
+                .answered(status: Int(response.status.code), retryAfter: [inHeader, inBody].compactMap(\.self).max()),
+                text: String(decoding: said.prefix(ReceiverReply.textBytesMax), as: UTF8.self))
         } catch {
-            return .unanswered(reason: Self.reason(of: error))
+            return ReceiverReply(.unanswered(reason: Self.reason(of: error)))
         }
     }
 
-    private func request(_ delivery: AlertDelivery, to url: WebhookURL, at time: Instant) -> HTTPClientRequest {
+    private func request(
+        _ body: [UInt8], of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant
+    ) -> HTTPClientRequest {
         let timestamp = time.microseconds / 1_000_000
-        var request = HTTPClientRequest(url: url.address)
+        var request = HTTPClientRequest(url: url.url)
         request.method = .POST
         request.headers.add(name: "content-type", value: "application/json")
         request.headers.add(name: "user-agent", value: agent)
-        request.headers.add(name: "starling-alert-id", value: Self.headerText(delivery.key.deliveryID))
+        request.headers.add(name: "starling-alert-id", value: Self.headerText(key.deliveryID))
         request.headers.add(name: "starling-timestamp", value: "\(timestamp)")
         if let secret {
             request.headers.add(
                 name: "starling-signature",
-                value: Signature.header(secret: secret, timestamp: timestamp, body: delivery.body))
+                value: Signature.header(secret: secret, timestamp: timestamp, body: body))
         }
         if let authorization = url.authorization { request.headers.add(name: "authorization", value: authorization) }
-        request.body = .bytes(ByteBuffer(bytes: delivery.body))
+        request.body = .bytes(ByteBuffer(bytes: body))
         return request
     }
 
@@ -99,17 +137,23 @@ package final class WebhookPoster: AlertPoster {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// Reads and discards the body; only the status matters.
-    private func drain(_ body: HTTPClientResponse.Body) async {
-        await withTaskGroup(of: Void.self) { [limits] group in
-            group.addTask { _ = try? await body.collect(upTo: limits.drainBytesMax) }
-            group.addTask { try? await Task.sleep(for: limits.drain) }
-            await group.next()
-            group.cancelAll()
+    /// - Returns: the body; nothing if it is too long or too slow.
+    private func drain(_ body: HTTPClientResponse.Body) async -> [UInt8] {
+        await withTaskGroup(of: ByteBuffer?.self) { [limits] group in
+            group.addTask { try? await body.collect(upTo: limits.drainBytesMax) }
+            group.addTask {
+                try? await Task.sleep(for: limits.drain)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return await group.next().flatMap(\.self).map { Array($0.readableBytesView) } ?? []
         }
     }
 
-    package func close() async { try? await client.shutdown() }
+    package func close() async {
+        mailer?.close()
+        try? await client.shutdown()
+    }
 
     /// A human-readable description that omits the URL.
     private static func reason(of error: any Error) -> String {

@@ -66,12 +66,24 @@ enum PostgresAlerts {
 
     /// Deletes alerts and deliveries that have expired by the server's clock.
     private static let forgetOld: [Link.Statement] = [
-        ("alerts", "ended", AlertRetention.alertsKept), ("deliveries", "created", AlertRetention.deliveriesKept),
-    ].map { table, column, kept in
+        forget("alerts", by: "ended", where: "ended < \(ago(AlertRetention.alertsKept))"),
+        forget(
+            "deliveries", by: "created",
+            where: """
+                created < \(ago(AlertRetention.deliveriesKept)) AND NOT EXISTS (SELECT 1 FROM alerts
+                    WHERE id = alert AND (ended IS NULL OR ended >= \(ago(AlertRetention.deliveriesKept))))
+                """),
+    ]
+
+    private static func ago(_ microseconds: Int64) -> String {
+        "now() - interval '\(microseconds / 1_000_000) seconds'"
+    }
+
+    private static func forget(_ table: String, by column: String, where condition: String) -> Link.Statement {
         .init(
             """
             DELETE FROM \(table) WHERE ctid = ANY (ARRAY (
-                SELECT ctid FROM \(table) WHERE \(column) < now() - interval '\(kept / 1_000_000) seconds'
+                SELECT ctid FROM \(table) WHERE \(condition)
                 ORDER BY \(column) LIMIT \(AlertRetention.forgottenMax) FOR UPDATE SKIP LOCKED))
             """)
     }

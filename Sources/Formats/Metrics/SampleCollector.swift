@@ -1,0 +1,79 @@
+import Telemetry
+
+/// Collects the readings of protocols that send labelled samples: remote write and OTLP.
+struct SampleCollector {
+    /// A device and a metric, checked once for all their samples.
+    enum Target {
+        case series(Int, DeviceID)
+        case bad(field: String, reason: String, DeviceID?)
+    }
+
+    private(set) var readings: ReadingCollector
+    private let namedTags: [String]
+    private var textBytes = 0
+
+    /// Labels can refer to shared text, so their total has a limit of its own.
+    private static let textBytesMax = 4 * LineLimits.bodyBytesMax
+
+    init(_ readings: consuming ReadingCollector, rules: TagRules) {
+        self.readings = readings
+        namedTags = rules.namedTags
+    }
+
+    /// Counts text against the body's limit.
+    mutating func charge(bytes: Int) throws(MetricsFault) {
+        textBytes += bytes
+        guard textBytes <= Self.textBytesMax else { throw .tooLarge }
+    }
+
+    mutating func target(device: String, family: String, tags: [SeriesTag]) throws(MetricsFault) -> Target {
+        try charge(bytes: tags.reduce(device.utf8.count + family.utf8.count) { $0 + $1.value.utf8.count + 1 })
+        guard max(readings.series.count, readings.metrics.names.count) <= LineLimits.namesMax else { throw .tooLarge }
+        let deviceIndex: Int
+        switch readings.devices.index(of: device) {
+        case .success(let index): deviceIndex = index
+        case .failure(let fault): return .bad(field: "device", reason: fault.reason, nil)
+        }
+        let name = readings.devices.names[deviceIndex]
+        guard let metric = SeriesName.metric(family: family, instance: .init(tags: tags, namedTags: namedTags)),
+            case .success(let metricIndex) = readings.metrics.index(of: metric.text)
+        else { return .bad(field: "name", reason: "is empty, or it or a label has a control character", name) }
+        if let reason = readings.gate.refusal(of: name, readings: 1) {
+            return .bad(field: "device", reason: reason, name)
+        }
+        guard let number = readings.seriesNumber(device: deviceIndex, metric: metricIndex) else {
+            return .bad(field: "series", reason: readings.gate.noRoom, name)
+        }
+        return .series(number, name)
+    }
+
+    /// - Parameters:
+    ///   - time: Nil for the time of receipt.
+    ///   - index: The place in the body that an error names.
+    /// - Returns: Whether the sample is accepted.
+    @discardableResult
+    mutating func add(_ value: Double, at time: Instant?, to target: Target, index: Int) throws(MetricsFault) -> Bool {
+        guard readings.count < LineLimits.readingsMax else { throw .tooLarge }
+        switch target {
+        case .bad(let field, let reason, let device): reject(index, field, reason, of: device)
+        case .series(let series, let device):
+            if let time, case .bad(let fault) = MessageTime(checking: time, receivedAt: readings.receivedAt) {
+                let reason = fault == .early ? "is before 2000" : "is more than 5 minutes ahead of this node's clock"
+                reject(index, "timestamp", reason + ": check the sender's clock", of: device)
+            } else if !value.isFinite {
+                reject(index, "value", "must be a finite number", of: device)
+            } else {
+                readings.beginMessage(at: time)
+                readings.append(value, to: series)
+                return true
+            }
+        }
+        return false
+    }
+
+    mutating func reject(_ index: Int, _ field: String, _ reason: String, of device: DeviceID?) {
+        readings.reject(index, field, reason: reason, of: device)
+    }
+
+    consuming func finish() -> ParsedReadings { readings.finish() }
+}

@@ -1,0 +1,62 @@
+import Foundation
+
+/// An e-mail address that is safe to write into a header or an SMTP command.
+package struct Mailbox: Hashable, Sendable {
+    package let text: String
+
+    private static let bytesMax = 254
+
+    package init?(_ text: String) {
+        let parts = text.split(separator: "@", omittingEmptySubsequences: false)
+        guard parts.count == 2, !parts.contains(""), text.utf8.count <= Self.bytesMax,
+            text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "@.-_+'=".contains($0)) })
+        else { return nil }
+        self.text = text
+    }
+
+    var domain: Substring { text.drop { $0 != "@" }.dropFirst() }
+}
+
+/// The value of `--smtp`: `smtp://user:password@host:587?from=ADDRESS`, or `smtps://…` for TLS from the first byte.
+///
+/// `smtp://` insists on STARTTLS unless the address has `tls=off`. Descriptions and mirrors omit the password.
+package struct MailServer: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
+    /// Scheme, host and port.
+    package let url: String
+    package let user: String?
+    package let password: String?
+    package private(set) var needsTLS = true
+    /// A PEM file of the authorities to trust in place of the system's.
+    package private(set) var authoritiesPath: String?
+    private var from: Mailbox?
+
+    package init(_ text: String) throws(AddressFault) {
+        guard let parts = URLComponents(string: text), let scheme = parts.scheme,
+            let usualPort = ["smtp": 587, "smtps": 465][scheme], let host = parts.host, !host.isEmpty,
+            (1...65_535).contains(parts.port ?? usualPort), ["", "/"].contains(parts.path), parts.fragment == nil
+        else {
+            throw AddressFault(
+                "smtp://user:password@host:587 or smtps://…; in user and password, write / ? # @ and % as "
+                    + "%2F %3F %23 %40 and %25")
+        }
+        url = "\(scheme)://\(host):\(parts.port ?? usualPort)"
+        (user, password) = (parts.user, parts.password)
+        for item in parts.queryItems ?? [] {
+            switch (item.name, item.value ?? "") {
+            case ("from", let value) where Mailbox(value) != nil: from = Mailbox(value)
+            case ("tls", "off") where scheme == "smtp": needsTLS = false
+            case ("sslrootcert", let path) where !path.isEmpty: authoritiesPath = path
+            default: throw AddressFault("only the parameters from=MAILBOX, sslrootcert=PATH and, for smtp://, tls=off")
+            }
+        }
+        guard needsTLS || user == nil else {
+            throw AddressFault("no login together with tls=off, because the password would travel in clear text")
+        }
+    }
+
+    /// The given sender, else the login if that is a mailbox, else the recipient itself.
+    package func sender(to recipient: Mailbox) -> Mailbox { from ?? user.flatMap(Mailbox.init) ?? recipient }
+
+    package var description: String { url }
+    package var customMirror: Mirror { Mirror(self, children: []) }
+}

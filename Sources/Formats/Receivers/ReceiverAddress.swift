@@ -1,0 +1,166 @@
+import Foundation
+
+/// One entry of `--webhook`: `[NAME=]ADDRESS`. The address's prefix chooses the form of the messages.
+///
+/// Most addresses are secrets, so descriptions and mirrors show only `label`.
+package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, CustomReflectable {
+    package enum Form: Hashable, Sendable {
+        case webhook, slack, discord
+        case alertmanager(labels: [String: String])
+        case ntfy(topic: String)
+        case telegram(chat: String)
+        case pagerduty(routingKey: String)
+        case mail(to: Mailbox)
+    }
+
+    /// The given name, or else that of the form.
+    package let name: String
+    /// The entry without its name.
+    package let text: String
+    package private(set) var form = Form.webhook
+    /// Where requests go, without user and password. Empty for mail.
+    package private(set) var url = ""
+    /// The `Authorization` header for the address's user and password.
+    package private(set) var authorization: String?
+    /// Scheme, host and port.
+    package private(set) var label = ""
+
+    /// The labels of Alertmanager that identify an alarm. An address cannot set them.
+    private static let ownLabels = ["alertname", "alarm", "device", "type"]
+
+    package init(_ entry: String) throws(AddressFault) {
+        let given = entry.prefix { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
+        let isNamed = given.first?.isLetter == true && entry.dropFirst(given.count).first == "="
+        text = isNamed ? String(entry.dropFirst(given.count + 1)) : entry
+        let prefix = text.prefix { $0 != ":" && $0 != "+" }
+        let (kind, rest) = (prefix.lowercased(), String(text.dropFirst(prefix.count + 1)))
+        name = isNamed ? String(given) : ["http": "webhook", "https": "webhook", "mailto": "mail"][kind] ?? kind
+        guard name != "night", name != "day" else { throw AddressFault("a name other than night and day") }
+        switch kind {
+        case "http", "https": try aim(at: Self.web(text, like: "https://example.org/hook"))
+        case "alertmanager": try readAlertmanager(rest)
+        case "ntfy": try readNtfy(rest)
+        case "slack":
+            form = .slack
+            try aim(at: Self.web(rest, like: "slack+https://hooks.slack.com/services/…"))
+        case "discord": try readDiscord(rest)
+        case "telegram": try readTelegram(rest)
+        case "pagerduty": try readPagerDuty(rest)
+        case "mailto":
+            guard let mailbox = Mailbox(rest) else { throw AddressFault("one mailbox such as mailto:anna@example.org") }
+            (form, label) = (.mail(to: mailbox), "mailto:" + mailbox.text)
+        default:
+            throw AddressFault(
+                "comma-separated addresses that start with https://, alertmanager+http://, ntfy+https://, "
+                    + "slack+https://, discord+https://, telegram:, pagerduty: or mailto:")
+        }
+    }
+
+    private mutating func readAlertmanager(_ rest: String) throws(AddressFault) {
+        var url = try Self.web(rest, like: "alertmanager+http://host:9093")
+        var labels: [String: String] = [:]
+        for item in url.queryItems ?? [] {
+            guard Self.consists(item.name, of: "_"), item.name.first?.isNumber == false, let value = item.value,
+                !value.isEmpty, !Self.ownLabels.contains(item.name)
+            else {
+                throw AddressFault(
+                    "labels such as ?severity=critical&team=dairy, other than \(Self.ownLabels.joined(separator: ", "))"
+                )
+            }
+            labels[item.name] = value
+        }
+        url.query = nil
+        if !url.percentEncodedPath.hasSuffix("/api/v2/alerts") { Self.append("/api/v2/alerts", to: &url) }
+        form = .alertmanager(labels: labels)
+        try aim(at: url)
+    }
+
+    /// ntfy takes JSON at its root, with the topic in the body.
+    private mutating func readNtfy(_ rest: String) throws(AddressFault) {
+        var url = try Self.web(rest, like: "ntfy+https://ntfy.sh/TOPIC")
+        var parts = url.percentEncodedPath.split(separator: "/")
+        guard let topic = parts.popLast(), Self.consists(topic, of: "-_"), topic.count <= 64 else {
+            throw AddressFault("ntfy+https://ntfy.sh/TOPIC, with a topic of up to 64 letters, digits, - and _")
+        }
+        url.percentEncodedPath = "/" + parts.map { $0 + "/" }.joined()
+        form = .ntfy(topic: String(topic))
+        try aim(at: url)
+    }
+
+    /// Without `wait`, Discord answers with success even if it does not keep the message.
+    private mutating func readDiscord(_ rest: String) throws(AddressFault) {
+        var url = try Self.web(rest, like: "discord+https://discord.com/api/webhooks/ID/TOKEN")
+        url.queryItems = (url.queryItems ?? []).filter { $0.name != "wait" } + [.init(name: "wait", value: "true")]
+        form = .discord
+        try aim(at: url)
+    }
+
+    private mutating func readTelegram(_ rest: String) throws(AddressFault) {
+        let example = "telegram:TOKEN@CHAT, such as telegram:123456:ABC-def@-1001234567"
+        var (account, url) = try Self.service(rest, at: "https://api.telegram.org", like: example)
+        let parts = account.split(separator: "@")
+        guard parts.count == 2, Self.consists(parts[0], of: ":-_"), Self.consists(parts[1], of: "-_") else {
+            throw AddressFault(example)
+        }
+        Self.append("/bot\(parts[0])/sendMessage", to: &url)
+        form = .telegram(chat: (Int64(parts[1]) == nil ? "@" : "") + parts[1])
+        try aim(at: url)
+    }
+
+    private mutating func readPagerDuty(_ rest: String) throws(AddressFault) {
+        let example = "pagerduty:ROUTING-KEY, with the integration key of an Events API v2 integration"
+        var (key, url) = try Self.service(rest, at: "https://events.pagerduty.com", like: example)
+        guard Self.consists(key, of: "-_") else { throw AddressFault(example) }
+        Self.append("/v2/enqueue", to: &url)
+        form = .pagerduty(routingKey: String(key))
+        try aim(at: url)
+    }
+
+    /// Splits `ACCOUNT?url=SERVER`, which names another server than the service's usual one.
+    private static func service(
+        _ text: String, at usual: String, like example: String
+    ) throws(AddressFault) -> (account: Substring, url: URLComponents) {
+        let account = text.prefix { $0 != "?" }
+        let query = text.dropFirst(account.count)
+        guard query.isEmpty || query.hasPrefix("?url=") else { throw AddressFault(example) }
+        return (account, try web(query.isEmpty ? usual : String(query.dropFirst(5)), like: "?url=https://HOST"))
+    }
+
+    private static func web(_ text: String, like example: String) throws(AddressFault) -> URLComponents {
+        guard var url = URLComponents(string: text), let scheme = url.scheme?.lowercased(),
+            scheme == "http" || scheme == "https", url.host?.isEmpty == false, (1...65_535).contains(url.port ?? 80)
+        else { throw AddressFault("comma-separated URLs such as \(example)") }
+        url.scheme = scheme
+        return url
+    }
+
+    private static func append(_ path: String, to url: inout URLComponents) {
+        let base = url.percentEncodedPath
+        url.percentEncodedPath = (base.hasSuffix("/") ? String(base.dropLast()) : base) + path
+    }
+
+    private static func consists(_ text: some StringProtocol, of marks: String) -> Bool {
+        !text.isEmpty && text.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || marks.contains($0)) }
+    }
+
+    private mutating func aim(at given: URLComponents) throws(AddressFault) {
+        var target = given
+        (target.user, target.password, target.fragment) = (nil, nil, nil)
+        guard let text = target.string else { throw AddressFault("a valid URL") }
+        url = text
+        authorization = given.user.map { "Basic " + Data("\($0):\(given.password ?? "")".utf8).base64EncodedString() }
+        label = "\(target.scheme ?? "")://\(target.host ?? "")\(target.port.map { ":\($0)" } ?? "")"
+    }
+
+    package var description: String { name == "webhook" ? label : "\(name) (\(label))" }
+    package var customMirror: Mirror { Mirror(self, children: []) }
+}
+
+/// What an address should have been. It never quotes the address.
+package struct AddressFault: Error, Hashable, Sendable {
+    package let expected: String
+
+    init(_ expected: String) {
+        self.expected = expected
+    }
+}

@@ -1,0 +1,52 @@
+package import Core
+import Formats
+import Foundation
+
+/// The parsers of the settings that say where alerts go.
+extension SettingValues {
+    package static let webhooksMax = 16
+    package static let rulesMax = 256
+    private static let publicURLBytesMax = 200
+
+    /// Parses a comma-separated list. Commas within a URL must be percent-encoded.
+    package static func webhooks(_ text: String) throws(ValueError) -> [Secret] {
+        let entries = items(of: text)
+        for entry in entries {
+            do { _ = try ReceiverAddress(entry) } catch { throw ValueError(expected: error.expected) }
+        }
+        guard entries.count <= webhooksMax else { throw ValueError(expected: "at most \(webhooksMax) addresses") }
+        return entries.map { Secret($0) }
+    }
+
+    package static func rules(_ text: String) throws(ValueError) -> [AlertRule] {
+        guard text != "none" else { return [] }
+        let entries = items(of: text)
+        let rules = entries.compactMap(AlertRule.init)
+        guard rules.count == entries.count, rules.count <= rulesMax else {
+            throw ValueError(
+                expected: """
+                    up to \(rulesMax) comma-separated rules such as 'night: only high', 'phone: only place Barn', \
+                    'mail: only type temp*|pressure' or 'phone: 18:00-07:00: nothing'
+                    """)
+        }
+        return rules
+    }
+
+    package static func mailServer(_ text: String) throws(ValueError) -> Secret? {
+        do { _ = try MailServer(text) } catch { throw ValueError(expected: error.expected) }
+        return Secret(text)
+    }
+
+    /// - Returns: The address without a slash at its end.
+    package static func publicURL(_ text: String) throws(ValueError) -> String? {
+        guard let url = URLComponents(string: text), ["http", "https"].contains(url.scheme), url.host?.isEmpty == false,
+            url.user == nil, url.query == nil, url.fragment == nil, let address = url.string,
+            address.utf8.count <= publicURLBytesMax
+        else { throw ValueError(expected: "the address that people open, such as https://starling.example.org") }
+        return address.hasSuffix("/") ? String(address.dropLast()) : address
+    }
+
+    private static func items(of text: String) -> [String] {
+        text.split(separator: ",", omittingEmptySubsequences: false).map { $0.trimmingCharacters(in: .whitespaces) }
+    }
+}
