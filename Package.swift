@@ -176,6 +176,7 @@ let fuzzers: [Target] = [
     fuzzer("LineFuzz", ["Formats"]),
     fuzzer("LogFuzz", ["Core"]),
     fuzzer("MQTTFuzz", ["MQTTCore", "Core", "Formats"]),
+    fuzzer("MetricsFuzz", ["Formats"]),
     fuzzer("ModelFuzz", ["Formats"]),
     fuzzer("ReadingFuzz", ["Formats"]),
     fuzzer("StateFuzz", ["Core"]),

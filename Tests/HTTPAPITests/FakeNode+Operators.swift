@@ -28,3 +28,10 @@ extension FakeNode {
         return Dictionary(later.map { ($0.metric, 1) }) { first, _ in first }
     }
 }
+
+extension FakeNode {
+    func report(_ reports: [OfflineReport]) async -> Set<OfflineReport> {
+        offline.continuation.yield(reports)
+        return Set(reports)
+    }
+}

@@ -66,6 +66,7 @@ final class FakeNode: NodeService {
     static let start = Instant(microseconds: 1_795_359_845_000_000)
 
     private let state = Mutex(State())
+    let offline = AsyncStream<[OfflineReport]>.makeStream()
     private let offers = DispatchSemaphore(value: 0)
     private let subscriptions = DispatchSemaphore(value: 0)
 

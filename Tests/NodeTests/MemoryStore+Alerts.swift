@@ -93,6 +93,16 @@ extension MemoryStore {
         }
     }
 
+    func audience(
+        among targets: [String], endedSince time: Instant, limit: Int
+    ) async throws(StoreError) -> [AlertID: Set<String>] {
+        let recent = Set(try await alerts(endedSince: time, limit: limit).map(\.id))
+        return try keep { tables in
+            let keys = tables.deliveries.keys.filter { recent.contains($0.alert) && targets.contains($0.target) }
+            return Dictionary(keys.map { ($0.alert, [$0.target]) }) { $0.union($1) }
+        }
+    }
+
     func pendingDeliveries(
         to targets: [String], after time: Instant, limit: Int
     ) async throws(StoreError) -> [AlertDelivery] {

@@ -50,6 +50,7 @@ extension ProgramTests {
 
         @Test(arguments: [
             ["--version"], ["--help"], ["node", "--help"], ["prune", "--help"], ["mute", "--help"],
+            ["alerts", "test", "--help"],
             ["simulate", "--help"],
             ["models", "verify", "--help"], ["train", "--help"], ["models", "list", "--help"],
             ["models", "import", "--help"], ["evaluate", "--help"], ["drain", "--help"],

@@ -124,8 +124,8 @@ import Testing
     func toolsTellWhatTheyDo() throws {
         let tools = try Self.tools()
         let names = [
-            "apt_source.py", "bench_mqtt.py", "check_api.py", "check_influx.py", "check_manifests.py",
-            "export_isolation_forest.py",
+            "apt_source.py", "bench_mqtt.py", "check_api.py", "check_grafana.py", "check_influx.py",
+            "check_manifests.py", "check_metrics.py", "check_receivers.py", "export_isolation_forest.py",
             "watch_cluster.py",
         ]
         #expect(tools == names.map { "cluster/tools/" + $0 })

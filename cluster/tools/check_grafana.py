@@ -56,7 +56,9 @@ def temporary_postgres() -> Iterator[str]:
         server = [*user, f"{programs}/postgres", "-D", f"{folder}/db", "-p", str(port), "-h", "127.0.0.1", "-k", ""]
         with running(server, f"{folder}/log"):
             place = f"127.0.0.1:{port}/postgres"
-            wait_until("PostgreSQL answers", lambda: psql(f"postgres://postgres@{place}", "-c", "SELECT").returncode == 0)
+            wait_until(
+                "PostgreSQL answers", lambda: psql(f"postgres://postgres@{place}", "-c", "SELECT").returncode == 0
+            )
             yield place
 
 
@@ -100,7 +102,9 @@ def check_sql(place: str) -> int:
         result = psql(f"postgres://postgres@{place}", f"--set=password={password}", f"--file={FOLDER}/reader.sql")
         expect("the errors of reader.sql", (result.returncode, result.stderr), (0, ""))
     reader = f"postgres://starling_reader@{place}"
-    texts = [expanded(query if isinstance(query, str) else query["rawSql"]) for query in queries("devices-postgresql.json")]
+    texts = [
+        expanded(query if isinstance(query, str) else query["rawSql"]) for query in queries("devices-postgresql.json")
+    ]
 
     def finds_rows(text: str) -> bool:
         result = psql(reader, "-c", text)

@@ -25,7 +25,9 @@ def main() -> None:
     try:
         from live import metrics
     except ModuleNotFoundError as missing:
-        sys.exit(f"Error: this needs {missing.name}: pip install opentelemetry-sdk opentelemetry-exporter-otlp-proto-http")
+        sys.exit(
+            f"Error: this needs {missing.name}: pip install opentelemetry-sdk opentelemetry-exporter-otlp-proto-http"
+        )
     metrics.check(options.program)
 
 

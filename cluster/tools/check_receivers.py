@@ -21,7 +21,9 @@ def main() -> None:
         description=__doc__, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
     )
     parser.add_argument("--program", metavar="FILE", required=True, help="the program")
-    parser.add_argument("--hold", metavar="S", type=float, default=5, help="seconds that Alertmanager's alarm lasts (5)")
+    parser.add_argument(
+        "--hold", metavar="S", type=float, default=5, help="seconds that Alertmanager's alarm lasts (5)"
+    )
     options = parser.parse_args()
     if not shutil.which("prometheus-alertmanager"):
         sys.exit("Error: there is no program prometheus-alertmanager; install Debian's package of that name")

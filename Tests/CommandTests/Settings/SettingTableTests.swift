@@ -13,7 +13,7 @@ import Testing
         "--webhook-after": "low=1m", "--cluster-key": "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=",
         "--api-keys": "read:first,ingest:second", "--cors": "https://example.org", "--webhook-places": "Yard,Hall 1",
         "--mqtt": "mqtt://user:secret@broker", "--mqtt-topics": "plant/{device}", "--mqtt-readers": "2",
-        "--mqtt-alarms": "off",
+        "--mqtt-alarms": "off", "--webhook-rules": "night: only high", "--smtp": "smtp://mail", "url": "https://plant",
     ]
 
     /// The settings that `setting` requires, and a fixed `--advertise` and `--data-dir`, whose defaults follow others.

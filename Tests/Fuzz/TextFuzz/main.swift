@@ -61,6 +61,10 @@ func checkValues(_ text: String) {
         precondition(rate > 0 && rate.isFinite, "\(text) is \(rate)")
     }
     if let hooks = try? SettingValues.webhooks(text) { precondition(hooks.count <= SettingValues.webhooksMax) }
+    if let rules = try? SettingValues.rules(text) {
+        precondition(rules.allSatisfy { AlertRule($0.description) == $0 }, "\(text)")
+    }
+    _ = try? SettingValues.mailServer(text)
     if let patterns = try? SettingValues.patterns(text) {
         // Join with a space: a leading combining mark would otherwise merge with the comma into one character.
         precondition((try? SettingValues.patterns(patterns.joined(separator: ", "))) == patterns, "\(text)")

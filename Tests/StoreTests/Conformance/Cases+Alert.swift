@@ -6,6 +6,7 @@ extension ConformanceCase {
     static let alerts: [ConformanceCase] = [
         .init("alerts are written once and end once", alertsOnce),
         .init("deliveries are new once, and end once", deliveriesOnce),
+        .init("a lasting alarm keeps the list of its receivers", audienceOutlastsDeliveries),
         .init("deliveries to those who are asked for are told", deliveriesChosen),
         .init("alerts that are not over, or ended lately, are told", alertsChosen),
         .init("fleet incidents that touch a range are told, the latest first", incidentsChosen),

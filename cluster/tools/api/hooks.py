@@ -15,6 +15,8 @@ EARLIEST = 946_684_800
 UNITS = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 LONGEST = {"/mute": 3_650 * UNITS["d"], "/alarms/{id}/shelve": 7 * UNITS["d"], "/limits/{id}": 7 * UNITS["d"]}
 
+schemathesis.serializer.alias("application/x-protobuf", "application/octet-stream")
+
 
 def rfc3339(seconds: int) -> str:
     return time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(seconds))
@@ -93,6 +95,9 @@ def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any],
     if case.operation.path in LINE_PATHS and is_good(case):
         # The schema describes lines as any string, so send the string as a field of a valid line.
         case.body = f"temperature,device=device-00 value=20,note={json.dumps(str(case.body))}"
+    if case.media_type == "application/x-protobuf" and is_good(case):
+        # The schema describes a message as any bytes, so substitute a valid one without samples.
+        case.body = b"\x00" if case.operation.path == "/api/v1/write" else b"\x0a\x00"
     if case.operation.label == "POST /names" and is_good(case):
         # The schema describes a sheet as any string, so substitute a valid one.
         case.body = "device_id,name\ndevice-00,Milk tank\n"

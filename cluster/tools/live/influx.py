@@ -7,7 +7,6 @@ import logging
 import pathlib
 import queue
 import subprocess
-import sys
 import threading
 import time
 from collections.abc import Callable, Iterator

@@ -53,7 +53,11 @@ class Scrape(http.server.BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         self.server.scrapes += 1
         lines = [f'level{{tank="t{number}"}} {self.server.scrapes}' for number in range(SERIES)]
-        lines += ['wait{quantile="0.5"} NaN', 'wait_bucket{le="1"} 3', *(["once 7"] if self.server.scrapes == 1 else [])]
+        lines += [
+            'wait{quantile="0.5"} NaN',
+            'wait_bucket{le="1"} 3',
+            *(["once 7"] if self.server.scrapes == 1 else []),
+        ]
         body = "\n".join([*lines, ""]).encode()
         self.send_response(200)
         self.send_header("Content-Length", str(len(body)))
@@ -65,7 +69,10 @@ class Scrape(http.server.BaseHTTPRequestHandler):
 
 
 def agent_command(node: Node, target: Exporter, port: int) -> list[str]:
-    job = {"job_name": "press", "static_configs": [{"targets": [f"127.0.0.1:{target.server_port}"], "labels": {"device_id": "press"}}]}
+    job = {
+        "job_name": "press",
+        "static_configs": [{"targets": [f"127.0.0.1:{target.server_port}"], "labels": {"device_id": "press"}}],
+    }
     write = {
         "url": node.url + "/api/v1/write",
         "authorization": {"credentials": SENDER_KEY},
@@ -123,9 +130,15 @@ def expect_levels(node: Node, device: str, count: int) -> dict[str, list[float]]
 
 def expect_no_failed_samples(port: int) -> None:
     with urllib.request.urlopen(f"http://127.0.0.1:{port}/metrics", timeout=WAIT_SECONDS) as answer:
-        counts = {line.split("{")[0]: float(line.split()[-1]) for line in answer.read().decode().splitlines() if line.startswith("prometheus_remote")}
+        counts = {
+            line.split("{")[0]: float(line.split()[-1])
+            for line in answer.read().decode().splitlines()
+            if line.startswith("prometheus_remote")
+        }
     for fate in ("failed", "dropped"):
-        expect(f"the agent's count of {fate} samples", counts.get(f"prometheus_remote_storage_samples_{fate}_total", 0), 0)
+        expect(
+            f"the agent's count of {fate} samples", counts.get(f"prometheus_remote_storage_samples_{fate}_total", 0), 0
+        )
     expect("whether the agent had to retry", counts["prometheus_remote_storage_samples_retried_total"] > 0, True)
 
 
@@ -134,7 +147,10 @@ def expect_a_valid_scrape(node: Node, exports: int) -> None:
     subprocess.run(["promtool", "check", "metrics"], input=text, check=True)
     lines = text.decode().splitlines()
     expect("the number of scores", sum(line.startswith("starling_anomaly_score{") for line in lines), 10)
-    for line in (f'starling_reading{{device="pi-4",type="level[t0]"}} {exports}', f"starling_scrape_series_omitted {SERIES - 10}"):
+    for line in (
+        f'starling_reading{{device="pi-4",type="level[t0]"}} {exports}',
+        f"starling_scrape_series_omitted {SERIES - 10}",
+    ):
         expect(f"whether the scrape has {line}", line in lines, True)
 
 

@@ -29,7 +29,11 @@ BEGUN = int(time.time())
 def send(node: Node, devices: list[str], value: float, back: float = 0) -> None:
     metrics = [{"type": "temperature", "value": value}]
     stamp = BEGUN - back if back else time.time()
-    node.ask("POST", "/data", json.dumps([{"device_id": d, "timestamp": stamp, "metrics": metrics} for d in devices]).encode())
+    node.ask(
+        "POST",
+        "/data",
+        json.dumps([{"device_id": d, "timestamp": stamp, "metrics": metrics} for d in devices]).encode(),
+    )
 
 
 def set_limit(node: Node, name: str, devices: str, priority: str) -> None:
@@ -39,7 +43,9 @@ def set_limit(node: Node, name: str, devices: str, priority: str) -> None:
 
 def name_tank(node: Node, device: str, back: float) -> None:
     send(node, [device], 4, back)
-    node.wait_for("the device was not stored", "PATCH", f"/devices/{device}", json.dumps({"name": NAME, "place": PLACE}).encode())
+    node.wait_for(
+        "the device was not stored", "PATCH", f"/devices/{device}", json.dumps({"name": NAME, "place": PLACE}).encode()
+    )
     node.ask("PATCH", f"/devices/{device}/metrics/temperature", json.dumps({"name": "Milk", "unit": "°C"}).encode())
 
 
@@ -90,7 +96,9 @@ def every_form_tells_start_and_end(program: str, folder: str) -> str:
         expect(f"the number of values of {key}", len({message.body[key] for message in by_name[name].taken}), 1)
     expect("PagerDuty's actions", [m.body["event_action"] for m in by_name["pagerduty"].taken], ["trigger", "resolve"])
     first, second = boxes.mails
-    expect("the subjects", [first["Subject"], second["Subject"]], [f"{w}: {NAME}, Milk" for w in ("Urgent alarm", "Ended")])
+    expect(
+        "the subjects", [first["Subject"], second["Subject"]], [f"{w}: {NAME}, Milk" for w in ("Urgent alarm", "Ended")]
+    )
     expect("the id of the mail that was deferred", boxes.deferred[0]["Message-ID"], first["Message-ID"])
     expect("the thread of the end", second["References"], first["References"])
     return "six forms told a start and an end under one id, with names intact"
@@ -124,7 +132,9 @@ def alertmanager_fires_until_the_end(program: str, folder: str, hold: float) -> 
                 send(node, ["tank"], 4, BACK_SECONDS)
                 wait_until("Alertmanager has told the end", lambda: told.taken[-1].text == "resolved")
     expect("the notifications before the end", set(before), {"firing"})
-    expect("the alerts notified", {a["fingerprint"] for m in told.taken for a in m.body["alerts"]}, {alert["fingerprint"]})
+    expect(
+        "the alerts notified", {a["fingerprint"] for m in told.taken for a in m.body["alerts"]}, {alert["fingerprint"]}
+    )
     return f"Alertmanager kept one alert firing through two restarts and {hold:.0f} s, then resolved it"
 
 
@@ -159,7 +169,10 @@ def troubled_receivers_lose_nothing(program: str, folder: str) -> str:
 
 
 def a_fleet_fails_in_one_message(program: str, folder: str) -> str:
-    with serving(services.slack) as chat, temporary_node(program, [f"--webhook=slack+{chat.url}/services/T/B/X"], None) as node:
+    with (
+        serving(services.slack) as chat,
+        temporary_node(program, [f"--webhook=slack+{chat.url}/services/T/B/X"], None) as node,
+    ):
         devices = [f"tank-{number}" for number in range(FLEET)]
         set_limit(node, "cold", "*", "high")
         send(node, devices, 4, 1)
@@ -170,7 +183,9 @@ def a_fleet_fails_in_one_message(program: str, folder: str) -> str:
         node.ask("POST", "/write", b"level,device=last value=2")
         wait_until("the later alarm has come", lambda: "of last" in chat.taken[-1].text)
     expect("the number of messages before the later alarm", len(chat.taken) - 1, 1)
-    expect(f"{chat.taken[0].text!r} counts all", f"{FLEET} devices became anomalous together" in chat.taken[0].text, True)
+    expect(
+        f"{chat.taken[0].text!r} counts all", f"{FLEET} devices became anomalous together" in chat.taken[0].text, True
+    )
     return f"{FLEET} devices that failed together were one message"
 
 
@@ -181,7 +196,11 @@ def rules_choose_the_receivers(program: str, folder: str) -> str:
     with serving(services.webhook) as phone, serving(services.webhook) as barn, serving(services.webhook) as log:
         hour = datetime.datetime.now(datetime.UTC).hour
         rules = f"phone: {(hour - 1) % 24}:00-{(hour + 2) % 24}:00: only high, barn: only place barn"
-        flags = [f"--webhook=phone={phone.url},barn={barn.url},{log.url}", f"--webhook-rules={rules}", "--time-zone=UTC"]
+        flags = [
+            f"--webhook=phone={phone.url},barn={barn.url},{log.url}",
+            f"--webhook-rules={rules}",
+            "--time-zone=UTC",
+        ]
         with temporary_node(program, flags, None) as node:
             set_limit(node, "urgent", "yard", "high")
             set_limit(node, "mild", "tank", "low")
@@ -215,7 +234,9 @@ def the_test_command_says_what_came_back(program: str, folder: str) -> str:
         test(0, "phone (", "phone", "--config", file.name)
         test(64, "there are phone", "pager", "--config", file.name)
         to = "mailto:anna@farm.example"
-        starttls, implicit, plain = (stack.enter_context(mail_server(folder, tls)) for tls in ("starttls", "implicit", "none"))
+        starttls, implicit, plain = (
+            stack.enter_context(mail_server(folder, tls)) for tls in ("starttls", "implicit", "none")
+        )
         test(0, "250 2.0.0 Queued", to, "--smtp", implicit.address("smtps"))
         test(0, "250 2.0.0 Queued", to, "--smtp", f"smtp://127.0.0.1:{plain.port}?tls=off")
         test(1, "check the user and the password", to, "--smtp", starttls.address(password="wrong"))

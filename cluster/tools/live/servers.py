@@ -93,7 +93,9 @@ def mail_server(folder: str, tls: str = "starttls") -> Iterator[Mailboxes]:
     certificate, key = f"{folder}/{tls}.pem", f"{folder}/{tls}.key"
     new_key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key]
     subject = ["-subj", "/CN=mail", "-addext", "subjectAltName=IP:127.0.0.1"]
-    subprocess.run(["openssl", "req", "-x509", *new_key, *subject, "-out", certificate], check=True, capture_output=True)
+    subprocess.run(
+        ["openssl", "req", "-x509", *new_key, *subject, "-out", certificate], check=True, capture_output=True
+    )
     context = ssl.create_default_context(ssl.Purpose.CLIENT_AUTH)
     context.load_cert_chain(certificate, key)
     login = {"authenticator": authenticate, "auth_required": True}

@@ -1,0 +1,175 @@
+import Core
+import Foundation
+import HTTPAPI
+import HTTPTypes
+import NIOCore
+import Telemetry
+import Testing
+
+extension TestClient {
+    fileprivate func remoteWrite(_ packed: [UInt8], type: String = "", coding: String = "snappy") async throws
+        -> TestResponse
+    {
+        try await execute(
+            uri: "/api/v1/write", method: .post,
+            headers: [.contentType: "application/x-protobuf" + type, .contentEncoding: coding],
+            body: ByteBuffer(bytes: packed))
+    }
+
+    fileprivate func export(_ body: some Sequence<UInt8>, as type: String = "application/json") async throws
+        -> TestResponse
+    {
+        try await execute(
+            uri: "/v1/metrics", method: .post, headers: [.contentType: type], body: ByteBuffer(bytes: body))
+    }
+}
+
+/// Prometheus remote write and OTLP/HTTP.
+@Suite struct MetricSendersTests {
+    private let node = FakeNode()
+    private static let press = ["instance": "press:9100", "job": "node"]
+    /// Requests that the real programs sent, in a folder beside the data sets.
+    private static let samples = ProcessInfo.processInfo.environment["STARLING_DATA"].map { $0 + "/../senders/" }
+        .flatMap { FileManager.default.fileExists(atPath: $0) ? $0 : nil }
+
+    private var readings: [String] {
+        node.now.batches.flatMap { batch in
+            (0..<batch.count).map { "\(batch[$0].series.device) \(batch[$0].series.metric) \(batch[$0].value)" }
+        }
+    }
+
+    private func written(_ response: TestResponse) -> String? {
+        HTTPField.Name("X-Prometheus-Remote-Write-Samples-Written").flatMap { response.headers[$0] }
+    }
+
+    @Test(.enabled(if: samples != nil, "SKIPPED: no captured requests in STARLING_DATA/../senders"))
+    func capturedRequestsDecode() async throws {
+        func file(_ name: String) throws -> [UInt8] {
+            Array(try Data(contentsOf: URL(filePath: (Self.samples ?? "") + name)))
+        }
+        node.change { $0.clock = 1_797_629_400_000_000 }
+        try await makeAPI(node).withClient { client in
+            for name in ["agent", "stale-marker"] {
+                #expect(try await client.remoteWrite(file("prometheus-2.42-\(name).snappy")).status == .noContent)
+            }
+            let binary = try await client.export(file("otlp-metrics-python-sdk-1.46.pb"), as: "application/x-protobuf")
+            #expect(binary.status == .ok && binary.body.readableBytesView.dropFirst(2).starts(with: [0x08, 1, 0x12]))
+            let json = try await client.export(file("otlp-metrics.json"))
+            #expect(json.text.contains(#""rejectedDataPoints":"1""#) && json.text.contains("cycle.time is a histogram"))
+        }
+        let sdk = ["pi-4 temperature[zone=a] 21.5", "pi-4 parts_total 3.0"]
+        let agent = ["temperature_celsius[room=a] 21.5", "parts_total 3.0", "up 1.0"].map { "127.0.0.1:38535 " + $0 }
+        #expect(readings == agent + ["127.0.0.1:41625 b 3.0", "127.0.0.1:41625 up 1.0"] + sdk + sdk)
+    }
+
+    @Test func labelsNameTheSeriesAndSomeSamplesAreLeftOut() async throws {
+        let body = [
+            Proto.series("cpu", Self.press.merging(["cpu": "0", "mode": "idle", "device": "sda", "x": ""]) { $1 }, 1),
+            Proto.series("t", Self.press.merging(["device_id": "oven"]) { $1 }, 2), Proto.series("t", [:], 3),
+            Proto.series("gone", Self.press, Double(bitPattern: 0x7FF0_0000_0000_0002)),
+            Proto.series("wait", ["quantile": "0.5"], .nan), Proto.series("wait_bucket", [:], 1),
+            Proto.series("scrape_duration_seconds", [:], 1), Proto.series("starling_reading", ["type": "t"], 1),
+            Proto.message(3, Proto.text(2, "metadata")),
+        ]
+        try await makeAPI(node).withClient { client in
+            let response = try await client.remoteWrite(Proto.snappy(Array(body.joined())))
+            #expect(response.status == .noContent && written(response) == "8")
+            #expect(try await client.remoteWrite(Proto.snappy([])).status == .noContent)
+        }
+        #expect(readings == ["press:9100 cpu[cpu=0,sda,idle] 1.0", "oven t 2.0", "prometheus t 3.0"])
+    }
+
+    @Test func theSecondVersionIsReadAndCounted() async throws {
+        let symbols = ["", "__name__", "level", "instance", "tank"].flatMap { Proto.text(4, $0) }
+        let series = Proto.message(5, Proto.message(1, [1, 2, 3, 4]), Proto.sample(7), Proto.sample(8, age: -600))
+        let type = ";proto=io.prometheus.write.v2.Request"
+        try await makeAPI(node).withClient { client in
+            let response = try await client.remoteWrite(Proto.snappy(series + symbols), type: type)
+            #expect(response.status == .badRequest && written(response) == "1")
+            #expect(response.text.contains("ahead") && response.text.contains("accepted=1 dropped=1"))
+            let unknownSymbols = try await client.remoteWrite(Proto.snappy(series), type: type)
+            #expect(unknownSymbols.status == .badRequest && written(unknownSymbols) == "0")
+        }
+        #expect(readings == ["tank level 7.0"])
+    }
+
+    @Test func otherBodiesAreRefusedWhole() async throws {
+        let good = Proto.series("t", [:], 1)
+        try await makeAPI(node).withClient { client in
+            #expect(try await client.remoteWrite(Proto.snappy(good), type: ";proto=v3").status == .unsupportedMediaType)
+            #expect(try await client.remoteWrite(Proto.snappy(good), coding: "zstd").status == .unsupportedMediaType)
+            for packed in [good, Proto.snappy(good + good.dropLast()), [0xFF, 0xFF, 0xFF, 0xFF, 0x0F]] {
+                #expect(try await client.remoteWrite(packed).status == .badRequest)
+            }
+            #expect(try await client.export("{}".utf8, as: "text/plain").status == .unsupportedMediaType)
+            #expect(try await client.export("[".utf8).object["code"] as? Int == 3)
+            let damaged = try await client.export([0x0A, 9], as: "application/x-protobuf")
+            #expect(damaged.status == .badRequest && damaged.body.readableBytesView.starts(with: [0x08, 3, 0x12]))
+        }
+        #expect(readings.isEmpty)
+    }
+
+    @Test func aTargetThatIsDownNowIsReportedOffline() async throws {
+        let body = [
+            Proto.series("up", ["instance": "down"], 0), Proto.series("up", ["instance": "past"], 0, age: 600),
+            Proto.series("up", ["instance": "back"], 0, age: 2), Proto.series("t", ["instance": "back"], 1),
+        ]
+        try await makeAPI(node).withClient { client in
+            #expect(try await client.remoteWrite(Proto.snappy(Array(body.joined()))).status == .noContent)
+        }
+        var reports = node.offline.stream.makeAsyncIterator()
+        #expect(await reports.next()?.map(\.device.text) == ["down"] && readings == ["back t 1.0"])
+    }
+
+    @Test(arguments: [
+        AcceptError.overloaded(retryAfterSeconds: 2), .logFull(retryAfterSeconds: 2), .draining, .logFailed(""),
+    ])
+    func everyRefusalThatARetryCanMendIsA503(error: AcceptError) async throws {
+        node.change { $0.acceptError = error }
+        try await makeAPI(node).withClient { client in
+            for response in [
+                try await client.remoteWrite(Proto.snappy(Proto.series("t", [:], 1))),
+                try await client.export(otlpSum(1, age: 1, startAge: 9).utf8),
+            ] { #expect(response.status == .serviceUnavailable && response.headers[.retryAfter] != nil) }
+        }
+    }
+
+    @Test func aRateLimitIsA503Too() async throws {
+        try await makeAPI(node) { $0.deviceRate = 0.001 }.withClient { client in
+            var statuses: Set<Int> = []
+            for age in 1...30 {
+                statuses.insert(try await client.export(otlpSum(1, age: age, startAge: 99).utf8).status.code)
+            }
+            #expect(statuses == [200, 503])
+        }
+    }
+
+    @Test func aRisingSumGivesItsTotalAndItsRate() async throws {
+        // An old sum, a rise, the same request again, a restart of the sender, and a delta.
+        let bodies = [
+            otlpSum(1_000, age: 60, startAge: 9_000), otlpSum(1_020, age: 50, startAge: 9_000),
+            otlpSum(1_020, age: 50, startAge: 9_000), otlpSum(5, age: 30, startAge: 40),
+            otlpSum(30, age: 10, startAge: 20, temporality: 1),
+        ]
+        try await makeAPI(node).withClient { client in
+            for body in bodies { #expect(try await client.export(body.utf8).text == "{}") }
+        }
+        let rise = ["pi parts_total 1020.0", "pi parts 2.0"]
+        #expect(
+            readings == ["pi parts_total 1000.0"] + rise + rise + [
+                "pi parts_total 5.0", "pi parts 0.5", "pi parts 3.0",
+            ])
+    }
+
+    @Test func badPointsAreAPartialSuccess() async throws {
+        let points = """
+            {"asDouble":1.5,"attributes":[{"key":"device.id","value":{"intValue":7}},{"key":"on","value":{"boolValue":true}}]},
+            {"asInt":2,"timeUnixNano":1795359844000000000},{"flags":1},{"asDouble":"NaN"},{"asDouble":1,"timeUnixNano":"5000"}
+            """
+        try await makeAPI(node).withClient { client in
+            let response = try await client.export(otlpJSON(#""gauge":{"dataPoints":[\#(points)]}"#).utf8)
+            #expect(response.status == .ok && response.text.contains(#""rejectedDataPoints":"2""#))
+        }
+        #expect(readings == ["7 parts[on=true] 1.5", "pi parts 2.0"])
+    }
+}
