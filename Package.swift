@@ -95,7 +95,7 @@ let drivers: [Target] = [
     formats,
     library("Transport", ["Core", "Platform", logging, nioCore, nioPosix, lifecycle]),
     library("Gate", ["Core", "Platform", "Formats", logging, metrics, lifecycle]),
-    library("Node", ["Core", "Formats", "Transport", "CCurl", httpClient, nioHTTP1, metrics]),
+    library("Node", ["Core", "Formats", "Transport", "CCurl", httpClient, nioHTTP1, nioSSL, metrics]),
     library("Store", ["Core", "Platform", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
     library(

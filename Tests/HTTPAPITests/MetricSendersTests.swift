@@ -1,4 +1,5 @@
 import Core
+import Formats
 import Foundation
 import HTTPAPI
 import HTTPTypes
@@ -77,6 +78,23 @@ extension TestClient {
             #expect(try await client.remoteWrite(Proto.snappy([])).status == .noContent)
         }
         #expect(readings == ["press:9100 cpu[cpu=0,sda,idle] 1.0", "oven t 2.0", "prometheus t 3.0"])
+    }
+
+    @Test(arguments: [false, true])
+    func twoJobsInOneSeriesAreReportedOrParted(isNamed: Bool) async throws {
+        let body = ["icmp", "http"].flatMap { Proto.series("m", ["instance": "h", "job": $0], 1) }
+        try await makeAPI(node) { $0.tagRules = TagRules(namedTags: isNamed ? ["job"] : []) }.withClient { client in
+            #expect(try await client.remoteWrite(Proto.snappy(body)).status == .noContent)
+        }
+        #expect(readings == (isNamed ? ["h m[job=icmp] 1.0", "h m[job=http] 1.0"] : ["h m 1.0", "h m 1.0"]))
+        #expect(node.now.rejections.contains { $0.reason.contains("add job to --named-tags") } == !isNamed)
+    }
+
+    @Test func aBodyOfCountlessSmallValuesIsTooLarge() async throws {
+        try await makeAPI(node).withClient { client in
+            let body = #"{"x":["# + String(repeating: "0,", count: 1_500_000) + "0]}"
+            #expect(try await client.export(body.utf8).status.code == 413)
+        }
     }
 
     @Test func theSecondVersionIsReadAndCounted() async throws {

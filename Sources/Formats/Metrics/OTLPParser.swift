@@ -9,8 +9,10 @@ package struct OTLPParser: Sendable {
     private let encoding: Encoding
     private let rules: TagRules
     private let rates: SumRates
+    private let merges: MergeWatch?
 
-    package init(_ encoding: Encoding, rules: TagRules = TagRules(), rates: SumRates) {
+    package init(_ encoding: Encoding, rules: TagRules = TagRules(), rates: SumRates, merges: MergeWatch? = nil) {
+        self.merges = merges
         self.encoding = encoding
         self.rules = rules
         self.rates = rates
@@ -24,12 +26,14 @@ package struct OTLPParser: Sendable {
         guard body.count <= LineLimits.bodyBytesMax else { throw .tooLarge }
         let result = withoutActuallyEscaping(stamp) { stamp in
             let readings = ReadingCollector(byteCount: body.count, receivedAt: receivedAt, gate: gate, stamp: stamp)
-            var request = ExportRequest(rates: rates, samples: SampleCollector(readings, rules: rules))
+            var request = ExportRequest(rates: rates, samples: SampleCollector(readings, rules: rules, merges: merges))
             return Result { () throws(MetricsFault) in
                 if encoding == .protobuf {
                     try request.read(ProtobufMessage(bytes: body))
                 } else {
-                    guard let tree = JSONTree(parsing: Array(body)[...]), case .object = tree else { throw .damaged }
+                    let tree = try JSONTree.parsed(body).mapError { $0 == .notJSON ? MetricsFault.damaged : .tooLarge }
+                        .get()
+                    guard case .object = tree else { throw .damaged }
                     try request.read(JSONMessage(tree: tree))
                 }
                 return request.samples.finish()
@@ -63,6 +67,7 @@ private struct ExportRequest {
                 attributes = try Self.attributes((1, "attributes"), of: resource)
             }
             let device = Self.deviceAttributes.lazy.compactMap { attributes[$0] }.first ?? "otlp"
+            samples.sender = attributes.filter { $0.key == "service.name" }
             try group.forEach((2, "scopeMetrics")) { scope throws(MetricsFault) in
                 try scope.forEach((2, "metrics")) { metric throws(MetricsFault) in try read(metric: metric, of: device)
                 }

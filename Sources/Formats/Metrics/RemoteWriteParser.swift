@@ -9,8 +9,10 @@ package struct RemoteWriteParser: Sendable {
 
     private let version: Version
     private let rules: TagRules
+    private let merges: MergeWatch?
 
-    package init(_ version: Version, rules: TagRules = TagRules()) {
+    package init(_ version: Version, rules: TagRules = TagRules(), merges: MergeWatch? = nil) {
+        self.merges = merges
         self.version = version
         self.rules = rules
     }
@@ -24,7 +26,8 @@ package struct RemoteWriteParser: Sendable {
         defer { body.deallocate() }
         let result = withoutActuallyEscaping(stamp) { stamp in
             let readings = ReadingCollector(byteCount: body.count, receivedAt: receivedAt, gate: gate, stamp: stamp)
-            var request = WriteRequest(version: version, samples: SampleCollector(readings, rules: rules))
+            var request = WriteRequest(
+                version: version, samples: SampleCollector(readings, rules: rules, merges: merges))
             return Result { () throws(MetricsFault) in
                 try request.read(UnsafeRawBufferPointer(body))
                 return request.finish()
@@ -90,6 +93,7 @@ private struct WriteRequest {
         let name = labels["__name__"] ?? ""
         let device = Self.deviceLabels.lazy.compactMap { labels[$0] }.first ?? "prometheus"
         let isSkipped = name.hasPrefix("scrape_") || name.hasSuffix("_bucket") || Self.ownNames.contains(name)
+        samples.sender = labels.filter { $0.key == "job" }
         var target: SampleCollector.Target?
         var fields = ProtobufReader(series)
         while let field = try fields.next() {

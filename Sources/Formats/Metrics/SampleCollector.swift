@@ -9,13 +9,18 @@ struct SampleCollector {
     }
 
     private(set) var readings: ReadingCollector
+    /// The labels that name the program which sent the next samples. They become part of a name only if they are among
+    /// the named tags. Otherwise two programs can fill one series, and the operator is warned.
+    var sender: [String: String] = [:]
     private let namedTags: [String]
+    private let merges: MergeWatch?
     private var textBytes = 0
 
     /// Labels can refer to shared text, so their total has a limit of its own.
     private static let textBytesMax = 4 * LineLimits.bodyBytesMax
 
-    init(_ readings: consuming ReadingCollector, rules: TagRules) {
+    init(_ readings: consuming ReadingCollector, rules: TagRules, merges: MergeWatch?) {
+        self.merges = merges
         self.readings = readings
         namedTags = rules.namedTags
     }
@@ -27,6 +32,8 @@ struct SampleCollector {
     }
 
     mutating func target(device: String, family: String, tags: [SeriesTag]) throws(MetricsFault) -> Target {
+        let tags = tags + sender.filter { namedTags.contains($0.key) }.map { SeriesTag(name: $0.key, value: $0.value) }
+        try charge(bytes: sender.values.reduce(0) { $0 + $1.utf8.count })
         try charge(bytes: tags.reduce(device.utf8.count + family.utf8.count) { $0 + $1.value.utf8.count + 1 })
         guard max(readings.series.count, readings.metrics.names.count) <= LineLimits.namesMax else { throw .tooLarge }
         let deviceIndex: Int
@@ -37,12 +44,20 @@ struct SampleCollector {
         let name = readings.devices.names[deviceIndex]
         guard let metric = SeriesName.metric(family: family, instance: .init(tags: tags, namedTags: namedTags)),
             case .success(let metricIndex) = readings.metrics.index(of: metric.text)
-        else { return .bad(field: "name", reason: "is empty, or it or a label has a control character", name) }
+        else {
+            let shown = ShownText.harmless(family.cut(toBytes: Metric.utf8CountMax))
+            return .bad(field: "name", reason: "'\(shown)' is empty, or it or a label has a control character", name)
+        }
         if let reason = readings.gate.refusal(of: name, readings: 1) {
             return .bad(field: "device", reason: reason, name)
         }
         guard let number = readings.seriesNumber(device: deviceIndex, metric: metricIndex) else {
             return .bad(field: "series", reason: readings.gate.noRoom, name)
+        }
+        if let (label, value) = sender.first,
+            let warning = merges?.note(FNV1a.hash(value), of: readings.series[number], differingIn: label)
+        {
+            readings.warn(warning)
         }
         return .series(number, name)
     }

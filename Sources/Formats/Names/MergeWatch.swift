@@ -12,8 +12,9 @@ package final class MergeWatch: Sendable {
     package init() {}
 
     /// Records the source of a series' readings.
+    /// - Parameter label: The one label that makes up the source, if the protocol has such.
     /// - Returns: A warning if the series had another source before. It rejects no readings.
-    func note(_ source: UInt64, of series: Series) -> Rejection? {
+    func note(_ source: UInt64, of series: Series, differingIn label: String? = nil) -> Rejection? {
         let key = series.hashValue
         let before = sources.withLock { sources in
             if sources.count >= Self.seriesMax { sources.removeAll(keepingCapacity: true) }
@@ -22,7 +23,8 @@ package final class MergeWatch: Sendable {
         guard let before, before != source else { return nil }
         return Rejection(
             device: series.device, readings: 0, field: "series",
-            reason: """
+            reason: label.map { "\(series.metric) mixes samples with different \($0): add \($0) to --named-tags" }
+                ?? """
                 \(series.metric) mixes lines with different tags or measurements: to part them, add the tag to \
                 --named-tags, remove it from --ignored-tags, or rename the measurement
                 """)

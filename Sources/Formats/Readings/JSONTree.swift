@@ -17,14 +17,23 @@ package enum JSONTree: Hashable, Sendable {
 
     private static let pool = ParserPool()
 
-    /// - Returns: nil unless the bytes are one JSON text, nested at most 32 levels deep.
+    /// A value takes some 70 bytes here but as few as two in the text, so their number has a limit of its own.
+    static let valuesMax = 1_500_000
+
+    enum Refusal: Error { case notJSON, tooManyValues }
+
+    /// - Returns: nil unless the bytes are one JSON text of at most `valuesMax` values, nested at most 32 levels deep.
     package init?(parsing bytes: ArraySlice<UInt8>) {
+        guard let tree = try? bytes.withUnsafeBytes(Self.parsed).get() else { return nil }
+        self = tree
+    }
+
+    static func parsed(_ bytes: UnsafeRawBufferPointer) -> Result<JSONTree, Refusal> {
         var builder = JSONTreeBuilder()
-        let parser = Self.pool.take()
-        defer { Self.pool.giveBack(parser) }
-        let isJSON = bytes.withUnsafeBytes { parser.parse(ReadingParser.withoutByteOrderMark($0), into: &builder) }
-        guard isJSON else { return nil }
-        self = builder.root
+        let parser = pool.take()
+        defer { pool.giveBack(parser) }
+        guard parser.parse(ReadingParser.withoutByteOrderMark(bytes), into: &builder) else { return .failure(.notJSON) }
+        return builder.count > valuesMax ? .failure(.tooManyValues) : .success(builder.root)
     }
 
     /// The last member of that name, or the element at that index.
@@ -47,9 +56,12 @@ package enum JSONTree: Hashable, Sendable {
 /// Assembles the values that the parser visits.
 struct JSONTreeBuilder {
     private(set) var root = JSONTree.null
+    private(set) var count = 0
     private var open: [(key: String, isObject: Bool, members: [JSONTree.Member])] = []
 
     mutating func add(_ value: starling_json_value, as key: starling_json_value) {
+        if value.kind != .absent { count += 1 }
+        guard count <= JSONTree.valuesMax else { return }
         let key = Self.text(key)
         switch value.kind {
         case .array, .object: open.append((key, value.kind == .object, []))

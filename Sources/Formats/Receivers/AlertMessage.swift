@@ -48,7 +48,7 @@ package struct AlertMessage: Sendable {
 
     var title: String {
         if kind == Self.testKind { return "Test of Starling's alerts" }
-        let subject = kind == "fleet" ? "many devices" : isOnMetric ? "\(device), \(metric)" : device
+        let subject = kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device
         return (end != nil ? "Ended" : priority == .high ? "Urgent alarm" : "Alarm") + ": " + subject
     }
 
@@ -62,7 +62,7 @@ package struct AlertMessage: Sendable {
                 ? "\(metric) of \(place) is \(value): \(cause)." : "\(place) behaves unusually: \(reason)."
         }
         let length = SpanText(microseconds: end.microseconds(since: start))
-        if kind == "fleet" { return "The incident is over after \(length). \(reason)." + places }
+        if kind == "fleet" { return "The incident is over after \(length). It began when \(reason)." + places }
         if reason.hasSuffix(Self.deletedMark) { return "The readings of \(place) were deleted, which ends its alarm." }
         if isSilence { return "\(place) reports again after \(length)." }
         guard isOnMetric else { return "\(place) is back to normal after \(length)." }
@@ -75,6 +75,8 @@ package struct AlertMessage: Sendable {
         return "Alarm \(digest.prefix(8)), \(priority.name) priority, \(span)."
     }
 
+    /// An incident's reason without its list of devices: `9 devices fell silent together`.
+    private var incident: String { String((self["reason"] ?? "").prefix { $0 != ":" }) }
     private var isSilence: Bool { kind == "silence" || (kind == "fleet" && self["model"] == "none") }
     private var isOnMetric: Bool { kind == "anomaly" && self["model"]?.hasPrefix("device-watch@") != true }
     private var metric: String { self["type_name"] ?? self["type"] ?? "" }

@@ -70,7 +70,7 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
             labels[item.name] = value
         }
         url.query = nil
-        if !url.percentEncodedPath.hasSuffix("/api/v2/alerts") { Self.append("/api/v2/alerts", to: &url) }
+        Self.append("/api/v2/alerts", to: &url)
         form = .alertmanager(labels: labels)
         try aim(at: url)
     }
@@ -136,6 +136,7 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
 
     private static func append(_ path: String, to url: inout URLComponents) {
         let base = url.percentEncodedPath
+        guard !base.hasSuffix(path) else { return }
         url.percentEncodedPath = (base.hasSuffix("/") ? String(base.dropLast()) : base) + path
     }
 

@@ -65,7 +65,9 @@ extension AlertMessage {
 
     /// A later message with the same `sequence_id` replaces the earlier one on the phone.
     fileprivate func ntfy(topic: String) -> JSONTree {
-        [
+        // ntfy decodes the encoded words of RFC 2047 in a title.
+        let title = title.split(separator: "=?", omittingEmptySubsequences: false).joined(separator: "= ?")
+        return [
             "topic": .text(topic), "sequence_id": .text(digest), "title": .text(title.cut(toBytes: 250)),
             "message": .text(sentence.cut(toBytes: 3_000) + "\n" + details),
             "priority": .number(end != nil ? 2 : 3 + Double(priority.rawValue)),

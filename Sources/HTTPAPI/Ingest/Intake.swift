@@ -35,8 +35,8 @@ final class Intake: Sendable {
         switch request.dialect {
         case .starling: return try PostData(request, parser: parser)
         case .influx: return try PostLines(try request.query(), rules: tagRules, merges: merges)
-        case .prometheus: return try PostRemoteWrite(request.headers, rules: tagRules)
-        case .otlp: return try PostOTLP(request.headers, rules: tagRules, rates: rates)
+        case .prometheus: return try PostRemoteWrite(request.headers, rules: tagRules, merges: merges)
+        case .otlp: return try PostOTLP(request.headers, rules: tagRules, rates: rates, merges: merges)
         }
     }
 

@@ -9,8 +9,8 @@ extension Problem {
     static let tooManyInBody = Problem(
         kind: .tooLarge,
         detail: """
-            a body may have at most \(LineLimits.readingsMax) readings of \(LineLimits.namesMax) series: send it in \
-            smaller parts
+            a body may have at most \(LineLimits.readingsMax) readings of \(LineLimits.namesMax) series, and fewer in \
+            JSON: send it in smaller parts
             """)
 
     /// The status and headers for the clients of other systems. They drop their batch after most 4xx statuses, and

@@ -12,12 +12,12 @@ struct PostOTLP: WriteFormat {
     var dialect: Dialect { .otlp(encoding) }
     var isHistory: Bool { true }
 
-    init(_ headers: RequestHeaders, rules: TagRules, rates: SumRates) throws(Problem) {
+    init(_ headers: RequestHeaders, rules: TagRules, rates: SumRates, merges: MergeWatch) throws(Problem) {
         guard let encoding = OTLPParser.Encoding(headers) else {
             throw Problem(kind: .mediaType, detail: "send OTLP as application/x-protobuf or application/json")
         }
         self.encoding = encoding
-        parser = OTLPParser(encoding, rules: rules, rates: rates)
+        parser = OTLPParser(encoding, rules: rules, rates: rates, merges: merges)
     }
 
     func parse(

@@ -15,7 +15,7 @@ struct PostRemoteWrite: WriteFormat {
         "prometheus.WriteRequest": .first, "io.prometheus.write.v2.Request": .second,
     ]
 
-    init(_ headers: RequestHeaders, rules: TagRules) throws(Problem) {
+    init(_ headers: RequestHeaders, rules: TagRules, merges: MergeWatch) throws(Problem) {
         let type = headers.contentType ?? MediaType.protobuf
         let proto = type.split(separator: ";").map(\.trimmingSpaces).first { $0.lowercased().hasPrefix("proto=") }
         let name = proto.map { String($0.dropFirst("proto=".count).filter { $0 != "\"" }) }
@@ -25,7 +25,7 @@ struct PostRemoteWrite: WriteFormat {
                 kind: .mediaType,
                 detail: "send application/x-protobuf, for 2.0 with ;proto=io.prometheus.write.v2.Request")
         }
-        parser = RemoteWriteParser(version, rules: rules)
+        parser = RemoteWriteParser(version, rules: rules, merges: merges)
     }
 
     /// The parser unpacks the body, because a Snappy block cannot be read in parts.
@@ -84,7 +84,7 @@ extension UnreadableBody {
         let problem: Problem =
             switch fault {
             case .damaged: .badRequest("the body is not \(expected): check the sender's protocol and Content-Type")
-            case .notSnappy: .badRequest("the body is not a Snappy block: compress it without Snappy's framing")
+            case .notSnappy: .badRequest("the body is not a Snappy block: compress it in Snappy's block format")
             case .tooLarge: .tooManyInBody
             }
         self.init(problem: problem, rejections: [Rejection(body: problem)])

@@ -77,6 +77,10 @@ struct AlertsTestCommand: AsyncParsableCommand {
     private var isAddress: Bool { receiver.contains(":") }
 
     private func settings() throws -> NodeSettings {
+        if Mailbox(receiver) != nil { throw UsageError.told("write it as mailto:\(receiver)", command: "alerts test") }
+        do { if isAddress { _ = try ReceiverAddress(receiver) } } catch {
+            throw UsageError.told("the address is not valid; expected \(error.expected)", command: "alerts test")
+        }
         let table = Setting.table
         var flags: [Setting: String] = isAddress ? [table.webhook: receiver, table.webhookRules: "none"] : [:]
         flags[table.smtp] = smtp

@@ -141,7 +141,7 @@ package struct SettingTable: Sendable {
             """)
     package let publicURL = Setting(
         "public-url", \.publicURL, .publicURL,
-        help: "Address at which people open the dashboard. With it, alerts link to their alarm.")
+        help: "Address at which people open the dashboard. With it, alerts link to the page that shows their alarm.")
     package let clusterKey = Setting(
         "cluster-key", \.clusterKeys, .list(SettingValues.clusterKeys), isSecret: true,
         help: """

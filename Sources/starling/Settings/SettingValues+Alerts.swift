@@ -21,15 +21,17 @@ extension SettingValues {
     package static func rules(_ text: String) throws(ValueError) -> [AlertRule] {
         guard text != "none" else { return [] }
         let entries = items(of: text)
-        let rules = entries.compactMap(AlertRule.init)
-        guard rules.count == entries.count, rules.count <= rulesMax else {
-            throw ValueError(
-                expected: """
-                    up to \(rulesMax) comma-separated rules such as 'night: only high', 'phone: only place Barn', \
-                    'mail: only type temp*|pressure' or 'phone: 18:00-07:00: nothing'
-                    """)
+        guard entries.count <= rulesMax else { throw ValueError(expected: "at most \(rulesMax) rules") }
+        return try entries.map { entry throws(ValueError) in
+            guard let rule = AlertRule(entry) else {
+                throw ValueError(
+                    expected: """
+                        a rule in place of '\(entry)', such as 'night: only high', 'only low|medium', \
+                        'phone: only place Barn|Yard', 'only type temp*' or 'phone: 18:00-07:00: nothing'
+                        """)
+            }
+            return rule
         }
-        return rules
     }
 
     package static func mailServer(_ text: String) throws(ValueError) -> Secret? {

@@ -5,7 +5,7 @@ import Testing
 
 @Suite struct ReceiverTests {
     private static let now = Instant(rfc3339: "2026-11-22T15:30:00Z") ?? .epoch
-    private static let end: [String: Any] = ["event": "end", "end": "2026-11-22T15:16:05.000Z"]
+    private static var end: [String: Any] { ["event": "end", "end": "2026-11-22T15:16:05.000Z"] }
 
     private static func messages(_ changes: [String: Any] = [:]) throws -> [AlertMessage] {
         let body: [String: Any] = [
@@ -31,6 +31,7 @@ import Testing
         ("discord+https://h/1/X?thread_id=2", "discord", "https://h/1/X?thread_id=2&wait=true"),
         ("telegram:1:A-b@-100", "telegram", "https://api.telegram.org/bot1:A-b/sendMessage"),
         ("pagerduty:R0?url=https://eu.example", "pagerduty", "https://eu.example/v2/enqueue"),
+        ("pagerduty:R0?url=https://eu.example/v2/enqueue", "pagerduty", "https://eu.example/v2/enqueue"),
         ("mailto:anna+farm@example.org", "mail", ""),
     ])
     func thePrefixChoosesTheRequest(text: String, name: String, url: String) throws {

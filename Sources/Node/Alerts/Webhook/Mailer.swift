@@ -123,6 +123,7 @@ final class Mailer: Sendable {
         let advice =
             switch result {
             case CURLE_LOGIN_DENIED: "; check the user and the password in --smtp"
+            case CURLE_SSL_CONNECT_ERROR: "; a port that starts without TLS needs smtp://"
             case CURLE_USE_SSL_FAILED: "; use smtps://, or add ?tls=off to --smtp for a relay without TLS"
             case CURLE_PEER_FAILED_VERIFICATION: "; for a private authority, add ?sslrootcert=PATH to --smtp"
             default: ""

@@ -5,6 +5,7 @@ import Foundation
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import NIOSSL
 package import Telemetry
 
 /// Sends alerts in the form of each receiver, with one attempt per call. The caller handles retries.
@@ -161,6 +162,8 @@ package final class WebhookPoster: AlertPoster {
         case let error as HTTPClientError where error == .deadlineExceeded: "no answer in time"
         case let error as HTTPClientError where error == .connectTimeout: "no connection in time"
         case let error as HTTPClientError: error.shortDescription
+        case is NIOSSLError, is NIOSSLExtraError:
+            "TLS failed; check that the port speaks https, and that this machine trusts a certificate for that name"
         case is ChannelError: "cannot connect"
         case let error as IOError: String(cString: strerror(error.errnoCode))
         case let error as NIOConnectionError:
