@@ -43,7 +43,7 @@ import Testing
         switch (route, method) {
         case (.device, .patch), (.metricNames, _), (.names, .post): .operate
         case (.ping, _), (.influxHealth, _): nil
-        case (.writeV1, _), (.writeV2, _), (.writeV3, _), (.query, _): .ingest
+        case (.writeV1, _), (.writeV2, _), (.writeV3, _), (.query, _), (.remoteWrite, _), (.otlpMetrics, _): .ingest
         case (.health, _), (.livez, _), (.readyz, _), (.session, .post), (.session, .delete): nil
         case (.unacknowledgeAlarm, _), (.refuse, .post): .operate
         case (.data, _): .ingest
@@ -61,8 +61,12 @@ import Testing
             #expect(response.status == .unauthorized, "\(door.method) \(door.path)")
             #expect(response.headers[.wwwAuthenticate] == "Bearer realm=\"starling\"")
             if door.method == .head { continue }
-            let isInflux = door.scope == .ingest && door.path != "/data"
-            if isInflux { try expectInfluxError(response, 401) } else { try expectProblem(response, .unauthorized) }
+            switch door.path {
+            case "/api/v1/write": #expect(response.text.hasPrefix("this node requires an API key"))
+            case "/v1/metrics": #expect(try response.object["code"] as? Int == 16)
+            case _ where door.scope == .ingest && door.path != "/data": try expectInfluxError(response, 401)
+            default: try expectProblem(response, .unauthorized)
+            }
         }
         for path in ["/nothing", "/devices/", "/latest/x"] {
             #expect(try await Self.ask(.get, path).status == .unauthorized, "what there is, is told to nobody")

@@ -49,7 +49,7 @@ extension TestClient {
             Array(try Data(contentsOf: URL(filePath: (Self.samples ?? "") + name)))
         }
         node.change { $0.clock = 1_797_629_400_000_000 }
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             for name in ["agent", "stale-marker"] {
                 #expect(try await client.remoteWrite(file("prometheus-2.42-\(name).snappy")).status == .noContent)
             }
@@ -72,7 +72,7 @@ extension TestClient {
             Proto.series("scrape_duration_seconds", [:], 1), Proto.series("starling_reading", ["type": "t"], 1),
             Proto.message(3, Proto.text(2, "metadata")),
         ]
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             let response = try await client.remoteWrite(Proto.snappy(Array(body.joined())))
             #expect(response.status == .noContent && written(response) == "8")
             #expect(try await client.remoteWrite(Proto.snappy([])).status == .noContent)
@@ -83,7 +83,8 @@ extension TestClient {
     @Test(arguments: [false, true])
     func twoJobsInOneSeriesAreReportedOrParted(isNamed: Bool) async throws {
         let body = ["icmp", "http"].flatMap { Proto.series("m", ["instance": "h", "job": $0], 1) }
-        try await makeAPI(node) { $0.tagRules = TagRules(namedTags: isNamed ? ["job"] : []) }.withClient { client in
+        try await makeAPI(node) { $0.tagRules = TagRules(namedTags: isNamed ? ["job"] : []) }.withClient {
+            client async throws in
             #expect(try await client.remoteWrite(Proto.snappy(body)).status == .noContent)
         }
         #expect(readings == (isNamed ? ["h m[job=icmp] 1.0", "h m[job=http] 1.0"] : ["h m 1.0", "h m 1.0"]))
@@ -91,7 +92,7 @@ extension TestClient {
     }
 
     @Test func aBodyOfCountlessSmallValuesIsTooLarge() async throws {
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             let body = #"{"x":["# + String(repeating: "0,", count: 1_500_000) + "0]}"
             #expect(try await client.export(body.utf8).status.code == 413)
         }
@@ -101,7 +102,7 @@ extension TestClient {
         let symbols = ["", "__name__", "level", "instance", "tank"].flatMap { Proto.text(4, $0) }
         let series = Proto.message(5, Proto.message(1, [1, 2, 3, 4]), Proto.sample(7), Proto.sample(8, age: -600))
         let type = ";proto=io.prometheus.write.v2.Request"
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             let response = try await client.remoteWrite(Proto.snappy(series + symbols), type: type)
             #expect(response.status == .badRequest && written(response) == "1")
             #expect(response.text.contains("ahead") && response.text.contains("accepted=1 dropped=1"))
@@ -113,7 +114,7 @@ extension TestClient {
 
     @Test func otherBodiesAreRefusedWhole() async throws {
         let good = Proto.series("t", [:], 1)
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             #expect(try await client.remoteWrite(Proto.snappy(good), type: ";proto=v3").status == .unsupportedMediaType)
             #expect(try await client.remoteWrite(Proto.snappy(good), coding: "zstd").status == .unsupportedMediaType)
             for packed in [good, Proto.snappy(good + good.dropLast()), [0xFF, 0xFF, 0xFF, 0xFF, 0x0F]] {
@@ -132,7 +133,7 @@ extension TestClient {
             Proto.series("up", ["instance": "down"], 0), Proto.series("up", ["instance": "past"], 0, age: 600),
             Proto.series("up", ["instance": "back"], 0, age: 2), Proto.series("t", ["instance": "back"], 1),
         ]
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             #expect(try await client.remoteWrite(Proto.snappy(Array(body.joined()))).status == .noContent)
         }
         var reports = node.offline.stream.makeAsyncIterator()
@@ -144,7 +145,7 @@ extension TestClient {
     ])
     func everyRefusalThatARetryCanMendIsA503(error: AcceptError) async throws {
         node.change { $0.acceptError = error }
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             for response in [
                 try await client.remoteWrite(Proto.snappy(Proto.series("t", [:], 1))),
                 try await client.export(otlpSum(1, age: 1, startAge: 9).utf8),
@@ -153,7 +154,7 @@ extension TestClient {
     }
 
     @Test func aRateLimitIsA503Too() async throws {
-        try await makeAPI(node) { $0.deviceRate = 0.001 }.withClient { client in
+        try await makeAPI(node) { $0.deviceRate = 0.001 }.withClient { client async throws in
             var statuses: Set<Int> = []
             for age in 1...30 {
                 statuses.insert(try await client.export(otlpSum(1, age: age, startAge: 99).utf8).status.code)
@@ -169,7 +170,7 @@ extension TestClient {
             otlpSum(1_020, age: 50, startAge: 9_000), otlpSum(5, age: 30, startAge: 40),
             otlpSum(30, age: 10, startAge: 20, temporality: 1),
         ]
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             for body in bodies { #expect(try await client.export(body.utf8).text == "{}") }
         }
         let rise = ["pi parts_total 1020.0", "pi parts 2.0"]
@@ -184,7 +185,7 @@ extension TestClient {
             {"asDouble":1.5,"attributes":[{"key":"device.id","value":{"intValue":7}},{"key":"on","value":{"boolValue":true}}]},
             {"asInt":2,"timeUnixNano":1795359844000000000},{"flags":1},{"asDouble":"NaN"},{"asDouble":1,"timeUnixNano":"5000"}
             """
-        try await makeAPI(node).withClient { client in
+        try await makeAPI(node).withClient { client async throws in
             let response = try await client.export(otlpJSON(#""gauge":{"dataPoints":[\#(points)]}"#).utf8)
             #expect(response.status == .ok && response.text.contains(#""rejectedDataPoints":"2""#))
         }

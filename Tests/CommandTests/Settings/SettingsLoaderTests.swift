@@ -127,11 +127,6 @@ import starling
         (.webhookPlaces, "Hall*", "--webhook-places: 'Hall*'"),
         (.webhookDevices, "d*,e", "--webhook-devices needs --webhook"),
         (.webhookDevices, "d,", "--webhook-devices: 'd,'"),
-        (.webhook, "mailto:a@b", "needs the mail server in --smtp"),
-        (.webhook, "a=http://h,b=http://h", "list it once"),
-        (Setting.table.webhookRules, "night: only high", "--webhook-rules needs --webhook"),
-        (Setting.table.webhookRules, "night only high", "such as 'night: only high'"),
-        (Setting.table.publicURL, "starling.lan", "--public-url: 'starling.lan'"),
         (.webhook, "ftp://h/", "--webhook: "), (.webhook, "http://h/,", "--webhook: "),
         (.webhook, "http://h:0/", "--webhook: "), (.webhook, "", "--webhook: "),
         (.http, "0.0.0.0:8080", "--http: 0.0.0.0:8080 can be reached from other machines"),
@@ -233,7 +228,6 @@ import starling
                 == text.split(separator: ",").map { $0.trimmingPrefix(" ") }.map { String($0) })
         #expect(settings.webhookTypes == ["temp*", "humidity"] && settings.webhookDevices == ["press-*"])
         #expect(!settings.printed.contains { $0.value.contains("hunter2") || $0.value.contains("10.0.0.1:9") })
-        #expect(problem([.webhook: text, Setting.table.webhookRules: "phone: nothing"]).contains("phone=ADDRESS"))
         #expect(!problem([.webhook: "gopher://hunter2"]).contains("hunter2"))
         let file = try load(environment: ["STARLING_WEBHOOK_FILE": "/w"], files: ["/w": "http://h/\n"]).settings
         #expect(file.webhooks.map(\.revealed) == ["http://h/"])

@@ -147,16 +147,16 @@ import Testing
 
     @Test func userAndPasswordAreSentAndNeverPrinted() async throws {
         let receiver = try await AlertReceiver()
-        let url = try #require(WebhookURL("http://me:pa%3Ass@127.0.0.1:\(receiver.port)/hook"))
+        let url = try #require(WebhookURL("http://me:xq%3Ass@127.0.0.1:\(receiver.port)/zebra"))
         let poster = WebhookPoster([url, url], secret: nil, version: "9")
         #expect(poster.targets.count == 1)
         _ = await poster.post(Self.delivery(url.target), at: Self.time)
-        let expected = Data("me:pa:ss".utf8).base64EncodedString()
+        let expected = Data("me:xq:ss".utf8).base64EncodedString()
         #expect(receiver.requests.first?.headers["authorization"] == "Basic " + expected)
         var dumped = ""
         dump(url, to: &dumped)
         for text in ["\(url)", String(reflecting: url), dumped, "\(url.target)"] {
-            #expect(!text.contains("pa") && !text.contains("hook"), "\(text)")
+            #expect(!text.contains("xq") && !text.contains("zebra"), "\(text)")
         }
         await poster.close()
         await receiver.close()
