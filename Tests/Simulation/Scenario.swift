@@ -124,6 +124,7 @@ package struct Scenario: Sendable {
         limits.callReadingsMax = pick(4, 20, 200)
         limits.storingReadingsMax = pick(5, 40, 400)
         limits.commitReadingsMax = pick(6, 30, 300)
+        limits.backlogReadingsMax = limits.callReadingsMax == 20 ? 200 : 0
         limits.callDeadline = Int64(pick(1_000_000, 4_000_000))
         limits.checkpointPollInterval = 4_000_000
         limits.refusalPause = 200_000

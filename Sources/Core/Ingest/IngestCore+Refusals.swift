@@ -3,7 +3,9 @@ import Telemetry
 /// Finds individual readings that the store rejects and quarantines them, so that later readings can be stored.
 extension IngestCore {
     /// Maximum number of readings in the next transaction.
-    var commitMax: Int { search.readingsMax ?? limits.commitReadingsMax }
+    var commitMax: Int {
+        search.readingsMax ?? max(limits.commitReadingsMax, limits.backlogReadingsMax / max(1, ring.owners.count))
+    }
 
     /// Whether the store is reachable but rejects every write.
     package var isStoreTakingNothing: Bool { search.controlsFailed > 0 }

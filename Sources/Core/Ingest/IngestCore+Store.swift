@@ -68,7 +68,7 @@ extension IngestCore {
         }
         // The transaction cannot grow: it reached the limit, or the next entry is not adjacent.
         let isFull = count < window.count && window[count].isComplete
-        guard isFull || isDue || isDraining || readings >= most else { return }
+        guard isFull || isDue || isDraining || readings >= min(most, limits.commitReadingsMax) else { return }
         committing = (0..<count).map { _ in window.removeFirst() }
         let batches = committing.map {
             ScoredBatch(position: $0.position, readings: $0.readings, verdicts: $0.verdicts)

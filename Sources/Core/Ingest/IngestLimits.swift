@@ -16,8 +16,12 @@ package struct IngestLimits: Hashable, Sendable {
     package var callReadingsMax = 4_096
     /// Maximum scored readings kept in memory for the store. The excess is read back from the log.
     package var storingReadingsMax = 120_000
-    /// Maximum readings per transaction. Transactions of 1,000 rows measured an eighth of the throughput.
+    /// A transaction of this many readings waits for no more. Transactions of 1,000 rows measured an eighth of the
+    /// throughput.
     package var commitReadingsMax = 20_000
+    /// How far transactions grow beyond that while the store is behind. The nodes share this number, because they may
+    /// wait for each other. A fleet writes to one page per series, so only large transactions put several rows on a page.
+    package var backlogReadingsMax = 0
     /// Factor by which the transaction size shrinks after a failure and grows after a success.
     package var commitDivisor = 8
     /// How often the store must reject a reading, each time between two accepted controls, before it is quarantined.

@@ -28,7 +28,7 @@ package struct LatestAnswer: Hashable, Sendable {
     package init(devices: [LatestDevice], missing: [String]) {
         self.devices = devices
         self.missing = missing.sorted()
-        revision = devices.reduce(0) { $1.mixed(into: $0) }
+        revision = devices.indices.reduce(0) { SeededGenerator.mixed($0 ^ devices[$1].digest) }
     }
 
     /// Merges the owners' answers. The result does not depend on how devices are distributed among owners.
@@ -58,13 +58,16 @@ package struct LatestDevice: Hashable, Sendable {
     package let device: DeviceID
     package let time: Instant
     package let isSilent: Bool
-    package var metrics: [LatestMetric]
+    package var metrics: [LatestMetric] { didSet { digest = hashed } }
+    /// This device's part in `LatestAnswer.revision`. It is kept because most devices outlast many answers.
+    fileprivate var digest: UInt64 = 0
 
     package init(device: DeviceID, time: Instant, isSilent: Bool, metrics: [LatestMetric]) {
         self.device = device
         self.time = time
         self.isSilent = isSilent
         self.metrics = metrics
+        digest = hashed
     }
 }
 
@@ -101,8 +104,8 @@ extension LatestDevice {
             metrics: newest.values.sorted { $0.metric < $1.metric })
     }
 
-    fileprivate func mixed(into revision: UInt64) -> UInt64 {
-        var word = DeviceHash.hash(device.text, seed: revision)
+    private var hashed: UInt64 {
+        var word = DeviceHash.hash(device)
         word = SeededGenerator.mixed(word ^ (isSilent ? 1 : 0))
         for metric in metrics { word = metric.mixed(into: word) }
         return word

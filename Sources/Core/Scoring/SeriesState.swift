@@ -10,11 +10,11 @@ package struct SeriesState: Hashable, Sendable {
     /// The latest receive time, by the clock of the receiving node.
     package private(set) var lastHeard = Instant.epoch
     package private(set) var rhythm = Rhythm()
-    package private(set) var detector = DetectorState()
+    @Indirect package private(set) var detector = DetectorState()
     private(set) var limits = LimitWatch()
     @BoxedOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
-    package internal(set) var panel: DevicePanel?
+    @IndirectOptional package internal(set) var panel: DevicePanel?
     /// Whether the state changed since it was last written to the store.
     package internal(set) var isChanged = false
     /// Whether a reading arrived since the last write to the store. Loading or transferring the state does not count.
@@ -216,6 +216,13 @@ package struct SeriesState: Hashable, Sendable {
         isSilenceNoticed || now.microseconds(since: lastHeard) > silentAfter
     }
 
+    /// - Returns: nil, without scoring, if some owner may have found the device silent before this reading.
+    mutating func judgeIfSurelyHeard(
+        _ reading: Arrival, of series: Series, _ models: inout ModelRegistry, now: Moment
+    ) -> Judged? {
+        isSilenceNoticed || mayBeSilent(at: reading.receivedAt) ? nil : judge(reading, of: series, &models, now: now)
+    }
+
     /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, or run an
     /// older release that waited only ten seconds.
     func mayBeSilent(at now: Instant) -> Bool { now.microseconds(since: lastHeard) > Self.noticedMin }
@@ -224,6 +231,12 @@ package struct SeriesState: Hashable, Sendable {
 
     /// The silence timeout in microseconds.
     package var silentAfter: Int64 { rhythm.silentAfter }
+
+    /// The row for the store. The state then counts as written.
+    mutating func takeRow(of series: Series) -> LatestRow {
+        defer { (isChanged, isHeard) = (false, false) }
+        return row(of: series)
+    }
 
     /// - Precondition: has a reading.
     func row(of series: Series) -> LatestRow {

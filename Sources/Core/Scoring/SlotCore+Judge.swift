@@ -1,52 +1,74 @@
-import Detection
-import Telemetry
+package import Detection
+package import Telemetry
 
 /// Scores readings in an open slot and caches the verdicts for retries.
 extension SlotCore {
-    func judge(
-        _ call: ScoreCall, _ part: ScoreCall.Part, _ open: inout Open, _ now: Moment, _ models: inout ModelRegistry
-    ) -> (verdicts: [Verdict], ended: [SilenceEnd]) {
+    /// The short way of the event `score` for an open slot, which saves a fleet an allocation or two per reading.
+    /// - Returns: The silences that ended; nil if the slot is not open, and then nothing was done.
+    package mutating func scoreIfOpen(
+        _ call: ScoreCall, _ part: ScoreCall.Part, now: Moment, models: inout ModelRegistry, reply: (Verdict) -> Void
+    ) -> [SilenceEnd]? {
+        guard var open = takeOpen() else { return nil }
+        open.quietSince = nil
+        let ended = judge(call, part, &open, now, &models, reply)
+        state = .open(open)
+        return ended
+    }
+
+    /// Leaves the slot cold until the caller puts the state back, so that its dictionaries are changed in place. Inlined,
+    /// the pattern match would keep a second reference alive, and every change would copy them.
+    @inline(never) mutating func takeOpen() -> Open? {
+        guard case .open(let open) = state else { return nil }
+        state = .cold
+        return open
+    }
+
+    private func judge(
+        _ call: ScoreCall, _ part: ScoreCall.Part, _ open: inout Open, _ now: Moment, _ models: inout ModelRegistry,
+        _ reply: (Verdict) -> Void
+    ) -> [SilenceEnd] {
+        let replies = open.replies.index(forKey: call.origin)
+        var given = replies.map { exchange(&open.replies.values[$0].verdicts, with: []) } ?? []
         // The origin has moved past earlier positions, so drop their cached verdicts.
-        var given = open.replies[call.origin]?.verdicts ?? []
         given.removeAll { $0.position < part.start }
-        var verdicts: [Verdict] = []
+        if given.isEmpty, given.capacity > Self.spareVerdictsMax { given = [] }
         var ended: [SilenceEnd] = []
-        verdicts.reserveCapacity(part.readings.count)
         // The cache is usually empty because most calls are not retries. It and the call are both in log order.
-        let known = given
+        let knownCount = given.count
         let asker = CallOrigin(writer: call.writer, call: call.number)
         var next = 0
         for index in part.readings {
             let position = call.positions[index]
             let reading = Reading(
                 series: call.series[Int(call.seriesIndices[index])], time: call.times[index], value: call.values[index])
-            while next < known.count, known[next].position < position { next += 1 }
+            while next < knownCount, given[next].position < position { next += 1 }
             // Prefer the verdict sent to this process run of the origin over one sent to another run.
             var told: Int?
             var same = next
-            while same < known.count, known[same].position == position {
-                let isOwn = known[same].asker.writer == call.writer
-                if known[same].reading == reading, told == nil || isOwn { told = same }
+            while same < knownCount, given[same].position == position {
+                let isOwn = given[same].asker.writer == call.writer
+                if given[same].reading == reading, told == nil || isOwn { told = same }
                 same += 1
             }
             if let told {
-                verdicts.append(known[told].verdict)
-                given[told].asker = known[told].asker.following(asker)
+                reply(given[told].verdict)
+                given[told].asker = given[told].asker.following(asker)
                 continue
             }
             let arrival = SeriesState.Arrival(
                 time: reading.time, value: reading.value, receivedAt: call.receivedAt[index],
                 isHistory: call.isHistory(index))
             let verdict = judge(reading, arrival, &open, &models, &ended, now)
-            verdicts.append(verdict)
+            reply(verdict)
             given.append(CachedVerdict(position: position, reading: reading, verdict: verdict, asker: asker))
         }
         // Two processes with copies of one log may interleave calls. With one process the cache is already sorted.
-        if zip(given, given.dropFirst()).contains(where: { $0.position > $1.position }) {
+        if knownCount > 0, given.indices.dropFirst().contains(where: { given[$0 - 1].position > given[$0].position }) {
             given.sort { $0.position < $1.position }
         }
-        open.replies[call.origin] = Replies(givenAt: now, verdicts: given)
-        return (verdicts, ended)
+        let kept = Replies(givenAt: now, verdicts: given)
+        if let replies { open.replies.values[replies] = kept } else { open.replies[call.origin] = kept }
+        return ended
     }
 
     private func judge(
@@ -54,12 +76,19 @@ extension SlotCore {
         _ ended: inout [SilenceEnd], _ now: Moment
     ) -> Verdict {
         let series = reading.series
-        if let deleted = tombstones[series.device], arrival.receivedAt <= deleted {
+        if !tombstones.isEmpty, let deleted = tombstones[series.device], arrival.receivedAt <= deleted {
             var stranger = SeriesState()
             return stranger.judge(arrival, of: series, &models, now: now).verdict
         }
-        ended += open.endSilence(of: series, by: arrival)
-        let judged = open.series[series, default: SeriesState()].judge(arrival, of: series, &models, now: now)
+        let judged: SeriesState.Judged
+        if let index = open.series.index(forKey: series),
+            let quick = open.series.values[index].judgeIfSurelyHeard(arrival, of: series, &models, now: now)
+        {
+            judged = quick
+        } else {
+            ended += open.endSilence(of: series, by: arrival)
+            judged = open.series[series, default: SeriesState()].judge(arrival, of: series, &models, now: now)
+        }
         guard judged.isNewest else { return judged.verdict }
         return open.judgeTogether(reading, judged.verdict, isNew: judged.isFirst)
     }

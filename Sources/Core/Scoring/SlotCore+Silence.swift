@@ -12,8 +12,7 @@ extension SlotCore {
     package mutating func takeSilences(_ now: Moment, noticed: Instant, atMost limit: Int) -> [Silence] {
         // If the ring names another owner, the readings may be going there.
         guard holder == .me, case .open = state, watch.look(now), limit > 0 else { return [] }
-        guard case .open(var open) = state else { return [] }
-        state = .cold
+        guard var open = takeOpen() else { return [] }
         defer { state = .open(open) }
         var next: Moment?
         var silent: [DeviceActivity] = []
@@ -120,10 +119,6 @@ extension SlotCore.Open {
     /// - Returns: The ends of silences that this owner reported, or that a previous owner may have reported.
     mutating func endSilence(of name: Series, by reading: SeriesState.Arrival) -> [SilenceEnd] {
         let known = series[name]
-        // Fast path: the series reported recently.
-        if let known, !known.isSilenceNoticed {
-            guard known.mayBeSilent(at: reading.receivedAt) else { return [] }
-        }
         guard known?.isHeard(by: reading) ?? true, let heard = hearing(of: name.device) else { return [] }
         let isAwaited = known?.isAwaited ?? false
         let pause = reading.receivedAt.microseconds(since: heard.instant)

@@ -162,13 +162,10 @@ package struct SlotCore: Hashable, Sendable {
     mutating func score(
         _ ticket: Ticket, _ call: ScoreCall, _ part: ScoreCall.Part, _ now: Moment, _ models: inout ModelRegistry
     ) -> [Effect] {
+        var verdicts: [Verdict] = []
+        let ended = scoreIfOpen(call, part, now: now, models: &models) { verdicts.append($0) }
         switch state {
-        case .open(var open):
-            state = .cold  // keeps the dictionaries uniquely referenced, avoiding copy-on-write
-            open.quietSince = nil
-            let (verdicts, ended) = judge(call, part, &open, now, &models)
-            state = .open(open)
-            return [.reply(ticket, part, verdicts)] + ended.map(Effect.silenceEnded)
+        case .open: return [.reply(ticket, part, verdicts)] + (ended ?? []).map(Effect.silenceEnded)
         case .warming(var warming):
             guard warming.calls.count < Self.waitingCallsMax else { return [.refuse(ticket, part)] }
             state = .cold
@@ -199,6 +196,12 @@ package struct SlotCore: Hashable, Sendable {
         return open.series
     }
 
+    /// The number of devices; 0 while the slot is not open.
+    package var devicesCount: Int {
+        guard case .open(let open) = state else { return 0 }
+        return open.metrics.count
+    }
+
     /// The device's metrics sorted by name, or none if the slot is not open.
     package func metrics(of device: DeviceID) -> [Metric] {
         guard case .open(let open) = state else { return [] }
@@ -220,8 +223,7 @@ package struct SlotCore: Hashable, Sendable {
 
     /// Marks rows as changed again after writing them to the store failed.
     package mutating func markChanged(_ rows: some Sequence<LatestRow>) {
-        guard case .open(var open) = state else { return }
-        state = .cold
+        guard var open = takeOpen() else { return }
         for row in rows where open.series[row.series] != nil {
             open.series[row.series]?.isChanged = true
             if row.isHeard { open.series[row.series]?.isHeard = true }
@@ -231,14 +233,11 @@ package struct SlotCore: Hashable, Sendable {
 
     /// Rows that changed since the last call, for the store's `latest`; marks them as taken.
     package mutating func takeChanged(atMost limit: Int) -> [LatestRow] {
-        guard limit > 0, case .open(var open) = state else { return [] }
-        state = .cold
+        guard limit > 0, var open = takeOpen() else { return [] }
         var rows: [LatestRow] = []
-        for series in open.series.keys.sorted() where rows.count < limit {
-            guard let changed = open.series[series], changed.isChanged else { continue }
-            rows.append(changed.row(of: series))
-            open.series[series]?.isChanged = false
-            open.series[series]?.isHeard = false
+        let changed = open.series.indices.filter { open.series.values[$0].isChanged }.map { open.series.keys[$0] }
+        for series in changed.sorted().prefix(limit) {
+            if let row = open.series[series]?.takeRow(of: series) { rows.append(row) }
         }
         state = .open(open)
         return rows

@@ -29,6 +29,12 @@ package struct JSONWriter: Sendable {
         return taken
     }
 
+    /// Like `takeBuffer`, but appends to an existing buffer.
+    mutating func move(to buffer: inout ByteBuffer) {
+        buffer.writeBytes(bytes)
+        bytes.removeAll(keepingCapacity: true)
+    }
+
     // MARK: Structure
 
     package mutating func object(_ members: (inout JSONWriter) -> Void) {

@@ -24,15 +24,13 @@ extension Handlers {
         if !answer.missing.isEmpty { headers[.partial] = Self.headerList(answer.missing) }
         if Self.matches(tag, call.headers[.ifNoneMatch]) { return Answer(.notModified, headers: headers) }
 
-        var devices = answer.devices[...]
+        var devices = answer.devices
         if var filter {
-            devices = answer.devices.filter { filter.accepts($0.device, $0.metrics.lazy.map(\.metric)) }.prefix(
-                limit ?? .max)
+            devices = Array(
+                devices.filter { filter.accepts($0.device, $0.metrics.lazy.map(\.metric)) }.prefix(limit ?? .max))
         }
-        let bytesPerDevice = 320
-        var json = JSONWriter(capacity: 64 + devices.count * bytesPerDevice)
-        json.array(devices) { $0.write($1, names: names[$1.device]) }
-        return Answer(json: json, headers: headers)
+        headers[.contentType] = MediaType.json
+        return Answer(headers: headers, body: .buffer(latestBodies.body(of: devices, names: names)))
     }
 
     /// The ETag is weak because gzipped and uncompressed responses share it. It covers the query, since a client may

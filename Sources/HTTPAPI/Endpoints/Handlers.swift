@@ -6,7 +6,7 @@ import NIOCore
 import Telemetry
 
 /// The endpoint handlers, with one file per route or group of routes. Each handler parses its request, calls the node
-/// and writes the response. The only state here is the count of open streams.
+/// and writes the response. The only state here is the count of open streams and the last body of `/latest`.
 package struct Handlers: Sendable {
     let node: any NodeService
     let files: DashboardFiles
@@ -15,6 +15,7 @@ package struct Handlers: Sendable {
     let permits: StreamPermits
     let authenticator: Authenticator
     let logger: Logger
+    let latestBodies = LatestBodies()
 
     // MARK: Health checks
 

@@ -4,7 +4,7 @@ import Telemetry
 
 /// Makes the rows of `GET /latest` from the states of slots.
 struct LatestBuilder {
-    let query: LatestQuery
+    var query: LatestQuery
     let now: Instant
     /// Devices silent for more microseconds than this are omitted, unless they are slower or all are requested.
     let inactiveAfter: Int64
@@ -12,12 +12,13 @@ struct LatestBuilder {
     var shown = ShownDevices()
     /// The models that supply expected ranges.
     var models = ModelRegistry()
+    var validMax = LatestReply.validMax
 
     /// Rows and how long they stay valid without new readings, since devices turn silent or hidden over time.
     struct Rows {
         var devices: [LatestDevice] = []
-        /// Microseconds from `now`, at most `LatestReply.validMax`.
-        var validFor = LatestReply.validMax
+        /// Microseconds from `now`, at most `validMax`.
+        var validFor: Int64
     }
 
     /// A series' displayed data and the fields that decide whether it is listed.
@@ -32,7 +33,7 @@ struct LatestBuilder {
 
     /// The rows sorted bytewise by device id, up to the query's limit.
     func rows(from slots: some Sequence<[Series: SeriesState]>) -> Rows {
-        var rows = Rows()
+        var rows = Rows(validFor: validMax)
         var entries: [Entry] = []
         for slot in slots { collect(slot, into: &entries, &rows) }
         // Sort indices, because entries are large.

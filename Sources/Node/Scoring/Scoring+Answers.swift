@@ -15,12 +15,28 @@ extension Scoring {
         if call.known == changes { return .unchanged(version: changes) }
         let builder = LatestBuilder(
             query: call.query, now: clock.instant, inactiveAfter: inactiveAfter, shown: shown, models: models)
+        if FleetRows.answers(call.query) {
+            let kind = call.query.all ? 1 : 0
+            var rows = fleetRows[kind].take() ?? FleetRows()
+            defer { fleetRows[kind] = rows }
+            return rows.reply(by: builder, version: changes) { index in
+                slots[index].series.map { ($0, !slots[index].awaitsRows) }
+            }
+        }
         let asked = call.query.device.map { [slots[Int(Slot(of: $0).number)]] } ?? slots
         let rows = builder.rows(from: asked.lazy.compactMap(\.series))
         return LatestReply(
             devices: rows.devices,
             warm: SlotSet(asked.lazy.filter { $0.series != nil && !$0.awaitsRows }.map(\.slot)),
             version: changes, validFor: rows.validFor)
+    }
+
+    /// How long the fleet's rows are kept after the last query, in microseconds.
+    private static let fleetRowsKept: Int64 = 30_000_000
+
+    func forgetUnaskedRows() {
+        let line = clock.instant.advanced(byMicroseconds: -Self.fleetRowsKept)
+        for kind in fleetRows.indices where fleetRows[kind].map({ $0.askedAt < line }) == true { fleetRows[kind] = nil }
     }
 
     /// Fetches all pages of `latest`. Paging keeps each reply within one message.
@@ -53,13 +69,15 @@ extension Scoring {
     /// Records that an operator restored a hidden device.
     package distributed func show(_ device: DeviceID) async throws {
         shown.show(device, at: clock.instant, inactiveAfter: inactiveAfter)
-        changes &+= 1
+        noteChange(in: Int(Slot(of: device).number))
+        // A full list of restored devices drops its oldest, whatever that one's slot.
+        if shown.isFull { fleetRows = [nil, nil] }
     }
 
     /// Applies an operator's feedback to a device's state.
     package distributed func learn(_ call: FeedbackCall) async throws -> FeedbackReply {
-        changes &+= 1
         let slot = Int(Slot(of: call.device).number)
+        noteChange(in: slot)
         let outcome = slots[slot].take(call.lesson, of: call.device, call.metric, at: clock.instant)
         // Flush the state before replying, so that a crash does not undo the feedback.
         if outcome == .done { _ = await settle() }
@@ -80,7 +98,7 @@ extension Scoring {
     }
 
     package var devicesCount: Int {
-        slots.reduce(0) { $0 + Set(($1.series ?? [:]).keys.map(\.device)).count }
+        slots.indices.reduce(0) { $0 + slots[$1].devicesCount }
     }
 
     /// Whether any slot still holds state to hand over.

@@ -28,7 +28,7 @@ extension Scoring {
 
     private func announce(_ noticed: [Silence], in index: Int) {
         guard !noticed.isEmpty else { return }
-        changes &+= 1
+        noteChange(in: index)
         silences.note(noticed)
         NodeMetrics.silences.increment(by: noticed.count)
         guard feed.isWatched(clock.moment) else { return }

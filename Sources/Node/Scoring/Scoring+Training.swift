@@ -29,7 +29,7 @@ extension Scoring {
             do {
                 let model = try ModelDocument.decode(row.document)
                 if row.version.role == .active {
-                    models.activate(model, for: row.metric)
+                    activate(model, for: row.metric)
                     logger.notice("activated a model", metadata: ["model": "\(row.model)"])
                 } else {
                     models.put(shadow: model, for: row.metric)
@@ -94,7 +94,7 @@ extension Scoring {
             } else {
                 active = try await addBehindOthers(.detector(detector), for: metric)
             }
-            models.activate(active, for: metric)
+            activate(active, for: metric)
             NodeMetrics.modelsTrained.increment()
             logger.notice("a metric has its first model", metadata: ["model": "\(active.id)"])
         } catch {
@@ -126,6 +126,8 @@ extension Scoring {
 /// Late readings do not count for training, so the scan may stop too early, but never too late.
 struct TrainingWatch {
     private var missing: [Metric: Int]
+    /// The last metric that needs no training, which saves its next reading the look-ups.
+    private var settled: Metric?
     /// Whether a training set may have been completed since the scan began.
     private(set) var mayBeComplete = false
 
@@ -138,8 +140,11 @@ struct TrainingWatch {
         _ part: ScoreCall.Part, of call: ScoreCall, _ models: ModelRegistry
     ) -> (ScoreCall.Part, ScoreCall.Part?) {
         for (count, index) in part.readings.enumerated() {
-            let metric = models.modelName(of: call.series[Int(call.seriesIndices[index])].metric)
+            let own = call.series[Int(call.seriesIndices[index])].metric
+            if own == settled { continue }
+            let metric = models.modelName(of: own)
             guard let left = missing[metric] ?? (models.isNew(metric) ? DetectorTrainer.readingsCount : nil) else {
+                settled = own
                 continue
             }
             missing[metric] = left - 1

@@ -114,10 +114,13 @@ extension Scoring {
         for _ in 0..<count {
             let (was, awaited) = (slots[tickFrom].series == nil, slots[tickFrom].awaitsRows)
             for effect in slots[tickFrom].handle(.tick, now: clock.moment, models: &models) { perform(effect) }
-            if (slots[tickFrom].series == nil) != was || slots[tickFrom].awaitsRows != awaited { changes &+= 1 }
+            if (slots[tickFrom].series == nil) != was || slots[tickFrom].awaitsRows != awaited {
+                noteChange(in: tickFrom)
+            }
             noticeSilences(in: tickFrom)
             tickFrom = (tickFrom + 1) % slots.count
         }
+        forgetUnaskedRows()
         for ticket in pending.filter({ $0.value.deadline <= clock.moment }).keys { settle(ticket, .failure(.late)) }
         resumeOpenWaiters()
         resumeGiftWaiters()

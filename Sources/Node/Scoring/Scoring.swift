@@ -60,10 +60,14 @@ package distributed actor Scoring {
     var feed = LiveFeed()
     var silences = SilenceLog()
     /// Increases with every event that may change the result of `latest`.
-    var changes: UInt64 = 1
+    private(set) var changes: UInt64 = 1
+    /// The rows of the active devices and those of all, in that order, while clients ask for them.
+    var fleetRows: [FleetRows?] = [nil, nil]
 
     /// Maximum number of rows per flush.
     package static let flushRowsMax = 20_000
+    /// A flush encodes and writes about this many rows at a time, which bounds its memory.
+    private static let flushPartRows = 5_000
 
     package init(
         store: any ReadingStore & SilenceStore & ModelStore, clock: SystemClock,
@@ -102,8 +106,15 @@ package distributed actor Scoring {
         while let part = parts.popFirst() {
             let (next, rest) = training.split(part, of: call, models)
             if let rest { parts = [rest] + parts }
-            for effect in handle(.score(ticket, call, next), in: next.slot) {
+            var effects: [SlotCore.Effect] = []
+            if !isPending, scoreIfOpen(call, next, into: &verdicts) {
+                judged.append(next)
+            } else {
+                effects = handle(.score(ticket, call, next), in: next.slot)
+            }
+            for effect in effects {
                 switch effect {
+                // A cold slot can open at once.
                 case .reply(ticket, _, let given) where !isPending:
                     for verdict in given { verdicts.append(verdict) }
                     judged.append(next)
@@ -132,6 +143,29 @@ package distributed actor Scoring {
         return ScoreReply(answer)
     }
 
+    private func scoreIfOpen(_ call: ScoreCall, _ part: ScoreCall.Part, into verdicts: inout VerdictBatch) -> Bool {
+        let index = Int(part.slot.number)
+        guard
+            let ended = slots[index].scoreIfOpen(
+                call, part, now: clock.moment, models: &models, reply: { verdicts.append($0) })
+        else { return false }
+        noteChange(in: index)
+        for end in ended { hearAgain(end) }
+        return true
+    }
+
+    /// Call this after anything that may change a slot's rows in `latest`.
+    func noteChange(in slot: Int) {
+        changes &+= 1
+        for kind in fleetRows.indices { fleetRows[kind]?.invalidate(slot: slot) }
+    }
+
+    /// A model gives its metric's rows their expected ranges.
+    func activate(_ model: Model, for metric: Metric) {
+        models.activate(model, for: metric)
+        fleetRows = [nil, nil]
+    }
+
     private func count(_ verdicts: VerdictBatch) {
         NodeMetrics.scored.increment(by: verdicts.count)
         let anomalies = verdicts.results.count { $0 == .anomaly }
@@ -139,7 +173,7 @@ package distributed actor Scoring {
     }
 
     func handle(_ event: SlotCore.Event, in slot: Slot) -> [SlotCore.Effect] {
-        changes &+= 1
+        noteChange(in: Int(slot.number))
         return slots[Int(slot.number)].handle(event, now: clock.moment, models: &models)
     }
 
@@ -150,30 +184,32 @@ package distributed actor Scoring {
         // Silences go first: if a crash loses an end, it is detected again from the old row.
         await tellSilences()
         await tellShadows()
-        var rows: [LatestRow] = []
-        var slotsCount = 0
-        while slotsCount < slots.count {
-            rows += slots[flushFrom].takeChanged(atMost: Self.flushRowsMax - rows.count)
-            // The current slot may have more changes.
-            guard rows.count < Self.flushRowsMax else { break }
-            slotsCount += 1
-            flushFrom = (flushFrom + 1) % slots.count
+        var (slotsCount, room) = (0, Self.flushRowsMax)
+        while slotsCount < slots.count, room > 0 {
+            var rows: [LatestRow] = []
+            while slotsCount < slots.count, rows.count < Self.flushPartRows {
+                rows += slots[flushFrom].takeChanged(atMost: room - rows.count)
+                // The current slot may have more changes.
+                guard rows.count < room else { break }
+                slotsCount += 1
+                flushFrom = (flushFrom + 1) % slots.count
+            }
+            room -= rows.count
+            guard await write(rows) else { return .nothing }
         }
-        guard !rows.isEmpty else { return .slots(slotsCount) }
-        var again: [LatestRow] = []
-        var told = Told.slots(slotsCount)
-        do {
-            let unknown = Set(try await store.flush(latest: rows))
-            again = rows.filter { unknown.contains($0.series) }
-        } catch {
-            again = rows
-            told = .nothing
-        }
+        return .slots(slotsCount)
+    }
+
+    /// - Returns: false if the store is unavailable.
+    private func write(_ rows: [LatestRow]) async -> Bool {
+        guard !rows.isEmpty else { return true }
+        let unknown = (try? await store.flush(latest: rows)).map(Set.init)
         // Retry in the next flush: the store was unavailable, or the reading is not stored yet.
+        let again = rows.filter { unknown?.contains($0.series) ?? true }
         for (slot, rows) in Dictionary(grouping: again, by: { Slot(of: $0.series.device) }) {
             slots[Int(slot.number)].markChanged(rows)
         }
-        return told
+        return unknown != nil
     }
 }
 

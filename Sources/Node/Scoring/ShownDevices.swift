@@ -10,6 +10,7 @@ package struct ShownDevices: Hashable, Sendable {
     package init() {}
 
     package var isEmpty: Bool { times.isEmpty }
+    var isFull: Bool { times.count >= Self.countMax }
     package subscript(device: DeviceID) -> Instant? { times[device] }
 
     /// - Parameter inactiveAfter: entries older than this many microseconds are dropped.

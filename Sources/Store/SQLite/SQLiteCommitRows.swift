@@ -13,13 +13,15 @@ struct SQLiteCommitRow {
     var index: Int32
     var result: UInt8
     var isLate: Bool
-    var reason: String?
+    /// An index into `SQLiteCommitRows.reasons`, or -1. A row without references is cheap to sort.
+    var reason: Int32
 }
 
 /// A transaction's readings in primary key order. Adjacent rows share a B-tree page, so SQLite seeks once per page
 /// instead of once per row, and each series' count is written once.
 struct SQLiteCommitRows {
     private(set) var rows: [SQLiteCommitRow] = []
+    private(set) var reasons: [String] = []
 
     init(reserving count: Int) {
         rows.reserveCapacity(count)
@@ -43,13 +45,15 @@ struct SQLiteCommitRows {
                 leftOut += 1
                 continue
             }
+            let reason = verdicts.reasons.isEmpty ? nil : verdicts.reasons[index]
+            if let reason { reasons.append(reason) }
             rows.append(
                 SQLiteCommitRow(
                     series: id, time: readings.times[index].microseconds, value: readings.values[index],
                     score: verdicts.scores[index], model: models[Int(verdicts.modelIndices[index])],
                     batch: number, index: Int32(truncatingIfNeeded: index),
                     result: verdicts.results[index].rawValue, isLate: verdicts.isLate[index],
-                    reason: verdicts.reasons.isEmpty ? nil : verdicts.reasons[index]))
+                    reason: reason == nil ? -1 : Int32(truncatingIfNeeded: reasons.count - 1)))
         }
         return leftOut
     }

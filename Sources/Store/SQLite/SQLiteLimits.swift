@@ -41,16 +41,17 @@ enum SQLiteLimits {
     /// A reader's wait for that lock, which another process takes to recover or remove the write-ahead log.
     static let readerBusyMilliseconds: Int32 = 10_000
 
-    // MARK: Write transactions: each holds the write lock for at most 50 ms, which bounds other nodes' waits
+    // MARK: Write transactions: each of these holds the write lock for about 50 ms, which bounds other nodes' waits
 
     /// Rows of deleted series that are removed in one transaction.
     static let sweptRowsPerTransaction = 10_000
     /// How long `prepare` spends resuming a sweep that a crash interrupted.
     static let sweepOnPrepareMicroseconds: Int64 = 2_000_000
 
-    /// The number of rows in `reading_counts`, or of series in them, that triggers folding: 30 ms of work.
+    /// The number of rows in `reading_counts`, or of series in them, that triggers folding. A fleet's next
+    /// transactions count the same series, so each fold should cover many.
     static let pendingCountsMax: Int64 = 64
-    static let pendingCountedSeriesMax: Int64 = 16_384
+    static let pendingCountedSeriesMax: Int64 = 262_144
 
     /// Maximum number of rows in `quarantine`. Further readings are only counted and logged.
     static let quarantineCountMax = 100_000

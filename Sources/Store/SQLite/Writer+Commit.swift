@@ -103,7 +103,7 @@ private struct SQLiteCommitStep {
                 batch, number: Int32(truncatingIfNeeded: number), series: series, models: models, aside: aside)
         }
         rows.sort()
-        try insert(rows.rows)
+        try insert(rows.rows, reasons: rows.reasons)
         // If every row was rejected, the table may be at fault rather than the rows; the caller decides.
         if stored == 0, let refusedByTable { throw StoreError(.refused, refusedByTable) }
         if !refusals.isEmpty { try moveToQuarantine(transaction) }
@@ -119,7 +119,7 @@ private struct SQLiteCommitStep {
     }
 
     /// The hot loop, with one iteration per reading.
-    private mutating func insert(_ rows: [SQLiteCommitRow]) throws(StoreError) {
+    private mutating func insert(_ rows: [SQLiteCommitRow], reasons: [String]) throws(StoreError) {
         let insert = try connection.statement(
             """
             INSERT INTO readings (series, time, value, score, result, late, model, reason)
@@ -148,7 +148,7 @@ private struct SQLiteCommitStep {
                 | sqlite3_bind_double(pointer, 4, row.score) | sqlite3_bind_int(pointer, 5, Int32(row.result))
                 | sqlite3_bind_int(pointer, 6, row.isLate ? 1 : 0) | sqlite3_bind_int64(pointer, 7, row.model)
             guard bound == SQLITE_OK else { throw .sqlite(bound, on: connection.pointer) }
-            if let reason = row.reason { try insert.bind(reason, 8) } else { sqlite3_bind_null(pointer, 8) }
+            if row.reason >= 0 { try insert.bind(reasons[Int(row.reason)], 8) } else { sqlite3_bind_null(pointer, 8) }
             let result = sqlite3_step(pointer)
             if result == SQLITE_DONE {
                 if sqlite3_changes(connection.pointer) > 0 { storedOfSeries += 1 } else { duplicates += 1 }

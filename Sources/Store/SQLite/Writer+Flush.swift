@@ -4,9 +4,18 @@ import Logging
 import Telemetry
 
 extension Writer {
-    /// Writes one batch of a flush, at most `flushRowsPerTransaction` rows.
+    /// Writes in several transactions, so that other nodes do not wait for all rows. This node's commits do wait: if
+    /// one came between every two parts, a backlog would leave the saved states seconds behind.
     /// - Returns: The series unknown to the store.
-    func flush(_ rows: ArraySlice<LatestRow>) throws(StoreError) -> [Series] {
+    func flush(_ rows: [LatestRow]) throws(StoreError) -> [Series] {
+        var unknown: [Series] = []
+        for start in stride(from: 0, to: rows.count, by: SQLLimits.flushRowsPerTransaction) {
+            unknown += try flush(part: rows[start...].prefix(SQLLimits.flushRowsPerTransaction))
+        }
+        return unknown
+    }
+
+    private func flush(part rows: ArraySlice<LatestRow>) throws(StoreError) -> [Series] {
         let now = clock()
         let (refused, unknown) = try transaction("writing \(rows.count) latest rows") {
             session, connection in
@@ -19,12 +28,18 @@ extension Writer {
             var refused = 0
             var unknown: [Series] = []
             try PendingCounts.settle(connection)
-            for row in rows {
+            var known: [(id: Int64, index: Int)] = []
+            for index in rows.indices {
                 // An unknown series was either deleted or will be created when its first reading is stored.
-                guard let id = try directory.knownID(of: row.series) else {
-                    unknown.append(row.series)
-                    continue
+                let series = rows[index].series
+                if let id = try directory.knownID(of: series) {
+                    known.append((id, index))
+                } else {
+                    unknown.append(series)
                 }
+            }
+            for (id, index) in known.sorted(by: <) {
+                let row = rows[index]
                 try SQLiteLatest.bind(row, id: id, model: try directory.number(of: row.verdict.model), upsert)
                 let result = sqlite3_step(upsert.pointer)
                 let error = result == SQLITE_DONE ? nil : StoreError.sqlite(result, on: connection.pointer)

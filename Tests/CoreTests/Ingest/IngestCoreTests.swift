@@ -237,6 +237,23 @@ struct IngestCoreTests {
         #expect(driver.commits.count < 40)
     }
 
+    @Test func transactionsGrowOnlyWhileTheStoreIsBehind() {
+        var limits = IngestLimits()
+        (limits.commitReadingsMax, limits.backlogReadingsMax) = (10, 100)
+        var driver = Self.running(limits)
+        driver.offer(driver.fresh(10))
+        driver.performAll()
+        #expect(driver.stored.count == 10)
+        driver.isStoreAway = true
+        for _ in 0..<200 {
+            driver.offer(driver.fresh(10))
+            driver.performAll()
+        }
+        driver.isStoreAway = false
+        driver.settle()
+        #expect(driver.stored.count == 2_010 && driver.commits.map(\.readingsCount).max() == 100)
+    }
+
     @Test func readingsWaitForTheFirstRingHoweverLongTheStartTakes() {
         var driver = IngestDriver()
         driver.step(.started(driver.opened))

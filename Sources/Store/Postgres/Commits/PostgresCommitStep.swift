@@ -96,9 +96,10 @@ struct PostgresCommitStep {
         let names = zip(transaction.batches, aside).map { Self.reasonsAgainstNames(of: $0, aside: $1) }
         var wanted: Set<Series> = []
         var models: Set<ModelID> = []
-        for (batch, badNames) in zip(transaction.batches, names) {
+        let cached = transaction.batches.map { $0.readings.series.map { link.names[$0] } }
+        for (number, batch) in transaction.batches.enumerated() {
             for (index, series) in batch.readings.series.enumerated()
-            where !isDeleted(series, batch) && badNames[index] == nil {
+            where cached[number][index] == nil && !isDeleted(series, batch) && names[number][index] == nil {
                 wanted.insert(series)
             }
             models.formUnion(batch.verdicts.models)
@@ -110,7 +111,9 @@ struct PostgresCommitStep {
         for (number, batch) in transaction.batches.enumerated() {
             var badNames = names[number]
             let series = batch.readings.series.enumerated().map { index, series -> Int64? in
-                guard isDeleted(series, batch) else { return badNames[index] == nil ? ids[series] : nil }
+                guard isDeleted(series, batch) else {
+                    return badNames[index] == nil ? cached[number][index] ?? ids[series] : nil
+                }
                 badNames[index] = nil
                 return nil
             }
