@@ -103,13 +103,15 @@ let drivers: [Target] = [
         resources: [.copy("../Dashboard"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
     program(
-        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", argumentParser, unixSignals], in: "Sources"),
+        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CAllocator", argumentParser, unixSignals],
+        in: "Sources"),
 ]
 
 let systemLibraries: [Target] = [
     .target(
         name: "CSimdjson", path: "Sources/C/CSimdjson", cxxSettings: cxx, linkerSettings: [.linkedLibrary("simdjson")]),
     .systemLibrary(name: "CCrypto", path: "Sources/C/CCrypto", providers: [.apt(["libssl-dev"])]),
+    .systemLibrary(name: "CAllocator", path: "Sources/C/CAllocator"),
     .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
     .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(

@@ -43,7 +43,7 @@ enum NodeAssembly {
         let readers: [any Service] =
             mqtt.map { [MQTTService($0, node: node, store: store, admission: http.admission, logger: logger)] } ?? []
         let services: [any Service] =
-            [node] + door.watches + readers
+            [node, MemoryTrim()] + door.watches + readers
             + [http.makeSeriesRosterSync(), http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)
@@ -60,12 +60,15 @@ enum NodeAssembly {
             version: version, inactiveAfter: settings.inactiveAfter)
         node.acceptAfter = settings.acceptAfter
         node.wallClock = LocalClock(settings.timeZone)
+        node.limits.backlogReadingsMax = backlogReadingsMax
         if case .sqlite = settings.store { node.limits.commitReadingsMax = sqliteCommitReadingsMax }
         return node
     }
 
     /// Limits a transaction to about 50 ms, because the nodes of a machine share one write lock.
     private static let sqliteCommitReadingsMax = 8_000
+    /// While the store is behind, one round of all nodes' transactions takes about 400 ms.
+    private static let backlogReadingsMax = 64_000
 
     private static func openLog(_ settings: NodeSettings, _ logger: Logger) throws -> IngestLog {
         var random = SystemRandomNumberGenerator()
