@@ -69,6 +69,8 @@ enum PostgresLimits {
     static let settledCountsMax: Int64 = 1_024
     /// Pending counts are added to `series` after this many commits, unless a flush has added them.
     static let commitsBeforeSettling = 256
+    /// A flush adds pending counts to `series` at most this often, since that rewrites the row of every active series.
+    static let settlingPauseMicroseconds: Int64 = 5_000_000
     /// Maximum number of rows in `quarantine`. Further readings are only counted and logged.
     static let quarantineCountMax: Int64 = 100_000
 

@@ -13,6 +13,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
         var opened: PostgresOpening.Opened?
         var isClosed = false
         var isReachable = false
+        var settledAt: Moment?
     }
 
     private let url: PostgresURL
@@ -154,7 +155,8 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
                 "the store cannot hold some latest rows; the readings themselves are kept",
                 metadata: ["count": "\(refused)"])
         }
-        await settle()
+        let due = state.withLock { $0.settledAt }?.advanced(byMicroseconds: PostgresLimits.settlingPauseMicroseconds)
+        if due.map({ $0 <= SystemClock().moment }) ?? true { await settle() }
         await sweep(for: 0)
         return unknown
     }
@@ -184,6 +186,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
 
     /// Folds the pending reading counts. A failure is harmless because they remain in `reading_counts`.
     private func settle() async {
+        state.withLock { $0.settledAt = SystemClock().moment }
         do {
             try await use(upkeep, "adding up counts") { link throws(Failure) in try ReadingCounts.settle(link) }
         } catch {

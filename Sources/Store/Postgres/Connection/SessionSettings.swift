@@ -2,10 +2,18 @@
 /// `synchronous_commit` stronger than `on` is kept. The administrator's read-only setting is respected (`WriteSwitch`).
 enum SessionSettings {
     /// The settings for a direct connection, valid for the whole session.
-    static let ofSession = set(
-        everywhere + [
-            ("default_transaction_isolation", "'read committed'"), ("default_transaction_deferrable", "'off'"),
-        ], isLocal: false)
+    static let ofSession =
+        set(
+            everywhere + [
+                ("default_transaction_isolation", "'read committed'"), ("default_transaction_deferrable", "'off'"),
+            ], isLocal: false) + ", " + fastCompression
+
+    /// Chooses LZ4, if the server has it. Compressing a commit's counts with the default method takes a quarter as long
+    /// as storing its readings.
+    private static let fastCompression = """
+        (SELECT set_config(name, 'lz4', false) FROM pg_settings
+        WHERE name = 'default_toast_compression' AND 'lz4' = ANY (enumvals))
+        """
 
     /// Transaction-local settings for pooled connections, where backends change between transactions and are shared
     /// with other programs. On Linux the server also polls for disconnects, so it aborts the transaction of a vanished
