@@ -72,17 +72,8 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
         try await reaching { () async throws(StoreError) in try await self.writer.rehearse(batches) }
     }
 
-    /// Writes in several transactions, so that other writers do not wait for all rows.
     package func flush(latest rows: [LatestRow]) async throws(StoreError) -> [Series] {
-        let unknown = try await reaching { () async throws(StoreError) in
-            var rest = rows[...]
-            var unknown: [Series] = []
-            while !rest.isEmpty {
-                unknown += try await self.writer.flush(rest.prefix(SQLLimits.flushRowsPerTransaction))
-                rest = rest.dropFirst(SQLLimits.flushRowsPerTransaction)
-            }
-            return unknown
-        }
+        let unknown = try await reaching { () async throws(StoreError) in try await self.writer.flush(rows) }
         await sweep(for: 0)
         return unknown
     }

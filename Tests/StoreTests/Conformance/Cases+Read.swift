@@ -5,6 +5,7 @@ import Testing
 extension ConformanceCase {
     static let histories: [ConformanceCase] = [
         .init("history pages add up to the whole, whatever their size", paging),
+        .init("a chart from an outline has the extremes and the ends of a long series", outlined),
         .init("a range has its start and not its end", range),
         .init("a series that was never stored is unknown", unknownSeries),
     ]
@@ -30,6 +31,18 @@ extension ConformanceCase {
             }
             #expect(pages == whole)
         }
+    }
+
+    private static func outlined(_ store: any ReadingStore) async throws {
+        let series = Make.series("d")
+        let spikes: [Int64: Double] = [0: -900, 1_499: 800, 1_700: -700, 2_999: 600]
+        try await store.append(
+            (0..<3_000).map { Make.reading(series, $0 * 60, spikes[$0] ?? Double($0 * 7_919 % 100)) })
+        let whole = try await store.wholeHistory(of: series)
+        let outline = try await store.outline(of: series, from: .distantPast, to: .distantFuture, points: 20) ?? whole
+        #expect(Set(outline).isSubset(of: whole) && outline.map(\.time) == outline.map(\.time).sorted())
+        #expect(Set(outline.map(\.value)).isSuperset(of: spikes.values))
+        #expect(store.kind.name != "sqlite" || outline.count <= 160)
     }
 
     private static func range(_ store: any ReadingStore) async throws {

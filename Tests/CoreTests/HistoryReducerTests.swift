@@ -2,12 +2,10 @@ import Core
 import Telemetry
 import Testing
 
-@testable import HTTPAPI
-
 @Suite struct HistoryReducerTests {
     private static func series(seed: UInt64, count: Int, anomalyShare: Double) -> [HistoryPoint] {
         var generator = SeededGenerator(seed: seed)
-        var time = FakeNode.start
+        var time = Instant(microseconds: 1_795_359_845_000_000)
         return (0..<count).map { _ in
             time = time.advanced(byMicroseconds: Int64(1 + generator.draw(below: 5_000_000)))
             let isAnomaly = generator.drawUnit() < anomalyShare

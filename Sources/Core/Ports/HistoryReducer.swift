@@ -1,4 +1,3 @@
-import Core
 import Telemetry
 
 /// Downsamples a series to `pointsMax` points while preserving its shape on a chart: anomalies first, then the minimum
@@ -6,21 +5,21 @@ import Telemetry
 ///
 /// It works in one pass with bounded memory. Up to `pointsMax` points are all kept. Beyond that, time is split into
 /// buckets of a power of two microseconds, whose width doubles whenever there are too many.
-struct HistoryReducer {
+package struct HistoryReducer {
     private let pointsMax: Int
     private var all: [HistoryPoint] = []
     private var isComplete = true
     private var anomalies: TimeBuckets
     private var others: TimeBuckets
 
-    init(pointsMax: Int) {
+    package init(pointsMax: Int) {
         self.pointsMax = max(1, pointsMax)
         anomalies = TimeBuckets(keeping: .highestScore, countMax: self.pointsMax)
         others = TimeBuckets(keeping: .extremeValues, countMax: self.pointsMax)
     }
 
     /// Adds a point. Callers add points oldest first.
-    mutating func add(_ point: HistoryPoint) {
+    package mutating func add(_ point: HistoryPoint) {
         if isComplete, all.count < pointsMax {
             all.append(point)
             return
@@ -38,7 +37,7 @@ struct HistoryReducer {
     }
 
     /// - Returns: at most `pointsMax` points, oldest first.
-    func finish() -> [HistoryPoint] {
+    package func finish() -> [HistoryPoint] {
         if isComplete { return all }
         let kept = anomalies.points
         let room = pointsMax - kept.count
