@@ -28,6 +28,15 @@ final class BareSQLite {
         for statement in statements { try execute(statement) }
     }
 
+    private init(existing path: String) throws { try open(path) }
+
+    /// The size of the table `readings` with its indexes.
+    static func bytesOfReadings(in path: String) throws -> Double {
+        let sql =
+            "SELECT sum(pgsize) FROM dbstat WHERE name IN (SELECT name FROM sqlite_master WHERE tbl_name = 'readings')"
+        return try BareSQLite(existing: path).texts(sql).first.flatMap { Double($0) } ?? .nan
+    }
+
     deinit {
         sqlite3_close(connection)
     }

@@ -71,6 +71,14 @@ struct Bodies {
         return body
     }
 
+    /// The batch as line protocol, with times in microseconds.
+    func lines(_ batch: Int) -> [UInt8] {
+        let stamp = time(batch).microseconds
+        return devices(batch).flatMap {
+            "\(Self.metric),device=\(Self.device($0)) value=\(Self.value($0, batch)) \(stamp)\n".utf8
+        }
+    }
+
     func request(_ batch: Int) -> [UInt8] {
         HTTPConnection.request(
             "POST", "/data", headers: [("Content-Type", "application/x-ndjson")], body: ndjson(batch))

@@ -3,7 +3,7 @@ import Harness
 
 /// Measures a node's resident memory (VmRSS) when idle and after heavy load.
 enum MemoryFigures {
-    private static let idleLimitMegabytes = 60.0
+    private static let idleLimitMegabytes = 40.0
     private static let busyLimitMegabytes = 250.0
     private static let restMilliseconds: Int32 = 3_000
     private static let manyReadings = 10_000_000
@@ -46,13 +46,6 @@ enum MemoryFigures {
     }
 
     static func residentMegabytes(_ node: NodeProcess) throws -> Double {
-        let status = try String(contentsOfFile: "/proc/\(node.process.pid)/status", encoding: .utf8)
-        let line = status.split(separator: "\n").first { $0.hasPrefix("VmRSS:") }
-        guard
-            let kibibytes = line?.split(whereSeparator: { $0 == " " || $0 == "\t" }).dropFirst().first.flatMap({
-                Double($0)
-            })
-        else { throw HarnessError("no VmRSS of process \(node.process.pid)") }
-        return kibibytes * 1_024 / 1e6
+        try ProcessUse(node.process).residentMegabytes
     }
 }

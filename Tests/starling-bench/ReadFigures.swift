@@ -103,13 +103,7 @@ enum ReadFigures {
 
     /// Sends all and waits until they are stored.
     private static func send(_ requests: [[UInt8]], to node: NodeProcess) throws {
-        let outcome = try BatchSender(port: node.port, connectionsCount: connectionsCount).run(
-            Array(requests.indices)
-        ) { requests[$0] }
-        guard outcome.answers.count == requests.count, outcome.answers.values.allSatisfy({ $0.status == 202 }) else {
-            let other = outcome.answers.values.first { $0.status != 202 }
-            throw HarnessError("the node refused a batch: \(other?.text ?? "no answer")")
-        }
+        try BatchSender(port: node.port, connectionsCount: connectionsCount).deliver(requests)
         _ = try node.waitForLedger(within: storeLimit) { $0.pending == 0 }
     }
 

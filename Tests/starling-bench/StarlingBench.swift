@@ -23,7 +23,12 @@ struct StarlingBench: AsyncParsableCommand {
               latest        p99 of /latest of 10,000 devices, and of a 304; limits 50 ms and 5 ms
               history       /history of 30 days at one reading a second; limit 200 ms (only when named)
               forward       the same over three nodes, beside one (only when named); aim 0.7
-              idle          memory of a node at rest; limit 60 MB
+              idle          memory of a node at rest; limit 40 MB
+              peers         (only when named) batches of 20,000 devices in turn, beside InfluxDB 1 (wants influxd)
+              fleet         (only when named) memory of 20,000 devices under load and of 100,000 at rest; p99 of /latest
+                            after each change, of 10,000 and 100,000 devices
+              growth        (only when named) processor time, memory and disk of 1,000 to 1,000,000 series, on one node
+                            and on three; the limit is the cost at 10,000
               memory        memory after ten million readings of 1,000 devices; limit 250 MB (only when named)
               siege         (only when named) p99 of good clients beside 100,000 wrong keys, and beside 1,000 connections
                             that drip (limit: twice the p99 without them); memory after a million made-up names (limit 2 GB)
@@ -62,7 +67,8 @@ struct StarlingBench: AsyncParsableCommand {
     @Option(help: .init("Length of one run of 'post'.", valueName: "seconds"))
     var seconds = 8
 
-    @Option(help: .init("Readings of one run of 'store' and 'forward'.", valueName: "number"))
+    @Option(
+        help: .init("Readings of one run of 'store', 'forward', 'peers', 'fleet' and 'growth'.", valueName: "number"))
     var readings = 300_000
 
     @Option(
@@ -77,7 +83,8 @@ struct StarlingBench: AsyncParsableCommand {
     var folder: String?
 
     enum Family: String, CaseIterable, ExpressibleByArgument {
-        case parse, log, stream, post, store, latest, history, idle, memory, forward, siege, overload
+        case parse, log, stream, post, store, latest, history, idle, memory, forward, siege, overload, peers, fleet,
+            growth
         case forestFit = "forest-fit"
         case forestScore = "forest-score"
 
@@ -129,6 +136,9 @@ struct StarlingBench: AsyncParsableCommand {
         case .history: try ReadFigures.history(bench)
         case .idle: try MemoryFigures.idle(bench)
         case .memory: try MemoryFigures.afterManyReadings(bench)
+        case .peers: try PeerFigures.measure(bench)
+        case .fleet: try FleetFigures.fleet(bench)
+        case .growth: try FleetFigures.growth(bench)
         case .forward: try FlockFigures.measure(bench)
         }
     }

@@ -5,8 +5,10 @@ import Telemetry
 /// one connection that copies the same rows into the same table on the same server.
 enum StoreFigures {
     private static let connectionsCount = 4
-    /// Readings per transaction, matching the node's limit under load (`IngestLimits.commitReadingsMax`).
+    /// Readings per transaction, as a node makes them under load (`IngestLimits.commitReadingsMax`).
     private static let readingsPerTransaction = 20_000
+    /// The same for a node whose store is behind.
+    private static let readingsPerLargeTransaction = 64_000
     private static let limit = Duration.seconds(120)
 
     /// The size of the large fleet, whose devices take turns to send one reading each.
@@ -28,12 +30,14 @@ enum StoreFigures {
                     value: Bodies.value(device, batch))
             }
         }
-        let sortedRows = stride(from: 0, to: rows.count, by: readingsPerTransaction).flatMap { start in
-            rows[start..<min(start + readingsPerTransaction, rows.count)].sorted {
-                ($0.series, $0.time) < ($1.series, $1.time)
+        func inOrder(_ size: Int) -> [BareRow] {
+            stride(from: 0, to: rows.count, by: size).flatMap { start in
+                rows[start...].prefix(size).sorted { ($0.series, $0.time) < ($1.series, $1.time) }
             }
         }
+        let (sortedRows, largeRows) = (inOrder(readingsPerTransaction), inOrder(readingsPerLargeTransaction))
         var sorted: [Double] = []
+        var large: [Double] = []
         var client: [Double] = []
         let pairs = try bench.pairs(name) {
             let folder = try bench.makeFolder()
@@ -42,6 +46,7 @@ enum StoreFigures {
         } peer: {
             client.append(try readingsPerSecond(offering: requests))
             sorted.append(try bareReadingsPerSecond(sortedRows, bench))
+            large.append(try bareReadingsPerSecond(largeRows, bench, perTransaction: readingsPerLargeTransaction))
             return try bareReadingsPerSecond(rows, bench)
         }
         return [
@@ -50,6 +55,7 @@ enum StoreFigures {
             Figure(
                 name + ".sorted", unit: "readings/s", better: .more,
                 zip(pairs, sorted).map { ($0.ours, $1) }),
+            Figure(name + ".sorted.large", unit: "readings/s", better: .more, zip(pairs, large).map { ($0.ours, $1) }),
             // The client's throughput against a server that only reads, to show that it is not the bottleneck.
             Figure(
                 name + ".client", unit: "readings/s", better: .more,
@@ -77,26 +83,21 @@ enum StoreFigures {
     }
 
     private static func send(_ requests: [[UInt8]], to port: UInt16) throws {
-        let outcome = try BatchSender(port: port, connectionsCount: connectionsCount).run(Array(requests.indices)) {
-            requests[$0]
-        }
-        guard outcome.answers.count == requests.count, outcome.answers.values.allSatisfy({ $0.status == 202 }) else {
-            let other = outcome.answers.values.first { $0.status != 202 }
-            throw HarnessError(
-                "\(outcome.answers.count) of \(requests.count) batches were answered; \(other?.text ?? "all with 202")")
-        }
+        try BatchSender(port: port, connectionsCount: connectionsCount).deliver(requests)
     }
 
     /// Measures the baseline. A node is started first to create the real schema.
-    private static func bareReadingsPerSecond(_ rows: [BareRow], _ bench: Bench) throws -> Double {
+    private static func bareReadingsPerSecond(
+        _ rows: [BareRow], _ bench: Bench, perTransaction: Int = readingsPerTransaction
+    ) throws -> Double {
         let folder = try bench.makeFolder()
         let database = try bench.makeDatabase()
         let node = try bench.startNode(in: folder, database: database)
         _ = try node.process.terminate(within: .seconds(10))
         if let database {
-            return Double(rows.count) / (try database.copy(rows, rowsPerTransaction: readingsPerTransaction))
+            return Double(rows.count) / (try database.copy(rows, rowsPerTransaction: perTransaction))
         }
         let bare = try BareSQLite(path: folder.file("bare.db"), tableOf: node.place.database)
-        return Double(rows.count) / (try bare.insert(rows, rowsPerTransaction: readingsPerTransaction))
+        return Double(rows.count) / (try bare.insert(rows, rowsPerTransaction: perTransaction))
     }
 }
