@@ -63,7 +63,9 @@ package struct DashboardFiles: Sendable {
             throw .resourceMissing(signInPath)
         }
         self.signIn = signIn
-        let chart = Self.chartFileNames.lazy.compactMap { try? Self.read(chartFolder + "/" + $0) }.first
+        // The archive for other distributions brings its own copy.
+        let charts = [Self.resources, chartFolder].flatMap { folder in Self.chartFileNames.map { folder + "/" + $0 } }
+        let chart = charts.lazy.compactMap { try? Self.read($0) }.first
         if let chart {
             contents["chart.js"] = chart
         } else {

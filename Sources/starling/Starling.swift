@@ -13,6 +13,7 @@ struct Starling: AsyncParsableCommand {
               starling import history.csv                    import past readings
               starling alarms                                list the current alarms
               starling cluster                               list the members
+              starling backup monday.backup                  copy the store while the flock runs
               starling evaluate --data ./data                measure detector accuracy
               cluster/up                                     build and start a cluster
             """,
@@ -23,7 +24,9 @@ struct Starling: AsyncParsableCommand {
             TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self, AlarmsCommand.self,
             AlertsCommand.self,
             LimitsCommand.self, NamesCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
+            BackupCommand.self, RestoreCommand.self, JoinCommand.self,
         ])
 
+    /// The one source of the version: `cluster/package` asks the program for it.
     static let version = "0.1.0"
 }

@@ -54,6 +54,7 @@ extension ProgramTests {
             ["simulate", "--help"],
             ["models", "verify", "--help"], ["train", "--help"], ["models", "list", "--help"],
             ["models", "import", "--help"], ["evaluate", "--help"], ["drain", "--help"],
+            ["backup", "--help"], ["restore", "--help"], ["join-command", "--help"],
             ["flock", "--help"], ["flock", "show", "--help"], ["flock", "new-id", "--help"],
         ])
         func questionsAboutTheProgramExitWithZero(_ arguments: [String]) throws {

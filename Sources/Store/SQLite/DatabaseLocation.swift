@@ -6,6 +6,11 @@ struct DatabaseLocation: Hashable, Sendable {
     /// The canonical path, so that nodes that spell it differently use the same write lock.
     let path: String
 
+    /// For a file that no node writes to through this location.
+    init(unchecked path: String) {
+        self.path = path
+    }
+
     /// Creates the folder if it is missing.
     init(preparing path: String) throws(StoreError) {
         guard !path.isEmpty, !path.hasSuffix("/"), !path.utf8.contains(0) else {

@@ -23,7 +23,7 @@ enum StoreAssembly {
         }
     }
 
-    private static func parsed(_ url: Secret, _ origin: String) throws -> PostgresURL {
+    static func parsed(_ url: Secret, _ origin: String) throws -> PostgresURL {
         do { return try PostgresURL(url.revealed) } catch { throw Failure("\(origin): \(error)") }
     }
 

@@ -18,7 +18,9 @@ struct NodeCommand: AsyncParsableCommand {
               starling node --config node.json --check       validate only
             """)
 
-    @Option(help: .init("JSON file with settings, keyed by flag name.", valueName: "file"))
+    @Option(
+        help: .init(
+            "File with settings: JSON keyed by flag name, or NAME=value lines if it ends in .env.", valueName: "file"))
     var config: String?
 
     @OptionGroup var flags: NodeFlags

@@ -3,6 +3,8 @@ import Core
 /// Joins flags, environment and file (in this order of precedence) into `NodeSettings`.
 package struct SettingsLoader: Sendable {
     package let settings: NodeSettings
+    /// The settings that were given, as written.
+    package let texts: [Setting: Secret]
     /// Log messages about values that were chosen automatically.
     package let notes: [String]
     /// Log messages about problems that do not prevent startup.
@@ -28,6 +30,7 @@ package struct SettingsLoader: Sendable {
             return (text, "'\(setting.key)' in \(file.path)")
         }
         var given: [Setting: String] = [:]
+        var texts: [Setting: Secret] = [:]
         var keyFaults: String?
         let keysPath = flags[Setting.table.apiKeys] == nil ? environment.apiKeysPath : nil
         var settings = NodeSettings(name: hostName)
@@ -35,6 +38,7 @@ package struct SettingsLoader: Sendable {
         for setting in Setting.all {
             guard let (text, origin) = find(setting) else { continue }
             given[setting] = origin
+            texts[setting] = Secret(text)
             if setting == Setting.table.apiKeys, let keysPath {
                 let list = try Self.keys(in: text, of: "\(origin): \(keysPath)")
                 settings.apiKeys = list.entries
@@ -52,6 +56,7 @@ package struct SettingsLoader: Sendable {
         notes = Self.findPlace(of: &settings, machine)
         try SettingsCheck.consistency(of: settings, given: given)
         self.settings = settings
+        self.texts = texts
         warnings =
             environment.unknown.map { "\($0) is not a node setting: ignored" }
             + [keyFaults].compactMap(\.self) + SettingsCheck.doubts(about: settings, given: given)

@@ -1,0 +1,35 @@
+import CDatabases
+package import Core
+import Platform
+package import Telemetry
+
+/// Copies a SQLite store page by page (https://www.sqlite.org/backup.html).
+package enum SQLiteBackup {
+    /// Copies one moment of the store, which nodes may write to meanwhile, and verifies the copy.
+    /// - Parameter target: An empty file. The copy is complete in it, without a write-ahead log.
+    package static func copy(_ source: String, to target: String) throws(StoreError) -> FlockID {
+        let clock: @Sendable () -> Instant = { SystemClock().instant }
+        // A backup may lie on a network file system, since only one process uses it.
+        let (origin, place) = (DatabaseLocation(unchecked: source), DatabaseLocation(unchecked: target))
+        // SQLite falls back to reading if the file is write-protected.
+        let from = try SQLiteConnection(origin, as: .keeper, clock: clock)
+        try SQLiteOpening.refuseForeign(from, origin)
+        let flock = try SQLiteOpening.identity(from, origin)
+        let copy = try SQLiteConnection(place, as: .keeper, clock: clock)
+        // The exclusive mode needs no shared memory for a copy that arrives in write-ahead mode.
+        try copy.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL")
+        guard let backup = sqlite3_backup_init(copy.pointer, "main", from.pointer, "main") else {
+            throw .sqlite(sqlite3_errcode(copy.pointer), on: copy.pointer)
+        }
+        // All pages go in one step, because a write between two steps would restart the copy.
+        let result = sqlite3_backup_step(backup, -1)
+        sqlite3_backup_finish(backup)
+        guard result == SQLITE_DONE else { throw .sqlite(result, on: copy.pointer) }
+        let faults = try copy.select("PRAGMA quick_check(1)", []) { $0.text(0) }
+        guard faults == ["ok"] else {
+            throw StoreError(.unusable, "\(source) is damaged (\(faults.joined())): use an earlier backup")
+        }
+        try copy.execute("PRAGMA journal_mode = DELETE")
+        return flock
+    }
+}

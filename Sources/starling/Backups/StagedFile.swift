@@ -1,0 +1,43 @@
+import Foundation
+
+/// A private file that gets its name only when it is complete and on disk, so a failure leaves no partial backup.
+final class StagedFile {
+    let path: String
+    private let destination: String
+    private let folder: String
+    private let descriptor: Int32
+
+    init(for destination: String) throws {
+        self.destination = destination
+        folder = URL(filePath: destination).deletingLastPathComponent().path
+        path = "\(destination).\(getpid()).partial"
+        descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+        guard descriptor >= 0 else { throw Self.failure("cannot write to \(folder)") }
+    }
+
+    deinit {
+        close(descriptor)
+        unlink(path)
+    }
+
+    /// Lets the nodes' user open a store that root restores.
+    func giveToOwnerOfFolder() throws {
+        var status = stat()
+        guard geteuid() == 0, stat(folder, &status) == 0 else { return }
+        guard fchown(descriptor, status.st_uid, status.st_gid) == 0 else {
+            throw Self.failure("cannot give \(path) to the owner of its folder")
+        }
+    }
+
+    func publish() throws {
+        guard fsync(descriptor) == 0, rename(path, destination) == 0 else {
+            throw Self.failure("cannot write \(destination)")
+        }
+        let entry = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard entry >= 0 else { return }
+        fsync(entry)
+        close(entry)
+    }
+
+    private static func failure(_ what: String) -> Failure { Failure("\(what): \(String(cString: strerror(errno)))") }
+}
