@@ -43,6 +43,10 @@ RUN apt-get update \
 # The program looks for the dashboard's files in its own folder.
 COPY --from=program /out/ /opt/starling/
 COPY LICENSE /opt/starling/LICENSE
+# The Compose set-up, without its build, so that the image is all that a machine needs.
+COPY cluster/compose.yaml cluster/nginx.conf cluster/init-database.sh /opt/starling/cluster/
+COPY cluster/tools/make-secrets /opt/starling/cluster/tools/
+RUN sed -i -e '/^    build:$/,/^      dockerfile:/d' -e 's/ up --build$/ up/' /opt/starling/cluster/compose.yaml
 
 ENV PATH=/opt/starling:/usr/local/bin:/usr/bin:/bin \
     # A fixed path, independent of the node's name, lets a recreated container find its log in the volume.

@@ -206,6 +206,37 @@ build_release() {
     [[ -x $BIN ]] || die "the build did not produce $BIN; its output is in $ROOT/.build/release-build.log"
 }
 
+# --- an installed program ---------------------------------------------------------------------------------------------
+
+# Prints the file SOURCE of a package, which says from what its program was built.
+describe_source() {
+    local paths=(Package.swift Sources) sources=changed
+    [[ -n $(git -C "$ROOT" status --porcelain -- "${paths[@]}") ]] ||
+        sources=$(git -C "$ROOT" ls-tree HEAD -- "${paths[@]}" | git hash-object --stdin)
+    git -C "$ROOT" log -1 --format="commit=%H%ntime=%ct%nsources=$sources" -- "${paths[@]}"
+}
+
+# Prints the `starling` in PATH, if it was built from this tree's sources or from later ones.
+installed_program() {
+    local program key value
+    local -A tree=() own=()
+    program=$(type -P starling) && program=$(readlink -f "$program") && [[ -r ${program%/*}/SOURCE ]] || return 1
+    while IFS='=' read -r key value; do tree[$key]=$value; done < <(describe_source 2>/dev/null)
+    while IFS='=' read -r key value; do own[${key:-none}]=$value; done <"${program%/*}/SOURCE"
+    [[ ${tree[sources]:-changed} != changed ]] || return 1
+    if [[ ${own[sources]:-} != "${tree[sources]}" ]]; then
+        ! git -C "$ROOT" merge-base --is-ancestor "${own[commit]:-}" HEAD 2>/dev/null || return 1
+        [[ ${own[time]:-} =~ ^[0-9]+$ ]] && ((own[time] > tree[time])) || return 1
+    fi
+    echo "$program"
+}
+
+# Makes BIN the program with which cluster/up started this cluster.
+use_cluster_program() {
+    [[ ! -L $RUN_DIR/program ]] || BIN=$(readlink "$RUN_DIR/program")
+    [[ -x $BIN ]] || die "$BIN is missing; cluster/up builds it"
+}
+
 # --- processes ------------------------------------------------------------------------------------------------------
 
 # Prints a process's start time in clock ticks since boot. Together with the pid, it identifies the process uniquely.

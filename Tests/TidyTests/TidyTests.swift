@@ -73,7 +73,7 @@ import Testing
 
     /// Shell scripts, by path.
     private static func scripts() throws -> [String] {
-        let files = try ["cluster", "cluster/" + toolsFolder].flatMap { folder in
+        let files = try ["cluster", "cluster/packaging", "cluster/" + toolsFolder].flatMap { folder in
             try Repository.files(in: folder).map { "\(folder)/\($0)" }
         }
         // Skip folders and binary files.
@@ -124,8 +124,9 @@ import Testing
     func toolsTellWhatTheyDo() throws {
         let tools = try Self.tools()
         let names = [
-            "apt_source.py", "bench_mqtt.py", "check_api.py", "check_grafana.py", "check_influx.py",
-            "check_manifests.py", "check_metrics.py", "check_receivers.py", "export_isolation_forest.py",
+            "apt_source.py", "bench_mqtt.py", "check_api.py", "check_backup.py", "check_grafana.py", "check_influx.py",
+            "check_manifests.py", "check_metrics.py", "check_package.py", "check_receivers.py",
+            "export_isolation_forest.py", "make_sbom.py",
             "watch_cluster.py",
         ]
         #expect(tools == names.map { "cluster/tools/" + $0 })

@@ -7,23 +7,17 @@ column or finds nothing, or if the role can write.
 """
 
 import argparse
-import contextlib
-import glob
 import json
-import os
 import pathlib
 import re
-import shutil
-import subprocess
-import sys
-import tempfile
 import time
 import urllib.parse
 from collections.abc import Iterator
 from typing import Any
 
-from live.node import Node, free_port, temporary_node
-from live.waiting import expect, running, wait_until
+from live.node import Node, temporary_node
+from live.postgres import psql, temporary_postgres
+from live.waiting import expect, wait_until
 
 EXAMPLES = """examples:
   cluster/tools/check_grafana.py --program .build/release/starling
@@ -33,33 +27,6 @@ ADMIN_KEY = "starling_of-the-script-that-sends-readings"
 READ_KEY = "starling_of-the-data-source-of-grafana"
 # Names that break a query which does not quote or encode them.
 VARIABLES = {"device": "Anna's tank & co/3", "type": "milk[a'b,%]"}
-
-
-def psql(url: str, *arguments: str) -> subprocess.CompletedProcess[str]:
-    command = ["psql", "--no-psqlrc", "--quiet", "--tuples-only", "--no-align", url, *arguments]
-    return subprocess.run(command, capture_output=True, text=True, timeout=120)
-
-
-@contextlib.contextmanager
-def temporary_postgres() -> Iterator[str]:
-    """Yields the server's host and port. PostgreSQL refuses to run as root."""
-    found = sorted(glob.glob("/usr/lib/postgresql/*/bin/initdb"))
-    if not found:
-        sys.exit("Error: there is no PostgreSQL server; install Debian's package postgresql")
-    programs, port = pathlib.Path(found[-1]).parent, free_port()
-    with tempfile.TemporaryDirectory(prefix="starling-grafana-") as folder:
-        user = ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] if os.geteuid() == 0 else []
-        if user:
-            shutil.chown(folder, "postgres")
-        options = ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--no-sync"]
-        subprocess.run([*user, programs / "initdb", f"{folder}/db", *options], check=True, capture_output=True, cwd="/")
-        server = [*user, f"{programs}/postgres", "-D", f"{folder}/db", "-p", str(port), "-h", "127.0.0.1", "-k", ""]
-        with running(server, f"{folder}/log"):
-            place = f"127.0.0.1:{port}/postgres"
-            wait_until(
-                "PostgreSQL answers", lambda: psql(f"postgres://postgres@{place}", "-c", "SELECT").returncode == 0
-            )
-            yield place
 
 
 def fill(node: Node) -> None:
