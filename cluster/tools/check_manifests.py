@@ -26,14 +26,20 @@ def main() -> int:
     parser.add_argument("--program", metavar="FILE", help="the program, to compare flags with")
     options = parser.parse_args()
     try:
-        from manifests import breaks, facts, keys, kubernetes, outside, programs, tools
+        from manifests import breaks, facts, keys, kubernetes, outside, overlays, programs, tools
     except ModuleNotFoundError as missing:
         sys.exit(f"Error: this needs {missing.name}: apt-get install python3-yaml, or pip install PyYAML")
 
     checks = kubernetes.CHECKS + outside.CHECKS + keys.CHECKS + tools.CHECKS
     texts = facts.read_texts()
     found, absent = [finding for check in checks for finding in check(facts.Facts(texts))], []
-    for tool in programs.TOOLS:
+    all_tools = list(programs.TOOLS)
+    # Debian's kubectl is too old for Kustomize components, so --all cannot require one.
+    if overlays.has_kustomize():
+        all_tools.append(overlays.ask_kustomize)
+    else:
+        print("skipped, missing: kubectl 1.27 or newer, which renders cluster/overlays", file=sys.stderr)
+    for tool in all_tools:
         try:
             found += tool(texts, options)
         except programs.Absent as error:
@@ -42,7 +48,7 @@ def main() -> int:
         print(finding)
     for what in absent:
         print(f"{'missing' if options.all else 'skipped, missing'}: {what}", file=sys.stderr)
-    print(f"{len(checks) + len(programs.TOOLS) - len(absent)} checks, {len(found)} findings")
+    print(f"{len(checks) + len(all_tools) - len(absent)} checks, {len(found)} findings")
     missed = []
     if options.self_check and not found:
         missed = list(breaks.unnoticed(checks, texts, options))
