@@ -51,7 +51,7 @@ def counts(node: Node) -> dict[str, int]:
 
 
 def export(node: Node, device: str) -> bytes:
-    return node.ask("GET", f"/history?device_id={device}&type=level", accept="text/csv")
+    return node.ask("GET", f"/history?device_id={device}&type=level&from=0", accept="text/csv")
 
 
 def check(program: str, source: str, target: str, backup: str) -> None:
@@ -80,6 +80,9 @@ def check(program: str, source: str, target: str, backup: str) -> None:
     whole = pathlib.Path(backup).read_bytes()
     pathlib.Path(backup + ".cut").write_bytes(whole[: len(whole) * 3 // 4])
     starling(program, "restore", backup + ".cut", f"--store={target}", refusal="Error")
+    if source.startswith("sqlite:"):
+        pathlib.Path(backup + ".cut").write_bytes(whole[:-1])
+        starling(program, "restore", backup + ".cut", f"--store={target}", refusal="cut off")
     starling(program, "restore", backup, f"--store={target}")
     with temporary_node(program, [f"--store={target}"], None) as node:
         expect("the restored readings", export(node, "before"), before)
@@ -104,6 +107,13 @@ def main() -> None:
         starling(program, "restore", f"{folder}/file", f"--store={target}", refusal="embedded store")
         starling(program, "restore", f"{folder}/dump", f"--store=sqlite:{folder}/x.db", refusal="of PostgreSQL")
         starling(program, "restore", f"{folder}/file", f"--store=sqlite:{folder}/old.db", refusal="--replace")
+        starling(program, "restore", f"{folder}/file", f"--store=sqlite:{folder}/empty", "--replace", refusal="folder")
+        link = pathlib.Path(folder, "link.db")
+        link.symlink_to("old.db")
+        for _ in range(2):
+            starling(program, "restore", f"{folder}/file", f"--store=sqlite:{link}", "--replace")
+        kept = list(pathlib.Path(folder).glob("old.db.replaced-*[0-9]"))
+        expect("whether the link remains, and the stores that were kept", (link.is_symlink(), len(kept)), (True, 2))
         expect("the partial files", list(pathlib.Path(folder).rglob("*.partial*")), [])
 
 

@@ -42,10 +42,10 @@ def stored(machine: Machine, device: str) -> int:
 
 def send(machine: Machine, device: str) -> None:
     start = int(time.time()) - READINGS
-    lines = "\n".join(
-        f"temperature,device={device} value={20 + n * 37 % 100 / 50} {start + n}" for n in range(READINGS)
-    )
-    machine.get("/write?precision=s", "--data-binary", lines)
+    metrics = [[{"type": "temperature", "value": 20 + n * 37 % 100 / 50}] for n in range(READINGS)]
+    messages = [{"device_id": device, "timestamp": start + n, "metrics": one} for n, one in enumerate(metrics)]
+    answer = machine.get("/data", "--header", "Content-Type: application/json", "--data-binary", json.dumps(messages))
+    expect("whether the readings are accepted", bool(answer), True)
     wait_until(f"the readings of {device} are stored", lambda: stored(machine, device) == READINGS)
 
 
@@ -73,6 +73,8 @@ def check_installation(machine: Machine, download_seconds: float) -> None:
     machine.sh("starling models verify /srv/forest.json && starling models import humidity /srv/forest.json")
     models = machine.sh("starling models list")
     expect("whether both models are listed", ("temperature@" in models, "humidity@1" in models), (True, True))
+    denials = re.findall(r".*(?:errno=|not permitted|denied).*", machine.sh("journalctl --unit=starling"))
+    expect("what the unit denies the node", denials, [])
     machine.sh("systemctl kill --signal=KILL starling")
     wait_until("systemd has restarted the node", lambda: machine.sh("systemctl show -P NRestarts starling") == "1\n")
     wait_for_node(machine)

@@ -10,7 +10,8 @@ final class StagedFile {
     init(for destination: String) throws {
         self.destination = destination
         folder = URL(filePath: destination).deletingLastPathComponent().path
-        path = "\(destination).\(getpid()).partial"
+        // SQLite would take a relative path that starts with `file:` for a URL.
+        path = "\(URL(filePath: destination).path).\(getpid()).partial"
         descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Self.failure("cannot write to \(folder)") }
     }

@@ -39,7 +39,13 @@ struct JoinCommand: ParsableCommand {
             throw ExitCode.failure
         }
         let lines = Invitation.assignments(loaded.settings, given: loaded.texts.mapValues(\.revealed))
-        let text = settings ? lines.joined(separator: "\n") : (lines + ["starling node"]).joined(separator: " \\\n  ")
+        let advice = "If the joining machine is also called \(loaded.settings.name), set STARLING_NAME there."
+        StandardError.put("Every node needs its own name. \(advice)")
+        // The empty line ends the last line of a file that has no final newline.
+        let text =
+            settings
+            ? (["", "# \(advice)"] + lines).joined(separator: "\n")
+            : (lines + ["starling node"]).joined(separator: " \\\n  ")
         StandardOutput.put(exactly: Array(text.utf8))
     }
 }

@@ -30,7 +30,7 @@ extension SettingsLoader {
 
     private static func bytes(at path: String) throws -> [UInt8] {
         do { return try SmallFile.read(path, bytesMax: SettingsFile.bytesCountMax) } catch {
-            let advice = path == EnvironmentFile.installed && geteuid() != 0 ? "; run this command with sudo" : ""
+            let advice = access(path, R_OK) != 0 && errno == EACCES ? "; run this command with sudo" : ""
             throw SettingsError("--config: \(error)\(advice)")
         }
     }

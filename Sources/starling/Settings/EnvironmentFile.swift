@@ -24,7 +24,7 @@ package enum EnvironmentFile {
                 let value = unquoted(trimmed(line[sign...].dropFirst()))
             else {
                 // The line is not shown, because it may hold a password.
-                throw SettingsError("line \(index + 1) of \(path) must be NAME=value, NAME='value' or a # comment")
+                throw SettingsError("line \(index + 1) of \(path) must be NAME=value, NAME='value' or only a # comment")
             }
             values[String(name)] = value
         }
@@ -53,6 +53,8 @@ package enum EnvironmentFile {
     private static func unquoted(_ text: Substring) -> String? {
         let quote = text.first.flatMap { $0 == "'" || $0 == "\"" ? $0 : nil }
         var rest = quote == nil ? text : text.dropFirst()
+        // systemd has no comments after a value, and would take one as a part of it.
+        guard quote != nil || !(text.contains(" #") || text.contains("\t#")) else { return nil }
         var value = ""
         while let character = rest.popFirst() {
             if character == quote { return rest.isEmpty ? value : nil }

@@ -24,7 +24,9 @@ import starling
             ])
     }
 
-    @Test(arguments: ["export A=secret", "secret", "=secret", "A='secret", "A=\"secret\" # why", "A=secret\\"])
+    @Test(arguments: [
+        "export A=secret", "secret", "=secret", "A='secret", "A=\"secret\" # why", "A=secret\\", "A=secret # why",
+    ])
     func aBadLineIsNamedAndNotShown(line: String) {
         let error = #expect(throws: SettingsError.self) { try parse("# settings\n" + line) }
         #expect(error?.message.hasPrefix("line 2 of a.env") == true && error?.message.contains("secret") == false)
