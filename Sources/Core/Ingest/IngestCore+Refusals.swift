@@ -4,7 +4,8 @@ import Telemetry
 extension IngestCore {
     /// Maximum number of readings in the next transaction.
     var commitMax: Int {
-        search.readingsMax ?? max(limits.commitReadingsMax, limits.backlogReadingsMax / max(1, ring.owners.count))
+        let usual = max(limits.commitReadingsMax, limits.backlogReadingsMax / max(1, ring.owners.count))
+        return min(usual, search.readingsMax ?? usual)
     }
 
     /// Whether the store is reachable but rejects every write.

@@ -152,7 +152,7 @@ struct RefusalSearch: Hashable, Sendable {
         } else {
             trouble = nil
         }
-        readingsMax = next < limits.commitReadingsMax ? next : nil
+        readingsMax = next < max(limits.commitReadingsMax, limits.backlogReadingsMax) ? next : nil
     }
 }
 
