@@ -16,6 +16,12 @@ import Testing
         }
     }
 
+    /// In these, many transactions of a large backlog time out. Returning to the full size after each success is too slow.
+    @Test(arguments: [6852, 9712] as [UInt64]) func aBacklogDrainsDespiteTimeouts(seed: UInt64) {
+        let report = SeedReport(seed: seed)
+        #expect(report.isGood, "\(report)")
+    }
+
     /// The seeds must cover every kind of fault.
     @Test func seedsHaveDisastersOfEveryKind() {
         let actions = Set(
