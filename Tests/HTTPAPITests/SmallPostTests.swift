@@ -146,10 +146,11 @@ import Testing
                         let connection = try RawConnection(port: port)
                         let head = "\(target) HTTP/1.1\r\nHost: x\r\nX-Request-Id: same\r\n"
                         try connection.send(head + authorization + header + "\r\n")
-                        let answer = try connection.read(until: "}")
+                        try connection.read(until: "\r\n\r\n")
                         try connection.send(Self.get("/health", id: "last"))
-                        try connection.read(until: "healthy")
-                        return answer
+                        // Some routes refuse in plain text, so only the next answer shows where this one ends.
+                        let both = try connection.read(until: "healthy")
+                        return String(both[..<(both.ranges(of: "HTTP/1.1 ").last?.lowerBound ?? both.endIndex)])
                     }
                     #expect(Set(answers.map(Self.fields)).count == 1, "\(target)")
                 }

@@ -74,7 +74,7 @@ extension ProgramTests {
         }
 
         /// Freezes the node while requests are being read, appended, scored and stored.
-        private func underLoad() throws -> Frozen {
+        private func underLoad(triesLeft: Int = 5) throws -> Frozen {
             let lanes = 16
             let (folder, node, traffic) = try ready(batches: 20 + 2 * lanes)
             try ProgramTests.post(traffic, 0..<20, to: node)
@@ -83,7 +83,13 @@ extension ProgramTests {
             }
             for (index, connection) in connections.enumerated() { try connection.send(traffic.request(20 + index)) }
             try freeze(node)
-            #expect(connections.contains { !$0.isReadable(within: 0) }, "all was answered before")
+            let isBusy = connections.contains { !$0.isReadable(within: 0) }
+            // On a busy machine, the node can answer every request before this thread runs again.
+            if !isBusy, triesLeft > 1 {
+                node.process.kill()
+                return try underLoad(triesLeft: triesLeft - 1)
+            }
+            #expect(isBusy, "all was answered before")
             return Frozen(stage: "under load", folder: folder, node: node, traffic: traffic) {
                 for (index, connection) in connections.enumerated() {
                     let status = try connection.readAnswer().status

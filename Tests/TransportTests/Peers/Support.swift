@@ -172,7 +172,13 @@ struct TestNode {
         self.gate = gate
         counter = system.start(Self.role) { Counter(gate: gate, actorSystem: system) }
         self.host = host
-        self.port = try await system.listen(host: host, port: port)
+        guard port != 0 else {
+            self.port = try await system.listen(host: host, port: port)
+            return
+        }
+        // A port that was just closed can be taken briefly, as by a child process that has not yet run its program.
+        try await wait { (try? await system.listen(host: host, port: port)) != nil }
+        self.port = port
     }
 
     var peer: Peer {
