@@ -97,7 +97,7 @@ def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any],
         case.body = f"temperature,device=device-00 value=20,note={json.dumps(str(case.body))}"
     if case.media_type == "application/x-protobuf" and is_good(case):
         # The schema describes a message as any bytes, so substitute a valid one without samples.
-        case.body = b"\x00" if case.operation.path == "/api/v1/write" else b"\x0a\x00"
+        case.body = "\x00" if case.operation.path == "/api/v1/write" else "\x0a\x00"
     if case.operation.label == "POST /names" and is_good(case):
         # The schema describes a sheet as any string, so substitute a valid one.
         case.body = "device_id,name\ndevice-00,Milk tank\n"
