@@ -1,20 +1,21 @@
 import CDatabases
 package import Core
 import Platform
-package import Telemetry
+import Telemetry
 
 /// Copies a SQLite store page by page (https://www.sqlite.org/backup.html).
 package enum SQLiteBackup {
     /// Copies one moment of the store, which nodes may write to meanwhile, and verifies the copy.
     /// - Parameter target: An empty file. The copy is complete in it, without a write-ahead log.
-    package static func copy(_ source: String, to target: String) throws(StoreError) -> FlockID {
+    package static func copy(_ source: String, to target: String) throws(StoreError) {
         let clock: @Sendable () -> Instant = { SystemClock().instant }
         // A backup may lie on a network file system, since only one process uses it.
         let (origin, place) = (DatabaseLocation(unchecked: source), DatabaseLocation(unchecked: target))
         // SQLite falls back to reading if the file is write-protected.
         let from = try SQLiteConnection(origin, as: .keeper, clock: clock)
         try SQLiteOpening.refuseForeign(from, origin)
-        let flock = try SQLiteOpening.identity(from, origin)
+        // An empty database passes the check above, but has no flock ID.
+        _ = try SQLiteOpening.identity(from, origin)
         let copy = try SQLiteConnection(place, as: .keeper, clock: clock)
         // The exclusive mode needs no shared memory for a copy that arrives in write-ahead mode.
         try copy.execute("PRAGMA locking_mode = EXCLUSIVE; PRAGMA synchronous = FULL")
@@ -30,6 +31,5 @@ package enum SQLiteBackup {
             throw StoreError(.unusable, "\(source) is damaged (\(faults.joined())): use an earlier backup")
         }
         try copy.execute("PRAGMA journal_mode = DELETE")
-        return flock
     }
 }

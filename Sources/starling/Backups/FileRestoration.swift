@@ -27,7 +27,7 @@ struct FileRestoration {
         try checkLength()
         try Self.createFolder(URL(filePath: store).deletingLastPathComponent())
         let staged = try StagedFile(for: store)
-        do { _ = try SQLiteBackup.copy(URL(filePath: backup).path, to: staged.path) } catch {
+        do { try SQLiteBackup.copy(URL(filePath: backup).path, to: staged.path) } catch {
             throw Failure("the backup \(backup) could not be copied, and the store is unchanged. SQLite: \(error)")
         }
         try staged.giveToOwnerOfFolder()

@@ -38,7 +38,7 @@ struct BackupCommand: AsyncParsableCommand {
             let flock = try await StoreAssembly.keeper(found.address, origin: found.origin).record().flock
             let staged = try StagedFile(for: file)
             switch found.address {
-            case .sqlite(let path): _ = try SQLiteBackup.copy(path, to: staged.path)
+            case .sqlite(let path): try SQLiteBackup.copy(path, to: staged.path)
             case .postgres(let url):
                 try PostgresTools(url: try StoreAssembly.parsed(url, found.origin)).dump(to: staged.path)
             }

@@ -53,11 +53,8 @@ package enum Invitation {
     }
 
     private static func isShared(_ lease: LeaseAddress) -> Bool {
-        guard case .redis(let url) = lease else { return false }
-        let afterUser = url.revealed.prefix { $0 != "?" }.split(separator: "://").last?.split(separator: "@").last ?? ""
-        let place = afterUser.prefix { $0 != "/" }
-        let host = place.hasPrefix("[") ? place.dropFirst().prefix { $0 != "]" } : place.prefix { $0 != ":" }
-        return isRemote(String(host))
+        guard case .redis(let url) = lease, let parsed = try? RedisURL(url.revealed) else { return false }
+        return isRemote(parsed.host)
     }
 
     /// An empty host and a path both mean a Unix socket.
