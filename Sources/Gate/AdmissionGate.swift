@@ -38,6 +38,8 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
         self.caller = caller
     }
 
+    package var checksDevices: Bool { caller.isBound || (rating == .eachMessage && admission.hasRates) }
+
     package func refusal(of device: DeviceID, readings: Int) -> String? {
         guard mayBeSentFor(device) else {
             isForeign = true

@@ -8,6 +8,8 @@ enum ByteOrder {
     }
 
     static func areEqual(_ one: String, _ other: String) -> Bool {
+        // Copies of one string have the same bits, and so do equal strings of up to 15 bytes.
+        if unsafeBitCast(one, to: (Int, Int).self) == unsafeBitCast(other, to: (Int, Int).self) { return true }
         guard one.utf8.count == other.utf8.count else { return false }
         return withBytes(of: one, other) { firstDifference($0, $1) == nil } ?? one.utf8.elementsEqual(other.utf8)
     }

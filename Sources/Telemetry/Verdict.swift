@@ -168,7 +168,7 @@ package struct VerdictBatch: Hashable, Sendable {
             scores[index] = newValue.score
             isLate[index] = newValue.isLate
             modelIndices[index] = modelIndex(of: newValue.model)
-            reasons[index] = newValue.reason
+            if newValue.reason != nil || !reasons.isEmpty { reasons[index] = newValue.reason }
         }
     }
 

@@ -2,6 +2,7 @@
 
 #include <cstring>
 #include <limits>
+#include <string_view>
 
 #include <strings.h>
 
@@ -27,6 +28,11 @@ private:
     uint64_t words_[STARLING_JSON_DEPTH_MAX / 64];
     size_t depth_ = 0;
 };
+
+/// Compares in one or two loads, which may reach into the padding after the text.
+template <size_t size> bool starts_with(const uint8_t *text, const char (&start)[size]) {
+    return std::memcmp(text, start, size - 1) == 0;
+}
 
 }  // namespace
 
@@ -144,27 +150,31 @@ bool Walker::metric(starling_json_metric &metric) {
 }
 
 /// Reads a field's name and the colon after it.
-bool Walker::field(Field &field) {
+inline bool Walker::field(Field &field) {
     if (peek() != '"') { return fail(starling_json_fault_key_expected); }
+    // Most names are known and have no escapes. Comparing them with their closing quote saves searching for it.
+    const uint8_t *const name = here() + 1;
+    if (starts_with(name, "type\"")) { field = Field::type; }
+    else if (starts_with(name, "value\"")) { field = Field::value; }
+    else if (starts_with(name, "metrics\"")) { field = Field::metrics; }
+    else if (starts_with(name, "device_id\"")) { field = Field::device_id; }
+    else if (starts_with(name, "timestamp\"")) { field = Field::timestamp; }
+    else { return other_field(field); }
+    ++next_;
+    return take(':') || fail(starling_json_fault_colon_expected);
+}
+
+/// Reads a name that is unknown or has escapes, and the colon after it.
+bool Walker::other_field(Field &field) {
     starling_json_value key = {};
     if (!text(key)) { return false; }
-    field = Field::unknown;
-    switch (key.text_count) {  // a length known to the compiler makes the comparison one or two loads
-    case 4:
-        if (std::memcmp(key.text, "type", 4) == 0) { field = Field::type; }
-        break;
-    case 5:
-        if (std::memcmp(key.text, "value", 5) == 0) { field = Field::value; }
-        break;
-    case 7:
-        if (std::memcmp(key.text, "metrics", 7) == 0) { field = Field::metrics; }
-        break;
-    case 9:
-        if (std::memcmp(key.text, "device_id", 9) == 0) { field = Field::device_id; }
-        else if (std::memcmp(key.text, "timestamp", 9) == 0) { field = Field::timestamp; }
-        break;
-    default: break;
-    }
+    const std::string_view name(reinterpret_cast<const char *>(key.text), key.text_count);
+    field = name == "type"      ? Field::type
+          : name == "value"     ? Field::value
+          : name == "metrics"   ? Field::metrics
+          : name == "device_id" ? Field::device_id
+          : name == "timestamp" ? Field::timestamp
+                                : Field::unknown;
     return take(':') || fail(starling_json_fault_colon_expected);
 }
 

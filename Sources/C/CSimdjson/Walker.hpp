@@ -44,6 +44,7 @@ private:
     enum class Field { device_id, timestamp, metrics, type, value, unknown };
 
     bool field(Field &field);
+    bool other_field(Field &field);
     bool object_goes_on(bool &goes_on);
     bool array_goes_on(bool &goes_on);
     bool metrics(starling_json_message &message);

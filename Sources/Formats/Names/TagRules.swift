@@ -46,7 +46,7 @@ package struct TagRules: Hashable, Sendable {
     private static let doubtfulTags = ["domain", "mode", "source", "topic", "unit"]
 
     let namedTags: [String]
-    private let deviceTags: [String]
+    let deviceTags: [String]
     private let ignoredTags: Set<String>
 
     /// - Parameters:

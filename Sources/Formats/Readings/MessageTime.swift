@@ -60,6 +60,31 @@ enum MessageTime {
     }
 }
 
+/// Remembers the last timestamp of a body, because a gateway gives one to all the messages of a poll.
+struct RepeatedTime {
+    private static let wordsCount = 4
+    private static let bytes = 8...8 * wordsCount
+
+    private var text = SIMD4<UInt64>.zero
+    private var count = 0
+    private var time = MessageTime.missing
+
+    mutating func time(of value: starling_json_value, receivedAt: Instant) -> MessageTime {
+        let count = Int(value.text_count)
+        guard value.kind == .text, Self.bytes.contains(count), let start = UnsafeRawPointer(value.text) else {
+            return MessageTime(value, receivedAt: receivedAt)
+        }
+        var text = SIMD4<UInt64>.zero
+        for word in 0..<Self.wordsCount {
+            text[word] = start.loadUnaligned(fromByteOffset: min(8 * word, count - 8), as: UInt64.self)
+        }
+        if text != self.text || count != self.count {
+            (self.text, self.count, time) = (text, count, MessageTime(value, receivedAt: receivedAt))
+        }
+        return time
+    }
+}
+
 /// Why a time is refused.
 enum TimeFault {
     case unreadable

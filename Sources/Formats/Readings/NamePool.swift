@@ -10,6 +10,7 @@ struct NamePool<Name: ByteName> {
     private var followers: [Int] = []
     private var last = 0
     private let hash: NameHash
+    private let bytesMax = Name.utf8CountMax
 
     init(secret: UInt64, reserving count: Int) {
         hash = NameHash(secret: secret)
@@ -28,9 +29,10 @@ struct NamePool<Name: ByteName> {
         return text.withUTF8 { index(ofUTF8: UnsafeRawBufferPointer($0)) }
     }
 
-    private mutating func index(ofUTF8 bytes: UnsafeRawBufferPointer) -> Result<Int, NameFault> {
+    /// - Precondition: The bytes are valid UTF-8.
+    mutating func index(ofUTF8 bytes: UnsafeRawBufferPointer) -> Result<Int, NameFault> {
         // Check the length before hashing, since a name may be as long as the body.
-        guard bytes.count <= Name.utf8CountMax else { return .failure(.tooLong(bytes.count, max: Name.utf8CountMax)) }
+        guard bytes.count <= bytesMax else { return .failure(.tooLong(bytes.count, max: bytesMax)) }
         if !names.isEmpty, table.isName(followers[last], equalTo: bytes) {
             last = followers[last]
             return .success(last)
@@ -41,9 +43,9 @@ struct NamePool<Name: ByteName> {
             last = index
             return .success(index)
         }
-        guard let name = Name(String(decoding: bytes, as: UTF8.self)) else {
-            return .failure(bytes.isEmpty ? .empty : .control)
-        }
+        guard !bytes.isEmpty else { return .failure(.empty) }
+        let text = String(decoding: bytes, as: UTF8.self)
+        guard let name = bytes.isPrintableASCII ? Name(unchecked: text) : Name(text) else { return .failure(.control) }
         table.add(bytes, hash: hash)
         names.append(name)
         followers.append(0)

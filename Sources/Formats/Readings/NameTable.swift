@@ -13,8 +13,11 @@ struct NameTable {
     private var entries: [Entry] = []
     private var bytes: [UInt8] = []
 
+    private static let nameBytesUsual = 16
+
     mutating func reserve(_ count: Int) {
         entries.reserveCapacity(count)
+        bytes.reserveCapacity(count * Self.nameBytesUsual)
         places = OpenTable(reserving: count)
     }
 
@@ -48,7 +51,7 @@ struct NameTable {
     }
 
     /// - Precondition: both are equally long.
-    private static func isEqual(_ lhs: UnsafeRawBufferPointer, _ rhs: UnsafeRawBufferPointer) -> Bool {
+    static func isEqual(_ lhs: UnsafeRawBufferPointer, _ rhs: UnsafeRawBufferPointer) -> Bool {
         var offset = 0
         while offset + 8 <= rhs.count {
             let words = (
@@ -68,19 +71,24 @@ struct NameTable {
 
 /// Numbers the distinct pairs of a body, such as (device, metric), from 0.
 struct PairTable {
-    private var places: OpenTable
+    private var places = OpenTable(reserving: 0)
     private var pairs: [UInt64] = []
+    /// The earliest pair of each first member. Only later pairs are hashed, since many devices have one metric.
+    private var earliest: [Int] = []
+    private static let none = -1
     private let secret: UInt64
 
     init(secret: UInt64, reserving count: Int) {
         self.secret = secret
-        places = OpenTable(reserving: count)
         pairs.reserveCapacity(count)
+        earliest.reserveCapacity(count)
     }
 
     /// The number of the pair; nil if it is new.
     func known(_ first: Int, _ second: Int) -> Int? {
+        guard first < earliest.count, earliest[first] != Self.none else { return nil }
         let pair = Self.pair(first, second)
+        if pairs[earliest[first]] == pair { return earliest[first] }
         return places.find(SeededGenerator.mixed(pair ^ secret)) { pairs[$0] == pair }
     }
 
@@ -88,6 +96,11 @@ struct PairTable {
     mutating func add(_ first: Int, _ second: Int) -> Int {
         let pair = Self.pair(first, second)
         pairs.append(pair)
+        while earliest.count <= first { earliest.append(Self.none) }
+        guard earliest[first] != Self.none else {
+            earliest[first] = pairs.count - 1
+            return pairs.count - 1
+        }
         places.insert(pairs.count - 1, hash: SeededGenerator.mixed(pair ^ secret)) {
             SeededGenerator.mixed(pairs[$0] ^ secret)
         }
@@ -153,6 +166,11 @@ struct NameHash {
         while offset + 8 <= name.count {
             hash = step(hash, name.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
             offset += 8
+        }
+        // The last word of a long name overlaps the one before it.
+        guard name.count < 8 else {
+            return SeededGenerator.mixed(
+                step(hash, name.loadUnaligned(fromByteOffset: name.count - 8, as: UInt64.self)))
         }
         var tail: UInt64 = 0
         while offset < name.count {

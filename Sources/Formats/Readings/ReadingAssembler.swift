@@ -7,6 +7,7 @@ import Telemetry
 struct ReadingAssembler {
     private let body: UnsafeRawBufferPointer
     private var collector: ReadingCollector
+    private var lastTime = RepeatedTime()
 
     init(
         body: UnsafeRawBufferPointer, receivedAt: Instant, gate: any ReadingGate, stamp: @escaping () -> Instant
@@ -31,7 +32,7 @@ struct ReadingAssembler {
         case .success(let index): device = index
         case .failure(let fault): return collector.reject(index, "device_id", reason: fault.reason)
         }
-        let time = MessageTime(message.timestamp, receivedAt: collector.receivedAt)
+        let time = lastTime.time(of: message.timestamp, receivedAt: collector.receivedAt)
         if case .bad(let fault) = time {
             return collector.reject(
                 index, "timestamp", reason: fault.reason(of: message.timestamp), of: name(device))
@@ -39,7 +40,9 @@ struct ReadingAssembler {
         if let reason = metricsFault(of: message) {
             return collector.reject(index, "metrics", reason: reason, of: name(device))
         }
-        if let reason = collector.gate.refusal(of: name(device), readings: Int(message.metrics_count)) {
+        if collector.checksDevices,
+            let reason = collector.gate.refusal(of: name(device), readings: Int(message.metrics_count))
+        {
             let readings = Int(message.metrics_count)
             collector.noteRefusal(at: index)
             return collector.reject(index, "device_id", reason: reason, readings: readings, of: name(device))

@@ -5,6 +5,7 @@ struct ReadingCollector {
     let receivedAt: Instant
     private let stamp: () -> Instant
     let gate: any ReadingGate
+    let checksDevices: Bool
 
     var devices: NamePool<DeviceID>
     var metrics: NamePool<Metric>
@@ -28,6 +29,7 @@ struct ReadingCollector {
         byteCount: Int, receivedAt: Instant, gate: any ReadingGate, stamp: @escaping () -> Instant
     ) {
         self.gate = gate
+        checksDevices = gate.checksDevices
         self.receivedAt = receivedAt
         self.stamp = stamp
         let count = min(byteCount / Self.readingByteCountUsual + 1, Self.reservedCountMax)
@@ -35,6 +37,8 @@ struct ReadingCollector {
         devices = NamePool(secret: secret, reserving: count)
         metrics = NamePool(secret: secret, reserving: 0)
         pairs = PairTable(secret: secret, reserving: count)
+        series.reserveCapacity(count)
+        lastStamps.reserveCapacity(count)
         seriesIndices.reserveCapacity(count)
         times.reserveCapacity(count)
         values.reserveCapacity(count)
@@ -48,10 +52,18 @@ struct ReadingCollector {
 
     consuming func finish() -> ParsedReadings {
         let batch = ReadingBatch(
-            receivedAt: receivedAt, series: series, seriesIndices: seriesIndices, times: times, values: values)
+            receivedAt: receivedAt, series: Self.tight(series), seriesIndices: Self.tight(seriesIndices),
+            times: Self.tight(times), values: Self.tight(values))
         return ParsedReadings(
             batch: batch, rejected: rejected, errors: errors, rejections: rejections.rejections, retry: retry)
     }
+
+    /// Drops spare capacity, because a batch stays in memory until it is stored.
+    private static func tight<Element>(_ column: [Element]) -> [Element] {
+        column.capacity - column.count > spareCountMax ? column.withUnsafeBufferPointer { Array($0) } : column
+    }
+
+    private static let spareCountMax = 64
 
     /// - Returns: nil for a series that the gate has no room for.
     mutating func seriesNumber(device: Int, metric: Int) -> Int? {

@@ -2,6 +2,8 @@ package import Telemetry
 
 /// The parser's admission check, called for each valid message, and once per body for each series.
 package protocol ReadingGate {
+    /// False if `refusal` is nil for every device, so that the parser need not ask.
+    var checksDevices: Bool { get }
     /// The reason to refuse this device's readings, or nil. Called once per message, so it may count them.
     func refusal(of device: DeviceID, readings: Int) -> String?
     /// The longest wait that a rate limit has asked for, or nil if none has refused a message.
@@ -16,6 +18,7 @@ package protocol ReadingGate {
 package struct OpenGate: ReadingGate {
     package init() {}
 
+    package var checksDevices: Bool { false }
     package func refusal(of device: DeviceID, readings: Int) -> String? { nil }
     package func hasRoom(for series: Series) -> Bool { true }
     package var waitSeconds: Int? { nil }

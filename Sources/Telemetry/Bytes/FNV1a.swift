@@ -10,7 +10,8 @@ package struct FNV1a {
     /// The hash of the text's UTF-8.
     package static func hash(_ text: String, seed: UInt64 = 0) -> UInt64 {
         var hash = FNV1a(seed: seed)
-        for byte in text.utf8 { hash.add(byte) }
+        var text = text
+        text.withUTF8 { for byte in $0 { hash.add(byte) } }
         return hash.value
     }
 

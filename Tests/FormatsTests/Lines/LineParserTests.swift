@@ -154,4 +154,29 @@ import Testing
             }
         }
     }
+
+    /// The parser takes a head apart only once for all devices. A head that it meets alone gets the same names.
+    @Test func aLineHasTheSameNamesWhateverPrecedesIt() throws {
+        var random = SeededGenerator(seed: 7)
+        let names = ["device", "host", "id", "room", "pump", "unit", "", "a\\,b"]
+        let values = [
+            "a", "b", "12", "", "north", "ü", "x=y", "x\\ y", "\"q r\"", "a,host=z", String(repeating: "n", count: 129),
+        ]
+        for _ in 0..<300 {
+            var tags = (0..<Int.random(in: 0...3, using: &random)).map { _ in
+                (names.randomElement(using: &random) ?? "", "a")
+            }
+            let lines = (0..<12).map { number in
+                if let index = tags.indices.randomElement(using: &random) {
+                    tags[index].1 = values.randomElement(using: &random) ?? ""
+                }
+                return (["m", "m", "k"][number % 3]) + tags.map { ",\($0)=\($1)" }.joined() + " f=\(number),g=1"
+            }
+            let together = try parse(lines.joined(separator: "\n"))
+            // A measurement that is not ASCII makes the parser take the whole head apart.
+            let alone = try lines.map { try parse("é" + $0) }
+            #expect(shown(together) == alone.flatMap(shown).map { $0.replacing("é", with: "") }, "\(lines)")
+            #expect(together.errors.map(\.reason) == alone.flatMap(\.errors).map(\.reason), "\(lines)")
+        }
+    }
 }

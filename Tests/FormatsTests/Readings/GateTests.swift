@@ -5,6 +5,7 @@ import Testing
 /// Readings that the gate refuses are reported individually, and the rest are accepted.
 @Suite struct GateTests {
     private struct Gate: ReadingGate {
+        var checksDevices: Bool { true }
         var waitSeconds: Int? { nil }
         func refusal(of device: DeviceID, readings: Int) -> String? {
             device.text == "slow" ? "comes too fast (\(readings))" : nil
