@@ -16,10 +16,10 @@ package struct DetectorState: Hashable, Sendable {
     var routine = Routine()
 
     /// The active alarm, if any.
-    @BoxedOptional var alarm: OpenAlarm?
+    @IndirectOptional var alarm: OpenAlarm?
 
     /// The last alarm that an operator accepted as normal.
-    @BoxedOptional var acceptance: Acceptance?
+    @IndirectOptional var acceptance: Acceptance?
 
     private(set) var counter = Counter()
     var setPoints = SetPoints()

@@ -16,7 +16,10 @@ extension DetectorState {
             return Verdict(result: .learning, score: 0, model: .none, isLate: isLate || reading.isHistory)
         }
         if isLate { return model.verdict(model.assess(reading.value, at: reading.time, frozen: self), isLate: true) }
-        models.scoreInShadow(Reading(series: series, time: reading.time, value: reading.value), frozen: self)
+        // Passing the state copies it.
+        if models.hasShadows {
+            models.scoreInShadow(Reading(series: series, time: reading.time, value: reading.value), frozen: self)
+        }
         return model.verdict(model.assess(reading.value, at: reading.time, state: &self), isLate: reading.isHistory)
     }
 }

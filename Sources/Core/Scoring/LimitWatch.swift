@@ -17,6 +17,8 @@ struct LimitWatch: Hashable, Sendable {
     /// Maximum breaches tracked per series. The most severe are kept.
     static let countMax = 8
 
+    var isBreached: Bool { !breaches.isEmpty }
+
     /// Checks the newest reading of a series against its limits.
     /// - Parameters:
     ///   - limits: The limits, most severe first.
@@ -27,7 +29,6 @@ struct LimitWatch: Hashable, Sendable {
     mutating func take(
         _ value: Double, at time: Instant, _ limits: [AlarmLimit], usual: (mean: Double, width: Double), pause: Int64
     ) -> AlarmLimit? {
-        guard !limits.isEmpty || !breaches.isEmpty else { return nil }
         var left: [Breach] = []
         var gravest: AlarmLimit?
         for limit in limits where left.count < Self.countMax {

@@ -14,7 +14,7 @@ struct SeriesPast: Hashable, Sendable {
     static let lagJitter: Int64 = 300_000_000
     static let lagSteadyFor: Int64 = 900_000_000
 
-    @BoxedOptional private var detector: DetectorState?
+    @IndirectOptional private var detector: DetectorState?
     /// The newest reading that `detector` has learned.
     private var newest = Instant.distantPast
     private var receivedAt = Instant.distantPast

@@ -12,7 +12,7 @@ package struct SeriesState: Hashable, Sendable {
     package private(set) var rhythm = Rhythm()
     @Indirect package private(set) var detector = DetectorState()
     private(set) var limits = LimitWatch()
-    @BoxedOptional private var past: SeriesPast?
+    @IndirectOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
     @IndirectOptional package internal(set) var panel: DevicePanel?
     /// Whether the state changed since it was last written to the store.
@@ -95,12 +95,11 @@ package struct SeriesState: Hashable, Sendable {
         let isLate = age.map { !ReadingAge(time: reading.time, heard: reading.receivedAt).isNewer(than: $0) } ?? false
         var reading = reading
         if reading.isHistory {
-            var known = past.take() ?? SeriesPast()
-            defer { past = known }
-            if isLate {
-                return Judged(verdict: known.replay(reading, of: series, &models), isNewest: false, isFirst: false)
+            if past == nil { past = SeriesPast() }
+            if isLate, let verdict = past?.replay(reading, of: series, &models) {
+                return Judged(verdict: verdict, isNewest: false, isFirst: false)
             }
-            reading.isHistory = !known.isOfSlowClock(reading)
+            reading.isHistory = past?.isOfSlowClock(reading) != true
         } else if !isLate, let over = past, over.isOver(at: reading.receivedAt) {
             detector = over.successor(of: detector, for: reading) ?? detector
             past = nil
@@ -124,7 +123,8 @@ package struct SeriesState: Hashable, Sendable {
     }
 
     private mutating func breaks(_ known: [AlarmLimit], by reading: Arrival) -> AlarmLimit? {
-        limits.take(
+        guard !known.isEmpty || limits.isBreached else { return nil }
+        return limits.take(
             reading.value, at: reading.time, known, usual: (detector.usualMean, detector.usualWidth),
             pause: max(rhythm.usualInterval, time.map { reading.time.microseconds(since: $0) } ?? 0))
     }
@@ -216,11 +216,14 @@ package struct SeriesState: Hashable, Sendable {
         isSilenceNoticed || now.microseconds(since: lastHeard) > silentAfter
     }
 
-    /// - Returns: nil, without scoring, if some owner may have found the device silent before this reading.
+    /// Scores a reading that cannot end a silence, which this series alone can tell for nearly all readings.
+    /// - Returns: nil, without scoring, if the device's other series must be consulted first.
     mutating func judgeIfSurelyHeard(
         _ reading: Arrival, of series: Series, _ models: inout ModelRegistry, now: Moment
     ) -> Judged? {
-        isSilenceNoticed || mayBeSilent(at: reading.receivedAt) ? nil : judge(reading, of: series, &models, now: now)
+        let pause = reading.receivedAt.microseconds(since: lastHeard)
+        guard !isSilenceNoticed, pause <= (isAwaited ? Self.noticedMin : Rhythm.silenceMin) else { return nil }
+        return judge(reading, of: series, &models, now: now)
     }
 
     /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, or run an

@@ -18,9 +18,13 @@ extension SlotCore {
     /// Leaves the slot cold until the caller puts the state back, so that its dictionaries are changed in place. Inlined,
     /// the pattern match would keep a second reference alive, and every change would copy them.
     @inline(never) mutating func takeOpen() -> Open? {
-        guard case .open(let open) = state else { return nil }
-        state = .cold
-        return open
+        switch exchange(&state, with: .cold) {
+        case .open(let open): return open
+        case .warming(let warming): state = .warming(warming)
+        case .sealed(let sealed): state = .sealed(sealed)
+        case .cold: break
+        }
+        return nil
     }
 
     private func judge(
@@ -31,7 +35,8 @@ extension SlotCore {
         var given = replies.map { exchange(&open.replies.values[$0].verdicts, with: []) } ?? []
         // The origin has moved past earlier positions, so drop their cached verdicts.
         given.removeAll { $0.position < part.start }
-        if given.isEmpty, given.capacity > Self.spareVerdictsMax { given = [] }
+        if given.isEmpty, given.capacity > max(Self.spareVerdictsMax, 2 * part.readings.count) { given = [] }
+        given.reserveCapacity(given.count + part.readings.count)
         var ended: [SilenceEnd] = []
         // The cache is usually empty because most calls are not retries. It and the call are both in log order.
         let knownCount = given.count

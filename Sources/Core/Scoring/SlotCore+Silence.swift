@@ -66,17 +66,21 @@ struct DeviceActivity {
     /// - Parameter states: The series of one device and their states.
     /// - Returns: nil if no series has a reading.
     init?(_ states: some Sequence<(Series, SeriesState)>) {
-        let heard = states.filter { $0.1.time != nil }
-        guard let first = heard.min(by: { $0.0 < $1.0 }), let time = heard.compactMap(\.1.time).max(),
-            let instant = heard.map(\.1.lastHeard).max(), let moment = heard.map(\.1.heardAt).max()
-        else { return nil }
-        series = first.0
-        value = first.1.value
-        self.time = time
-        self.instant = instant
-        self.moment = moment
-        isSilenceNoticed = heard.contains { $0.1.isSilenceNoticed }
-        let due = Rhythm.dueFirst(of: heard.map { ($0.1.lastHeard, $0.1.rhythm) })
+        var first: (series: Series, value: Double)?
+        var (time, instant, moment) = (Instant.distantPast, Instant.distantPast, Moment(microseconds: .min))
+        var isSilenceNoticed = false
+        var rhythms: [(lastHeard: Instant, rhythm: Rhythm)] = []
+        for (series, state) in states {
+            guard let newest = state.time else { continue }
+            if first.map({ series < $0.series }) ?? true { first = (series, state.value) }
+            (time, instant, moment) = (max(time, newest), max(instant, state.lastHeard), max(moment, state.heardAt))
+            isSilenceNoticed = isSilenceNoticed || state.isSilenceNoticed
+            if state.rhythm.isKnown { rhythms.append((state.lastHeard, state.rhythm)) }
+        }
+        guard let first else { return nil }
+        (series, value) = first
+        (self.time, self.instant, self.moment, self.isSilenceNoticed) = (time, instant, moment, isSilenceNoticed)
+        let due = Rhythm.dueFirst(of: rhythms, last: instant)
         silentAfter = due?.silentAfter
         usualInterval = due?.usualInterval ?? 0
     }
@@ -94,18 +98,22 @@ extension Rhythm {
     /// - Parameter series: The last receive time and rhythm of each series.
     /// - Returns: nil while no rhythm is known.
     package static func dueFirst(of series: [(lastHeard: Instant, rhythm: Rhythm)]) -> Rhythm? {
-        let last = series.map(\.lastHeard).max() ?? .epoch
-        return series.filter { $0.rhythm.isKnown && last.microseconds(since: $0.lastHeard) <= $0.rhythm.silentAfter }
+        dueFirst(of: series, last: series.lazy.map(\.lastHeard).max() ?? .epoch)
+    }
+
+    fileprivate static func dueFirst(of series: [(lastHeard: Instant, rhythm: Rhythm)], last: Instant) -> Rhythm? {
+        series.lazy.filter { $0.rhythm.isKnown && last.microseconds(since: $0.lastHeard) <= $0.rhythm.silentAfter }
             .map(\.rhythm).min { $0.silentAfter < $1.silentAfter }
     }
 }
 
 extension SlotCore.Open {
     func hearing(of device: DeviceID) -> DeviceActivity? {
-        DeviceActivity(
-            (metrics[device] ?? []).compactMap { metric in
+        let states = series
+        return DeviceActivity(
+            (metrics[device] ?? []).lazy.map { metric in
                 let name = Series(device: device, metric: metric)
-                return series[name].map { (name, $0) }
+                return (name, states[name] ?? SeriesState())
             })
     }
 

@@ -10,7 +10,7 @@ extension SlotCore {
     package static let warmRetry: Int64 = 5_000_000
     /// How long verdicts are cached for retries, in microseconds. Callers give up much sooner.
     package static let repliesKept: Int64 = 30_000_000
-    /// An emptied cache of verdicts keeps its memory up to this capacity.
+    /// An emptied cache of verdicts keeps its memory up to this capacity, or twice what the next call needs.
     static let spareVerdictsMax = 8
     /// Maximum tombstones in memory. Older ones remain in the store, where they apply to the origins' writes.
     package static let tombstonesMax = 1_024

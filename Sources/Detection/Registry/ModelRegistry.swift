@@ -68,10 +68,11 @@ package struct ModelRegistry: Hashable, Sendable {
         shadows.isEmpty ? nil : shadows[metric]
     }
 
+    package var hasShadows: Bool { !shadows.isEmpty }
+
     /// Scores a reading with the metric's shadow model, if any, using the series' state before the reading.
     package mutating func scoreInShadow(_ reading: Reading, frozen state: DetectorState) {
-        guard !shadows.isEmpty,
-            let shadow = shadows[reading.series.metric] ?? shadows[modelName(of: reading.series.metric)],
+        guard let shadow = shadows[reading.series.metric] ?? shadows[modelName(of: reading.series.metric)],
             shadowScores.count < Self.shadowScoresMax
         else { return }
         var copy = state

@@ -1,27 +1,27 @@
 /// Keeps a large value on the heap, so that its container is cheap to copy and a hash table's empty places stay small.
 ///
 /// The value is changed in place. An array of one element provides the copy-on-write.
-@propertyWrapper
+@usableFromInline @propertyWrapper
 package struct Indirect<Value: Hashable & Sendable>: Hashable, Sendable {
-    private var box: [Value]
+    @usableFromInline var box: [Value]
 
-    package init(wrappedValue: Value) { box = [wrappedValue] }
+    @inlinable package init(wrappedValue: Value) { box = [wrappedValue] }
 
-    package var wrappedValue: Value {
+    @inlinable package var wrappedValue: Value {
         _read { yield box[0] }
         _modify { yield &box[0] }
     }
 }
 
 /// Like `Indirect`, but nil takes no memory on the heap.
-@propertyWrapper
+@usableFromInline @propertyWrapper
 package struct IndirectOptional<Value: Hashable & Sendable>: Hashable, Sendable {
-    private var box: [Value?]
+    @usableFromInline var box: [Value?]
 
-    package init(wrappedValue: Value?) { box = wrappedValue == nil ? [] : [wrappedValue] }
+    @inlinable package init(wrappedValue: Value?) { box = wrappedValue == nil ? [] : [wrappedValue] }
 
-    package var wrappedValue: Value? {
-        get { box.first ?? nil }
+    @inlinable package var wrappedValue: Value? {
+        get { box.isEmpty ? nil : box[0] }
         _modify {
             var value = box.isEmpty ? nil : box[0].take()
             defer { if value == nil { box = [] } else if box.isEmpty { box = [value] } else { box[0] = value } }
