@@ -164,4 +164,27 @@ struct LiveSilenceTests {
         told = episodes.take([Self.row(40)], at: Self.instant(40))
         #expect(told.map(\.end) == [Self.instant(40), Self.instant(40)])
     }
+
+    @Test func anAlarmIsNotCrowdedOutByALargeFleet() {
+        var feed = LiveFeed()
+        let now = Moment(microseconds: 0)
+        let cursor = feed.changes(since: nil, now: now).cursor
+        func noteFleet(_ numbers: Range<Int>) {
+            var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))
+            for number in numbers {
+                let series = Series(device: DeviceID(unchecked: "d\(number)"), metric: Self.series.metric)
+                call.append(
+                    slot: Slot(0), series: call.add(series: [series]), time: .epoch, value: 0, receivedAt: .epoch,
+                    position: .start)
+            }
+            feed.note(call, VerdictBatch(repeating: Self.row(0).metric.verdict, count: numbers.count))
+        }
+        noteFleet(0..<6_000)
+        Self.note([1], .anomaly, in: &feed)
+        Self.note([2], .normal, in: &feed)
+        noteFleet(6_000..<12_000)
+        let readings = feed.changes(since: cursor, now: now).readings
+        #expect(readings.count == LiveFeed.answerMax)
+        #expect(readings.filter { $0.series == Self.series }.map(\.metric.verdict.result) == [.anomaly, .normal])
+    }
 }

@@ -19,6 +19,8 @@ struct LiveFeed {
         let isTurn: Bool
         /// The first reading after an anomaly.
         var isBack = false
+
+        var isNotable: Bool { isTurn || isBack || reading.metric.verdict.result == .anomaly }
     }
 
     private var kept: [Entry] = []
@@ -87,30 +89,42 @@ struct LiveFeed {
         let end = first + UInt64(kept.count)
         guard let cursor, cursor <= end else { return LiveReply(cursor: end, readings: []) }
         let start = Int(max(cursor, first) - first)
-        // Send each series' newest and worst reading, so that an alarm between two polls is not missed.
+        let (alarming, edges) = alarming(from: start)
+        var wanted = Set(alarming.prefix(Self.answerMax))
         var newest: [Series: Int] = [:]
-        var worst: [Series: Int] = [:]
-        var turns: [Int] = []
-        var edges = EpisodeEdges()
-        for index in start..<kept.count {
-            let reading = kept[index].reading
-            newest[reading.series] = index
-            if !reading.metric.isSilent { edges.take(reading, at: index, isBack: kept[index].isBack) }
-            if kept[index].isTurn { turns.append(index) }
-            // A silence repeats the verdict of the reading before it.
-            guard reading.metric.verdict.result == .anomaly, !reading.metric.isSilent else { continue }
-            let old = worst[reading.series].map { kept[$0].reading.metric.verdict.score } ?? 0
-            if reading.metric.verdict.score >= old { worst[reading.series] = index }
+        // A large fleet fills the answer long before this loop reaches `start`.
+        for index in (start..<kept.count).reversed() where wanted.count < Self.answerMax || wanted.contains(index) {
+            let series = kept[index].reading.series
+            guard newest.index(forKey: series) == nil else { continue }
+            newest[series] = index
+            wanted.insert(index)
         }
-        let needed = Set(newest.values).union(worst.values).union(turns)
-        let wanted = needed.union(edges.places.prefix(max(0, Self.answerMax - needed.count))).sorted().prefix(
-            Self.answerMax)
-        let readings = wanted.map { index in
+        for index in edges where wanted.count < Self.answerMax { wanted.insert(index) }
+        let readings = wanted.sorted().map { index in
             var reading = kept[index].reading
             let saysMore = newest[reading.series] == index && !reading.metric.isSilent
             if saysMore { reading.metric.expected = expected(reading) }
             return reading
         }
         return LiveReply(cursor: end, readings: readings)
+    }
+
+    /// The entries that an answer holds before all others, so that an alarm between two polls is not missed: turns,
+    /// ends of alarms, and each series' worst reading. `edges` are the further entries that describe episodes.
+    private func alarming(from start: Int) -> (alarming: [Int], edges: [Int]) {
+        var worst: [Series: Int] = [:]
+        var turns: [Int] = []
+        var edges = EpisodeEdges()
+        for index in start..<kept.count where kept[index].isNotable {
+            let reading = kept[index].reading
+            if kept[index].isTurn || kept[index].isBack { turns.append(index) }
+            // A silence repeats the verdict of the reading before it.
+            guard !reading.metric.isSilent else { continue }
+            edges.take(reading, at: index, isBack: kept[index].isBack)
+            guard reading.metric.verdict.result == .anomaly else { continue }
+            let old = worst[reading.series].map { kept[$0].reading.metric.verdict.score } ?? 0
+            if reading.metric.verdict.score >= old { worst[reading.series] = index }
+        }
+        return (Set(turns).union(worst.values).sorted(), edges.places)
     }
 }
