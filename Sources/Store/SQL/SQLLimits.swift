@@ -4,7 +4,12 @@ enum SQLLimits {
     static let answerRowsMax = 100_000
     /// The length of a list of names in one statement. Shorter lists are filled with NULL, so that it is prepared once.
     static let listedNames = 100
+    /// Maximum number of series ids that a connection caches. Each takes about 100 bytes.
+    static let seriesCacheCountMax = 1_500_000
     static let flushRowsPerTransaction = 2_000
+    /// Folding the pending counts rewrites the row of every active series. A large fleet leaves that to its commits, which
+    /// do it less often.
+    static func mayFoldCounts(flushing rows: Int) -> Bool { rows <= flushRowsPerTransaction }
     static let namesPerStatement = 5_000
     /// Maximum number of ticks deleted per call.
     static let forgottenTicksMax: Int64 = 10_000

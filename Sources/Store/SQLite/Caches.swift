@@ -16,7 +16,7 @@ struct SeriesCache {
 
     mutating func insert(_ id: Int64, for series: Series) {
         // Bounds memory. A fleet larger than the cache causes extra lookups.
-        if ids.count >= SQLiteLimits.seriesCacheCountMax { ids.removeAll(keepingCapacity: true) }
+        if ids.count >= SQLLimits.seriesCacheCountMax { ids.removeAll(keepingCapacity: true) }
         ids[series] = id
     }
 

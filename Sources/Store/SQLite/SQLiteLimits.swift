@@ -2,16 +2,14 @@
 enum SQLiteLimits {
     // MARK: Memory. An idle node uses under 60 MB, and under 250 MB with ten million readings stored.
 
-    /// The writer's page cache. It fits the frequently rewritten rightmost leaves of 8,192 series.
-    static let writerCacheKibibytes = 32 * 1024
+    /// The writer's page cache. A transaction visits each page once, in order, so a larger cache measured no faster.
+    static let writerCacheKibibytes = 8 * 1024
     /// A reader scans a range only once, so its cache needs to hold only the interior pages.
     static let readerCacheKibibytes = 4 * 1024
     static let readersCountMax = 4
     /// Memory mapping is off. Mapped pages would count as the node's memory, and a disk failure would raise a fatal
     /// SIGBUS instead of returning an error code.
     static let memoryMapBytes = 0
-    /// Maximum number of cached series ids. Each takes about 100 bytes.
-    static let seriesCacheCountMax = 100_000
 
     // MARK: The write-ahead log
 
@@ -55,6 +53,20 @@ enum SQLiteLimits {
 
     /// Maximum number of rows in `quarantine`. Further readings are only counted and logged.
     static let quarantineCountMax = 100_000
+
+    /// Rows per INSERT. One statement per row costs 40 % more.
+    static let rowsPerInsert = 32
+
+    // MARK: Outlines
+
+    /// A series is outlined once it has received this many readings within `outlineCountedFor` microseconds. The charts
+    /// of slower series are quick without an outline.
+    static let outlinedEvery: Int64 = 10_000
+    static let outlineCountedFor: Int64 = 86_400_000_000
+    /// The age at which readings are outlined, in microseconds. Late readings are rarely older.
+    static let outlinedAfter: Int64 = 3_600_000_000
+    /// A commit outlines up to this many readings, plus twice as many as it stores.
+    static let outlinedPerCommitMin = 20_000
 
     // MARK: Pruning
 

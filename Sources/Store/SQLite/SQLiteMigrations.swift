@@ -284,6 +284,6 @@ enum SQLiteMigrations {
             ) WITHOUT ROWID;
             """
         ),
-        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition,
+        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLiteOutliner.addition,
     ]
 }

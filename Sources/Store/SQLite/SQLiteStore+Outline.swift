@@ -2,34 +2,80 @@ import CDatabases
 package import Core
 package import Telemetry
 
-/// Charts over long ranges. The rows are reduced inside SQLite's scan, which is several times faster than returning them.
+/// Charts over long ranges: from the series' outline where it has one, otherwise reduced inside SQLite's scan, which is
+/// several times faster than returning the rows.
 extension SQLiteStore {
     /// Up to this many readings per point, reading all of them is as fast.
     private static let readingsPerPointMin = 20
+
+    private struct Plan {
+        let id: Int64
+        let last: Instant
+        /// The part of the range that the outline covers, and its points there. The rest must be scanned.
+        var outlined: Range<Instant>
+        var points: [HistoryPoint] = []
+    }
 
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? {
         let query = HistoryQuery(series: series, from: from, to: to, after: nil, limit: 0)
-        let plan = try await read("planning a chart") { connection -> (id: Int64, middle: Instant)? in
-            let id = try query.id(connection)
-            func time(_ order: String, skipping offset: Int) throws(StoreError) -> Int64? {
-                try connection.int64(
-                    """
-                    SELECT time FROM readings WHERE series = $1 AND time >= $2 AND time < $3
-                    ORDER BY time \(order) LIMIT 1 OFFSET $4
-                    """, [.int64(id), .time(from), .time(to), .int64(Int64(offset))])
-            }
-            guard let early = try time("ASC", skipping: points * Self.readingsPerPointMin),
-                let last = try time("DESC", skipping: 0)
-            else { return nil }
-            return (id, Instant(microseconds: early / 2 + last / 2))
-        }
-        guard let (id, middle) = plan else { return nil }
+        let plan = try await read("planning a chart") { try Self.plan(query, points: points, $0) }
+        guard let plan else { return nil }
+        let rest = plan.outlined.upperBound
         // Two readers share the work.
-        async let second = reduced(id, from: middle, to: to, points: points)
-        let first = await reduced(id, from: from, to: middle, points: points)
-        return try first.get() + (await second).get()
+        let middle = min(to, max(rest, Instant(microseconds: rest.microseconds / 2 + plan.last.microseconds / 2)))
+        async let second = reduced(plan.id, from: middle, to: to, points: points)
+        let head = await reduced(plan.id, from: from, to: plan.outlined.lowerBound, points: points)
+        let first = await reduced(plan.id, from: rest, to: middle, points: points)
+        return try head.get() + plan.points + first.get() + (await second).get()
+    }
+
+    /// - Returns: nil if the range has few readings.
+    private static func plan(
+        _ query: HistoryQuery, points: Int, _ connection: SQLiteConnection
+    ) throws(StoreError) -> Plan? {
+        let id = try query.id(connection)
+        func time(_ order: String, skipping offset: Int = 0) throws(StoreError) -> Instant? {
+            try connection.int64(
+                """
+                SELECT time FROM readings WHERE series = $1 AND time >= $2 AND time < $3
+                ORDER BY time \(order) LIMIT 1 OFFSET $4
+                """, [.int64(id), .time(query.from), .time(query.to), .int64(Int64(offset))]
+            ).map(Instant.init(microseconds:))
+        }
+        guard try time("ASC", skipping: points * readingsPerPointMin) != nil, let first = try time("ASC"),
+            let last = try time("DESC")
+        else { return nil }
+        var plan = Plan(id: id, last: last, outlined: first..<first)
+        // Starting at the first reading leaves out points whose readings have expired.
+        let start = Outline.firstStretch(from: first)
+        guard let through = try SQLiteOutliner.end(of: id, connection) else { return plan }
+        let end = Outline.stretch(of: min(through, last))
+        // Fewer stretches would make a coarse chart.
+        guard end > start, 2 * (end - start) >= Int64(points) else { return plan }
+        plan.outlined = Outline.start(of: start)..<Outline.start(of: end)
+        plan.points = try outlinePoints(of: id, in: plan.outlined, anomaliesMax: points, connection)
+        return plan
+    }
+
+    /// The outline's points, with all anomalies unless there are more than `anomaliesMax`.
+    private static func outlinePoints(
+        of id: Int64, in range: Range<Instant>, anomaliesMax: Int, _ connection: SQLiteConnection
+    ) throws(StoreError) -> [HistoryPoint] {
+        func select(from table: String, _ more: String) throws(StoreError) -> [HistoryPoint] {
+            try connection.select(
+                "SELECT time, value, score, result FROM \(table) WHERE series = $1 AND time >= $2 AND time < $3 \(more)",
+                [.int64(id), .time(range.lowerBound), .time(range.upperBound)]
+            ) { HistoryPoint(time: $0.time(0), value: $0.double(1), score: $0.double(2), result: $0.result(3)) }
+        }
+        let outline = try select(from: "outline_points", "ORDER BY time, value")
+        let anomalies = try select(
+            from: "readings INDEXED BY anomalies_by_series", "AND result = 1 LIMIT \(anomaliesMax + 1)")
+        guard anomalies.count <= anomaliesMax else { return outline }
+        return (outline.filter { $0.result != .anomaly } + anomalies).sorted {
+            ($0.time, $0.value) < ($1.time, $1.value)
+        }
     }
 
     /// Keeps four times the chart's points, so that the caller's own reduction finds all that it would have chosen.

@@ -73,6 +73,7 @@ struct SeriesDirectory {
         try insert.bind(now.microseconds, 3)
         try insert.bind(now.microseconds, 4)
         try insert.run()
+        if sqlite3_changes(connection.pointer) > 0 { return sqlite3_last_insert_rowid(connection.pointer) }
         let select = try connection.statement("SELECT id FROM devices WHERE name = ?")
         try select.bind(device.text, 1)
         defer { select.reset() }

@@ -9,6 +9,7 @@ final class WriteSession {
     let turn: FairWriteLock
     var series = SeriesCache()
     var models = ModelIDCache()
+    var outliner = SQLiteOutliner()
     /// Nil after `close`.
     private var connection: SQLiteConnection?
 

@@ -16,6 +16,7 @@ extension Writer {
             }
             var step = SQLiteCommitStep(session: session, connection: connection, now: now)
             try step.store(transaction)
+            try session.outliner.update(after: step.runs, now: now, connection)
             row.position = transaction.end
             row.accepted = transaction.accepted
             row.stored &+= step.stored
@@ -72,6 +73,7 @@ private struct SQLiteCommitStep {
     var duplicates: UInt64 = 0
     var discarded: UInt64 = 0
     var refusals: [Refusal] = []
+    var runs: [StoredRun] = []
     /// The error for the last row that a constraint or trigger rejected.
     var refusedByTable: String?
 
@@ -118,53 +120,24 @@ private struct SQLiteCommitStep {
         return isStored
     }
 
-    /// The hot loop, with one iteration per reading.
     private mutating func insert(_ rows: [SQLiteCommitRow], reasons: [String]) throws(StoreError) {
-        let insert = try connection.statement(
-            """
-            INSERT INTO readings (series, time, value, score, result, late, model, reason)
-            VALUES (?, ?, ?, ?, ?, ?, ?, ?)
-            ON CONFLICT (series, time, value) DO NOTHING
-            """)
-        var counts = PackedCounts()
-        let pointer = insert.pointer
-        var series: Int64 = 0
-        var storedOfSeries: Int64 = 0
-        for row in rows {
-            if row.series != series {
-                if storedOfSeries > 0 { counts.append(storedOfSeries, to: series) }
-                stored += UInt64(storedOfSeries)
-                series = row.series
-                storedOfSeries = 0
-                try insert.bind(series, 1)
-            }
-            guard row.value.isFinite else {
-                refusals.append(Refusal(row: row, reason: "the value is not finite"))
-                continue
-            }
-            // A failed binding would leave the last row's argument in place.
-            let bound =
-                sqlite3_bind_int64(pointer, 2, row.time) | sqlite3_bind_double(pointer, 3, row.value)
-                | sqlite3_bind_double(pointer, 4, row.score) | sqlite3_bind_int(pointer, 5, Int32(row.result))
-                | sqlite3_bind_int(pointer, 6, row.isLate ? 1 : 0) | sqlite3_bind_int64(pointer, 7, row.model)
-            guard bound == SQLITE_OK else { throw .sqlite(bound, on: connection.pointer) }
-            if row.reason >= 0 { try insert.bind(reasons[Int(row.reason)], 8) } else { sqlite3_bind_null(pointer, 8) }
-            let result = sqlite3_step(pointer)
-            if result == SQLITE_DONE {
-                if sqlite3_changes(connection.pointer) > 0 { storedOfSeries += 1 } else { duplicates += 1 }
-            } else if StoreError.refusesRow(result) {
-                let reason = String(cString: sqlite3_errmsg(connection.pointer))
+        try ReadingInserts(connection, reasons: reasons).insert(rows) { row, outcome in
+            switch outcome {
+            case .stored:
+                stored += 1
+                if runs.last?.series == row.series {
+                    runs[runs.count - 1].count += 1
+                } else {
+                    runs.append(StoredRun(series: row.series, oldest: row.time, count: 1))
+                }
+            case .duplicate: duplicates += 1
+            case .refused(let reason):
                 refusals.append(Refusal(row: row, reason: reason))
-                refusedByTable = reason
-            } else {
-                let error = StoreError.sqlite(result, on: connection.pointer)
-                sqlite3_reset(pointer)
-                throw error
+                if row.value.isFinite { refusedByTable = reason }
             }
-            sqlite3_reset(pointer)
         }
-        if storedOfSeries > 0 { counts.append(storedOfSeries, to: series) }
-        stored += UInt64(storedOfSeries)
+        var counts = PackedCounts()
+        for run in runs { counts.append(run.count, to: run.series) }
         try PendingCounts.write(counts, connection)
     }
 

@@ -94,8 +94,8 @@ extension Writer {
             try part.bind(Int64(SQLiteLimits.sweptRowsPerTransaction - 1), 2)
             try part.run()
             if sqlite3_changes(connection.pointer) > 0 { return true }
-            for sql in ["DELETE FROM readings WHERE series = ?", "DELETE FROM deleted_series WHERE series = ?"] {
-                let rest = try connection.statement(sql)
+            for table in ["readings", "outline_points", "outlined", "deleted_series"] {
+                let rest = try connection.statement("DELETE FROM \(table) WHERE series = ?")
                 try rest.bind(series, 1)
                 try rest.run()
             }

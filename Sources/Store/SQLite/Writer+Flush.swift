@@ -10,12 +10,14 @@ extension Writer {
     func flush(_ rows: [LatestRow]) throws(StoreError) -> [Series] {
         var unknown: [Series] = []
         for start in stride(from: 0, to: rows.count, by: SQLLimits.flushRowsPerTransaction) {
-            unknown += try flush(part: rows[start...].prefix(SQLLimits.flushRowsPerTransaction))
+            unknown += try flush(
+                part: rows[start...].prefix(SQLLimits.flushRowsPerTransaction),
+                foldsCounts: SQLLimits.mayFoldCounts(flushing: rows.count))
         }
         return unknown
     }
 
-    private func flush(part rows: ArraySlice<LatestRow>) throws(StoreError) -> [Series] {
+    private func flush(part rows: ArraySlice<LatestRow>, foldsCounts: Bool) throws(StoreError) -> [Series] {
         let now = clock()
         let (refused, unknown) = try transaction("writing \(rows.count) latest rows") {
             session, connection in
@@ -27,7 +29,7 @@ extension Writer {
             var heard: Set<DeviceID> = []
             var refused = 0
             var unknown: [Series] = []
-            try PendingCounts.settle(connection)
+            if foldsCounts { try PendingCounts.settle(connection) }
             var known: [(id: Int64, index: Int)] = []
             for index in rows.indices {
                 // An unknown series was either deleted or will be created when its first reading is stored.

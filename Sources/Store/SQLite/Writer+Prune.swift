@@ -78,6 +78,8 @@ extension Writer {
             for one in series {
                 left -= try Self.drop(before: cut, of: one, max: left, connection)
                 guard left > 0 else { break }
+                try connection.run(
+                    "DELETE FROM outline_points WHERE series = $1 AND time < $2", [.int64(one), .int64(cut)])
                 done = one
             }
             let dropped = SQLiteLimits.retentionRowsMax - left

@@ -1,0 +1,31 @@
+import Core
+import Store
+import Telemetry
+import Testing
+
+/// A statement inserts many rows at once, and each row is still counted on its own.
+@Suite struct SQLiteInsertTests {
+    @Test(arguments: [[0], [31], [32], [5, 6, 40, 99], Array(0..<100)] as [[Int]])
+    func duplicatesAnywhereInAStatementAreCounted(known: [Int]) async throws {
+        let folder = try DatabaseFolder()
+        let store = try await folder.prepared()
+        let devices = ["a", "b", "c", "d"].map { Make.series($0) }
+        let readings = devices.flatMap { Make.readings($0, 0..<25) }
+        try await store.append(devices.map { Make.reading($0, -1) } + known.map { readings[$0] })
+        let row = try await store.append(readings)
+        #expect(row.stored == 104 && row.duplicates == UInt64(known.count))
+        for series in devices {
+            #expect(try await store.wholeHistory(of: series).count == 26)
+            #expect(try await store.device(series.device)?.readings == 26)
+        }
+    }
+
+    @Test func aRowThatBreaksAConstraintIsTheOnlyOneSetAside() async throws {
+        let folder = try DatabaseFolder()
+        let store = try await folder.prepared()
+        let verdicts = (0..<64).map { $0 == 40 ? Make.verdict(.normal, score: .nan) : Make.normal }
+        let row = try await store.append(Make.readings(Make.series("d"), 0..<64), verdicts: verdicts)
+        #expect(row.stored == 63 && row.discarded == 1)
+        #expect(try RawDatabase(folder.database).numbers("SELECT position FROM quarantine") == [40])
+    }
+}
