@@ -53,4 +53,12 @@ struct AddressTests {
         #expect(back == (isBeforeTheType ? .distantPast : instant))
         #expect(PostgresTime.isExact(instant) == !(isBeforeTheType || instant == .distantFuture))
     }
+
+    @Test(arguments: ["me:left@middle/right@db/farm", "me:4711/right@db/farm"])
+    func partsOfAPasswordThatLookLikeHostAndDatabaseAreNotShown(address: String) throws {
+        let url = try PostgresURL("postgres://" + address)
+        let shown = url.description + url.redact("host middle, port 4711, database right@db/farm")
+        #expect(!shown.contains("right") && !shown.contains("left") && shown.contains("%2F"))
+        #expect(!shown.contains(address.contains("4711") ? "4711" : "middle"))
+    }
 }

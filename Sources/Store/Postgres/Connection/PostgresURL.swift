@@ -19,6 +19,8 @@ package struct PostgresURL: Hashable, Sendable, CustomStringConvertible, CustomD
     /// The servers to try in turn.
     let addresses: [Address]
     private let secrets: Set<String>
+    /// Replaces the description if host and database may be parts of the password.
+    private let maskedText: String?
 
     struct Address: Hashable, Sendable {
         /// A name, an IP address, or the folder of a socket; nil for libpq's default.
@@ -61,10 +63,16 @@ package struct PostgresURL: Hashable, Sendable, CustomStringConvertible, CustomD
             return Address(host: hosts[index].isEmpty ? nil : hosts[index], port: port.isEmpty ? nil : port)
         }
         self.options = options
+        // With an unescaped / in the password, libpq takes the rest of it for host, port and database.
+        let isAmbiguous = options["dbname"]?.contains("@") == true && secrets.contains { $0.contains("/") }
+        let doubtful = isAmbiguous ? hosts + ports + [options["dbname"] ?? ""] : []
         self.secrets = secrets.union([options["password"], options["sslpassword"]].compactMap { $0 })
+            .union(doubtful.filter { !$0.isEmpty })
+        maskedText = isAmbiguous ? Self.masked(text) + " (a / or @ in a password is written %2F or %40)" : nil
     }
 
     package var description: String {
+        if let maskedText { return maskedText }
         let user = options["user"].map { $0 + "@" } ?? ""
         let hosts = addresses.map { ($0.host ?? "") + ($0.port.map { ":" + $0 } ?? "") }.joined(separator: ",")
         return "postgres://\(user)\(hosts)/\(options["dbname"] ?? "")"
