@@ -50,8 +50,6 @@ enum PostgresLimits {
 
     /// Bytes of rows that are handed to libpq at once.
     static let copyChunkBytes = 128 << 10
-    /// Maximum number of cached series ids. Each takes about 100 bytes.
-    static let seriesCacheCountMax = 100_000
     static let modelCacheCountMax = 10_000
     /// Number of slots whose `latest` rows one query fetches.
     static let slotsPerQuery = 256
@@ -116,6 +114,10 @@ enum PostgresLimits {
     static let outlinedEvery: Int64 = 10_000
     /// Microseconds without old readings that must pass before background outlining.
     static let outlinedWhenQuiet: Int64 = 3_000_000
+    /// A series with this many new readings does not wait for that, so that the chart after a long import is quick.
+    static let outlinedAtLatest: Int64 = 50_000
+    /// How often waiting series are checked again.
+    static let outliningPause = Duration.milliseconds(100)
     /// The time slice of one series in background outlining.
     static let outliningMicroseconds: Int64 = 500_000
 

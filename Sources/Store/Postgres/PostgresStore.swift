@@ -156,7 +156,9 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
                 metadata: ["count": "\(refused)"])
         }
         let due = state.withLock { $0.settledAt }?.advanced(byMicroseconds: PostgresLimits.settlingPauseMicroseconds)
-        if due.map({ $0 <= SystemClock().moment }) ?? true { await settle() }
+        if SQLLimits.mayFoldCounts(flushing: rows.count), due.map({ $0 <= SystemClock().moment }) ?? true {
+            await settle()
+        }
         await sweep(for: 0)
         return unknown
     }

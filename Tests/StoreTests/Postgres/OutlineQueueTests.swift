@@ -46,4 +46,13 @@ import Testing
         let quiet = Self.round(&queue, at: 15)
         #expect(quiet == [.series(1), nil])
     }
+
+    @Test func aLongImportIsOutlinedWhileItRuns() {
+        var queue = OutlineQueue()
+        queue.note([1: PostgresLimits.outlinedAtLatest - 1], late: [1], now: Self.at(10))
+        let early = Self.round(&queue, at: 10)
+        queue.note([1: 1], late: [1], now: Self.at(10))
+        let due = Self.round(&queue, at: 10)
+        #expect(early == [.later] && due == [.series(1), nil])
+    }
 }

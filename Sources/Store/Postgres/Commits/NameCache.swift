@@ -3,7 +3,12 @@ import Telemetry
 /// Caches one connection's recently used IDs. IDs are never reused, so an entry is valid until its device is deleted.
 /// All series are evicted when the store's deletion counter changes.
 final class NameCache {
-    private var series: [Series: Int64] = [:]
+    struct IDs {
+        let series: Int64
+        let device: Int64
+    }
+
+    private var series: [Series: IDs] = [:]
     private var models: [ModelID: Int32] = [:]
     private var deletions: Int64 = -1
 
@@ -12,13 +17,13 @@ final class NameCache {
         self.deletions = deletions
     }
 
-    subscript(one: Series) -> Int64? { series[one] }
+    subscript(one: Series) -> IDs? { series[one] }
     subscript(model: ModelID) -> Int32? { models[model] }
 
-    func insert(_ id: Int64, for one: Series) {
+    func insert(_ ids: IDs, for one: Series) {
         // Bounds memory. A fleet larger than the cache causes extra lookups.
-        if series.count >= PostgresLimits.seriesCacheCountMax { series.removeAll(keepingCapacity: true) }
-        series[one] = id
+        if series.count >= SQLLimits.seriesCacheCountMax { series.removeAll(keepingCapacity: true) }
+        series[one] = ids
     }
 
     func insert(_ number: Int32, for model: ModelID) {

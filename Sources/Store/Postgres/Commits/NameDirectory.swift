@@ -11,36 +11,36 @@ struct NameDirectory {
     /// The ids of series, which are added if they are new; so are their devices.
     /// - Parameter wanted: names that can be stored.
     func ids(of wanted: Set<Series>) throws(Failure) -> [Series: Int64] {
-        var ids: [Series: Int64] = [:]
-        var missing: [Series] = []
-        for series in wanted {
-            if let id = link.names[series] { ids[series] = id } else { missing.append(series) }
-        }
-        guard !missing.isEmpty else { return ids }
-        missing.sort()
-        var found = try known(missing)
-        let fresh = missing.filter { found[$0] == nil }
+        let sorted = wanted.sorted()
+        var found = try known(sorted)
+        let fresh = sorted.indices.filter { found[$0] == nil }
         if !fresh.isEmpty {
-            try add(fresh)
-            found.merge(try known(fresh)) { $1 }
+            let names = fresh.map { sorted[$0] }
+            try add(names)
+            for (index, ids) in zip(fresh, try known(names)) { found[index] = ids }
         }
-        for series in missing {
-            guard let id = found[series] else {
+        var ids = [Series: Int64](minimumCapacity: sorted.count)
+        for (series, one) in zip(sorted, found) {
+            guard let one else {
                 throw .store(StoreError(.unusable, "a series that was just added is not there: restore a backup"))
             }
-            ids[series] = id
-            link.names.insert(id, for: series)
+            ids[series] = one.series
         }
         return ids
     }
 
-    /// The ids of the series that the store has.
-    private func known(_ series: [Series]) throws(Failure) -> [Series: Int64] {
-        let rows = try link.query(Self.lookUp, Self.names(series))
-        var found: [Series: Int64] = [:]
+    /// The ids of each series; nil for one that the store does not have.
+    func known(_ series: [Series]) throws(Failure) -> [NameCache.IDs?] {
+        var found = series.map { link.names[$0] }
+        let missing = found.indices.filter { found[$0] == nil }
+        guard !missing.isEmpty else { return found }
+        let rows = try link.query(Self.lookUp, Self.names(missing.map { series[$0] }))
         for row in rows.indices {
-            let index = Int(rows.int64(row, 0)) &- 1
-            if series.indices.contains(index) { found[series[index]] = rows.int64(row, 1) }
+            let place = Int(rows.int64(row, 0)) &- 1
+            guard missing.indices.contains(place) else { continue }
+            let ids = NameCache.IDs(series: rows.int64(row, 1), device: rows.int64(row, 2))
+            found[missing[place]] = ids
+            link.names.insert(ids, for: series[missing[place]])
         }
         return found
     }

@@ -96,7 +96,7 @@ struct PostgresCommitStep {
         let names = zip(transaction.batches, aside).map { Self.reasonsAgainstNames(of: $0, aside: $1) }
         var wanted: Set<Series> = []
         var models: Set<ModelID> = []
-        let cached = transaction.batches.map { $0.readings.series.map { link.names[$0] } }
+        let cached = transaction.batches.map { $0.readings.series.map { link.names[$0]?.series } }
         for (number, batch) in transaction.batches.enumerated() {
             for (index, series) in batch.readings.series.enumerated()
             where cached[number][index] == nil && !isDeleted(series, batch) && names[number][index] == nil {

@@ -105,7 +105,10 @@ final class Link {
         let lengths = statement.parameters.map { Int32(clamping: $0.bytes?.count ?? 0) }
         let formats = [Int32](repeating: 1, count: types.count)
         // All values share one buffer. The extra byte gives an empty value a non-nil address, since nil means NULL.
-        let block = Array(statement.parameters.compactMap(\.bytes).joined()) + [0]
+        var block: [UInt8] = []
+        block.reserveCapacity(lengths.reduce(1) { $0 + Int($1) })
+        for parameter in statement.parameters { block += parameter.bytes ?? [] }
+        block.append(0)
         let sent = block.withUnsafeBytes { bytes in
             var offset = 0
             let values = zip(statement.parameters, lengths).map { parameter, length -> UnsafePointer<CChar>? in

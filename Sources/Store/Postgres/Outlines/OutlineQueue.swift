@@ -12,7 +12,7 @@ struct OutlineQueue {
     ///   probably invalidate their new outlines.
     mutating func note(_ stored: [Int64: Int64], late: Set<Int64>, now: Moment) {
         // Bounds memory, at the cost of slower first charts.
-        if counts.count > PostgresLimits.seriesCacheCountMax { forget() }
+        if counts.count > SQLLimits.seriesCacheCountMax { forget() }
         for (series, count) in stored {
             let sum = counts[series, default: 0] + count
             counts[series] = sum
@@ -41,14 +41,15 @@ struct OutlineQueue {
         case later
     }
 
-    /// The next series that has received no old readings for a while. Nil ends the round.
+    /// The next series that has received no old readings for a while, or very many. Nil ends the round.
     mutating func next(now: Moment) -> Next? {
         guard !waiting.isEmpty else {
             isAtWork = false
             return nil
         }
-        let isQuiet = { [lateAt] (series: Int64) in
-            lateAt[series].map { now >= $0.advanced(byMicroseconds: PostgresLimits.outlinedWhenQuiet) } ?? true
+        let isQuiet = { [lateAt, counts] (series: Int64) in
+            guard counts[series] ?? 0 < PostgresLimits.outlinedAtLatest else { return true }
+            return lateAt[series].map { now >= $0.advanced(byMicroseconds: PostgresLimits.outlinedWhenQuiet) } ?? true
         }
         guard let place = waiting.firstIndex(where: isQuiet) else { return .later }
         let series = waiting.remove(at: place)
@@ -59,7 +60,7 @@ struct OutlineQueue {
 
     /// Requeues a series whose time slice ended before it was done.
     mutating func putBack(_ series: Int64) {
-        counts[series] = PostgresLimits.outlinedEvery
-        waiting.append(series)
+        if counts[series] ?? 0 < PostgresLimits.outlinedEvery { waiting.append(series) }
+        counts[series, default: 0] += PostgresLimits.outlinedAtLatest
     }
 }

@@ -44,7 +44,7 @@ extension PostgresStore {
         Task {
             while let next = outlines.withLock({ $0.next(now: SystemClock().moment) }) {
                 guard case .series(let series) = next else {
-                    try? await Task.sleep(for: .microseconds(PostgresLimits.outlinedWhenQuiet / 2))
+                    try? await Task.sleep(for: PostgresLimits.outliningPause)
                     continue
                 }
                 let deadline = SystemClock().moment.advanced(byMicroseconds: PostgresLimits.outliningMicroseconds)

@@ -13,24 +13,28 @@ enum PostgresLatest {
         // Any row can mark a series as active, since the newest may only have moved between owners.
         let heard = Set(rows.filter(\.isHeard).map(\.series))
         return try link.transaction { link throws(Failure) in
-            let answers = try link.pipeline([
-                DeletionLock.keepOut, .init(NameDirectory.lookUp, NameDirectory.names(storable.map(\.series))),
+            let opening = try link.pipeline([
+                DeletionLock.keepOut, .init("SELECT max(deletions) FROM flock"), genericPlans,
             ])
-            let found = answers[1]
-            var ids: [Series: (series: Int64, device: Int64)] = [:]
-            for row in found.indices {
-                let index = Int(found.int64(row, 0)) &- 1
-                guard storable.indices.contains(index) else { continue }
-                ids[storable[index].series] = (found.int64(row, 1), found.int64(row, 2))
+            link.names.align(deletions: opening[1].int64(0, 0))
+            let directory = NameDirectory(link: link)
+            let ids = try directory.known(storable.map(\.series))
+            let numbers = try directory.numbers(of: Set(good.map(\.verdict.model)))
+            var order: [(id: Int64, index: Int)] = []
+            var devices: Set<Int64> = []
+            for (index, row) in storable.enumerated() {
+                guard let found = ids[index] else { continue }
+                if row.value.isFinite { order.append((found.series, index)) }
+                if heard.contains(row.series) { devices.insert(found.device) }
             }
-            let numbers = try NameDirectory(link: link).numbers(of: Set(good.map(\.verdict.model)))
-            let known = good.compactMap { row in ids[row.series].map { (id: $0.series, row: row) } }
-                .sorted { $0.id < $1.id }
-            let heard = Set(storable.filter { heard.contains($0.series) }.compactMap { ids[$0.series]?.device })
-            _ = try link.pipeline([upsert(known, numbers), hear(heard)])
-            return (storable.map(\.series).filter { ids[$0] == nil }, rows.count - good.count)
+            let known = order.sorted(by: <).map { (id: $0.id, row: storable[$0.index]) }
+            _ = try link.pipeline([upsert(known, numbers), hear(devices)])
+            return (ids.indices.filter { ids[$0] == nil }.map { storable[$0].series }, rows.count - good.count)
         }
     }
+
+    /// A plan for the actual arrays would copy them several times, and scan whole tables for each part of a flush.
+    private static let genericPlans = Link.Statement("SET LOCAL plan_cache_mode = force_generic_plan")
 
     /// The newest row of each series, the last on a tie, because one statement may change a row only once.
     private static func newest(of rows: [LatestRow]) -> [LatestRow] {
