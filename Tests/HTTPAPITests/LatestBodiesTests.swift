@@ -32,4 +32,14 @@ import Testing
             #expect(isSame, "round \(round)")
         }
     }
+
+    @Test func aChangedRangeIsWrittenAnewAndAnEarlierBodyStaysAsItWas() {
+        var devices = (0..<LatestBodies.devicesMin).map { LatestDevice("d\(10_000 + $0)", [LatestMetric("t", 1)]) }
+        let bodies = LatestBodies()
+        let written = (1...4).map { high in
+            devices[500].metrics[0].expected = 0...Double(high * 111)
+            return bodies.body(of: devices, names: NameCatalogue())
+        }
+        #expect(written.enumerated().allSatisfy { String(buffer: $1).contains(",\(($0 + 1) * 111)") })
+    }
 }

@@ -58,16 +58,30 @@ package struct LatestDevice: Hashable, Sendable {
     package let device: DeviceID
     package let time: Instant
     package let isSilent: Bool
-    package var metrics: [LatestMetric] { didSet { digest = hashed } }
+    package var metrics: [LatestMetric] { didSet { rehash() } }
     /// This device's part in `LatestAnswer.revision`. It is kept because most devices outlast many answers.
     fileprivate var digest: UInt64 = 0
+    /// A hash of all fields. Comparing it is much faster than comparing `metrics`, which lies elsewhere in memory.
+    package private(set) var fingerprint: UInt64 = 0
 
     package init(device: DeviceID, time: Instant, isSilent: Bool, metrics: [LatestMetric]) {
         self.device = device
         self.time = time
         self.isSilent = isSilent
         self.metrics = metrics
+        rehash()
+    }
+
+    private mutating func rehash() {
         digest = hashed
+        var hasher = Hasher()
+        hasher.combine(digest)
+        hasher.combine(time)
+        for metric in metrics {
+            hasher.combine(metric.expected)
+            hasher.combine(metric.verdict.reason)
+        }
+        fingerprint = UInt64(truncatingIfNeeded: hasher.finalize())
     }
 }
 

@@ -15,6 +15,8 @@ final class LatestBodies: Sendable {
 
     private struct State {
         var last: Body?
+        /// The bytes of the body before `last`. Writing over them saves faulting in megabytes of fresh pages.
+        var spare: ByteBuffer?
         var isUsed = false
         var isWatched = false
     }
@@ -31,14 +33,18 @@ final class LatestBodies: Sendable {
     func body(of devices: [LatestDevice], names: NameCatalogue) -> ByteBuffer {
         let isLong = devices.count >= Self.devicesMin
         let last = isLong ? state.withLock { $0.last }.flatMap { $0.namesDigest == names.digest ? $0 : nil } : nil
-        let body = Self.write(devices, names: names, reusing: last ?? Body())
+        var spare = state.withLock { isLong ? $0.spare.take() : nil }
+        let body = Self.write(devices, names: names, reusing: last ?? Body(), over: &spare)
         if isLong { keep(body) }
         return body.bytes
     }
 
-    private static func write(_ devices: [LatestDevice], names: NameCatalogue, reusing old: Body) -> Body {
+    private static func write(
+        _ devices: [LatestDevice], names: NameCatalogue, reusing old: Body, over spare: inout ByteBuffer?
+    ) -> Body {
         guard !devices.isEmpty else { return Body(bytes: ByteBuffer(staticString: "[]")) }
-        var body = Body(devices: devices, namesDigest: names.digest)
+        var body = Body(devices: devices, bytes: spare.take() ?? ByteBuffer(), namesDigest: names.digest)
+        body.bytes.clear()
         body.ends.reserveCapacity(devices.count)
         body.bytes.reserveCapacity(max(old.bytes.writerIndex, devices.count * bytesPerDevice) + bytesPerDevice)
         var json = JSONWriter()
@@ -50,10 +56,10 @@ final class LatestBodies: Sendable {
         }
         var known = 0
         for index in devices.indices {
-            var isSame = known < old.devices.count && old.devices[known] == devices[index]
+            var isSame = known < old.devices.count && old.devices[known].fingerprint == devices[index].fingerprint
             while !isSame, known < old.devices.count, old.devices[known].device < devices[index].device {
                 known += 1
-                isSame = known < old.devices.count && old.devices[known] == devices[index]
+                isSame = known < old.devices.count && old.devices[known].fingerprint == devices[index].fingerprint
             }
             // The first text begins with a bracket instead of a comma.
             if isSame, index > 0, known > 0 {
@@ -75,7 +81,7 @@ final class LatestBodies: Sendable {
 
     private func keep(_ body: Body) {
         let wasWatched = state.withLock { state in
-            (state.last, state.isUsed) = (body, true)
+            (state.spare, state.last, state.isUsed) = (state.last?.bytes, body, true)
             return exchange(&state.isWatched, with: true)
         }
         guard !wasWatched else { return }
