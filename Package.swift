@@ -103,7 +103,7 @@ let drivers: [Target] = [
         resources: [.copy("../Dashboard"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
     program(
-        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CAllocator", argumentParser, unixSignals],
+        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CMemory", argumentParser, unixSignals],
         in: "Sources"),
 ]
 
@@ -111,7 +111,7 @@ let systemLibraries: [Target] = [
     .target(
         name: "CSimdjson", path: "Sources/C/CSimdjson", cxxSettings: cxx, linkerSettings: [.linkedLibrary("simdjson")]),
     .systemLibrary(name: "CCrypto", path: "Sources/C/CCrypto", providers: [.apt(["libssl-dev"])]),
-    .systemLibrary(name: "CAllocator", path: "Sources/C/CAllocator"),
+    .target(name: "CMemory", path: "Sources/C/CMemory"),
     .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
     .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(
