@@ -35,6 +35,8 @@ extension Node: NodeService {
 
     package func refusal(waited: Int64) -> AcceptError? { ingest.refusal(waited: waited) }
 
+    package func refuseForOverload() -> AcceptError { ingest.refuseForOverload() }
+
     package func countRejected(_ readings: Int) { rejected.add(readings) }
 
     package func receiptTime() -> Instant { receipts.next() }

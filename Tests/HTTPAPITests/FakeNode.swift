@@ -86,6 +86,7 @@ final class FakeNode: NodeService {
     }
 
     func refusal(waited: Int64) -> AcceptError? { now.busy }
+    func refuseForOverload() -> AcceptError { .overloaded(retryAfterSeconds: 1) }
 
     func offer(_ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void) {
         let (isLater, error) = state.withLock { state in

@@ -125,6 +125,9 @@ package struct Scenario: Sendable {
         limits.storingReadingsMax = pick(5, 40, 400)
         limits.commitReadingsMax = pick(6, 30, 300)
         limits.backlogReadingsMax = limits.callReadingsMax == 20 ? 200 : 0
+        limits.ownCallReadingsMax = 4 * limits.callReadingsMax
+        limits.callDelay = limits.recordReadingsMax == 8 ? 10_000 : 0
+        (limits.overloadRequestsMax, limits.overloadReadingsMax) = (2, 8)
         limits.callDeadline = Int64(pick(1_000_000, 4_000_000))
         limits.checkpointPollInterval = 4_000_000
         limits.refusalPause = 200_000

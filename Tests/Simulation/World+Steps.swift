@@ -170,7 +170,8 @@ extension World {
         let opened = folders[folder].opened
         let life = VirtualNode.Life(
             number: nodes[node].livesCount,
-            core: IngestCore(log: opened, writer: writer, limits: scenario.limits), models: Self.models)
+            core: IngestCore(log: opened, writer: writer, node: nodes[node].name, limits: scenario.limits),
+            models: Self.models)
         nodes[node].life = life
         trace.note(now, "start", UInt64(node), life.number, text: "\(nodes[node].name)#\(life.number) \(opened)")
         let address = Address(node: node, life: life.number)

@@ -18,9 +18,9 @@ final class BareSQLite {
         try open(path)
         try execute("PRAGMA journal_mode = WAL")
         try execute("PRAGMA synchronous = FULL")
-        // Match the node's settings. SQLite's smaller defaults would lower the baseline.
+        // At least the node's settings. SQLite's smaller defaults would lower the baseline.
         try execute("PRAGMA cache_size = -32768")
-        try execute("PRAGMA wal_autocheckpoint = 2000")
+        try execute("PRAGMA wal_autocheckpoint = 8000")
         try execute("ATTACH '\(model)' AS model")
         let statements = try texts("SELECT sql FROM model.sqlite_master WHERE tbl_name = 'readings' AND sql NOT NULL")
         guard statements.count >= 3 else { throw HarnessError("\(model) has no table readings with its indexes") }

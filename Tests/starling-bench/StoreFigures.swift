@@ -8,7 +8,7 @@ enum StoreFigures {
     /// Readings per transaction, as a node makes them under load (`IngestLimits.commitReadingsMax`).
     private static let readingsPerTransaction = 20_000
     /// The same for a node whose store is behind.
-    private static let readingsPerLargeTransaction = 64_000
+    private static let readingsPerLargeTransaction = 96_000
     private static let limit = Duration.seconds(120)
 
     /// The size of the large fleet, whose devices take turns to send one reading each.

@@ -19,7 +19,11 @@ extension IngestCore {
     /// The moment from which the append queue counts as overloaded unless it drains first, or nil if it has no backlog.
     /// Lets the caller refuse a request before reading its body.
     package var busyFrom: Moment? {
-        waiting.isEmpty || isDraining ? nil : standingSince?.advanced(byMicroseconds: limits.standingTimeMax)
+        guard !waiting.isEmpty, !isDraining, let standingSince else { return nil }
+        let isLong = waiting.count >= limits.overloadRequestsMax && waitingReadings >= limits.overloadReadingsMax
+        let wasOverloaded = overloadedAt.map { standingSince < $0.advanced(byMicroseconds: limits.overloadRemembered) }
+        return isLong && wasOverloaded == true
+            ? standingSince : standingSince.advanced(byMicroseconds: limits.standingTimeMax)
     }
 
     private func isBusy(_ now: Moment) -> Bool { busyFrom.map { $0 <= now } ?? false }
@@ -27,6 +31,7 @@ extension IngestCore {
     /// Starts the next append if none is in flight. It holds as many whole requests as fit in a group, plus the
     /// verdicts received since the last append.
     mutating func appendNext(_ now: Moment, _ effects: inout [Effect]) {
+        if isBusy(now) { overloadedAt = now }
         guard append == nil, failure == nil, !phase.isRetired else { return }
         let offers = verdictsAlone ? [] : takeOffers()
         standingSince = phase == .running ? waitingSince.first : nil
@@ -54,9 +59,11 @@ extension IngestCore {
         guard phase == .running, unscoredReadings < limits.scoringReadingsMax,
             window.readingsCount < limits.scoringReadingsMax + limits.storingReadingsMax
         else { return [] }
+        // Taking only what there is room for lets the queue advance after each call instead of in long steps.
+        let most = min(limits.appendReadingsMax, limits.scoringReadingsMax - unscoredReadings)
         var count = 0
         var readings = 0
-        while count < waiting.count, count == 0 || readings + waiting[count].batch.count <= limits.appendReadingsMax {
+        while count < waiting.count, count == 0 || readings + waiting[count].batch.count <= most {
             readings += waiting[count].batch.count
             count += 1
         }

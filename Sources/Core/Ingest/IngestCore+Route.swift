@@ -50,6 +50,9 @@ extension IngestCore {
 
     /// Splits a chunk by destination queue.
     private func divide(_ chunk: Chunk, _ entry: IngestEntry, _ now: Moment) -> [(place: Place, chunk: Chunk)] {
+        if ring.owners.count == 1, holds.isEmpty, detours.isEmpty, !entry.readings.isEmpty {
+            return [(.owner(ring.owners[0]), chunk)]
+        }
         let places = entry.readings.series.map { place(of: Slot(of: $0.device)) }
         guard let first = places.first, !places.allSatisfy({ $0 == first }) else {
             return [(places.first ?? .vacant, placed(chunk, chunk.readings, places.first ?? .vacant, now))]

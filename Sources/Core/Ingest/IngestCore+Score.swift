@@ -55,42 +55,31 @@ extension IngestCore {
         for owner in ring.owners {
             guard let queue = queues[owner], queue.outstanding == nil, !queue.chunks.isEmpty, queue.heldUntil <= now
             else { continue }
+            if awaitsMore(queue, now) { continue }
             let chunks = takeChunks(of: owner)
             if !chunks.isEmpty { effects.append(.call(owner, makeCall(to: owner, with: chunks, now))) }
         }
+    }
+
+    /// Whether the call is put off until the end of the append in flight, which brings further readings.
+    private func awaitsMore(_ queue: CallQueue, _ now: Moment) -> Bool {
+        guard limits.callDelay > 0, append?.readings.isEmpty == false, unscoredReadings < limits.callReadingsMax,
+            let index = queue.chunks.first.flatMap({ window.index(at: $0.position) })
+        else { return false }
+        return now < window[index].since.advanced(byMicroseconds: limits.callDelay)
     }
 
     private mutating func makeCall(to owner: Owner, with chunks: [Chunk], _ now: Moment) -> ScoreCall {
         callsCount += 1
         let number = CallNumber(callsCount)
         queues[owner]?.outstanding = number
-        var call = ScoreCall(origin: log, writer: writer, number: number)
-        var keys: [(slot: UInt16, series: UInt32, entry: Int, reading: UInt32)] = []
+        var draft = CallDraft(capacity: chunks.reduce(0) { $0 + $1.readings.count })
         for chunk in chunks {
             guard let index = window.index(at: chunk.position) else { continue }
-            let batch = window[index].readings
-            let offset = call.add(series: batch.series)
-            let slots = batch.series.map { Slot(of: $0.device).number }
-            for reading in chunk.readings {
-                let series = batch.seriesIndices[Int(reading)]
-                keys.append((slots[Int(series)], series + offset, index, reading))
-            }
+            draft.add(chunk.readings, of: window[index].readings, at: chunk.position)
         }
-        // Sort by slot, then in log order. The key is unique, so the sort need not be stable.
-        keys.sort { ($0.slot, $0.entry, $0.reading) < ($1.slot, $1.entry, $1.reading) }
-        call.reserve(keys.count)
-        var refs: [Ref] = []
-        refs.reserveCapacity(keys.count)
-        for key in keys {
-            let entry = window[key.entry]
-            let reading = Int(key.reading)
-            call.append(
-                slot: Slot(key.slot), series: key.series, time: entry.readings.times[reading],
-                value: entry.readings.values[reading], receivedAt: entry.readings.receivedAt,
-                position: entry.position + reading)
-            if entry.readings.isHistory(reading) { call.markAsHistory(call.count - 1) }
-            refs.append(Ref(position: entry.position, reading: key.reading))
-        }
+        var call = ScoreCall(origin: log, writer: writer, number: number)
+        let refs = draft.fill(&call)
         if !detours.isEmpty {
             for part in call.parts { call.note(moves: detours[part.slot]?.moves ?? 0, of: part.slot) }
         }
@@ -103,9 +92,12 @@ extension IngestCore {
     /// Dequeues whole chunks up to the call size limit, and at least one (a record never exceeds the limit).
     private mutating func takeChunks(of owner: Owner) -> [Chunk] {
         guard let waiting = queues[owner]?.chunks else { return [] }
+        // Once appends wait for scoring, each client waits for a whole call.
+        let isCrowded = waiting.count >= limits.crowdedChunksMin
+        let most = owner.name == node && !isCrowded ? limits.ownCallReadingsMax : limits.callReadingsMax
         var count = 0
         var readings = 0
-        while count < waiting.count, count == 0 || readings + waiting[count].readings.count <= limits.callReadingsMax {
+        while count < waiting.count, count == 0 || readings + waiting[count].readings.count <= most {
             readings += waiting[count].readings.count
             count += 1
         }

@@ -7,8 +7,8 @@ extension IngestCore {
 
     /// Evicts the oldest entries over the memory limit, provided their verdicts are in the log.
     mutating func evictLogged() {
-        guard window.count > 1, let first = window.first else { return }
-        var excess = Int(clamping: end - first.position) - unscoredReadings - limits.storingReadingsMax
+        guard window.count > 1 else { return }
+        var excess = Int(clamping: end - window[0].position) - unscoredReadings - limits.storingReadingsMax
         while excess > 0, let first = window.first, first.isComplete, first.isLogged {
             excess -= window.removeFirst().readings.count
         }

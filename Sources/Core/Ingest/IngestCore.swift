@@ -70,6 +70,8 @@ package struct IngestCore: Hashable, Sendable {
     package internal(set) var log: LogID
     /// Identifies this process run in the checkpoint.
     package let writer: WriterID
+    /// The name of this node on the ring.
+    let node: String?
     /// The last checkpoint seen, or nil until this process run has claimed it.
     package internal(set) var checkpoint: Checkpoint?
 
@@ -80,6 +82,8 @@ package struct IngestCore: Hashable, Sendable {
     var waitingSince: [Moment] = []
     /// Arrival time of the oldest batch that did not fit in the last group, or nil if all did.
     var standingSince: Moment?
+    /// When the queue was last found overloaded.
+    var overloadedAt: Moment?
     var append: Append?
     var appendsCount: UInt64 = 0
     package internal(set) var end: LogPosition
@@ -131,7 +135,8 @@ package struct IngestCore: Hashable, Sendable {
     /// - Parameters:
     ///   - log: The opened log. The `started` event passes it again.
     ///   - writer: A fresh ID that each process generates for itself.
-    package init(log: OpenLog, writer: WriterID, limits: IngestLimits = IngestLimits()) {
+    package init(log: OpenLog, writer: WriterID, node: String? = nil, limits: IngestLimits = IngestLimits()) {
+        self.node = node
         self.limits = limits
         self.writer = writer
         self.log = log.id

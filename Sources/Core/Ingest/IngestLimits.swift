@@ -10,10 +10,24 @@ package struct IngestLimits: Hashable, Sendable {
     /// disconnect after a second. As in CoDel, only a standing queue counts as overload, however slow the disk is
     /// (Nichols and Jacobson, ACM Queue 10(5), 2012).
     package var standingTimeMax: Int64 = 300_000
+    /// For this many microseconds after an overload, a standing queue is refused as soon as it has both sizes below.
+    /// Otherwise each wave of a lasting overload would queue all that arrives within `standingTimeMax`.
+    package var overloadRemembered: Int64 = 2_000_000
+    /// A few clients with large batches never reach the first size, and small requests share one group below the second.
+    package var overloadRequestsMax = 64
+    package var overloadReadingsMax = 4_096
     /// Maximum unscored readings in memory. Above it the owners are the bottleneck and appends wait.
     package var scoringReadingsMax = 400_000
     /// Maximum readings per call: enough to amortize dispatch (about 18 µs), few enough to score in milliseconds.
     package var callReadingsMax = 4_096
+    /// The same for calls to this node itself, which no message limits. A large call visits each slot and series once for
+    /// several readings, and most of the time of scoring goes into fetching their state from memory.
+    package var ownCallReadingsMax = 32_768
+    /// A queue of this many batches comes from many small requests, and gets calls of the usual size.
+    package var crowdedChunksMin = 2_000
+    /// How long a small call waits for the readings that are being synced, in microseconds. A call costs as much as
+    /// scoring several readings, and its verdicts need an append.
+    package var callDelay: Int64 = 0
     /// Maximum scored readings kept in memory for the store. The excess is read back from the log.
     package var storingReadingsMax = 120_000
     /// A transaction of this many readings waits for no more. Transactions of 1,000 rows measured an eighth of the

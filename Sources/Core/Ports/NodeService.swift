@@ -13,6 +13,10 @@ package protocol NodeService: ModelService, OperatorService, NameService {
     /// - Parameter waited: how long the request may already have been queued, in microseconds.
     func refusal(waited: Int64) -> AcceptError?
 
+    /// Notes that the server itself refuses readings because it is behind.
+    /// - Returns: The error for the client.
+    func refuseForOverload() -> AcceptError
+
     /// Adds readings that were rejected before they reached the log to the ledger.
     func countRejected(_ readings: Int)
 

@@ -55,10 +55,10 @@ struct FrontDoor: Sendable {
                     answer: request.dialect.answer(problem), closes: request.hasBody, isStranger: isStranger(caller)))
         }
         guard request.isSmallWrite, let format = try? intake.format(of: request) else { return .run(caller) }
-        let waited = LoopLag.ofThisThread().waited(at: request.start, loop)
-        guard let refusal = handlers.node.refusal(waited: waited.nanoseconds / 1_000) else {
-            return .collect(format, caller)
-        }
+        let (waited, isOverloaded) = LoopLag.ofThisThread().check(at: request.start, loop)
+        let node = handlers.node
+        guard let refusal = isOverloaded ? node.refuseForOverload() : node.refusal(waited: waited.nanoseconds / 1_000)
+        else { return .collect(format, caller) }
         let answer = request.dialect.answer(Problem(refusal))
         return .answer(EarlyAnswer(answer: answer, pause: HTTPLimits.busyPause, closes: false, isStranger: false))
     }

@@ -28,16 +28,15 @@ extension Ingest {
         let needsSync = records.contains(where: \.holdsReadings)
         do {
             try await log.append(records, sync: needsSync)
-            if needsSync { await logTookReadings() }
-            await step(.appended(number))
+            await appended(number, holdsReadings: needsSync)
         } catch {
             await step(.appendFailed(number, await report(error)))
         }
     }
 
-    private func logTookReadings() {
-        if isLogFull { logger.notice("the ingest log accepts readings again") }
-        isLogFull = false
+    private func appended(_ number: IngestCore.AppendNumber, holdsReadings: Bool) {
+        if holdsReadings, exchange(&isLogFull, with: false) { logger.notice("the ingest log accepts readings again") }
+        step(.appended(number))
     }
 
     /// Maps a log error to an append failure. A full log is reported once, until it has room again.

@@ -62,7 +62,7 @@ package actor Ingest {
         self.logger = logger
         self.scoring = scoring
         busyRetryAfterSeconds = limits.busyRetryAfterSeconds
-        core = IngestCore(log: log.found, writer: log.life, limits: limits)
+        core = IngestCore(log: log.found, writer: log.life, node: node, limits: limits)
         (orders, ordersInput) = AsyncStream.makeStream()
         (wakes, wakesInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
@@ -135,6 +135,10 @@ package actor Ingest {
     package nonisolated func refusal(waited: Int64) -> AcceptError? {
         let from = busyFrom.load(ordering: .relaxed)
         guard from < .max, clock.moment.microseconds + waited >= from else { return nil }
+        return refuseForOverload()
+    }
+
+    package nonisolated func refuseForOverload() -> AcceptError {
         hasRefused.store(true, ordering: .relaxed)
         return .overloaded(retryAfterSeconds: busyRetryAfterSeconds)
     }

@@ -21,6 +21,7 @@ enum NodeAssembly {
     private static let stopMax = Duration.milliseconds(6_000)
 
     static func run(_ settings: NodeSettings, version: String, logger: Logger) async throws {
+        MemoryTrim.prepare()
         let help = [NodeMetrics.help, MQTTService.metricsHelp].joined().map { ($0.key, $0.value) }
         let metrics = PrometheusMetrics(help: HTTPAPI.metricsHelp.merging(help) { first, _ in first })
         MetricsSystem.bootstrap(metrics)
@@ -61,6 +62,7 @@ enum NodeAssembly {
         node.acceptAfter = settings.acceptAfter
         node.wallClock = LocalClock(settings.timeZone)
         node.limits.backlogReadingsMax = backlogReadingsMax
+        node.limits.callDelay = callDelay
         if case .sqlite = settings.store { node.limits.commitReadingsMax = sqliteCommitReadingsMax }
         return node
     }
@@ -68,7 +70,9 @@ enum NodeAssembly {
     /// Limits a transaction to about 50 ms, because the nodes of a machine share one write lock.
     private static let sqliteCommitReadingsMax = 8_000
     /// While the store is behind, one round of all nodes' transactions takes about 400 ms.
-    private static let backlogReadingsMax = 64_000
+    private static let backlogReadingsMax = 96_000
+    /// Too short for a dashboard or an alert to notice.
+    private static let callDelay: Int64 = 10_000
 
     private static func openLog(_ settings: NodeSettings, _ logger: Logger) throws -> IngestLog {
         var random = SystemRandomNumberGenerator()

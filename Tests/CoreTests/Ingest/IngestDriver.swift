@@ -47,9 +47,10 @@ struct IngestDriver {
     private var readingsCount = 0
     private var writersCount: UInt64 = 1
 
-    init(limits: IngestLimits = IngestLimits()) {
+    init(node: String? = nil, limits: IngestLimits = IngestLimits()) {
         core = IngestCore(
-            log: IngestCore.OpenLog(id: logID, base: .start, end: .start), writer: WriterID(1), limits: limits)
+            log: IngestCore.OpenLog(id: logID, base: .start, end: .start), writer: WriterID(1), node: node,
+            limits: limits)
     }
 
     var opened: IngestCore.OpenLog {

@@ -62,4 +62,28 @@ import Testing
         #expect(driver.refused.count == 1)
         #expect(driver.acknowledged.count == 19)
     }
+
+    /// - Returns: How many of `count` requests are refused when they arrive behind a standing queue.
+    private static func refusals(ofWave count: Int, readingsEach: Int, _ driver: inout IngestDriver) -> Int {
+        let before = driver.refused.count
+        for _ in 0..<4 { driver.offer(driver.fresh(readingsEach)) }
+        if let append = driver.take({ if case .append = $0 { true } else { false } }) { driver.perform(append) }
+        for _ in 0..<count { driver.offer(driver.fresh(readingsEach)) }
+        return driver.refused.count - before
+    }
+
+    @Test func aLastingOverloadKeepsTheQueueShort() {
+        var driver = Self.driver()
+        let limits = driver.core.limits
+        #expect(Self.refusals(ofWave: 100, readingsEach: 100, &driver) == 0, "the first burst waits")
+        driver.tick(limits.standingTimeMax)
+        driver.performAll()
+        #expect(Self.refusals(ofWave: 4, readingsEach: 2_000, &driver) == 0, "a few large batches are no overload")
+        driver.performAll()
+        #expect(Self.refusals(ofWave: 100, readingsEach: 100, &driver) == 102 - limits.overloadRequestsMax)
+        driver.performAll()
+        driver.tick(limits.overloadRemembered)
+        driver.performAll()
+        #expect(Self.refusals(ofWave: 100, readingsEach: 100, &driver) == 0, "the overload is forgotten")
+    }
 }

@@ -26,6 +26,8 @@ final class OpenLoopLoad {
     }
 
     private static let patience = 2.0
+    /// Polling thousands of connections without a pause would take one of the machine's cores from the node.
+    private static let pause = timespec(tv_sec: 0, tv_nsec: 4_000_000)
 
     private let links: [Link]
     private let requests: [[UInt8]]
@@ -74,7 +76,8 @@ final class OpenLoopLoad {
     }
 
     private func takeAnswers(_ outcome: inout Outcome) {
-        guard poll(&polled, nfds_t(polled.count), 1) > 0 else { return }
+        withUnsafePointer(to: Self.pause) { _ = nanosleep($0, nil) }
+        guard poll(&polled, nfds_t(polled.count), 0) > 0 else { return }
         // Iterate backwards, so that an entry swapped into a freed position has already been visited.
         for index in polled.indices.reversed() where polled[index].revents != 0 {
             let place = places[index]

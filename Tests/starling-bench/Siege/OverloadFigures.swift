@@ -10,7 +10,7 @@ enum OverloadFigures {
     private static let readingsPerRequest = 50
     private static let factor = 3.0
     private static let seconds = 60
-    private static let limitMilliseconds = 1_000.0
+    private static let limitMilliseconds = 200.0
 
     /// Offers three times the peak throughput for a minute, and reports goodput relative to the peak and latency.
     static func measure(_ bench: Bench) throws -> [Figure] {
