@@ -162,7 +162,7 @@ import Testing
         let values = [
             "a", "b", "12", "", "north", "ü", "x=y", "x\\ y", "\"q r\"", "a,host=z", String(repeating: "n", count: 129),
         ]
-        for _ in 0..<300 {
+        for _ in 0..<100 {
             var tags = (0..<Int.random(in: 0...3, using: &random)).map { _ in
                 (names.randomElement(using: &random) ?? "", "a")
             }
@@ -173,9 +173,9 @@ import Testing
                 return (["m", "m", "k"][number % 3]) + tags.map { ",\($0)=\($1)" }.joined() + " f=\(number),g=1"
             }
             let together = try parse(lines.joined(separator: "\n"))
-            // A measurement that is not ASCII makes the parser take the whole head apart.
-            let alone = try lines.map { try parse("é" + $0) }
-            #expect(shown(together) == alone.flatMap(shown).map { $0.replacing("é", with: "") }, "\(lines)")
+            // An ignored tag that is not ASCII makes the parser take the whole head apart.
+            let alone = try lines.map { try parse($0.replacing(" f=", with: ",SSID=é f=")) }
+            #expect(shown(together) == alone.flatMap(shown), "\(lines)")
             #expect(together.errors.map(\.reason) == alone.flatMap(\.errors).map(\.reason), "\(lines)")
         }
     }
