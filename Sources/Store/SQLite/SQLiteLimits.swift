@@ -65,6 +65,8 @@ enum SQLiteLimits {
     static let outlineCountedFor: Int64 = 86_400_000_000
     /// The age at which readings are outlined, in microseconds. Late readings are rarely older.
     static let outlinedAfter: Int64 = 3_600_000_000
+    /// A chart chooses among all anomalies up to this number, and beyond it among the worst of each stretch.
+    static let chartAnomaliesMax = 20_000
     /// A commit outlines up to this many readings, plus twice as many as it stores.
     static let outlinedPerCommitMin = 20_000
 

@@ -82,6 +82,7 @@ enum SQLiteOpening {
             if try connection.int64(has) == 0 { try connection.execute(addition.script) }
         }
         try SQLiteMigrations.fillSlots(connection)
+        try SQLiteOutliner.forgetOrphans(connection)
         if isNew {
             let insert = try connection.prepare("INSERT INTO flock (id, uuid, schema_version) VALUES (1, ?, ?)")
             try insert.bind(fresh.description, 1)

@@ -1,3 +1,4 @@
+import CDatabases
 import Core
 import Telemetry
 
@@ -45,13 +46,20 @@ struct SQLiteOutliner {
         return try connection.int64(sql, [.int64(series)]).map(Instant.init(microseconds:))
     }
 
+    /// Has the sweep remove the outlines of series that a release without outlines has deleted.
+    static func forgetOrphans(_ connection: SQLiteConnection) throws(StoreError) {
+        try connection.execute(
+            "INSERT OR IGNORE INTO deleted_series SELECT series FROM outlined WHERE series NOT IN (SELECT id FROM series)"
+        )
+    }
+
     /// Call this after inserting a transaction's readings, and before writing its checkpoint.
     mutating func update(after runs: [StoredRun], now: Instant, _ connection: SQLiteConnection) throws(StoreError) {
         guard !runs.isEmpty else { return }
         let stored = runs.reduce(0) { $0 + $1.count }
         let voiding = "UPDATE outline_state SET stored = \(Self.storedInAll), through = NULL"
         if try connection.run("\(voiding) WHERE stored <> \(Self.storedInAll)", []) > 0 {
-            try connection.run("DELETE FROM outlined", [])
+            try connection.run("UPDATE outlined SET through = $1", [.time(.distantPast)])
         }
         try connection.run("UPDATE outline_state SET stored = stored + $1", [.int64(stored)])
         if let newest = try connection.int64("SELECT through FROM outline_state WHERE through NOT NULL") {
@@ -60,6 +68,7 @@ struct SQLiteOutliner {
                 try back.bind(run.series, 1)
                 try back.bind(Self.startOfStretch(Instant(microseconds: run.oldest)).microseconds, 2)
                 try back.run()
+                if sqlite3_changes(connection.pointer) > 0 { due.insert(run.series) }
             }
         }
         count(runs, now: now)

@@ -55,7 +55,8 @@ extension SQLiteStore {
         // Fewer stretches would make a coarse chart.
         guard end > start, 2 * (end - start) >= Int64(points) else { return plan }
         plan.outlined = Outline.start(of: start)..<Outline.start(of: end)
-        plan.points = try outlinePoints(of: id, in: plan.outlined, anomaliesMax: points, connection)
+        plan.points = try outlinePoints(
+            of: id, in: plan.outlined, anomaliesMax: max(points, SQLiteLimits.chartAnomaliesMax), connection)
         return plan
     }
 

@@ -57,7 +57,6 @@ import Testing
     @Test func aLateReadingIsInTheNextChartAndTheOutlineGrowsBack() async throws {
         try await store.append([Make.reading(Self.series, -200_005, 1e9)])
         #expect(try await chart().contains { $0.value == 1e9 })
-        try await store.append(Make.readings(Self.series, 0..<10_000))
         #expect(try file.numbers("SELECT COUNT(*) FROM outline_points WHERE value = 1e9") == [1])
         try await check()
     }
@@ -71,6 +70,19 @@ import Testing
         #expect(try await chart().contains { $0.value == 1e9 })
         try await store.append([Make.reading(Self.series, 1)])
         try await check()
+    }
+
+    @Test func aChartIsOfferedMoreAnomaliesThanItHasPoints() async throws {
+        try await store.append(
+            (0..<300).map { Make.reading(Self.series, -200_005 + $0 * 10, -5) },
+            verdicts: .init(repeating: Make.verdict(.anomaly, score: 0.75), count: 300))
+        try await check()
+    }
+
+    @Test func theOutlineOfADeviceThatAReleaseWithoutOutlinesDeletedIsRemoved() async throws {
+        try file.execute("DELETE FROM readings; DELETE FROM series; DELETE FROM devices")
+        _ = try await store.prepare()
+        #expect(try file.numbers("SELECT COUNT(*) FROM outline_points") == [0])
     }
 
     @Test func expiredAndDeletedReadingsLeaveTheOutline() async throws {
