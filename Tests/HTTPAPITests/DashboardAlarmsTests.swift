@@ -80,8 +80,11 @@ struct DashboardAlarmsTests {
     private func withoutTheStore(_ browser: Browser) async throws {
         node.change { $0.storeError = StoreError(.unavailable, "away") }
         try await browser.wait(until: Browser.element(".sentence", saying: "The last list had 301 alarms"))
+        // A note goes away by itself, on a busy machine before the click has returned.
+        let note = Browser.element(".note", saying: "Not done")
+        _ = try await browser.value(of: "setInterval(() => window.wasTold ||= Boolean(\(note)), 20)")
         try await browser.click(".alarm button", saying: "Seen")
-        try await browser.wait(until: Browser.element(".note", saying: "Not done"))
+        try await browser.wait(until: "window.wasTold")
         try await browser.reload()
         try await browser.wait(until: Browser.element(".sentence", saying: "The alarms cannot be read"))
         #expect(try await browser.value(of: "document.title") as? String == "(?) Starling")
