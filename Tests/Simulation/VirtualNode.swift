@@ -35,6 +35,8 @@ struct VirtualNode {
         var deferred: [Delivery] = []
         var isStopping = false
         var ticksCount = 0
+        /// Whether state has come from another owner since the node last read the tombstones.
+        var hasUncheckedState = false
 
         // Client requests that await a response.
         var requests: [IngestCore.RequestID: ReadingBatch] = [:]

@@ -217,6 +217,18 @@ extension World {
             rows += nodes[address.node].life?.slots[slot]?.takeChanged(atMost: 100) ?? []
         }
         if !rows.isEmpty { ask(.flush(rows), of: address) }
+        learnDeletions(at: address)
+    }
+
+    /// Like a node's `learnDeletions`: a previous owner may have handed its slot over before it heard of a deletion.
+    private mutating func learnDeletions(at address: Address) {
+        guard !isStoreAway, let life = nodes[address.node].life, life.hasUncheckedState else { return }
+        life.hasUncheckedState = false
+        for slot in life.slots.keys.sorted() where life.slots[slot]?.series?.isEmpty == false {
+            for tombstone in store.tombstones(in: slot) where life.slots[slot]?.knows(tombstone) == false {
+                handle(.bury(tombstone), slot: slot, at: address)
+            }
+        }
     }
 
     mutating func tellAgain(_ rows: [LatestRow], at address: Address) {

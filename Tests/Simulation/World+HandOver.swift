@@ -96,6 +96,7 @@ extension World {
                 gift = .init(state: merged(state, mine), passedOn: gift.passedOn)
             }
         }
+        if gift.state != nil { nodes[address.node].life?.hasUncheckedState = true }
         handle(.pulled(gift, from: owner), slot: slot, at: address, taking: gift.state == nil ? nil : reference)
     }
 

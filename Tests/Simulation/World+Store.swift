@@ -3,7 +3,7 @@ import Telemetry
 
 /// Calls to the store, with delays, outages and lost replies.
 extension World {
-    private var isStoreAway: Bool { storeAwayUntil > now }
+    var isStoreAway: Bool { storeAwayUntil > now }
 
     mutating func ask(_ call: StoreCall, of address: Address) {
         let time = storeSlowUntil > now ? delay(300_000, 5_000_000) : delay(200, 40_000)

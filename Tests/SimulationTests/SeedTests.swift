@@ -22,6 +22,11 @@ import Testing
         #expect(report.isGood, "\(report)")
     }
 
+    @Test(arguments: [4608] as [UInt64]) func aSlotHandedOverJustAfterADeletionLosesTheDevice(seed: UInt64) {
+        let report = SeedReport(seed: seed)
+        #expect(report.isGood, "\(report)")
+    }
+
     /// The seeds must cover every kind of fault.
     @Test func seedsHaveDisastersOfEveryKind() {
         let actions = Set(
