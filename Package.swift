@@ -20,7 +20,7 @@ let always: [SwiftSetting] = [
     .treatAllWarnings(as: .error),
 ]
 
-/// Fuzzers need coverage counters, AddressSanitizer and assertions in all code that they reach (docs/FUZZING.md).
+/// Fuzzers need coverage counters, AddressSanitizer and assertions in all code they reach (docs/develop/fuzzing.md).
 let isFuzzing = Context.environment["STARLING_FUZZ"] != nil
 let sanitizers = ["-sanitize=fuzzer,address"]
 let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + ["-assert-config", "Debug"])] : [])
@@ -60,7 +60,7 @@ let packages: [(name: String, dependency: Package.Dependency)] = [
     ),
 ]
 
-// MARK: Targets (docs/ARCHITECTURE.md has the table)
+// MARK: Targets (docs/develop/architecture.md has the table)
 
 func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
     .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: swift)

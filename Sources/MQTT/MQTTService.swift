@@ -18,7 +18,7 @@ package struct MQTTSettings: Sendable {
     }
 }
 
-/// Runs a node's MQTT readers. Each one connects only while the node owns its slot (docs/decisions/0034).
+/// Runs a node's MQTT readers. Each one connects only while the node owns its slot (docs/develop/decisions/0034).
 package struct MQTTService: Service {
     package static let metricsHelp = ReaderMetrics.help
     /// How often the service looks whether the node has learned its flock's id.

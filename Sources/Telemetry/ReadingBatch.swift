@@ -23,7 +23,7 @@ package struct ReadingBatch: Hashable, Sendable {
     package let seriesIndices: [UInt32]
     package let times: [Instant]
     package let values: [Double]
-    /// Whether the readings older than `historyAge` are history, which raises no alerts (docs/HISTORY.md).
+    /// Whether the readings older than `historyAge` are history, which raises no alerts (docs/send/history.md).
     package private(set) var holdsHistory = false
 
     /// The age at receipt beyond which a reading of a marked batch is history, in microseconds.

@@ -1,6 +1,6 @@
 import Telemetry
 
-/// Merges episodes in close succession into one alarm (docs/decisions/0027).
+/// Merges episodes in close succession into one alarm (docs/develop/decisions/0027).
 extension AlertCore {
     /// Merges an unreported episode into the alarm that it continues.
     /// - Parameter start: the episode's start.

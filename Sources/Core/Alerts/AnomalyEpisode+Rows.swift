@@ -22,7 +22,7 @@ extension AnomalyEpisode {
         return episodes.sorted { ($1.start, $1.id) < ($0.start, $0.id) }
     }
 
-    /// Merges episodes that recur soon after ending, as alarms do (docs/decisions/0027).
+    /// Merges episodes that recur soon after ending, as alarms do (docs/develop/decisions/0027).
     /// - Parameter episodes: anomaly episodes.
     package static func joined(_ episodes: [AnomalyEpisode]) -> [AnomalyEpisode] {
         var joined: [AnomalyEpisode] = []

@@ -46,7 +46,7 @@ package struct DeviceNames: Hashable, Sendable {
     }
 }
 
-/// A node's copy of all names (docs/decisions/0032).
+/// A node's copy of all names (docs/develop/decisions/0032).
 package struct NameCatalogue: Hashable, Sendable {
     package private(set) var devices: [DeviceID: DeviceNames] = [:]
     /// The sum of the entries' digests. Equal catalogues have the same on every node.

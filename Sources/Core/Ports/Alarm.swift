@@ -2,7 +2,7 @@ package import Telemetry
 
 /// An alert with its state: what is wrong, since when, and how operators responded.
 ///
-/// The state derives from three independent facts: active, acknowledged and shelved (docs/decisions/0027).
+/// The state derives from three independent facts: active, acknowledged and shelved (docs/develop/decisions/0027).
 package struct Alarm: Hashable, Sendable {
     /// An alarm's state. The first matching case applies.
     package enum State: String, Sendable, CaseIterable {

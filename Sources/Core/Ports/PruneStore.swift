@@ -1,7 +1,7 @@
 package import Telemetry
 
 /// The pruner's store operations: fencing tokens, the ticks that measure silence, and writes that require the newest
-/// token (docs/decisions/0015, 0016).
+/// token (docs/develop/decisions/0015, 0016).
 ///
 /// Every call that takes a token is one transaction, which locks the job's row and proceeds only if the token is the
 /// newest. The lock is held to the end, so a newer token is never issued during a write. A database server aborts a

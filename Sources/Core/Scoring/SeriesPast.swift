@@ -1,7 +1,7 @@
 import Detection
 import Telemetry
 
-/// What an owner keeps while a series receives history (docs/HISTORY.md). It is neither stored nor handed over.
+/// What an owner keeps while a series receives history (docs/send/history.md). It is neither stored nor handed over.
 ///
 /// History that is older than the series' newest reading teaches a second detector. It is thus compared with its own
 /// past, and today's detector stays as it is. A series that is still new adopts the second detector afterwards.

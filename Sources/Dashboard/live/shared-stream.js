@@ -1,4 +1,4 @@
-// One stream for all visible tabs: the leader reads it and relays its events to the others (docs/decisions/0021).
+// One stream for all visible tabs: the leader reads it and relays it to the others (docs/develop/decisions/0021).
 
 import { Election } from "./election.js";
 import { Stream } from "./stream.js";

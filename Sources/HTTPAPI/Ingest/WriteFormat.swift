@@ -5,7 +5,7 @@ import Telemetry
 /// All that distinguishes one way of posting readings from another: its parser and its answers. `Intake` does the rest.
 protocol WriteFormat: Sendable {
     var dialect: Dialect { get }
-    /// Whether old readings in the body are history rather than a late upload (docs/HISTORY.md).
+    /// Whether old readings in the body are history rather than a late upload (docs/send/history.md).
     var isHistory: Bool { get }
 
     /// - Throws: 415 for a `Content-Encoding` that the format does not have.

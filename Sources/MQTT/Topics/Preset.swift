@@ -1,4 +1,4 @@
-/// A kind of sender whose topics and payloads Starling knows (docs/MQTT.md). Earlier ones win a topic.
+/// A kind of sender whose topics and payloads Starling knows (docs/send/mqtt.md). Earlier ones win a topic.
 enum Preset: String, CaseIterable, Sendable {
     case starling, tasmota, esphome, shelly, zigbee2mqtt, chirpstack, ttn, homeassistant
 

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// One persistent session with a broker, as a pure state machine (docs/decisions/0034).
+/// One persistent session with a broker, as a pure state machine (docs/develop/decisions/0034).
 ///
 /// 1. While this node is the reader, connect with MQTT 5, or with 3.1.1 if the broker lacks it (`+Link`).
 /// 2. Subscribe to the wanted filters and remove old ones (`Subscriptions`).

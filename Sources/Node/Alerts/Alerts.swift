@@ -7,7 +7,7 @@ import Telemetry
 /// The alerting role: on one node at a time, detects alerts and notifies the targets.
 ///
 /// It drives `AlertCore`. All I/O runs in child tasks of `run`, which report back with events. The ring determines the
-/// sender, so alerting needs no lease (docs/decisions/0019).
+/// sender, so alerting needs no lease (docs/develop/decisions/0019).
 actor Alerts {
     /// The role's dependencies on its node.
     struct Surroundings: Sendable {

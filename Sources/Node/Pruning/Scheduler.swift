@@ -7,7 +7,7 @@ package import Telemetry
 /// The scheduler role: competes for the pruner's lease and runs the pruner while holding it.
 ///
 /// It drives `LeaseCore`. All I/O runs in child tasks of `run`, which report back with events. The lease decides which
-/// node tries to prune; the store's fencing token decides whose writes succeed (docs/decisions/0015).
+/// node tries to prune; the store's fencing token decides whose writes succeed (docs/develop/decisions/0015).
 package actor Scheduler {
     package struct Settings: Sendable {
         /// This node's name, displayed as the leader's.

@@ -1,7 +1,7 @@
 import Core
 import Telemetry
 
-/// The table `device_names`, and `name_stamp`, whose one row orders all changes to it (docs/decisions/0032).
+/// The table `device_names`, and `name_stamp`, whose one row orders all changes to it (docs/develop/decisions/0032).
 extension SQLStore {
     package func nameStamp() async throws(StoreError) -> NameStamp {
         try await read("reading the revision of names") { try $0.nameStamp(locking: false) }

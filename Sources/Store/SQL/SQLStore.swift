@@ -2,7 +2,7 @@ import Core
 import Telemetry
 
 /// What `SQLiteStore` and `PostgresStore` provide so that the other files of this folder can implement store methods
-/// once, as extensions of this protocol (docs/decisions/0030).
+/// once, as extensions of this protocol (docs/develop/decisions/0030).
 ///
 /// `doing` names the call in error messages. A `body` throws a `StoreError` or its connection's error. PostgreSQL runs
 /// it again after a deadlock or a broken connection, so it must have no effects outside the database.

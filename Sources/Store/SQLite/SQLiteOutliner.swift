@@ -9,7 +9,7 @@ struct StoredRun {
     var count: Int64
 }
 
-/// Keeps the outlines of busy series, as a part of each commit (docs/decisions/0014).
+/// Keeps the outlines of busy series, as a part of each commit (docs/develop/decisions/0014).
 ///
 /// `outline_points` holds copies of readings. Before a series' time in `outlined`, they include the lowest and highest
 /// ordinary reading and the worst anomaly of each stretch. A late reading moves that time back.

@@ -1,5 +1,5 @@
 /// Every setting of a node, one row each. The flags of `starling node`, its help, the environment variables, the keys
-/// of a `--config` file and docs/SETTINGS.md are all derived from these rows, in this order.
+/// of a `--config` file and docs/reference/settings.md are all derived from these rows, in this order.
 ///
 /// To add a setting, add a property with its default value to `NodeSettings` and a row here.
 package struct SettingTable: Sendable {

@@ -2,7 +2,7 @@ import Foundation
 import Testing
 import starling
 
-/// Generates the table at the end of docs/SETTINGS.md and checks that the committed page matches it.
+/// Generates the table at the end of docs/reference/settings.md and checks that the committed page matches it.
 @Suite struct SettingsPageTests {
     private static let command = "UPDATE_DOCS=1 swift test --filter SettingsPageTests"
     private static let marker = "<!-- The rest of this page is generated from SettingTable.swift. -->\n"
@@ -21,14 +21,14 @@ import starling
     @Test func thePageMatchesTheTable() throws {
         let source: String = #filePath
         let tests = try #require(source.range(of: "/Tests/", options: .backwards))
-        let path = "\(source[..<tests.lowerBound])/docs/SETTINGS.md"
+        let path = "\(source[..<tests.lowerBound])/docs/reference/settings.md"
         let page = try String(contentsOfFile: path, encoding: .utf8)
         let marker = try #require(page.range(of: Self.marker))
         let expected = String(page[..<marker.upperBound]) + Self.header + Setting.all.map(row).joined()
         if ProcessInfo.processInfo.environment["UPDATE_DOCS"] == "1" {
             try expected.write(toFile: path, atomically: true, encoding: .utf8)
         } else if page != expected {
-            Issue.record("docs/SETTINGS.md is out of date. Regenerate it with: \(Self.command)")
+            Issue.record("docs/reference/settings.md is out of date. Regenerate it with: \(Self.command)")
         }
     }
 }

@@ -17,7 +17,7 @@ package struct Seed {
     }
 }
 
-/// Runs a check on each input that libFuzzer generates (see docs/FUZZING.md).
+/// Runs a check on each input that libFuzzer generates (see docs/develop/fuzzing.md).
 package enum Fuzzer {
     /// Seeds must be small, because most mutations of a large one are irrelevant.
     private static let seedBytesMax = 4_096

@@ -5,7 +5,7 @@ import Telemetry
 /// non-anomalous reading and the highest-scoring anomaly, unmodified.
 ///
 /// An outline is computed on first use, once its stretch is well in the past. A commit that adds a late reading deletes
-/// the outline in the same transaction, so outlines are correct on every kind of server (docs/decisions/0014).
+/// the outline in the same transaction, so outlines are correct on every kind of server (docs/develop/decisions/0014).
 enum Outline {
     /// The length of a stretch in microseconds.
     static let stretch: Int64 = 600_000_000

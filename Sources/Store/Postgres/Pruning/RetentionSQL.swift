@@ -4,7 +4,7 @@ import Telemetry
 /// Deletes expired readings: whole chunks on a hypertable, otherwise series by series.
 ///
 /// Affected outlines are deleted in the same transaction, after waiting for any outlining in progress
-/// (docs/decisions/0014). Like commits and sweeps, retention locks `readings` before the outline lock.
+/// (docs/develop/decisions/0014). Like commits and sweeps, retention locks `readings` before the outline lock.
 struct RetentionSQL {
     static let job = "retention"
 
