@@ -28,7 +28,7 @@ services:
     image: nginx:1.28-bookworm
     user: "101:101"
     entrypoint: [nginx, -g, "daemon off;"]
-    # Keys travel in clear text. Give nginx a certificate before exposing it (docs/operate/containers.md).
+    # Keys travel in clear text. Give nginx a certificate before exposing it (docs/operate/security.md).
     ports: ["${HTTP_ADDRESS:-127.0.0.1:80}:8080"]
     volumes: ["./nginx.conf:/etc/nginx/nginx.conf:ro"]
     tmpfs: [/tmp]

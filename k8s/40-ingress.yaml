@@ -15,7 +15,7 @@ spec:
   # The default ingress class applies (`kubectl get ingressclass`). If there is none, ingress-nginx ignores this
   # Ingress until its class is named:
   # ingressClassName: nginx
-  # A Secret of type kubernetes.io/tls, as cert-manager makes them (docs/operate/containers.md):
+  # A Secret of type kubernetes.io/tls, as cert-manager makes them (docs/operate/security.md):
   # tls: [{hosts: [iot.k3s.local], secretName: starling-tls}]
   rules:
     - host: iot.k3s.local

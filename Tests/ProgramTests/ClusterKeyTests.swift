@@ -49,7 +49,7 @@ extension ProgramTests {
             try flock.waitUntilAllSee(alive: 3)
         }
 
-        /// The three steps of docs/operate/containers.md.
+        /// The three steps of docs/operate/security.md.
         @Test func whileTheKeyIsReplacedAllStayReady() throws {
             let folder = try TemporaryFolder()
             let flock = try FlockProcess(3, folder: folder)

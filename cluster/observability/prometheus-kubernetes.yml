@@ -1,5 +1,5 @@
 # Scrapes the nodes of k8s/. Prometheus needs permission to list their pods, access under k8s/60-network-policies.yaml,
-# and a read key in the Secret starling-metrics of its own namespace (docs/operate/containers.md). The key's path is
+# and a read key in the Secret starling-metrics of its own namespace (docs/operate/monitoring.md). The key's path is
 # where the Prometheus operator mounts `secrets: [starling-metrics]`.
 global:
   scrape_interval: 15s
