@@ -13,9 +13,11 @@ import starling
         let cells = [
             "`\(setting.flag)\(value)`", setting.allVariables.map { "`\($0)`" }.joined(separator: ", "),
             setting.defaultNote ?? (setting.defaultValue == "none" ? "none" : "`\(setting.defaultValue)`"),
-            setting.help.replacingOccurrences(of: "|", with: "\\|"),
+            setting.help,
         ]
-        return "| \(cells.joined(separator: " | ")) |\n"
+        // A bar ends a cell even within a code span.
+        let escaped = cells.map { $0.replacingOccurrences(of: "|", with: "\\|") }
+        return "| \(escaped.joined(separator: " | ")) |\n"
     }
 
     @Test func thePageMatchesTheTable() throws {
