@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// An API key as the node stores it, identified by its digest.

@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 
 /// Checks the key that a client presents, over any protocol.
 package struct Gatekeeper: Sendable {

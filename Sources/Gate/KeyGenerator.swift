@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 
 /// Generates random, unguessable API keys.
 package enum KeyGenerator {

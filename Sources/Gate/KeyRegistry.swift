@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 import Synchronization
 
 /// The node's currently valid API keys. They can be replaced while requests are being served.

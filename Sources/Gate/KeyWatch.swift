@@ -1,5 +1,5 @@
-package import Core
 package import Logging
+package import Ports
 import ServiceLifecycle
 
 /// Reloads the key file when it changes, so that keys can be added or revoked without a restart.

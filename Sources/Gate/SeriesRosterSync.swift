@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 import ServiceLifecycle
 import Telemetry
 

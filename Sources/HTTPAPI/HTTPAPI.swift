@@ -1,7 +1,7 @@
-package import Core
 package import Gate
 package import Logging
 import NIOCore
+package import Ports
 
 /// An error that prevents the HTTP server from starting.
 package enum HTTPAPIError: Error, Hashable, Sendable, CustomStringConvertible {

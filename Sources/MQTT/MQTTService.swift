@@ -1,6 +1,6 @@
-package import Core
 package import Gate
 package import Logging
+package import Ports
 import ServiceLifecycle
 
 /// The checked `--mqtt…` settings.

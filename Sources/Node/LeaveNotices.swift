@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 import Synchronization
 import Telemetry
 

@@ -1,6 +1,6 @@
-import Core
 import Distributed
 import Logging
+import Ports
 import Telemetry
 
 /// A leaving node reports its unstored readings to its peers, and one of them updates the checkpoint.

@@ -1,9 +1,9 @@
-import Core
 import Detection
 import Distributed
 import Formats
 import Logging
 import Platform
+import Ports
 import Synchronization
 import Telemetry
 

@@ -1,8 +1,8 @@
-import Core
 import Detection
 import Distributed
 import Formats
 import Logging
+import Ports
 import Telemetry
 
 /// The node's background tasks.

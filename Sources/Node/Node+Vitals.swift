@@ -1,5 +1,5 @@
-package import Core
 import Platform
+package import Ports
 import Telemetry
 import Transport
 

@@ -5,6 +5,7 @@ import Distributed
 import Formats
 package import Logging
 import Platform
+package import Ports
 import ServiceLifecycle
 import Synchronization
 package import Telemetry

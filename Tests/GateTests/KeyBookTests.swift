@@ -1,5 +1,5 @@
-import Core
 import Gate
+import Ports
 import Telemetry
 import Testing
 

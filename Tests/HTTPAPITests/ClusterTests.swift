@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Testing
 
 /// `GET /cluster` with several nodes.

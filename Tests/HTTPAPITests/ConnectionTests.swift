@@ -1,8 +1,8 @@
-import Core
 import Formats
 import Foundation
 import HTTPAPI
 import NIOCore
+import Ports
 import ServiceLifecycle
 import Telemetry
 import Testing

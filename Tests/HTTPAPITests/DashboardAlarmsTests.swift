@@ -1,5 +1,5 @@
-import Core
 import Harness
+import Ports
 import Telemetry
 import Testing
 

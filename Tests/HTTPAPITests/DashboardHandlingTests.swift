@@ -1,5 +1,5 @@
-import Core
 import Harness
+import Ports
 import Testing
 
 /// Details of daily use on a phone: focus, dialogs, zoom and wording.

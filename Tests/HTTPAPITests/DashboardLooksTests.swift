@@ -1,7 +1,7 @@
-import Core
 import Foundation
 import HTTPAPI
 import Harness
+import Ports
 import Telemetry
 import Testing
 

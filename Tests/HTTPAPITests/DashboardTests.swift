@@ -1,8 +1,8 @@
-import Core
 import Foundation
 import HTTPAPI
 import HTTPTypes
 import Harness
+import Ports
 import Telemetry
 import Testing
 

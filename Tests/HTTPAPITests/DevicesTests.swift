@@ -1,7 +1,7 @@
-import Core
 import Foundation
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 

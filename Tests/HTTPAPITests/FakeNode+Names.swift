@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 extension FakeNode {
     var names: NameCatalogue { now.names }

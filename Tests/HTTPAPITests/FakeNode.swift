@@ -1,5 +1,5 @@
-import Core
 import Dispatch
+import Ports
 import Synchronization
 import Telemetry
 

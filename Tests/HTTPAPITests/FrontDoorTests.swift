@@ -1,8 +1,8 @@
-import Core
 import Foundation
 import HTTPAPI
 import HTTPTypes
 import Logging
+import Ports
 import Synchronization
 import Testing
 

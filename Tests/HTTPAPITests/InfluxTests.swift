@@ -1,10 +1,10 @@
-import Core
 import Formats
 import Foundation
 import Gate
 import HTTPAPI
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 

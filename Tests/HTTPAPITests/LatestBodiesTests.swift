@@ -1,9 +1,8 @@
-import Core
+import HTTPAPI
 import NIOCore
+import Ports
 import Telemetry
 import Testing
-
-@testable import HTTPAPI
 
 @Suite struct LatestBodiesTests {
     /// Devices change, come and go, also at both ends, and one gets a name.

@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 import Testing
 

@@ -1,5 +1,5 @@
-import Core
 import HTTPAPI
+import Ports
 import Telemetry
 import Testing
 

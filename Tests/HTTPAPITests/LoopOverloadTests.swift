@@ -1,7 +1,6 @@
+import HTTPAPI
 import NIOCore
 import Testing
-
-@testable import HTTPAPI
 
 /// When an event loop refuses readings that have waited in their sockets. Times are in milliseconds.
 @Suite struct LoopOverloadTests {

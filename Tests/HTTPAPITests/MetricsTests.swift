@@ -1,9 +1,9 @@
-import Core
 import CoreMetrics
 import Foundation
 import HTTPAPI
 import HTTPTypes
 import NIOCore
+import Ports
 import Testing
 
 @Suite struct MetricsTests {

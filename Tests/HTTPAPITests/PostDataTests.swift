@@ -1,9 +1,9 @@
-import Core
 import Formats
 import Foundation
 import HTTPAPI
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 

@@ -1,6 +1,6 @@
-import Core
 import Foundation
 import HTTPTypes
+import Ports
 import Telemetry
 import Testing
 

@@ -1,7 +1,7 @@
-import Core
 import Foundation
 import HTTPAPI
 import HTTPTypes
+import Ports
 import Telemetry
 import Testing
 

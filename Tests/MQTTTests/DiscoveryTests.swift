@@ -1,5 +1,5 @@
-import Core
 import MQTTCore
+import Ports
 import Telemetry
 import Testing
 

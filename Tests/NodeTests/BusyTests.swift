@@ -3,6 +3,7 @@ import Dispatch
 import Logging
 import Node
 import Platform
+import Ports
 import Synchronization
 import Telemetry
 import Testing

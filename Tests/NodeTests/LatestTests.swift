@@ -1,8 +1,9 @@
+import Core
 import Detection
+import Ports
 import Telemetry
 import Testing
 
-@testable import Core
 @testable import Node
 
 /// How long a `/latest` response may be cached.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 extension MemoryStore: MQTTStore {
     func mqttRecords() async throws(StoreError) -> [MQTTRecord.Key: String] { try access { $0.mqttRecords } }

@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 extension MemoryStore {
     func nameStamp() async throws(StoreError) -> NameStamp {

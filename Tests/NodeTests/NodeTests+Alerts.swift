@@ -1,6 +1,7 @@
 import Core
 import Node
 import Platform
+import Ports
 import Synchronization
 import Telemetry
 import Testing

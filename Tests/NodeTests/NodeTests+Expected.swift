@@ -1,5 +1,5 @@
-import Core
 import Node
+import Ports
 import Synchronization
 import Telemetry
 import Testing

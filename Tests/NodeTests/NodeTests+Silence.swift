@@ -1,6 +1,6 @@
-import Core
 import Glibc
 import Node
+import Ports
 import Synchronization
 import Telemetry
 import Testing

@@ -1,7 +1,7 @@
-import Core
 import Foundation
 import Logging
 import Node
+import Ports
 import ServiceLifecycle
 import Synchronization
 import Telemetry

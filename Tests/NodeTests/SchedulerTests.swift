@@ -3,6 +3,7 @@ import Foundation
 import Logging
 import Node
 import Platform
+import Ports
 import Simulation
 import Synchronization
 import Telemetry

@@ -1,5 +1,6 @@
 import Core
 import Node
+import Ports
 import Telemetry
 import Testing
 

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// One-line summaries of events, for traces.

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// A reference model of a slot's state, simpler than the real code: each reading is applied once, in reply order.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The ground truth for the checks: readings sent and acknowledged, verdicts returned, and data lost by disks.

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// A simulated node: a name, a folder and, while it is up, a process that runs the production cores.

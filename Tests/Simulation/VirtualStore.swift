@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// An in-memory model of the store port: tables, compare-and-set transactions, tombstones and quarantine. It is a value

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// Calls between origins and owners, and the driver of `SlotCore`.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Black-box checks on acknowledgements, calls, verdicts and stored rows.

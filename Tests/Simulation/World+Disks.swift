@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Disk faults (full, corrupted, lost) and the final recovery from all faults.

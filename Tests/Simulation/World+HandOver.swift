@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// The part of the `SlotCore` driver that handles ring changes and slot hand-over.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// The driver of `IngestCore`: performs each effect after a random delay and reports the result.

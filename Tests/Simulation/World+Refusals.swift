@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Simulates a store that rejects some readings permanently and all readings temporarily.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Calls to the store, with delays, outages and lost replies.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A cluster on a virtual clock: the production cores, with simulated disks, store, network and clients. Every outcome

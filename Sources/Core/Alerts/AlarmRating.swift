@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Derives an alert's priority from its symptom and duration.

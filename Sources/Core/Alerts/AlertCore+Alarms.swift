@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Merges episodes in close succession into one alarm (docs/develop/decisions/0027).

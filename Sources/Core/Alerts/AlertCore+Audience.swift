@@ -1,3 +1,4 @@
+package import Ports
 import Telemetry
 
 /// Decides which targets get an alert, and repeats alerts to the targets that would forget them.

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// How incidents form, grow and end.

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Polls the store.

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Stores alerts and sends deliveries.

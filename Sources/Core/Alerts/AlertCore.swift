@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The alerting state machine: turns episodes into alerts, groups similar ones into incidents, and tracks their

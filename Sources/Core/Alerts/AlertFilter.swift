@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// Selects the episodes to send: those that match a type pattern, a device pattern and a place. For a silence, any

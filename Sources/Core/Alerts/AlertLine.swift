@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// The key of a sequence of episodes: one kind in one series.

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// The address at which the dashboard shows an alert.

@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The result of a sender's poll of the store.

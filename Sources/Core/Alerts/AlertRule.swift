@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Narrows the alarms that a receiver gets: `[RECEIVER:] [HOURS:] only WHAT`, or `… nothing`.

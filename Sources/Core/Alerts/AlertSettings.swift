@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// Which alerts are sent, and to which targets.

@@ -1,3 +1,4 @@
+package import Ports
 import Telemetry
 
 extension AnomalyEpisode {

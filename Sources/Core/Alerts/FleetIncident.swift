@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Episodes of one metric that began on many devices together, reported as one alert.

@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// Tracks the episodes that begin, grow and end between batches of the live feed.

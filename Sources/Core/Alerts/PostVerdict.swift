@@ -1,3 +1,5 @@
+package import Ports
+
 /// What a receiver's answer means for a delivery.
 package enum PostVerdict: Hashable, Sendable {
     case delivered

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Reads back, in log order, the readings between the checkpoint and the first entry in memory. Their verdicts are all

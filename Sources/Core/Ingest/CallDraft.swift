@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Gathers the readings of a call, and sorts them by slot and then in log order.

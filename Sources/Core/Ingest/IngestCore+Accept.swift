@@ -1,3 +1,4 @@
+import Ports
 package import Telemetry
 
 /// Accepts client batches into the log using group commit.

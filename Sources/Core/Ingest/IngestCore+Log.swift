@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Reads the log: at startup to find unscored readings (replay), and later to reload evicted entries (backfill).

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Finds individual readings that the store rejects and quarantines them, so that later readings can be stored.

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Routes readings to their slot's owner on the ring, or to the node that this owner redirected them to. Each slot has

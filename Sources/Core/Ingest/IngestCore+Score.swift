@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Sends readings to their owners in log order and writes the returned verdicts into the window.

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// Stores readings from the checkpoint onward: from memory if they are still there, otherwise from the log.

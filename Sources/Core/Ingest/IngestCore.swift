@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The origin node's state machine: moves each reading from a client's batch to the store, exactly once.

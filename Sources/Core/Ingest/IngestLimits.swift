@@ -1,3 +1,6 @@
+import Ports
+import Telemetry
+
 /// Size limits and timeouts of the ingest path, from the client to the store.
 package struct IngestLimits: Hashable, Sendable {
     /// Maximum readings per log record, set by the log format. Longer batches are split.
@@ -5,7 +8,7 @@ package struct IngestLimits: Hashable, Sendable {
     /// Maximum readings per group commit. Encoding a larger group would delay its first request.
     package var appendReadingsMax = 16_384
     /// Maximum readings queued for an append. Above it the disk is the bottleneck and clients must retry later.
-    package var waitingReadingsMax = 400_000
+    package var waitingReadingsMax = ReadingBatch.offeredMax
     /// How long readings may wait behind a full group before new requests are refused, in microseconds. Clients often
     /// disconnect after a second. As in CoDel, only a standing queue counts as overload, however slow the disk is
     /// (Nichols and Jacobson, ACM Queue 10(5), 2012).

@@ -1,3 +1,4 @@
+import Ports
 import Telemetry
 
 /// The state of the search for the readings that make the store reject a transaction.

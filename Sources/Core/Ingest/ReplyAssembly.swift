@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// Assembles the response to one call from the replies of its slots, some of which may still be warming up.

@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The control plane's state machine: membership, and the slot owners derived from it.

@@ -1,3 +1,4 @@
+package import Ports
 import Telemetry
 
 /// The members' states, as the leader found them at the start of a run.

@@ -1,3 +1,5 @@
+package import Ports
+
 extension PrunePlan {
     /// Reads what a run would do as of the last tick. Silence since that tick is not counted.
     /// - Parameter limit: maximum number of devices in each list.

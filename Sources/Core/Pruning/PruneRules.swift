@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The pruning settings, and the tick arithmetic that measures how long a device was silent while the cluster listened.
@@ -54,13 +55,13 @@ package struct PruneRules: Hashable, Sendable {
     package var crowdAfter: Int64 { patience / 2 }
 
     /// The most that a device's own rhythm delays hiding it or asking about it. Both must come well before deletion.
-    private var graceMax: Int64 { min((deleteAfter ?? .max) / 4, Rhythm.silenceMax) }
+    private var graceMax: Int64 { min((deleteAfter ?? .max) / 4, SilenceTimeout.longest) }
 
     package func grace(at tick: Tick) -> HidingGrace { HidingGrace(through: tick.through, longest: graceMax) }
 
     /// How long the pruner asks for no approval on account of devices with an unknown interval. A `patience` below the
     /// shortest silence limit declares that all devices report often.
-    package var newcomerPause: Int64 { patience < Rhythm.silenceMin ? 0 : min(graceMax, Self.newcomerPauseMax) }
+    package var newcomerPause: Int64 { patience < SilenceTimeout.shortest ? 0 : min(graceMax, Self.newcomerPauseMax) }
     /// 25 hours, enough for a device that reports daily.
     private static let newcomerPauseMax: Int64 = 90_000_000_000
 

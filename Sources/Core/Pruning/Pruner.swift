@@ -1,3 +1,4 @@
+package import Ports
 import Telemetry
 
 /// One leader's pruning: one run per period, from the tick to the last deletion.

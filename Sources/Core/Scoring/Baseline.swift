@@ -1,12 +1,6 @@
 package import Detection
+package import Ports
 package import Telemetry
-
-/// The values that are usual for a series during `from..<to`.
-package struct UsualSpan: Hashable, Sendable {
-    package let from: Instant
-    package fileprivate(set) var to: Instant
-    package let values: ClosedRange<Double>
-}
 
 /// What a series' detector takes as usual now, laid out over time.
 package struct Baseline: Sendable {
@@ -65,9 +59,4 @@ package struct Baseline: Sendable {
         let passed = (local.microseconds % Self.hour + Self.hour) % Self.hour
         return (local.advanced(byMicroseconds: -passed), passed)
     }
-}
-
-extension AlarmAct {
-    /// How long `reopen` can undo an `accept`, in microseconds.
-    package static let reopenWithin = DetectorState.reopenWithin
 }

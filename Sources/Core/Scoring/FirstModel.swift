@@ -1,4 +1,5 @@
 package import Detection
+import Ports
 package import Telemetry
 
 extension DetectorTrainer {

@@ -1,3 +1,4 @@
+import Ports
 package import Telemetry
 
 /// The reporting pattern of a series, which sets its silence timeout. It is learned from the pauses between receive
@@ -27,17 +28,11 @@ package struct Rhythm: Hashable, Sendable {
         var count: UInt8
     }
 
-    /// Minimum silence timeout, in microseconds.
-    package static let silenceMin: Int64 = 60_000_000
-    /// Maximum silence timeout: three days. Longer pauses are not learned.
-    package static let silenceMax: Int64 = 259_200_000_000
-    /// Minimum time that a device with an unknown rhythm stays listed: ten minutes.
-    package static let newcomerStays: Int64 = 600_000_000
     /// Number of pauses required before the rhythm is known.
     package static let pausesMin: UInt8 = 5
     /// Minimum total length of those pauses, a third of the shortest timeout. A device may send five readings in its
     /// first second and then report once an hour.
-    static let learnedFor = silenceMin / 3
+    static let learnedFor = SilenceTimeout.shortest / 3
     /// The weight of the newest interval, as a divisor.
     private static let intervalWeight: Int64 = 8
     /// Caps a learned interval at this multiple of the timeout. A device that was offline for an hour keeps its rhythm,
@@ -59,7 +54,7 @@ package struct Rhythm: Hashable, Sendable {
     /// Creates a rhythm from the interval alone.
     /// - Parameter usualInterval: 0 if unknown.
     init(usualInterval: Int64) {
-        interval = min(max(0, usualInterval), Self.silenceMax)  // stored values may be corrupt
+        interval = min(max(0, usualInterval), SilenceTimeout.longest)  // stored values may be corrupt
         pausesCount = interval > 0 ? Self.pausesMin : 0
     }
 
@@ -68,13 +63,10 @@ package struct Rhythm: Hashable, Sendable {
     /// A third of the unclamped silence timeout: the mean interval, or two thirds of the longest pause if larger.
     package var usualInterval: Int64 { max(interval, longest / 3 * 2) }
 
-    /// The silence timeout in microseconds. Until the rhythm is known this is `silenceMax`, after which any series
+    /// The silence timeout in microseconds. Until the rhythm is known this is `SilenceTimeout.longest`, after which any series
     /// counts as missing.
-    package var silentAfter: Int64 { isKnown ? Self.silentAfter(usualInterval: usualInterval) : Self.silenceMax }
-
-    /// The silence timeout for a given usual interval.
-    package static func silentAfter(usualInterval: Int64) -> Int64 {
-        min(max(silenceMin, 3 * min(max(0, usualInterval), silenceMax)), silenceMax)
+    package var silentAfter: Int64 {
+        isKnown ? SilenceTimeout.of(usualInterval: usualInterval) : SilenceTimeout.longest
     }
 
     // MARK: Learning
@@ -91,7 +83,7 @@ package struct Rhythm: Hashable, Sendable {
 
     /// - Parameter start: Receive time of the reading before the pause.
     package mutating func take(_ pause: Int64, from start: Instant) {
-        guard pause > 0, pause <= Self.silenceMax else { return }
+        guard pause > 0, pause <= SilenceTimeout.longest else { return }
         let limit = silentAfter
         longest -= Int64(Double(longest) * Double(pause) / Self.memory)
         if pause <= limit {
@@ -156,7 +148,7 @@ extension Rhythm {
         longest = Self.number(&rest)
         pausesLength = Self.number(&rest)
         pausesCount = rest.removeFirst()
-        let lengths = 0...Self.silenceMax
+        let lengths = 0...SilenceTimeout.longest
         guard lengths.contains(interval), lengths.contains(longest), (0...Self.learnedFor).contains(pausesLength),
             pausesCount <= Self.pausesMin
         else { return nil }

@@ -1,3 +1,5 @@
+package import Ports
+
 /// Translates a new ring into an event for each of one node's 4,096 slots.
 package struct RingChange: Hashable, Sendable {
     let me: Owner

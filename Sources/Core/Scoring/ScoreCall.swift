@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// A request from an origin to an owner to score readings. Its columns are sorted by slot, then in log order.

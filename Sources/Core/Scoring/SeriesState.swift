@@ -1,4 +1,5 @@
 package import Detection
+package import Ports
 package import Telemetry
 
 /// What an owner knows of one series: its newest reading, its rhythm, and its detector's state.
@@ -74,8 +75,8 @@ package struct SeriesState: Hashable, Sendable {
     }
 
     /// A verdict and the reading's place in its series.
-    struct Judged {
-        let verdict: Verdict
+    package struct Judged {
+        package let verdict: Verdict
         /// Whether the reading is newer than all before it.
         let isNewest: Bool
         let isFirst: Bool
@@ -85,7 +86,9 @@ package struct SeriesState: Hashable, Sendable {
     var age: ReadingAge? { time.map { ReadingAge(time: $0, heard: lastHeard) } }
 
     /// Scores a reading. Only a reading newer than the previous one updates the detector.
-    mutating func judge(_ reading: Arrival, of series: Series, _ models: inout ModelRegistry, now: Moment) -> Judged {
+    package mutating func judge(_ reading: Arrival, of series: Series, _ models: inout ModelRegistry, now: Moment)
+        -> Judged
+    {
         // A duplicate of the newest reading, possibly sent through another node, gets the same verdict.
         if time == reading.time, value == reading.value {
             hear(reading, now)
@@ -222,7 +225,7 @@ package struct SeriesState: Hashable, Sendable {
         _ reading: Arrival, of series: Series, _ models: inout ModelRegistry, now: Moment
     ) -> Judged? {
         let pause = reading.receivedAt.microseconds(since: lastHeard)
-        guard !isSilenceNoticed, pause <= (isAwaited ? Self.noticedMin : Rhythm.silenceMin) else { return nil }
+        guard !isSilenceNoticed, pause <= (isAwaited ? Self.noticedMin : SilenceTimeout.shortest) else { return nil }
         return judge(reading, of: series, &models, now: now)
     }
 
@@ -242,7 +245,7 @@ package struct SeriesState: Hashable, Sendable {
     }
 
     /// - Precondition: has a reading.
-    func row(of series: Series) -> LatestRow {
+    package func row(of series: Series) -> LatestRow {
         LatestRow(
             series: series, time: time ?? .epoch, value: value, verdict: verdict, lastHeard: lastHeard,
             usualInterval: rhythm.usualInterval, state: encoded, isHeard: isHeard)

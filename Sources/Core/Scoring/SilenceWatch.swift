@@ -1,3 +1,4 @@
+import Ports
 package import Telemetry
 
 /// Tracks how long an owner has been able to receive a slot's readings, so that its own downtime is not a silence.
@@ -24,7 +25,7 @@ package struct SilenceWatch: Hashable, Sendable {
     package mutating func begin(_ now: Moment) {
         since = now
         lookedAt = now
-        dueAt = now.advanced(byMicroseconds: Rhythm.silenceMin)
+        dueAt = now.advanced(byMicroseconds: SilenceTimeout.shortest)
     }
 
     /// Checks whether a scan is due. Call it several times a second, or the timers restart.
@@ -44,7 +45,7 @@ package struct SilenceWatch: Hashable, Sendable {
     /// - Parameter next: The earliest deadline of the devices that are not silent. New readings only extend deadlines,
     ///   and new devices get at least `silenceMin`.
     package mutating func wait(until next: Moment?, _ now: Moment) {
-        let newest = now.advanced(byMicroseconds: Rhythm.silenceMin)
+        let newest = now.advanced(byMicroseconds: SilenceTimeout.shortest)
         dueAt = min(next ?? newest, newest)
     }
 }

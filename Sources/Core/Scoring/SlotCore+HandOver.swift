@@ -1,4 +1,5 @@
 import Detection
+import Ports
 import Telemetry
 
 /// Slot hand-over: the new owner pulls the state, and the old owner sends it and redirects later calls.

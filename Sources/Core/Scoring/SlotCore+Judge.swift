@@ -1,4 +1,5 @@
 package import Detection
+package import Ports
 package import Telemetry
 
 /// Scores readings in an open slot and caches the verdicts for retries.

@@ -1,4 +1,5 @@
 import Detection
+package import Ports
 package import Telemetry
 
 /// Applies operator feedback to a device's state.

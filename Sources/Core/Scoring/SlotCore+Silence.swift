@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// Detects devices that stopped reporting. A device has one silence, timed by its series with the shortest timeout.

@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The data of each slot state, with limits and timeouts.

@@ -1,4 +1,5 @@
 import Detection
+import Ports
 import Telemetry
 
 /// Warm-up: opens a cold slot with a previous owner's state, with the store's rows, or empty.

@@ -1,4 +1,5 @@
 package import Detection
+package import Ports
 package import Telemetry
 
 /// The owner's state machine: holds the state of one slot's devices and scores their readings, each once.

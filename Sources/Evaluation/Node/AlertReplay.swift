@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Simulates the alert sender with one receiver that accepts everything, and collects the alarms as stored.

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// Simulates model training in a cluster with one device. The first readings train the first model. A model that is too

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 package import Telemetry
 
 /// Simulates a node that monitors one device, on a clock driven by the readings.

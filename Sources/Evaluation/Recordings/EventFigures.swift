@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// How many known events were found, and how many would be by chance.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Chooses where to inject faults into a recording, deterministically from a seed.

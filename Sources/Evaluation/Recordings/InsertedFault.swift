@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// A fault injected into a recording. W is the width of the recording's usual range.

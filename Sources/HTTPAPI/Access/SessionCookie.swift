@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 
 /// The cookie that stores the key a user signed in with.
 ///

@@ -1,8 +1,8 @@
-import Core
 import Foundation
 import Gate
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `POST /alarms/{id}/acknowledge`, `/shelve` and `/accept`, and the routes that undo them.

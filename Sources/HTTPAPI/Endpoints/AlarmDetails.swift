@@ -1,10 +1,11 @@
-import Core
+import Detection
+import Ports
 import Telemetry
 
 extension Handlers {
     /// Turns `accepted=true` into `AlarmQuery.acceptedSince`.
     func acceptedSince(_ parameters: Query) throws(Problem) -> Instant? {
-        try parameters.flag("accepted") ? node.receiptTime().advanced(byMicroseconds: -AlarmAct.reopenWithin) : nil
+        try parameters.flag("accepted") ? node.receiptTime().advanced(byMicroseconds: -DetectorState.reopenWithin) : nil
     }
 }
 

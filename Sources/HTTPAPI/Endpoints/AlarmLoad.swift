@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// Statistics of the workload that alarms cause, and whether one operator can manage it.

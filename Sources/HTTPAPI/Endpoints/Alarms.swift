@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `GET /alarms`: the current alarms and whether they are acknowledged.

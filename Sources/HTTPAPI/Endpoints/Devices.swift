@@ -1,7 +1,7 @@
-import Core
 import Gate
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `/devices` and `/devices/{id}`: list, inspect and delete known devices.

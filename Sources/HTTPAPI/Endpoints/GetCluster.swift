@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `GET /cluster`: membership, slot ownership and the ledger of accepted readings.

@@ -1,7 +1,7 @@
-import Core
 import Formats
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `GET /history`: one series, downsampled for charts or complete for export.

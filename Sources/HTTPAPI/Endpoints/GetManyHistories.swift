@@ -1,7 +1,7 @@
-import Core
 import Formats
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `GET /history` for many series: charts side by side, or the export of a place or of the whole fleet.

@@ -1,6 +1,6 @@
-import Core
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `GET /metrics/readings`: the latest values and scores of the whole fleet, for Prometheus to scrape.

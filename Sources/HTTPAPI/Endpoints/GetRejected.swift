@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `GET /rejected`: devices with recently rejected readings, and the reasons. A device whose readings are all rejected

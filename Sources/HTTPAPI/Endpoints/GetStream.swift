@@ -1,7 +1,7 @@
-import Core
 import Gate
 import HTTPTypes
 import NIOCore
+import Ports
 import ServiceLifecycle
 import Telemetry
 

@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `GET /usual`: the band of usual values for a chart of `/history`, which takes the same parameters.

@@ -1,6 +1,6 @@
-import Core
 import Gate
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `/limits`: alarm thresholds that operators set on metrics.

@@ -1,6 +1,6 @@
-import Core
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `/mute` and `/mutes`: temporary suppression of alert notifications.

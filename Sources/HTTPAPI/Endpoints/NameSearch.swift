@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Resolves a search by names into series, so that the store can apply it to all its rows.

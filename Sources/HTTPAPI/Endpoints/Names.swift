@@ -1,8 +1,8 @@
-import Core
 import Formats
 import Gate
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `/names`: the names of all devices at once, as JSON or as a sheet.

@@ -1,6 +1,6 @@
-import Core
 import Gate
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `PATCH /devices/{id}` and `PATCH /devices/{id}/metrics/{type}`: JSON merge patches (RFC 7396) of names.

@@ -1,5 +1,5 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `/audit`, `/prune` and its subpaths: the pruner's past decisions, its plan, and an operator's answer to it.

@@ -1,7 +1,8 @@
-import Core
 import Gate
 import HTTPTypes
 import NIOCore
+import Ports
+import Telemetry
 
 /// `/session`: signs in to and out of the dashboard, and lists the scopes of the current key.
 extension Handlers {

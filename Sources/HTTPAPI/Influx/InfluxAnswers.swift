@@ -1,4 +1,5 @@
 import HTTPTypes
+import Telemetry
 
 extension Answer {
     /// The version that clients of InfluxDB 1 are told. InfluxDB 1.8 also has the write route of InfluxDB 2.

@@ -1,8 +1,8 @@
-import Core
 import Formats
 import Gate
 import HTTPTypes
 import NIOCore
+import Ports
 import Synchronization
 import Telemetry
 
@@ -19,10 +19,8 @@ final class Intake: Sendable {
 
     /// Maximum number of requests whose offline devices are being reported.
     private static let reportingMax = 16
-    /// The largest batch that the node takes at once. No body of `POST /data` can hold more.
-    private static let offerReadingsMax = IngestLimits().waitingReadingsMax
-    /// The parts of a larger batch leave room in the node's queue for other senders.
-    private static let partReadingsMax = offerReadingsMax / 4
+    /// A batch that exceeds one offer goes in parts, which leave room in the node's queue for other senders.
+    private static let partReadingsMax = ReadingBatch.offeredMax / 4
 
     init(node: any NodeService, admission: AdmissionControl, tagRules: TagRules) {
         self.node = node
@@ -92,7 +90,7 @@ final class Intake: Sendable {
         _ batch: ReadingBatch, from start: Int = 0, through gate: AdmissionGate, on loop: any EventLoop,
         done: @escaping @Sendable (AcceptError?) -> Void
     ) {
-        let end = batch.count <= Self.offerReadingsMax ? batch.count : min(batch.count, start + Self.partReadingsMax)
+        let end = batch.count <= ReadingBatch.offeredMax ? batch.count : min(batch.count, start + Self.partReadingsMax)
         let part = batch.slice(start..<end)
         node.offer(part) { refusal in
             loop.execute {

@@ -1,6 +1,6 @@
-import Core
 import Formats
 import HTTPTypes
+import Ports
 
 extension Problem {
     static let foreignDevices = Problem(

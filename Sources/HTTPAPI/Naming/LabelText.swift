@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Labels as one text: `line=2; vendor=Acme`. A backslash protects a semicolon or a backslash.

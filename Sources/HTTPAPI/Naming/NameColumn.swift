@@ -1,5 +1,5 @@
-import Core
 import Formats
+import Ports
 import Telemetry
 
 /// A column of the sheet of names.

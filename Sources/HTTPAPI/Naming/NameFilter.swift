@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The query parameters `place`, `label` and `q`, which select devices and series by their names.

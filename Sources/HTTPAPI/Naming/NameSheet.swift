@@ -1,5 +1,5 @@
-import Core
 import Formats
+import Ports
 import Telemetry
 
 /// Turns the rows of a CSV file into a change of names.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Selects many series by `devices`, `types`, `device_id`, `type` and the parameters of `NameFilter`. All must match.

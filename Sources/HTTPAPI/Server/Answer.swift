@@ -1,6 +1,7 @@
 import Formats
 import HTTPTypes
 import NIOCore
+import Telemetry
 
 /// A handler's response, before compression and `HEAD` handling are applied.
 struct Answer: Sendable {

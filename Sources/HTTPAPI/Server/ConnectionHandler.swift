@@ -1,8 +1,8 @@
-import Core
 import Gate
 import HTTPTypes
 import NIOCore
 import NIOHTTP1
+import Ports
 
 /// Serves all requests of one HTTP/1 connection, one at a time and in order.
 ///

@@ -1,5 +1,6 @@
 import HTTPTypes
 import NIOCore
+import Telemetry
 
 /// An RFC 9457 error response (`application/problem+json`) that explains the error and its remedy.
 ///

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Collects the names and units that senders announce, for series that have readings.

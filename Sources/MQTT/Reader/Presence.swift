@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Tracks which devices are offline or have expired, until their owners know.

@@ -1,6 +1,6 @@
-import Core
 import MQTTCore
 import Platform
+import Ports
 import Telemetry
 
 /// The reader's work with the store and with other nodes. Each runs in its own task, so that none holds up readings.

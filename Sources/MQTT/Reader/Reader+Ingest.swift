@@ -1,7 +1,7 @@
-import Core
 import Gate
 import MQTTCore
 import Platform
+import Ports
 import Telemetry
 
 /// The readings of one batch of messages, on their way into the log.

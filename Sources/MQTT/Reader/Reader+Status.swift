@@ -1,7 +1,7 @@
-import Core
 import Logging
 import MQTTCore
 import Platform
+import Ports
 import Telemetry
 
 /// What `GET /mqtt`, the log and the metrics say of the reader.

@@ -1,7 +1,7 @@
-import Core
 import Logging
 import MQTTCore
 import Platform
+import Ports
 import ServiceLifecycle
 import Telemetry
 

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A reader's part of the `MQTTStore`: what it has read, and what it has yet to write.

@@ -1,6 +1,6 @@
-import Core
 import CoreMetrics
 import MQTTCore
+import Ports
 import Telemetry
 
 /// Counts what became of messages, and keeps a sample of the last topics that gave no readings.

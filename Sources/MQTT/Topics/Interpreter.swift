@@ -1,6 +1,6 @@
-import Core
 import Formats
 import MQTTCore
+import Ports
 import Telemetry
 
 /// One value of a message, with what its sender says about the series.

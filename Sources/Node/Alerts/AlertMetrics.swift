@@ -1,5 +1,6 @@
 import Core
 import CoreMetrics
+import Ports
 
 /// The alerting role's metrics.
 package enum AlertMetrics {

@@ -1,4 +1,5 @@
 package import Core
+package import Ports
 package import Telemetry
 
 /// How and where a node sends alerts while it is the sender.

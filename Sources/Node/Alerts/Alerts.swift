@@ -2,6 +2,7 @@ import Core
 import CoreMetrics
 import Logging
 import Platform
+import Ports
 import Telemetry
 
 /// The alerting role: on one node at a time, detects alerts and notifies the targets.

@@ -1,11 +1,11 @@
-import Core
+import Ports
 import Telemetry
 
 /// Silences as episodes.
 extension AnomalyEpisode {
     /// - Parameter now: the time up to which an ongoing silence is measured.
     init(_ silence: Silence, at now: Instant) {
-        let line = Rhythm.silentAfter(usualInterval: silence.usualInterval)
+        let line = SilenceTimeout.of(usualInterval: silence.usualInterval)
         let length = Self.length(of: silence, silence.cause == .pause ? line : 0, at: now)
         let noticed = max(silence.start, silence.noticed)
         let rhythm =

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Derives an incident's members, which have no alert rows of their own, from the stored episodes.

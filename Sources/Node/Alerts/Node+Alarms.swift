@@ -1,6 +1,6 @@
-package import Core
 import Distributed
 import Platform
+package import Ports
 package import Telemetry
 
 /// Alarm queries and operator actions. Any node serves them from the store.

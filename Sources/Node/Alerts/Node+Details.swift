@@ -1,5 +1,6 @@
-package import Core
+import Core
 import Platform
+package import Ports
 package import Telemetry
 
 /// Explains alarms and episodes. Baselines come from the states that owners save, so they are a few seconds old.

@@ -1,6 +1,6 @@
-package import Core
 import Detection
 import Distributed
+package import Ports
 package import Telemetry
 
 /// Operator-defined limits. Any node accepts changes, and all nodes poll the store every few seconds.

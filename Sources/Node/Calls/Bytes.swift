@@ -1,4 +1,5 @@
-package import Core
+import Core
+package import Ports
 package import Telemetry
 import Transport
 

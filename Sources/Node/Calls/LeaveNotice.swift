@@ -1,4 +1,4 @@
-import Core
+import Ports
 package import Telemetry
 import Transport
 

@@ -1,4 +1,5 @@
 package import Core
+import Ports
 package import Telemetry
 import Transport
 

@@ -1,6 +1,7 @@
 package import Core
 package import Logging
 package import Platform
+package import Ports
 package import Synchronization
 package import Telemetry
 package import Transport

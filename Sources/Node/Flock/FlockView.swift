@@ -1,4 +1,5 @@
 package import Core
+package import Ports
 package import Telemetry
 
 /// A snapshot of this node's view of the cluster.

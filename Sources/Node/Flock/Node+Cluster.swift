@@ -1,5 +1,6 @@
-package import Core
+import Core
 import Distributed
+package import Ports
 import Synchronization
 import Telemetry
 

@@ -2,6 +2,7 @@ import Core
 import CoreMetrics
 import Logging
 import Platform
+import Ports
 import Telemetry
 import Transport
 

@@ -2,6 +2,7 @@ package import Core
 import CoreMetrics
 package import Logging
 package import Platform
+package import Ports
 import Synchronization
 package import Telemetry
 

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Caches the owners' replies to recent `GET /latest` queries. A repeated query is cheap, because an owner whose state

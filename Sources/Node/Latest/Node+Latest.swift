@@ -1,6 +1,7 @@
-package import Core
+import Core
 import Distributed
 import Platform
+package import Ports
 import Synchronization
 import Telemetry
 

@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// Reads the store's `latest` rows with a timeout. Reads run one at a time; one that times out runs to completion and
 /// its result is discarded.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Selects the readings that describe each episode: the first two, the worst, and the first normal one after it.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Buffers recently scored readings and new silences, but only while some node polls for them.

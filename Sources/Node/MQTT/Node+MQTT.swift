@@ -1,5 +1,5 @@
-package import Core
 import Distributed
+package import Ports
 import Synchronization
 package import Telemetry
 

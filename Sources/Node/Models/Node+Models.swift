@@ -1,7 +1,7 @@
-package import Core
 import Distributed
 import Logging
 import Platform
+package import Ports
 import Synchronization
 package import Telemetry
 

@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// Scheduled training: the pruner's leader retrains metrics whose newest version is too old.

@@ -1,8 +1,8 @@
-package import Core
 import CoreMetrics
 import Detection
 import Formats
 package import Logging
+package import Ports
 package import Telemetry
 
 /// Adds model versions to the registry: trains or imports them, evaluates them on stored readings and assigns roles.

@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 import Synchronization
 
 /// Names, places and units. Any node accepts changes, and all nodes follow the store.

@@ -1,6 +1,7 @@
 import Core
 import CoreMetrics
 import Logging
+import Ports
 
 /// One term as the leader.
 extension Scheduler {

@@ -1,6 +1,7 @@
 package import Core
 import CoreMetrics
 package import Logging
+package import Ports
 import Synchronization
 package import Telemetry
 

@@ -1,4 +1,5 @@
 package import Core
+package import Ports
 import Synchronization
 package import Telemetry
 

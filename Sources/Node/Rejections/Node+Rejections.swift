@@ -1,5 +1,5 @@
-package import Core
 import Logging
+package import Ports
 package import Telemetry
 
 /// Readings that were refused, by device.

@@ -1,5 +1,5 @@
-import Core
 import Platform
+import Ports
 import Synchronization
 import Telemetry
 

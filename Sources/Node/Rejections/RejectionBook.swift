@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// Tracks the devices whose readings this node recently rejected, and rate-limits the log lines about them. A device

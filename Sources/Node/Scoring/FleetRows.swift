@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// The rows of `/latest` for all of an owner's devices, kept between queries. A query rebuilds only the slots that have

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// Makes the rows of `GET /latest` from the states of slots.
@@ -96,7 +97,7 @@ struct LatestBuilder {
     /// The first pauses are too few to report a silence, but enough to keep a slow device listed.
     private static func stay(ofNewcomer entries: some Sequence<Entry>) -> Int64 {
         let interval = entries.map(\.rhythm.usualInterval).filter { $0 > 0 }.min() ?? 0
-        return max(Rhythm.newcomerStays, Rhythm.silentAfter(usualInterval: interval))
+        return max(SilenceTimeout.newcomerStays, SilenceTimeout.of(usualInterval: interval))
     }
 
     private func isWanted(_ entry: Entry) -> Bool {

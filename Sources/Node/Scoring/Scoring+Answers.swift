@@ -2,6 +2,7 @@ import Core
 import Detection
 import Distributed
 import Platform
+import Ports
 package import Telemetry
 
 /// Local and remote requests served from this owner's memory.

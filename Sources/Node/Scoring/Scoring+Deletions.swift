@@ -1,5 +1,6 @@
 import Core
 import Platform
+import Ports
 import Telemetry
 
 /// Catches up on missed deletions: the deleting node may have died, or failed to reach this one.

@@ -1,6 +1,6 @@
-import Core
 import Detection
 import Distributed
+import Ports
 
 /// Flushes this owner's device activity to the store.
 extension Scoring {

@@ -1,9 +1,10 @@
-package import Core
+import Core
 import CoreMetrics
 import Detection
 import Distributed
 import Logging
 import Platform
+package import Ports
 import Telemetry
 import Transport
 

@@ -3,6 +3,7 @@ import CoreMetrics
 import Distributed
 import Logging
 import Platform
+import Ports
 import Telemetry
 
 /// Reports the silences that the slots detect.

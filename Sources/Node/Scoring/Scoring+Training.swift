@@ -1,9 +1,10 @@
-package import Core
+import Core
 import CoreMetrics
 import Detection
 import Formats
 import Logging
 import Platform
+package import Ports
 import Telemetry
 
 /// A metric's first model: trained on the node that has its readings, registered in the store, then activated.

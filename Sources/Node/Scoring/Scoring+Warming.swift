@@ -2,6 +2,7 @@ import Core
 import Distributed
 import Logging
 import Platform
+import Ports
 import Telemetry
 
 /// Slots that warm up, and the calls that wait for them.

@@ -4,6 +4,7 @@ import Detection
 package import Distributed
 package import Logging
 package import Platform
+package import Ports
 package import Telemetry
 package import Transport
 

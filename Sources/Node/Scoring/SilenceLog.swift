@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Buffers the starts and ends of silences until they are stored.

@@ -1,5 +1,5 @@
-package import Core
 import Glibc
+package import Ports
 
 /// A lease for the nodes of one machine: the process that holds a file's `flock` is the leader.
 ///

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Reads alerts and deliveries. Each adapter writes them itself: SQLite row by row, PostgreSQL as arrays.

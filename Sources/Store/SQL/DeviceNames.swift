@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The table `device_names`, and `name_stamp`, whose one row orders all changes to it (docs/develop/decisions/0032).

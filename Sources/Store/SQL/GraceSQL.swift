@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// `HidingGrace.spares` in SQL.
@@ -10,8 +10,8 @@ enum GraceSQL {
         let silence = "(\(grace.through.microseconds) - \(heard))"
         let intervals = CensusQuery.silentIntervals
         return """
-            (\(silence) >= \(grace.longest) OR (\(silence) >= \(Rhythm.silenceMin) AND \(silence) / \(intervals) >= (
-                SELECT coalesce(min(latest.usual_interval), \(Rhythm.newcomerStays / intervals))
+            (\(silence) >= \(grace.longest) OR (\(silence) >= \(SilenceTimeout.shortest) AND \(silence) / \(intervals) >= (
+                SELECT coalesce(min(latest.usual_interval), \(SilenceTimeout.newcomerStays / intervals))
                 FROM series JOIN latest ON latest.series = series.id
                 WHERE series.device = devices.id AND latest.usual_interval > 0)))
             """

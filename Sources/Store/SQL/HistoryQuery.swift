@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A query for one page of a series' readings.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The column `devices.kept` holds the `last_heard` at which an operator refused the device's removal. The next report

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A row of `latest` as both stores select it.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// The table `mqtt_records`: the filters of each session, and the configs of Home Assistant's discovery.
 enum MQTTTable {

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The table `mutes`. An empty device or metric name is a wildcard.

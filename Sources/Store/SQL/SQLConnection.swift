@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// An open connection to either database, as the statements in this folder use it. Parameters are written `$1`, `$2`.

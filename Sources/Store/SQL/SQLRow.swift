@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// One row of a result. Columns count from 0.

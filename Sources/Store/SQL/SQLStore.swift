@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// What `SQLiteStore` and `PostgresStore` provide so that the other files of this folder can implement store methods

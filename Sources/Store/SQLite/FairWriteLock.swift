@@ -1,6 +1,6 @@
-import Core
 import Glibc
 import Platform
+import Ports
 import Telemetry
 
 /// A fair write lock for a file shared by several processes: an `flock`, preceded by a queue whose positions are byte

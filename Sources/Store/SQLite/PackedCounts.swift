@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// The number of readings that each series received in one transaction, encoded as LEB128 pairs of an ascending ID
 /// delta and a count.

@@ -1,6 +1,6 @@
 import CDatabases
-import Core
 import Glibc
+import Ports
 import Telemetry
 
 /// One compiled statement of one connection, freed with this object. Positions count from 1 in parameters and from 0

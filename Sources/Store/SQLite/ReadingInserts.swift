@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 
 /// Inserts a transaction's rows into `readings`, and tells what became of each.
 struct ReadingInserts {

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Anomalous readings, newest first, each with the next normal reading of its series.

@@ -1,6 +1,6 @@
 import CDatabases
-package import Core
 import Platform
+package import Ports
 import Telemetry
 
 /// Copies a SQLite store page by page (https://www.sqlite.org/backup.html).

@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 /// One connection to the file, closed with this object. It has no mutex: only one thread may use it at a time.

@@ -1,7 +1,7 @@
 import CDatabases
-package import Core
 import Glibc
 import Platform
+package import Ports
 package import Telemetry
 
 /// Reads and changes the flock ID of a SQLite file.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The schema as numbered migrations. Never edit a released migration; add a new one.

@@ -1,6 +1,6 @@
 import CDatabases
-import Core
 import Glibc
+import Ports
 import Telemetry
 
 /// Opens the connections and migrates the schema. The caller must hold the write lock: if two nodes opened a new file

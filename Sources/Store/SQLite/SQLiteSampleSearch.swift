@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Fetches the readings of a seeded random sample of a metric's series.

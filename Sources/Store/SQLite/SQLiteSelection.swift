@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// `SQLDialect.among` for a statement that binds its parameters by number.
 struct SQLiteSelection {

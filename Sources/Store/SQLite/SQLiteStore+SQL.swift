@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Gives each shared store method its connection and its transaction.

@@ -1,6 +1,6 @@
-package import Core
 package import Logging
 import Platform
+package import Ports
 import Synchronization
 package import Telemetry
 

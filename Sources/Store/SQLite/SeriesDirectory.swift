@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 /// Resolves names to IDs within a transaction: from the cache, from the tables, or by inserting.

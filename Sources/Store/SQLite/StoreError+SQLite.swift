@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 
 extension StoreError {
     /// Maps a SQLite result code (https://www.sqlite.org/rescode.html); the transaction has been rolled back. MISUSE

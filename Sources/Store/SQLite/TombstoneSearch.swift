@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Finds the newest tombstones in a set of slots by merging the newest of each slot.

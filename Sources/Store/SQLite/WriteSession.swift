@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 /// The writer's state while the file is open. Only the actor `Writer` accesses it.

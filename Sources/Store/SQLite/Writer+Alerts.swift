@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 extension Writer {

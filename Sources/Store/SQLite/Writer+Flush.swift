@@ -1,6 +1,6 @@
 import CDatabases
-import Core
 import Logging
+import Ports
 import Telemetry
 
 extension Writer {

@@ -1,8 +1,8 @@
-import Core
 package import Distributed
 package import Logging
 import NIOCore
 import NIOPosix
+import Ports
 import Synchronization
 package import Telemetry
 

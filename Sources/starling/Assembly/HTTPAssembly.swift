@@ -1,8 +1,8 @@
-import Core
 import Formats
 import Gate
 import HTTPAPI
 import Logging
+import Ports
 import ServiceLifecycle
 
 /// Builds the HTTP server's configuration: API keys, certificate, allowed origins and limits.

@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import Node
+import Ports
 import Store
 import Telemetry
 

@@ -8,6 +8,7 @@ import Logging
 import MQTT
 import Node
 import Platform
+import Ports
 import ServiceLifecycle
 import Telemetry
 import UnixSignals

@@ -1,5 +1,5 @@
-import Core
 import Logging
+import Ports
 import Store
 
 /// Chooses the store adapter for an address.

@@ -1,5 +1,5 @@
-import Core
 import Foundation
+import Ports
 import Store
 
 /// Puts a backup in the place of the embedded store.

@@ -1,9 +1,9 @@
 import ArgumentParser
-import Core
 import Formats
 import Foundation
 import Node
 import Platform
+import Ports
 import Telemetry
 
 /// `starling alerts`.

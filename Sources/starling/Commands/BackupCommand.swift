@@ -1,7 +1,7 @@
 import ArgumentParser
-import Core
 import Foundation
 import Logging
+import Ports
 import Store
 import Telemetry
 

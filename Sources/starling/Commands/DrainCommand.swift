@@ -1,9 +1,9 @@
 import ArgumentParser
-import Core
 import Foundation
 import Logging
 import Node
 import Platform
+import Ports
 import ServiceLifecycle
 import Telemetry
 import UnixSignals

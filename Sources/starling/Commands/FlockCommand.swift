@@ -1,6 +1,6 @@
 import ArgumentParser
-import Core
 import Logging
+import Ports
 import Telemetry
 
 /// `starling flock`.

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Core
 import Gate
+import Ports
 import Telemetry
 
 /// `starling keys`.

@@ -1,6 +1,6 @@
-package import Core
 import Foundation
 package import Logging
+package import Ports
 
 /// Parsers and range checks for the values of settings.
 package enum SettingValues {

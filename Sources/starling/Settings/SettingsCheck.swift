@@ -1,5 +1,6 @@
 import Core
 import Formats
+import Ports
 
 /// Validates settings that depend on each other.
 enum SettingsCheck {

@@ -1,6 +1,5 @@
 import Testing
-
-@testable import starling
+import starling
 
 @Suite struct ReceiverSettingsTests {
     private static let rules = Setting.table.webhookRules

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 import Testing
 

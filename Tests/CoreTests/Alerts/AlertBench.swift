@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// A manually driven `AlertCore`. Every effect stays pending until the test completes it.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Simulates, on a virtual clock, senders that crash and fail over, a store with outages and lost replies, and a

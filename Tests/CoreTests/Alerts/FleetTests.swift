@@ -1,5 +1,6 @@
 import Core
 import Foundation
+import Ports
 import Telemetry
 import Testing
 

@@ -1,6 +1,7 @@
 import Core
 import Detection
 import Foundation
+import Ports
 import Telemetry
 import Testing
 

@@ -1,8 +1,7 @@
+import Core
 import Detection
 import Telemetry
 import Testing
-
-@testable import Core
 
 struct SeriesPastTests {
     /// A series whose times are minutes from now.

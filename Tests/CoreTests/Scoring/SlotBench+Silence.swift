@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Helpers for silence detection. Times are in seconds.

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// One owner's slot with its models and clock, for scenarios with several owners.

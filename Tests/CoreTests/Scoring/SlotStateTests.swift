@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 import Testing
 

@@ -1,5 +1,6 @@
 import Core
 import FuzzKit
+import Ports
 import Telemetry
 import Transport
 

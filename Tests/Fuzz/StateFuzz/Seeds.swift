@@ -1,6 +1,7 @@
 import Core
 import Detection
 import FuzzKit
+import Ports
 import Telemetry
 
 enum Seeds {

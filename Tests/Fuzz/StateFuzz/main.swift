@@ -1,6 +1,7 @@
 import Core
 import Detection
 import FuzzKit
+import Ports
 import Telemetry
 
 // Fuzzes the slot state that a previous owner hands over. Decoded state must round-trip, and the new owner must be able

@@ -1,5 +1,5 @@
-import Core
 package import NIOCore
+import Ports
 import Telemetry
 
 /// Exposes the payload codecs of messages between nodes to a fuzzer, which only handles bytes.

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// A simulated tank at 4 °C with known faults. A real `SlotCore` scores its readings.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Checks what operators see and do against the ground truth.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Simulates the store and the webhook receiver, following the contracts of `AlertStore` and `AlertPoster`.

@@ -1,5 +1,6 @@
 import Core
 import Detection
+import Ports
 import Telemetry
 
 /// Simulates a plant with alarm limits and operators on a virtual clock. Tanks warm up and a gateway fails. Meanwhile

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Invariants that must always hold, and those that must hold once the cluster is idle.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// The result of the lease simulation for one seed.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Simulates nodes competing for a lease, the lease server and the store's fencing tokens, on drifting virtual clocks.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A clock that runs at a speed of its own.

@@ -1,4 +1,5 @@
 import Core
+import Ports
 import Telemetry
 
 /// Runs the pruner against simulated devices, nodes and a store, each of which has outages.

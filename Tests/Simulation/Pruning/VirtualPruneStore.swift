@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// An in-memory value that follows the `PruneStore` contract. The pruner's tests run on it, and the store adapters are

@@ -1,5 +1,5 @@
-import Core
 import Foundation
+import Ports
 import Telemetry
 import Testing
 

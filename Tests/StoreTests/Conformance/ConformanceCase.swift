@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Testing
 
 /// The database of one test case, empty at the start and removed afterwards.

@@ -1,6 +1,6 @@
-import Core
 import Foundation
 import Harness
+import Ports
 import Store
 import Telemetry
 import Testing

@@ -1,7 +1,7 @@
-import Core
 import Dispatch
 import Glibc
 import Harness
+import Ports
 import Telemetry
 
 /// A log that is stored in steps. Like a node, it rereads the checkpoint after a failure and resumes there.

@@ -1,6 +1,6 @@
-import Core
 import Harness
 import Logging
+import Ports
 import Store
 import Telemetry
 import Testing

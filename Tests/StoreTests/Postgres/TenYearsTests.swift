@@ -1,5 +1,5 @@
-import Core
 import Harness
+import Ports
 import Store
 import Telemetry
 import Testing

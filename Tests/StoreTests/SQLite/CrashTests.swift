@@ -1,6 +1,6 @@
-import Core
 import Dispatch
 import Glibc
+import Ports
 import Store
 import Synchronization
 import Telemetry

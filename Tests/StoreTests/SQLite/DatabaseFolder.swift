@@ -1,6 +1,6 @@
-import Core
 import Glibc
 import Logging
+import Ports
 import Store
 import Telemetry
 

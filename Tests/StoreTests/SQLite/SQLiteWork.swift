@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A log that appends forty distinct readings of four devices per step.

@@ -1,5 +1,5 @@
-import Core
 import Glibc
+import Ports
 import Store
 import Telemetry
 import Testing

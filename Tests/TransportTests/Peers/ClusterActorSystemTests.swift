@@ -1,5 +1,5 @@
-import Core
 import Distributed
+import Ports
 import Telemetry
 import Testing
 import Transport

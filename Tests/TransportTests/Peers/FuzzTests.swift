@@ -1,6 +1,6 @@
-import Core
 import Distributed
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 import Transport

@@ -1,5 +1,5 @@
-import Core
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 import Transport

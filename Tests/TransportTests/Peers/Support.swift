@@ -1,8 +1,8 @@
-import Core
 import Distributed
 import Logging
 import NIOCore
 import NIOPosix
+import Ports
 import Telemetry
 import Testing
 import Transport

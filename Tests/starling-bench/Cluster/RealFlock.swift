@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import Logging
+import Ports
 import Transport
 
 /// Nodes in one process, each with a UDP socket of its own on loopback.

@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// Leader election: one node's state machine for a lease that a keeper (a Redis server or a locked file) grants to one

@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 
 /// The outcome of one attempt, with the receiver's own words.
 package struct ReceiverReply: Sendable {

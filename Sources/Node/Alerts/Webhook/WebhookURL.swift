@@ -1,6 +1,6 @@
-package import Core
 package import Formats
 import Platform
+package import Ports
 
 /// A receiver's address with its identity. It may be a secret, so only its name, scheme, host and port are printed.
 package struct WebhookURL: Hashable, Sendable, CustomStringConvertible, CustomReflectable {

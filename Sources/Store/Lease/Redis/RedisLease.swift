@@ -1,5 +1,5 @@
-package import Core
 import Platform
+package import Ports
 
 /// A lease on a Redis server: one key, with the owner as its value and the TTL as its expiry.
 ///

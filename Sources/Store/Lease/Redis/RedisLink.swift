@@ -1,6 +1,6 @@
 import CDatabases
-import Core
 import Glibc
+import Ports
 
 /// A server reply, copied out of hiredis.
 enum RedisReply: Hashable {

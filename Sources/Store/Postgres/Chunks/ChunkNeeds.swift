@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The existing and missing chunks that a set of readings falls into.

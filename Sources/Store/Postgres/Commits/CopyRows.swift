@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Rows in the binary format of COPY (https://www.postgresql.org/docs/current/sql-copy.html#id-1.9.3.55.9.4).

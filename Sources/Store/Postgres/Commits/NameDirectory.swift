@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Resolves names to IDs from the cache, from the tables or by inserting, in a transaction that blocks deletions.

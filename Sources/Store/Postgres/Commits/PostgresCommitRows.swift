@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// One reading as a row of the table `readings`.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Atomically stores readings and advances a log's checkpoint; see `ReadingStore.commit`.

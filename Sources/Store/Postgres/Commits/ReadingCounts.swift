@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Per-series reading counts that have not yet been added to `series.readings`.

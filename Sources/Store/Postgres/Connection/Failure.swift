@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// An error internal to this adapter. Callers of the store see a `StoreError`.
 enum Failure: Error {

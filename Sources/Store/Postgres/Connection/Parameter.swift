@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// A statement parameter in PostgreSQL's binary format. Its type is explicit, so the server infers nothing.

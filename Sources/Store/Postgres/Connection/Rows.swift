@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 /// The result of one statement in binary format. Callers must read columns as the types that it selects.

@@ -1,5 +1,5 @@
-import Core
 import Platform
+import Ports
 import Telemetry
 
 /// Transactions that lock the pruner's job row, so that a new fencing token cannot be issued while one runs.

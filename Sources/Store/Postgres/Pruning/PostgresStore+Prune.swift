@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// The pruner's store methods. Fenced ones use their own connection, so waiting for the job row blocks no other work.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Queries devices by the time they last reported.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Finds anomalous readings, newest first and window by window, each with the next normal reading of its series.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Lists devices with their metrics.

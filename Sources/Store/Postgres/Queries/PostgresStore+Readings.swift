@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// Time range queries. On a hypertable a long range takes one statement per window, so that other queries can

@@ -1,5 +1,5 @@
-package import Core
 package import Logging
+package import Ports
 package import Telemetry
 
 /// Reads and changes the flock ID of a PostgreSQL database.

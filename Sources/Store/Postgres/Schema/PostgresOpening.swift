@@ -1,5 +1,5 @@
-import Core
 import Logging
+import Ports
 import Telemetry
 
 /// Migrates the schema. Nodes may do so concurrently: an advisory lock serializes them, and only the first has work.

@@ -1,5 +1,5 @@
-package import Core
 import Logging
+package import Ports
 import Synchronization
 import Telemetry
 

@@ -1,5 +1,5 @@
-import Core
 import Logging
+import Ports
 
 /// The optional TimescaleDB features. Query results are the same with and without them.
 ///

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Continuous aggregates by minute and hour for SQL-based charts, available in the community edition.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// The properties of the server's TimescaleDB that affect the table `readings`.
 struct TimescaleServer: Hashable, Sendable {

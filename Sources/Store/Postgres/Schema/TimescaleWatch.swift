@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// Tracks TimescaleDB problems that need an operator's attention.
 struct TimescaleWatch {

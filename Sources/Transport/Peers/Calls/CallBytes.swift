@@ -1,5 +1,5 @@
-import Core
 import NIOCore
+import Ports
 import Telemetry
 
 /// A request's payload: role, call number, then the encoded arguments.

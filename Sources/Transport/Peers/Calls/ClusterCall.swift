@@ -1,6 +1,6 @@
-import Core
 package import Distributed
 package import NIOCore
+import Ports
 package import Telemetry
 
 /// Writes the arguments of one call, in order.

@@ -1,4 +1,4 @@
-import Core
+import Ports
 package import Telemetry
 
 /// A value that can be sent between nodes. Decoding handles untrusted bytes and must never trap.

@@ -1,5 +1,5 @@
-import Core
 package import NIOCore
+import Ports
 package import Telemetry
 
 /// The handshake message that identifies each side of a connection. New fields are only appended and readers skip

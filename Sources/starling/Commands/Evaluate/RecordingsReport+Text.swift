@@ -1,5 +1,5 @@
-import Core
 import Evaluation
+import Ports
 import Telemetry
 
 /// The report as table rows: the measure, its value and the counts behind it.

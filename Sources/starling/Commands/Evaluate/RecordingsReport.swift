@@ -1,5 +1,5 @@
-import Core
 import Evaluation
+import Ports
 import Telemetry
 
 /// The results of `starling evaluate --family recordings`.

@@ -1,6 +1,5 @@
+import Core
 import Testing
-
-@testable import Core
 
 struct DatagramTests {
     static func member(_ name: String, _ host: String = "10.1.2.3", port: UInt16 = 7946) -> MemberID {

@@ -1,6 +1,6 @@
-import Core
 import Dispatch
 import Harness
+import Ports
 import Store
 import Testing
 

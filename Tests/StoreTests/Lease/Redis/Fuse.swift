@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Store
 import Synchronization
 import Testing

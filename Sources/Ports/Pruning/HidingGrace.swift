@@ -14,7 +14,7 @@ package struct HidingGrace: Hashable, Sendable {
 
     /// - Parameter usualInterval: That of the device's most frequent series, in microseconds; 0 while unknown.
     package func spares(heard: Instant, usualInterval: Int64) -> Bool {
-        let limit = usualInterval > 0 ? Rhythm.silentAfter(usualInterval: usualInterval) : Rhythm.newcomerStays
+        let limit = usualInterval > 0 ? SilenceTimeout.of(usualInterval: usualInterval) : SilenceTimeout.newcomerStays
         return through.microseconds(since: heard) < min(limit, longest)
     }
 }
