@@ -1,9 +1,8 @@
+package import Ports
 package import Telemetry
 
 /// The JSON body of a delivery. It is encoded once and stored, so that every attempt is identical.
-package struct AlertBody {
-    private var bytes: [UInt8] = []
-
+package enum AlertBody {
     /// Maximum number of device names, and of places, in the message of a fleet incident.
     private static let listedMax = 20
 
@@ -15,68 +14,37 @@ package struct AlertBody {
         names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], publicURL: String? = nil
     ) -> [UInt8] {
         let episode = alert.episode
-        var body = AlertBody()
-        body.bytes.reserveCapacity(512)
-        body.add("id", text: episode.id.text)
-        body.add("event", text: event.name)
-        body.add("kind", text: episode.kind.rawValue)
-        body.add("device_id", text: episode.series.device.text)
-        body.add("type", text: episode.series.metric.text)
-        body.add("start", text: episode.start.description)
-        body.add("peak", text: episode.peak.description)
-        let end = event.isEnd ? episode.end : nil
-        if let end { body.add("end", text: end.description) } else { body.add("end", raw: "null") }
-        body.add("score", number: episode.score)
-        body.add("value", number: episode.value)
-        body.add("reason", text: episode.reason)
-        body.add("model", text: episode.model.description)
-        body.add("priority", text: alert.priority.name)
-        if !episode.types.isEmpty { body.add("types", texts: episode.types.map(\.text)) }
-        body.add(names.of(episode), of: episode.series.metric)
-        body.add("device_names", listing: members.compactMap { names[$0].name })
-        body.add("places", listing: members.compactMap { names[$0].place })
-        if let publicURL { body.add("url", text: AlertLink.text(of: alert, isEnded: event.isEnd, under: publicURL)) }
-        body.add("flock", text: flock)
-        body.add("node", text: node)
-        body.bytes.append(UInt8(ascii: "}"))
-        return body.bytes
-    }
-
-    private mutating func add(_ names: DeviceNames, of metric: Metric) {
-        if let name = names.name { add("device_name", text: name) }
-        if let place = names.place { add("place", text: place) }
-        if let labels = names.labelsJSON { add("labels", raw: String(decoding: labels, as: UTF8.self)) }
-        if let name = names.metrics[metric]?.name { add("type_name", text: name) }
-        if let unit = names.metrics[metric]?.unit { add("unit", text: unit) }
-    }
-
-    private mutating func add(_ key: String, listing texts: [String]) {
-        if !texts.isEmpty { add(key, texts: Array(Set(texts).sorted().prefix(Self.listedMax))) }
-    }
-
-    private mutating func add(_ key: String, raw: String) {
-        bytes.append(bytes.isEmpty ? UInt8(ascii: "{") : UInt8(ascii: ","))
-        bytes += "\"\(key)\":\(raw)".utf8
-    }
-
-    /// Writes whole numbers without a fraction, and infinities and NaN, which JSON lacks, as null.
-    private mutating func add(_ key: String, number: Double) {
-        guard number.isFinite else { return add(key, raw: "null") }
-        let isWhole = number.magnitude < 0x1p53 && number == number.rounded(.towardZero)
-        add(key, raw: isWhole ? String(Int64(number)) : number.description)
-    }
-
-    private mutating func add(_ key: String, text: String) {
-        add(key, raw: "")
-        JSONString.append(text, to: &bytes)
-    }
-
-    private mutating func add(_ key: String, texts: [String]) {
-        add(key, raw: "[")
-        for (index, text) in texts.enumerated() {
-            if index > 0 { bytes.append(UInt8(ascii: ",")) }
-            JSONString.append(text, to: &bytes)
+        let (device, metric) = (names.of(episode), episode.series.metric)
+        return JSONWriter.object { json in
+            json.member("id", episode.id.text)
+            json.member("event", event.name)
+            json.member("kind", episode.kind.rawValue)
+            json.member("device_id", episode.series.device.text)
+            json.member("type", metric.text)
+            json.member("start", episode.start.description)
+            json.member("peak", episode.peak.description)
+            json.key("end")
+            json.value(event.isEnd ? episode.end : nil)
+            json.member("score", episode.score)
+            json.member("value", episode.value)
+            json.member("reason", episode.reason)
+            json.member("model", episode.model.description)
+            json.member("priority", alert.priority.name)
+            if !episode.types.isEmpty { json.member("types", episode.types.map(\.text)) }
+            json.member("device_name", device.name)
+            json.member("place", device.place)
+            json.write(labelsOf: device)
+            json.member("type_name", device.metrics[metric]?.name)
+            json.member("unit", device.metrics[metric]?.unit)
+            list("device_names", members.compactMap { names[$0].name }, in: &json)
+            list("places", members.compactMap { names[$0].place }, in: &json)
+            json.member("url", publicURL.map { AlertLink.text(of: alert, isEnded: event.isEnd, under: $0) })
+            json.member("flock", flock)
+            json.member("node", node)
         }
-        bytes.append(UInt8(ascii: "]"))
+    }
+
+    private static func list(_ key: StaticString, _ texts: [String], in json: inout JSONWriter) {
+        if !texts.isEmpty { json.member(key, Array(Set(texts).sorted().prefix(listedMax))) }
     }
 }

@@ -13,19 +13,25 @@ extension JSONTree: ExpressibleByDictionaryLiteral {
 
     /// The value as JSON text.
     package var bytes: [UInt8] {
-        switch self {
-        case .null: Array("null".utf8)
-        case .boolean(let flag): Array(String(flag).utf8)
-        case .number(let number):
-            Array((Int64(exactly: number)?.description ?? (number.isFinite ? number.description : "null")).utf8)
-        case .text(let text): Array(JSONString.quoted(text).utf8)
-        case .array(let elements): Self.list(elements.map(\.bytes), between: "[", "]")
-        case .object(let members):
-            Self.list(members.map { Self.text($0.key).bytes + ":".utf8 + $0.value.bytes }, between: "{", "}")
-        }
+        var json = JSONWriter()
+        write(to: &json)
+        return json.bytes
     }
 
-    private static func list(_ items: [[UInt8]], between open: String, _ close: String) -> [UInt8] {
-        Array(open.utf8) + items.joined(separator: ",".utf8) + close.utf8
+    private func write(to json: inout JSONWriter) {
+        switch self {
+        case .null: json.null()
+        case .boolean(let flag): json.value(flag)
+        case .number(let number): json.value(number)
+        case .text(let text): json.value(text)
+        case .array(let elements): json.array(elements) { $1.write(to: &$0) }
+        case .object(let members):
+            json.object { json in
+                for member in members {
+                    json.key(text: member.key)
+                    member.value.write(to: &json)
+                }
+            }
+        }
     }
 }

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Names in answers. A member is absent unless it is set.
@@ -15,10 +15,7 @@ extension JSONWriter {
     mutating func writeMembers(of names: DeviceNames, nameKey: StaticString = "name") {
         member(nameKey, names.name)
         member("place", names.place)
-        if let labels = names.labelsJSON {
-            key("labels")
-            value(json: labels)
-        }
+        write(labelsOf: names)
     }
 
     mutating func writeMetrics(of names: DeviceNames) {

@@ -1,5 +1,5 @@
-import Core
 import MQTTCore
+import Ports
 import Telemetry
 
 /// Shows each device in Home Assistant as a binary sensor of the class `problem`, which is on while it has an alarm.
@@ -68,24 +68,37 @@ struct ProblemSensors: Sendable {
     }
 
     private func config(_ topics: ProblemTopics, name: String) -> String {
-        """
-        {"name":\(JSONString.quoted(name)),"unique_id":"\(prefix)_\(topics.id)","device_class":"problem",\
-        "state_topic":"\(topics.state)","json_attributes_topic":"\(topics.attributes)",\
-        "device":{"identifiers":["\(prefix)"],"name":"Starling"}}
-        """
+        Self.object { json in
+            json.member("name", name)
+            json.member("unique_id", "\(prefix)_\(topics.id)")
+            json.member("device_class", "problem")
+            json.member("state_topic", topics.state)
+            json.member("json_attributes_topic", topics.attributes)
+            json.key("device")
+            json.object { json in
+                json.member("identifiers", [prefix])
+                json.member("name", "Starling")
+            }
+        }
     }
 
     private static func attributes(of device: DeviceID, _ alarms: [Alarm], _ names: DeviceNames) -> String {
-        var texts = [("device_id", device.text), ("place", names.place)]
-        if let alert = alarms.first?.alert {
-            let metric = alert.episode.series.metric
-            texts += [
-                ("priority", "\(alert.priority)"), ("since", "\(alert.episode.start)"),
-                ("reason", alert.episode.reason),
-                ("metric", alert.cause == .silence ? nil : names.metrics[metric]?.name ?? metric.text),
-            ]
+        object { json in
+            json.member("device_id", device.text)
+            json.member("place", names.place)
+            if let alert = alarms.first?.alert {
+                let metric = alert.episode.series.metric
+                json.member("priority", "\(alert.priority)")
+                json.member("since", "\(alert.episode.start)")
+                json.member("reason", alert.episode.reason)
+                json.member("metric", alert.cause == .silence ? nil : names.metrics[metric]?.name ?? metric.text)
+            }
+            json.key("alarms")
+            json.value(alarms.count)
         }
-        let members = texts.compactMap { key, text in text.map { "\"\(key)\":\(JSONString.quoted($0))," } }
-        return "{\(members.joined())\"alarms\":\(alarms.count)}"
+    }
+
+    private static func object(_ members: (inout JSONWriter) -> Void) -> String {
+        String(decoding: JSONWriter.object(members), as: UTF8.self)
     }
 }

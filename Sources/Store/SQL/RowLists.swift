@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 extension SQLValue {
@@ -6,7 +6,9 @@ extension SQLValue {
     static func rows(_ rows: [[String]]) -> SQLValue { .text(json(rows)) }
 
     fileprivate static func json(_ rows: [[String]]) -> String {
-        "[" + rows.map { "[\($0.map(JSONString.quoted).joined(separator: ","))]" }.joined(separator: ",") + "]"
+        var json = JSONWriter()
+        json.array(rows) { json, row in json.array(row) { $0.value($1) } }
+        return String(decoding: json.bytes, as: UTF8.self)
     }
 }
 

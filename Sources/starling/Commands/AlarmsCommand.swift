@@ -1,6 +1,6 @@
 import ArgumentParser
-import Core
 import Foundation
+import Ports
 import Telemetry
 
 /// `starling alarms`.
@@ -153,8 +153,12 @@ struct AlarmsCommand: AsyncParsableCommand {
     }
 
     private func perform(_ name: String, on id: String) async throws {
-        let members = ["note": note, "for": length, "until": until, "by": by].compactMapValues(\.self)
-        let json = [UInt8](try JSONSerialization.data(withJSONObject: members, options: .sortedKeys))
+        let json = JSONWriter.object { json in
+            json.member("note", note)
+            json.member("for", length)
+            json.member("until", until)
+            json.member("by", by)
+        }
         let address = AlertID(address: id)?.address ?? id
         let (status, body) = try await NodeClient.post("/alarms/\(address)/\(name)", to: url, json: json)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
@@ -167,7 +171,7 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     private func forget(_ device: String) async throws {
         let query = NodeClient.query([("device_id", device)])
-        let author = try by.map { [UInt8](try JSONEncoder().encode(["by": $0])) }
+        let author = by.map { name in JSONWriter.object { $0.member("by", name) } }
         let (status, body) = try await NodeClient.post("/devices/-/relearn\(query)", to: url, json: author)
         guard status == 204 else { throw NodeClient.failure(status, body, from: url) }
         if !json { StandardOutput.put("The baseline of \(device) was reset.") }

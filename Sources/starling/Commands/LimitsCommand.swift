@@ -1,6 +1,7 @@
 import ArgumentParser
-import Core
+import Formats
 import Foundation
+import Ports
 import Telemetry
 
 /// `starling limits`.
@@ -61,12 +62,16 @@ struct LimitsCommand: AsyncParsableCommand {
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
-    private var members: [String: Any] {
-        let all: [String: Any?] = [
-            "type": type, "devices": devices, "low": low, "high": high, "hysteresis": hysteresis, "for": length,
-            "priority": priority,
-        ]
-        return all.compactMapValues(\.self)
+    private var limit: [UInt8] {
+        JSONWriter.object { json in
+            json.member("type", type)
+            json.member("devices", devices)
+            json.member("low", low)
+            json.member("high", high)
+            json.member("hysteresis", hysteresis)
+            json.member("for", length)
+            json.member("priority", priority)
+        }
     }
 
     func validate() throws {
@@ -74,8 +79,8 @@ struct LimitsCommand: AsyncParsableCommand {
         for id in [set, remove].compactMap(\.self) where !AlarmLimit.isID(id) {
             throw ValidationError("a limit's name may contain only letters, digits, dots, hyphens and underscores")
         }
-        guard set != nil || members.isEmpty else {
-            throw ValidationError("--\(members.keys.sorted()[0]) needs --set")
+        if set == nil, let flag = JSONTree(parsing: limit[...])?.members.map(\.key).min() {
+            throw ValidationError("--\(flag) needs --set")
         }
         guard [low, high, hysteresis].allSatisfy({ $0?.isFinite ?? true }) else {
             throw ValidationError("--low, --high and --hysteresis need numbers such as -18 or 7.5")
@@ -93,8 +98,7 @@ struct LimitsCommand: AsyncParsableCommand {
             return
         }
         if let set {
-            let bytes = [UInt8](try JSONSerialization.data(withJSONObject: members, options: .sortedKeys))
-            let (status, body) = try await NodeClient.put("/limits/\(set)", to: url, json: bytes)
+            let (status, body) = try await NodeClient.put("/limits/\(set)", to: url, json: limit)
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
             if json { return StandardOutput.put(exactly: body) }
             return StandardOutput.put(LimitText.table([try NodeClient.decode(LimitText.self, body, from: url)]))

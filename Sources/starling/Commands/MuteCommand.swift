@@ -1,6 +1,6 @@
 import ArgumentParser
-import Core
 import Foundation
+import Ports
 import Telemetry
 
 /// `starling mute`.
@@ -71,8 +71,12 @@ struct MuteCommand: AsyncParsableCommand {
     func run() async throws {
         if list { return try await showAll() }
         if lift { return try await liftOne() }
-        let members = ["device_id": device, "type": type, "for": length, "reason": reason].compactMapValues(\.self)
-        let body = [UInt8](try JSONSerialization.data(withJSONObject: members, options: .sortedKeys))
+        let body = JSONWriter.object { json in
+            json.member("device_id", device)
+            json.member("type", type)
+            json.member("for", length)
+            json.member("reason", reason)
+        }
         let answer = try await NodeClient.post("/mute", to: url, json: body)
         try check(answer.status, answer.body, expected: 200)
         if json { return StandardOutput.put(exactly: answer.body) }

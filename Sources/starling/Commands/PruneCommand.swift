@@ -1,6 +1,6 @@
 import ArgumentParser
-import Core
 import Foundation
+import Ports
 import Telemetry
 
 /// `starling prune`.
@@ -73,8 +73,8 @@ struct PruneCommand: AsyncParsableCommand {
     }
 
     private func changeRefusal() async throws {
-        struct List: Codable { let devices: [String] }
-        let list = device.isEmpty ? nil : [UInt8](try JSONEncoder().encode(List(devices: device)))
+        struct List: Decodable { let devices: [String] }
+        let list = device.isEmpty ? nil : JSONWriter.object { $0.member("devices", device) }
         let (status, body) =
             refuse
             ? try await NodeClient.post("/prune/refuse", to: url, json: list)

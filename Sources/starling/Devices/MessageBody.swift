@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// Encodes bodies of `POST /data` without an encoder, because the format is trivial.
+/// Encodes bodies of `POST /data`.
 package enum MessageBody {
     package static let json = "application/json"
     package static let ndjson = "application/x-ndjson"
@@ -8,21 +8,40 @@ package enum MessageBody {
     /// Encodes one message as an object, as the first prototype's devices did, and several as an array.
     package static func bytes(device: DeviceID, metrics: [Metric], messages: some Collection<DeviceMessage>) -> [UInt8]
     {
-        let head = "{\"device_id\":" + JSONString.quoted(device.text) + ",\"timestamp\":\""
-        let names = metrics.map { "{\"type\":" + JSONString.quoted($0.text) + ",\"value\":" }
-        var text = messages.count == 1 ? "" : "["
-        var isFirst = true
+        var json = JSONWriter()
+        if messages.count != 1 { json.beginArray() }
         for message in messages {
-            if !isFirst { text += "," }
-            isFirst = false
-            text += head + message.time.description + "\",\"metrics\":["
-            for (position, value) in message.values.enumerated() where position < names.count {
-                if position > 0 { text += "," }
-                text += names[position] + value.description + "}"
-            }
-            text += "]}"
+            json.beginMessage(of: device, at: message.time)
+            for (metric, value) in zip(metrics, message.values) { json.write(metric, value) }
+            json.endMessage()
         }
-        if messages.count != 1 { text += "]" }
-        return Array(text.utf8)
+        if messages.count != 1 { json.endArray() }
+        return json.bytes
+    }
+}
+
+/// The parts of one message of `POST /data`.
+extension JSONWriter {
+    mutating func beginMessage(of device: DeviceID, at time: Instant) {
+        beginObject()
+        member("device_id", device.text)
+        key("timestamp")
+        value(time)
+        key("metrics")
+        beginArray()
+    }
+
+    mutating func write(_ metric: Metric, _ value: Double) {
+        object { json in
+            json.member("type", metric.text)
+            // The first prototype's devices wrote whole numbers with a fraction.
+            json.key("value")
+            json.value(json: Array(value.description.utf8))
+        }
+    }
+
+    mutating func endMessage() {
+        endArray()
+        endObject()
     }
 }

@@ -23,8 +23,7 @@ package struct ReplayBatches: Sendable {
     private struct Names {
         let series: Int
         let device: Int
-        let head: [UInt8]
-        let type: [UInt8]
+        let written: Series
     }
 
     /// About half a megabyte, which stays far below the node's 8 MiB and needs one disk sync.
@@ -47,7 +46,6 @@ package struct ReplayBatches: Sendable {
     /// Each series' first reading at its latest time, and the further readings at `lastTime`.
     private var firsts: [HistoryReading?]
     private var further: Set<HistoryReading> = []
-    private var date: (day: Int64, text: [UInt8]) = (.min, [])
 
     /// - Parameter series: By their numbers. The readings of a nil series are left out.
     package init(_ readings: SortedReadings, series: [Series?], pace: Pace = .unpaced) {
@@ -58,16 +56,19 @@ package struct ReplayBatches: Sendable {
         names = series.map { series in
             guard let series else { return nil }
             return Names(
-                series: numbers[series] ?? 0, device: devices[series.device] ?? 0,
-                head: Array(#"{"device_id":\#(JSONString.quoted(series.device.text)),"timestamp":""#.utf8),
-                type: Array(#"{"type":\#(JSONString.quoted(series.metric.text)),"value":"#.utf8))
+                series: numbers[series] ?? 0, device: devices[series.device] ?? 0, written: series)
         }
         firsts = series.map { _ in nil }
     }
 
     package mutating func next() throws -> Batch? {
         var batch = Batch()
+        var json = JSONWriter()
         var (device, messageEnd) = (-1, 0)
+        func endLine() {
+            json.endMessage()
+            json.endLine()
+        }
         while batch.readingsCount < Self.readingsCountMax, let reading = readings.first {
             if let names = names[reading.series] {
                 let isLater = reading.microseconds != lastTime
@@ -75,24 +76,21 @@ package struct ReplayBatches: Sendable {
                 if batch.readingsCount == 0 { batch.dueMicroseconds = due }
                 guard due - batch.dueMicroseconds < Self.slackMicroseconds else { break }
                 if isLater || names.device != device || batch.readingsCount == messageEnd {
-                    if batch.readingsCount > 0 { Self.append("}]}\n", to: &batch.body) }
-                    batch.messages.append((batch.body.count, batch.readingsCount))
-                    batch.body += names.head
-                    append(reading.time, to: &batch.body)
-                    Self.append(#"","metrics":["#, to: &batch.body)
+                    if batch.readingsCount > 0 { endLine() }
+                    batch.messages.append((json.count, batch.readingsCount))
+                    json.beginMessage(of: names.written.device, at: reading.time)
                     (device, messageEnd) = (names.device, batch.readingsCount + Self.readingsPerMessageMax)
-                } else {
-                    Self.append("},", to: &batch.body)
                 }
-                batch.body += names.type
-                batch.body += reading.value.description.utf8
+                json.write(names.written.metric, reading.value)
                 batch.readingsCount += 1
                 count(HistoryReading(time: reading.time, value: reading.value, series: names.series), isLater: isLater)
             }
             try readings.removeFirst()
         }
-        Self.append("}]}\n", to: &batch.body)
-        return batch.readingsCount > 0 ? batch : nil
+        guard batch.readingsCount > 0 else { return nil }
+        endLine()
+        batch.body = json.bytes
+        return batch
     }
 
     private func due(_ time: Int64, isLater: Bool) -> Int64 {
@@ -118,29 +116,4 @@ package struct ReplayBatches: Sendable {
             distinctCount += 1
         }
     }
-
-    /// Formats the date once a day, because `Instant.description` costs more than all else in a message.
-    private mutating func append(_ time: Instant, to body: inout [UInt8]) {
-        let (day, rest) = time.microseconds.quotientAndRemainder(dividingBy: 86_400_000_000)
-        guard rest >= 0 else { return body += time.description.utf8 }
-        if day != date.day { date = (day, Array(time.description.utf8.prefix { $0 != UInt8(ascii: "T") })) }
-        body += date.text
-        func pair(_ number: Int64, after sign: Unicode.Scalar? = nil) {
-            if let sign { body.append(UInt8(ascii: sign)) }
-            body.append(UInt8(48 + number / 10))
-            body.append(UInt8(48 + number % 10))
-        }
-        let (seconds, fraction) = rest.quotientAndRemainder(dividingBy: 1_000_000)
-        pair(seconds / 3600, after: "T")
-        pair(seconds / 60 % 60, after: ":")
-        pair(seconds % 60, after: ":")
-        if fraction > 0 {
-            pair(fraction / 10_000, after: ".")
-            pair(fraction / 100 % 100)
-            pair(fraction % 100)
-        }
-        body.append(UInt8(ascii: "Z"))
-    }
-
-    private static func append(_ text: StaticString, to body: inout [UInt8]) { text.withUTF8Buffer { body += $0 } }
 }

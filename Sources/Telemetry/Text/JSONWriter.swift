@@ -1,49 +1,44 @@
-package import NIOCore
-package import Telemetry
-
-/// Writes JSON text directly into memory.
+/// Writes JSON text directly into memory. Only `Codable` documents go through Foundation's encoder instead.
 ///
 /// A response may hold ten thousand devices, so the writer builds no tree and uses no reflection; the calls mirror the
 /// document's structure. It uses an array because small writes to a `ByteBuffer` cost twice as much (measured).
+@usableFromInline
 package struct JSONWriter: Sendable {
-    private var bytes: [UInt8] = []
+    package private(set) var bytes: [UInt8] = []
+    private let isForTerminals: Bool
     private var needsComma = false
     /// Caches the date prefix (`2026-11-22T`) of the last timestamp, which adjacent timestamps usually share.
     private var cachedDay = Int64.min
     private var cachedDate = ""
 
-    package init(capacity: Int = 512) {
+    /// - Parameter isForTerminals: Also escapes the characters that terminals and log readers would act on.
+    package init(capacity: Int = 512, isForTerminals: Bool = false) {
+        self.isForTerminals = isForTerminals
         bytes.reserveCapacity(capacity)
     }
 
+    /// The text of one object.
+    package static func object(_ members: (inout JSONWriter) -> Void) -> [UInt8] {
+        var json = JSONWriter()
+        json.object(members)
+        return json.bytes
+    }
+
     /// The number of buffered bytes.
-    var count: Int { bytes.count }
+    package var count: Int { bytes.count }
 
-    /// A copy of the buffered bytes.
-    package var buffer: ByteBuffer { ByteBuffer(bytes: bytes) }
-
-    /// Returns and clears the buffered bytes, for streamed responses.
-    package mutating func takeBuffer() -> ByteBuffer {
-        let taken = buffer
-        bytes.removeAll(keepingCapacity: true)
-        return taken
-    }
-
-    /// Like `takeBuffer`, but appends to an existing buffer.
-    mutating func move(to buffer: inout ByteBuffer) {
-        buffer.writeBytes(bytes)
-        bytes.removeAll(keepingCapacity: true)
-    }
+    /// Forgets the buffered bytes but not the place in the document, for streamed output.
+    package mutating func clear() { bytes.removeAll(keepingCapacity: true) }
 
     // MARK: Structure
 
-    package mutating func object(_ members: (inout JSONWriter) -> Void) {
-        open(0x7B)
+    @inlinable package mutating func object(_ members: (inout JSONWriter) -> Void) {
+        beginObject()
         members(&self)
-        close(0x7D)
+        endObject()
     }
 
-    package mutating func array<Elements: Sequence>(
+    @inlinable package mutating func array<Elements: Sequence>(
         _ elements: Elements, _ write: (inout JSONWriter, Elements.Element) -> Void
     ) {
         beginArray()
@@ -51,8 +46,10 @@ package struct JSONWriter: Sendable {
         endArray()
     }
 
-    package mutating func beginArray() { open(0x5B) }
-    package mutating func endArray() { close(0x5D) }
+    @usableFromInline package mutating func beginObject() { open(0x7B) }
+    @usableFromInline package mutating func endObject() { close(0x7D) }
+    @usableFromInline package mutating func beginArray() { open(0x5B) }
+    @usableFromInline package mutating func endArray() { close(0x5D) }
 
     /// Writes the newline that separates NDJSON documents.
     package mutating func endLine() {
@@ -67,6 +64,31 @@ package struct JSONWriter: Sendable {
         append(name)
         append("\":")
         needsComma = false
+    }
+
+    package mutating func key(text name: String) {
+        value(name)
+        bytes.append(0x3A)
+        needsComma = false
+    }
+
+    /// Writes a key and its text, or nothing if the text is nil.
+    package mutating func member(_ name: StaticString, _ text: String?) {
+        guard let text else { return }
+        key(name)
+        value(text)
+    }
+
+    /// Writes a key and its number, or nothing if the number is nil.
+    package mutating func member(_ name: StaticString, _ number: Double?) {
+        guard let number else { return }
+        key(name)
+        value(number)
+    }
+
+    package mutating func member(_ name: StaticString, _ texts: [String]) {
+        key(name)
+        array(texts) { $0.value($1) }
     }
 
     private mutating func open(_ bracket: UInt8) {
@@ -87,7 +109,7 @@ package struct JSONWriter: Sendable {
 
     // MARK: Values
 
-    package mutating func null() {
+    @usableFromInline package mutating func null() {
         separate()
         append("null")
     }
@@ -97,9 +119,11 @@ package struct JSONWriter: Sendable {
         append(flag ? "true" : "false")
     }
 
-    package mutating func value(_ number: some FixedWidthInteger) {
+    @inlinable package mutating func value(_ number: some FixedWidthInteger) { value(digits: String(number)) }
+
+    @usableFromInline mutating func value(digits: String) {
         separate()
-        append(String(number))
+        append(digits)
     }
 
     /// Writes the shortest text that round-trips, and whole numbers without a fraction (`40`). Infinities and NaN,
@@ -121,7 +145,11 @@ package struct JSONWriter: Sendable {
 
     package mutating func value(_ text: String) {
         separate()
-        JSONString.append(text, to: &bytes)
+        if isForTerminals {
+            JSONString.appendForTerminals(text, to: &bytes)
+        } else {
+            JSONString.append(text, to: &bytes)
+        }
     }
 
     package mutating func value(_ instant: Instant) {
@@ -135,7 +163,7 @@ package struct JSONWriter: Sendable {
         if let instant { value(instant) } else { null() }
     }
 
-    package mutating func value(_ number: (some FixedWidthInteger)?) {
+    @inlinable package mutating func value(_ number: (some FixedWidthInteger)?) {
         if let number { value(number) } else { null() }
     }
 

@@ -1,8 +1,8 @@
 /// Percent-decodes one URL component. Decode exactly once, and only after splitting the URL.
-enum PercentCoding {
+package enum PercentCoding {
     /// - Parameter plusIsSpace: in a query, where forms and most client libraries write a space as `+`.
     /// - Returns: nil for a `%` without two hexadecimal digits, and for bytes that are not UTF-8.
-    static func decode(_ text: Substring, plusIsSpace: Bool) -> String? {
+    package static func decode(_ text: Substring, plusIsSpace: Bool) -> String? {
         let bytes = text.utf8
         guard bytes.contains(where: { $0 == 0x25 || $0 == 0x2B }) else {
             return String(validating: bytes, as: UTF8.self)

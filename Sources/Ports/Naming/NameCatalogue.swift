@@ -17,20 +17,6 @@ package struct DeviceNames: Hashable, Sendable {
     package var isEmpty: Bool { name == nil && place == nil && labels.isEmpty && metrics.isEmpty }
     package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
 
-    /// The labels as a JSON object; nil if there are none.
-    package var labelsJSON: [UInt8]? {
-        guard !labels.isEmpty else { return nil }
-        var bytes: [UInt8] = []
-        for (key, value) in sortedLabels {
-            bytes.append(UInt8(ascii: bytes.isEmpty ? "{" : ","))
-            JSONString.append(key.text, to: &bytes)
-            bytes.append(UInt8(ascii: ":"))
-            JSONString.append(value, to: &bytes)
-        }
-        bytes.append(UInt8(ascii: "}"))
-        return bytes
-    }
-
     /// - Returns: the field's former text.
     fileprivate mutating func set(_ field: NameField, to text: String?) -> String? {
         var text = text
@@ -73,5 +59,19 @@ package struct NameCatalogue: Hashable, Sendable {
             if !names.isEmpty { next.devices[entry.device] = names }
         }
         return next
+    }
+}
+
+extension JSONWriter {
+    /// Writes the member `labels`, unless the device has none.
+    package mutating func write(labelsOf names: DeviceNames) {
+        guard !names.labels.isEmpty else { return }
+        key("labels")
+        object { json in
+            for (key, value) in names.sortedLabels {
+                json.key(text: key.text)
+                json.value(value)
+            }
+        }
     }
 }

@@ -1,1 +1,0 @@
-../../../../Sources/HTTPAPI/Encoding/PercentCoding.swift
