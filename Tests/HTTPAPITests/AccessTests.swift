@@ -1,9 +1,9 @@
-import Core
 import Foundation
 import Gate
 import HTTPAPI
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 
@@ -29,7 +29,7 @@ import Testing
     }
 
     /// Every route and method, with the scope that it requires.
-    static let doors: [(method: HTTPRequest.Method, path: String, scope: Scope?)] = Route.allCases.flatMap { route in
+    static let doors: [(method: HTTPRequest.Method, path: String, scope: Scope?)] = Route.all.flatMap { route in
         route.methods.map { method in
             let path = route.template.replacing("{device_id}", with: "d").replacing("{type}", with: "t")
                 .replacing("{version}", with: "v").replacing("{file}", with: "app.js")
@@ -40,15 +40,18 @@ import Testing
 
     /// Deliberately duplicates the server's scope table, to catch a route that is missing there.
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
-        switch (route, method) {
-        case (.device, .patch), (.metricNames, _), (.names, .post): .operate
-        case (.ping, _), (.influxHealth, _): nil
-        case (.writeV1, _), (.writeV2, _), (.writeV3, _), (.query, _), (.remoteWrite, _), (.otlpMetrics, _): .ingest
-        case (.health, _), (.livez, _), (.readyz, _), (.session, .post), (.session, .delete): nil
-        case (.unacknowledgeAlarm, _), (.refuse, .post): .operate
-        case (.data, _): .ingest
-        case (.acknowledgeAlarm, _), (.shelveAlarm, _), (.unshelveAlarm, _), (.acceptAlarm, _), (.reopenAlarm, _),
-            (.relearn, _), (.limit, _):
+        switch (route.template, method) {
+        case ("/devices/{device_id}", .patch), ("/devices/{device_id}/metrics/{type}", _), ("/names", .post): .operate
+        case ("/ping", _), ("/influx/health", _): nil
+        case ("/write", _), ("/api/v2/write", _), ("/api/v3/write_lp", _), ("/query", _), ("/api/v1/write", _),
+            ("/v1/metrics", _):
+            .ingest
+        case ("/health", _), ("/livez", _), ("/readyz", _), ("/session", .post), ("/session", .delete): nil
+        case ("/alarms/{id}/unacknowledge", _), ("/prune/refuse", .post): .operate
+        case ("/data", _): .ingest
+        case ("/alarms/{id}/acknowledge", _), ("/alarms/{id}/shelve", _), ("/alarms/{id}/unshelve", _),
+            ("/alarms/{id}/accept", _), ("/alarms/{id}/reopen", _), ("/devices/{device_id}/relearn", _),
+            ("/limits/{id}", _):
             .operate
         case (_, .post), (_, .put), (_, .delete): .admin
         default: .read

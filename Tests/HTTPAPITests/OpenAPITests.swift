@@ -1,8 +1,8 @@
-import Core
 import Foundation
 import HTTPAPI
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 import Testing
 
@@ -23,8 +23,8 @@ import Testing
     @Test func itHasEveryRouteAndNoOther() async throws {
         let document = try await answer(FakeNode(), .get, "/openapi.json").object
         let paths = try #require(document["paths"] as? [String: [String: Any]])
-        #expect(Set(paths.keys) == Set(Route.allCases.map(\.template)))
-        for route in Route.allCases {
+        #expect(Set(paths.keys) == Set(Route.all.map(\.template)))
+        for route in Route.all {
             let described = Set(paths[route.template].map { $0.keys } ?? [:].keys).subtracting(["parameters"])
             let served = Set(route.methods.map { $0.rawValue.lowercased() }).subtracting(["head"])
             #expect(described == served, "\(route.template)")

@@ -1,6 +1,6 @@
-import Core
 import Gate
 import HTTPTypes
+import Ports
 
 /// Authenticates and authorizes a request from its head, before the body is read.
 struct Authenticator: Sendable {
@@ -12,17 +12,12 @@ struct Authenticator: Sendable {
     /// - Throws: 401 if the key is missing or unknown, 403 if it lacks the scope.
     func caller(of request: Request) throws(Problem) -> Caller {
         guard !gatekeeper.isOpen else { return .anonymous }
-        let wanted: Scope?
-        if let route = request.route {
-            let method = request.method
-            guard let scope = route.scope(for: method) else { return .anonymous }
-            // Any valid key may learn which methods a route allows.
-            wanted = (route == .data && method == .post) || route.methods.contains(method) ? scope : nil
-        } else {
-            wanted = nil
-        }
+        let operation = request.route?.operation(for: request.method)
+        let needsNoKey = operation.map { $0.scope == nil } ?? request.route?.needsNoKey ?? false
+        guard !needsNoKey else { return .anonymous }
         do {
-            return try gatekeeper.caller(presenting: key(in: request), for: wanted)
+            // Any valid key may learn which methods a route allows.
+            return try gatekeeper.caller(presenting: key(in: request), for: operation?.scope)
         } catch {
             switch error {
             case .noKey: throw .noKey
@@ -62,26 +57,5 @@ extension Problem {
                 .wwwAuthenticate:
                     "Bearer realm=\"starling\", error=\"insufficient_scope\", scope=\"\(scope.rawValue)\""
             ])
-    }
-}
-
-extension Route {
-    /// The scope that a request to this route requires, or nil if it needs no key.
-    func scope(for method: HTTPRequest.Method) -> Scope? {
-        switch self {
-        case .health, .livez, .readyz, .ping, .influxHealth: nil
-        // A client that signs in or out has no key yet, or one that is no longer valid.
-        case .session where method == .post || method == .delete: nil
-        case .device where method == .patch, .names where method == .post, .metricNames: .operate
-        case .data, .writeV1, .writeV2, .writeV3, .query, .remoteWrite, .otlpMetrics: .ingest
-        case .device where method == .delete, .restore, .approve, .trainModel, .activateModel, .rollBackModel: .admin
-        case .model where method == .put, .shadowModel where method == .post: .admin
-        // Keeping a device loses nothing, but releasing it lets the pruner delete its history.
-        case .refuse: method == .delete ? .admin : .operate
-        case .unacknowledgeAlarm: .operate
-        case .mute: .admin
-        case .acknowledgeAlarm, .shelveAlarm, .unshelveAlarm, .acceptAlarm, .reopenAlarm, .limit, .relearn: .operate
-        default: .read
-        }
     }
 }

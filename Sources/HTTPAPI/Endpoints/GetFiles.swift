@@ -27,11 +27,10 @@ extension Handlers {
     /// The file may be in a subfolder. The path, including dots and escapes, is only a key into the files loaded at
     /// startup and never reaches the file system.
     func getAsset(_ call: Call) throws(Problem) -> Answer {
-        let parts = call.parameter.split(separator: "/", maxSplits: 1, omittingEmptySubsequences: false)
-        guard parts.count == 2, let file = files.assets[String(parts[1])] else {
+        guard let file = files.assets[String(call.lastParameter)] else {
             throw .notFound("the dashboard has no such file")
         }
-        let isCurrent = parts[0] == files.version
+        let isCurrent = call.parameter == files.version
         return answer(
             with: file, to: call, cacheControl: isCurrent ? "public, max-age=31536000, immutable" : "no-cache")
     }

@@ -1,7 +1,7 @@
-import Core
 import HTTPTypes
 import NIOCore
-import Telemetry
+package import Ports
+package import Telemetry
 
 /// `GET /latest`: the latest readings of the whole fleet from any node, with an ETag for cheap polling.
 extension Handlers {
@@ -74,7 +74,7 @@ extension Substring {
 }
 
 extension JSONWriter {
-    mutating func write(_ device: LatestDevice, names: DeviceNames) {
+    package mutating func write(_ device: LatestDevice, names: DeviceNames) {
         object { json in
             json.key("device_id")
             json.value(device.device.text)

@@ -1,10 +1,10 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `GET /mqtt`: the connections to the broker, and the topics that arrived but gave no readings.
 extension Handlers {
-    func getMQTT() async -> Answer {
+    func getMQTT(_: Call) async -> Answer {
         let overview = await node.mqtt()
         let readers = overview.readers
         var json = JSONWriter(capacity: 4_096)

@@ -1,10 +1,10 @@
-import Core
 import HTTPTypes
+import Ports
 import Telemetry
 
 /// `GET /metrics`: the process's metrics, and the node's ledger and status.
 extension Handlers {
-    func getMetrics() async -> Answer {
+    func getMetrics(_: Call) async -> Answer {
         let view = await node.cluster()
         var text = PrometheusText()
         registry.render(into: &text)

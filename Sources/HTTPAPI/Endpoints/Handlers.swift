@@ -1,8 +1,8 @@
-import Core
 import Formats
 import HTTPTypes
 import Logging
 import NIOCore
+import Ports
 import Telemetry
 
 /// The endpoint handlers, with one file per route or group of routes. Each handler parses its request, calls the node
@@ -19,10 +19,10 @@ package struct Handlers: Sendable {
 
     // MARK: Health checks
 
-    func getHealth() -> Answer { status("healthy") }
-    func getLiveness() -> Answer { status("alive") }
+    func getHealth(_: Call) -> Answer { status("healthy") }
+    func getLiveness(_: Call) -> Answer { status("alive") }
 
-    func getReadiness() throws(Problem) -> Answer {
+    func getReadiness(_: Call) throws(Problem) -> Answer {
         if let reason = node.unreadiness {
             throw .retryLater(.notReady, reason, seconds: HTTPLimits.retryAfterSeconds)
         }

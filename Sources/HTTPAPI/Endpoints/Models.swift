@@ -1,7 +1,7 @@
-import Core
 import Foundation
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 /// `/models` and its subpaths: the model registry.
@@ -129,7 +129,7 @@ extension Handlers {
     /// The metric in the path. This is the only place that percent-decodes it.
     static func metric(of call: Call) throws(Problem) -> Metric {
         let named = try call.query().metric()
-        let part = call.request.route == .metricNames ? call.request.match?.metric ?? "" : call.parameter
+        let part = call.lastParameter
         if part == "-", let named { return named }
         guard let text = PercentCoding.decode(part, plusIsSpace: false) else {
             throw .badRequest("the type in the path is not percent-encoded UTF-8")

@@ -1,5 +1,6 @@
 import HTTPTypes
 import NIOCore
+import Telemetry
 
 /// The requests that clients of InfluxDB make before they write. None of them reads or changes any data.
 extension Handlers {
@@ -15,7 +16,7 @@ extension Handlers {
         return Answer(json: json, headers: Answer.influxHeaders)
     }
 
-    func getInfluxHealth() -> Answer {
+    func getInfluxHealth(_: Call) -> Answer {
         var json = JSONWriter(capacity: 96)
         json.writeRaw(#"{"name":"influxdb","status":"pass","message":"ready","checks":[],"version":"2.7"}"#)
         return Answer(json: json, headers: Answer.influxHeaders)

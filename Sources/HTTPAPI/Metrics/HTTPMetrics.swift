@@ -54,7 +54,7 @@ final class HTTPMetrics: Sendable {
     init(factory: any MetricsFactory) {
         self.factory = factory
         _ = handlers(Key(route: .data, method: .post, status: HTTPResponse.Status.accepted.code))
-        for route in Route.allCases where route.takesReadings {
+        for route in Route.all where route.takesReadings {
             _ = handlers(Key(route: route, method: .post, status: HTTPResponse.Status.serviceUnavailable.code))
         }
     }

@@ -19,8 +19,9 @@ struct Call: Sendable {
     var method: HTTPRequest.Method { request.method }
     var headers: RequestHeaders { request.headers }
     var channel: any Channel { link.channel }
-    /// The path parameter, still percent-encoded.
-    var parameter: Substring { request.match?.parameter ?? "" }
+    /// The first and the last path parameter, still percent-encoded.
+    var parameter: Substring { request.match?.parameters.first ?? "" }
+    var lastParameter: Substring { request.match?.parameters.last ?? "" }
     var queryText: Substring { RequestTarget(request.target).query }
 
     func query() throws(Problem) -> Query { try request.query() }

@@ -29,14 +29,14 @@ enum Dialect: Hashable, Sendable {
 
 extension Request {
     var dialect: Dialect {
-        switch route {
-        case .writeV1, .writeV2, .writeV3, .ping, .query, .influxHealth: .influx
-        case .remoteWrite: .prometheus
-        case .otlpMetrics: .otlp(OTLPParser.Encoding(headers) ?? .json)
-        default: .starling
+        switch route?.senders {
+        case .starling, nil: .starling
+        case .influx: .influx
+        case .prometheus: .prometheus
+        case .otlp: .otlp(OTLPParser.Encoding(headers) ?? .json)
         }
     }
 
     /// Whether the route serves devices and reveals nothing about the fleet.
-    var isForSenders: Bool { route == .data || dialect != .starling }
+    var isForSenders: Bool { route?.senders != nil }
 }

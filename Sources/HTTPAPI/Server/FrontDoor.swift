@@ -1,9 +1,9 @@
-import Core
 import Formats
 import Gate
 import HTTPTypes
 import Logging
 import NIOCore
+import Ports
 
 /// The processing common to all requests: request ID, authentication, routing, error responses, gzip, `HEAD`, metrics,
 /// and draining unread bodies.
@@ -119,71 +119,14 @@ struct FrontDoor: Sendable {
 
     private func answer(to call: Call, at route: Route?) async throws -> Answer {
         guard let route else { throw Problem.notFound("no such path: /openapi.json lists all paths") }
-        guard route.methods.contains(call.method) else {
+        guard let operation = route.operation(for: call.method) else {
             if call.method == .options { return Answer(.noContent, headers: [.allow: route.allow]) }
             throw Problem(
                 kind: .methodNotAllowed, detail: "this path allows only \(route.allow)", headers: [.allow: route.allow])
         }
-        switch route {
-        case .data, .writeV1, .writeV2, .writeV3, .remoteWrite, .otlpMetrics:
-            return try await intake.readAndIngest(call)
-        case .ping: return try handlers.getPing(call)
-        case .query: return try await handlers.answerQuery(call)
-        case .influxHealth: return handlers.getInfluxHealth()
-        case .rejected: return try await handlers.getRejected(call)
-        case .mqtt: return await handlers.getMQTT()
-        case .latest: return try await handlers.getLatest(call)
-        case .history: return try await handlers.getHistory(call)
-        case .anomalies: return try await handlers.getAnomalies(call)
-        case .devices: return try await handlers.getDevices(call)
-        case .device where call.method == .delete: return try await handlers.deleteDevice(call)
-        case .device where call.method == .patch: return try await handlers.patchDevice(call)
-        case .device: return try await handlers.getDevice(call)
-        case .metricNames: return try await handlers.patchMetric(call)
-        case .names where call.method == .post: return try await handlers.postNames(call)
-        case .names: return try await handlers.getNames(call)
-        case .restore: return try await handlers.postRestore(call)
-        case .audit: return try await handlers.getAudit(call)
-        case .prune: return try await handlers.getPrune(call)
-        case .approve: return try await handlers.postApprove(call)
-        case .refuse: return try await handlers.changeRefusal(call)
-        case .usual: return try await handlers.getUsual(call)
-        case .models: return try await handlers.getModels(call)
-        case .model where call.method == .put: return try await handlers.putModel(call)
-        case .model: return try await handlers.getModel(call)
-        case .trainModel: return try await handlers.postTrain(call)
-        case .activateModel: return try await handlers.postActivate(call)
-        case .shadowModel where call.method != .post: return try await handlers.getShadow(call)
-        case .shadowModel: return try await handlers.postShadow(call)
-        case .rollBackModel: return try await handlers.postRollback(call)
-        case .alarms: return try await handlers.getAlarms(call)
-        case .alarmLoad: return try await handlers.getAlarmLoad(call)
-        case .acknowledgeAlarm: return try await handlers.postAcknowledge(call)
-        case .unacknowledgeAlarm: return try await handlers.postUnacknowledge(call)
-        case .shelveAlarm: return try await handlers.postShelve(call)
-        case .unshelveAlarm: return try await handlers.postUnshelve(call)
-        case .acceptAlarm: return try await handlers.postAccept(call)
-        case .reopenAlarm: return try await handlers.postReopen(call)
-        case .relearn: return try await handlers.postRelearn(call)
-        case .limits: return try await handlers.getLimits(call)
-        case .limit where call.method == .delete: return try await handlers.deleteLimit(call)
-        case .limit: return try await handlers.putLimit(call)
-        case .mute where call.method == .delete: return try await handlers.deleteMute(call)
-        case .mute: return try await handlers.postMute(call)
-        case .mutes: return try await handlers.getMutes(call)
-        case .stream: return try handlers.getStream(call)
-        case .cluster: return try await handlers.getCluster(call)
-        case .health: return handlers.getHealth()
-        case .livez: return handlers.getLiveness()
-        case .readyz: return try handlers.getReadiness()
-        case .metrics: return await handlers.getMetrics()
-        case .readingMetrics: return try await handlers.getReadingMetrics(call)
-        case .openAPI: return try handlers.getOpenAPI(call)
-        case .session where call.method == .post: return try await handlers.postSession(call)
-        case .session where call.method == .delete: return handlers.deleteSession(call)
-        case .session: return handlers.getSession(call)
-        case .dashboard: return try handlers.getDashboard(call)
-        case .asset: return try handlers.getAsset(call)
+        switch operation.action {
+        case .takeReadings: return try await intake.readAndIngest(call)
+        case .run(let handler): return try await handler(handlers)(call)
         }
     }
 

@@ -1,256 +1,93 @@
 package import HTTPTypes
+import Ports
 
-/// All routes and their methods, used for routing, `405` with `Allow`, and metric labels. A test compares them with
-/// `openapi.json`.
-package enum Route: Int, CaseIterable, Sendable {
-    case dashboard, asset, data, rejected, latest, history, anomalies, devices, device, restore, audit, prune, approve,
-        mute
-    case alarms, alarmLoad, acknowledgeAlarm, shelveAlarm, unshelveAlarm, acceptAlarm, reopenAlarm
-    case unacknowledgeAlarm, usual, refuse
-    case limits, limit, relearn
-    case mutes, models, model, trainModel, activateModel, shadowModel, rollBackModel, stream
-    case names, metricNames, mqtt
-    case cluster, health, livez, readyz, metrics, openAPI, session
-    case writeV1, writeV2, writeV3, ping, query, influxHealth
-    case remoteWrite, otlpMetrics, readingMetrics
+/// One row of the route table: a path, and what each method needs and does there.
+package final class Route: Hashable, Sendable {
+    typealias Handler = @Sendable (Handlers) -> (Call) async throws -> Answer
 
-    /// The path, with parameters in braces.
-    package var template: String {
-        switch self {
-        case .dashboard: "/"
-        case .asset: "/assets/{version}/{file}"
-        case .data: "/data"
-        case .rejected: "/rejected"
-        case .latest: "/latest"
-        case .history: "/history"
-        case .anomalies: "/anomalies"
-        case .devices: "/devices"
-        case .device: "/devices/{device_id}"
-        case .metricNames: "/devices/{device_id}/metrics/{type}"
-        case .names: "/names"
-        case .mqtt: "/mqtt"
-        case .restore: "/devices/{device_id}/restore"
-        case .audit: "/audit"
-        case .prune: "/prune"
-        case .approve: "/prune/approve"
-        case .models: "/models"
-        case .model: "/models/{type}"
-        case .trainModel: "/models/{type}/train"
-        case .activateModel: "/models/{type}/activate"
-        case .shadowModel: "/models/{type}/shadow"
-        case .rollBackModel: "/models/{type}/rollback"
-        case .alarms: "/alarms"
-        case .alarmLoad: "/alarms/load"
-        case .acknowledgeAlarm: "/alarms/{id}/acknowledge"
-        case .unacknowledgeAlarm: "/alarms/{id}/unacknowledge"
-        case .usual: "/usual"
-        case .refuse: "/prune/refuse"
-        case .shelveAlarm: "/alarms/{id}/shelve"
-        case .unshelveAlarm: "/alarms/{id}/unshelve"
-        case .acceptAlarm: "/alarms/{id}/accept"
-        case .reopenAlarm: "/alarms/{id}/reopen"
-        case .limits: "/limits"
-        case .limit: "/limits/{id}"
-        case .relearn: "/devices/{device_id}/relearn"
-        case .mute: "/mute"
-        case .mutes: "/mutes"
-        case .stream: "/stream"
-        case .cluster: "/cluster"
-        case .health: "/health"
-        case .livez: "/livez"
-        case .readyz: "/readyz"
-        case .metrics: "/metrics"
-        case .openAPI: "/openapi.json"
-        case .session: "/session"
-        case .writeV1: "/write"
-        case .writeV2: "/api/v2/write"
-        case .writeV3: "/api/v3/write_lp"
-        case .ping: "/ping"
-        case .query: "/query"
-        case .influxHealth: "/influx/health"
-        case .remoteWrite: "/api/v1/write"
-        case .otlpMetrics: "/v1/metrics"
-        case .readingMetrics: "/metrics/readings"
+    /// The systems that send readings. Their routes reveal nothing about the fleet, and answer in their `Dialect`.
+    enum Senders: Sendable { case starling, influx, prometheus, otlp }
+
+    struct Operation: Sendable {
+        enum Action: Sendable {
+            case run(Handler)
+            /// `Intake` reads the body, on the event loop if it is small.
+            case takeReadings
+        }
+
+        let method: HTTPRequest.Method
+        /// Nil if the operation needs no key.
+        let scope: Scope?
+        let action: Action
+
+        static let readings = Self(method: .post, scope: .ingest, action: .takeReadings)
+
+        static func on(_ method: HTTPRequest.Method, _ scope: Scope?, _ handler: @escaping Handler) -> Self {
+            Self(method: method, scope: scope, action: .run(handler))
         }
     }
 
-    /// The allowed methods, in the order of `Allow`. Every `GET` route also supports `HEAD`.
-    package var methods: [HTTPRequest.Method] {
-        switch self {
-        case .data, .restore, .approve, .trainModel, .activateModel, .rollBackModel: [.post]
-        case .acknowledgeAlarm, .shelveAlarm, .unshelveAlarm, .acceptAlarm, .reopenAlarm, .relearn: [.post]
-        case .unacknowledgeAlarm: [.post]
-        case .refuse: [.post, .delete]
-        case .limit: [.put, .delete]
-        case .shadowModel: [.get, .head, .post]
-        case .model: [.get, .head, .put]
-        case .mute: [.post, .delete]
-        case .device: [.get, .head, .patch, .delete]
-        case .metricNames: [.patch]
-        case .names: [.get, .head, .post]
-        case .session: [.get, .head, .post, .delete]
-        case .writeV1, .writeV2, .writeV3, .remoteWrite, .otlpMetrics: [.post]
-        case .query: [.get, .head, .post]
-        default: [.get, .head]
-        }
+    /// The path as `openapi.json` and the labels of metrics write it.
+    package let template: String
+    /// The allowed methods, in the order of `Allow`. Every `GET` also answers `HEAD`.
+    package let methods: [HTTPRequest.Method]
+    let senders: Senders?
+    let takesReadings: Bool
+    fileprivate let paths: [String]
+    private let operations: [Operation]
+
+    /// - Parameters:
+    ///   - path: A `PathPattern`.
+    ///   - prefix: The route is also served below this path.
+    init(_ path: String, alsoBelow prefix: String? = nil, for senders: Senders? = nil, _ operations: Operation...) {
+        template = path.replacing("...}", with: "}")
+        paths = [path] + (prefix.map { [$0 + path] } ?? [])
+        self.senders = senders
+        self.operations = operations
+        methods = operations.flatMap { $0.method == .get ? [.get, .head] : [$0.method] }
+        takesReadings = operations.contains { if case .takeReadings = $0.action { true } else { false } }
     }
 
-    var takesReadings: Bool {
-        switch self {
-        case .data, .writeV1, .writeV2, .writeV3, .remoteWrite, .otlpMetrics: true
-        default: false
-        }
+    func operation(for method: HTTPRequest.Method) -> Operation? {
+        let method = method == .head ? .get : method
+        return operations.first { $0.method == method }
     }
 
-    var allow: String {
-        (methods + [.options]).map(\.rawValue).joined(separator: ", ")
-    }
+    var needsNoKey: Bool { operations.allSatisfy { $0.scope == nil } }
+    var allow: String { (methods + [.options]).map(\.rawValue).joined(separator: ", ") }
+
+    package static func == (lhs: Route, rhs: Route) -> Bool { lhs === rhs }
+    package func hash(into hasher: inout Hasher) { hasher.combine(ObjectIdentifier(self)) }
 }
 
-/// A matched route and its path parameter, still percent-encoded. The handler decodes it once.
-struct RouteMatch {
+/// A matched route and its path parameters, still percent-encoded. The handler decodes them once.
+struct RouteMatch: Sendable {
     let route: Route
-    var parameter: Substring = ""
-    /// The second parameter of `Route.metricNames`.
-    var metric: Substring = ""
+    let parameters: [Substring]
 
-    init(_ route: Route, parameter: Substring = "") {
+    private static let paths = Route.all.flatMap { route in route.paths.map { (path: $0[...], route: route) } }
+    private static let exact = Dictionary(uniqueKeysWithValues: paths.filter { !$0.path.contains("{") })
+    private static let patterns = paths.filter { $0.path.contains("{") }.map {
+        (PathPattern(String($0.path)), $0.route)
+    }
+
+    init(_ route: Route, parameters: [Substring] = []) {
         self.route = route
-        self.parameter = parameter
+        self.parameters = parameters
     }
 
     /// - Parameter path: The raw path without the query.
     /// - Returns: nil for an unknown path.
     init?(path: Substring) {
-        switch path {
-        case "/data": self.init(.data)
-        case "/rejected": self.init(.rejected)
-        case "/latest": self.init(.latest)
-        case "/": self.init(.dashboard)
-        case "/history": self.init(.history)
-        case "/anomalies": self.init(.anomalies)
-        case "/devices": self.init(.devices)
-        case "/names": self.init(.names)
-        case "/mqtt": self.init(.mqtt)
-        case "/audit": self.init(.audit)
-        case "/prune": self.init(.prune)
-        case "/prune/approve": self.init(.approve)
-        case "/prune/refuse": self.init(.refuse)
-        case "/usual": self.init(.usual)
-        case "/models": self.init(.models)
-        case "/alarms": self.init(.alarms)
-        case "/alarms/load": self.init(.alarmLoad)
-        case "/limits": self.init(.limits)
-        case "/mute": self.init(.mute)
-        case "/mutes": self.init(.mutes)
-        case "/stream": self.init(.stream)
-        case "/cluster": self.init(.cluster)
-        case "/health": self.init(.health)
-        case "/livez": self.init(.livez)
-        case "/readyz": self.init(.readyz)
-        case "/metrics": self.init(.metrics)
-        case "/openapi.json": self.init(.openAPI)
-        case "/session": self.init(.session)
-        case "/write", "/influx/write": self.init(.writeV1)
-        case "/api/v2/write", "/influx/api/v2/write": self.init(.writeV2)
-        case "/api/v3/write_lp", "/influx/api/v3/write_lp": self.init(.writeV3)
-        case "/ping", "/influx/ping": self.init(.ping)
-        case "/query", "/influx/query": self.init(.query)
-        case "/influx/health": self.init(.influxHealth)
-        case "/api/v1/write": self.init(.remoteWrite)
-        case "/v1/metrics": self.init(.otlpMetrics)
-        case "/metrics/readings": self.init(.readingMetrics)
-        default:
-            if let parameter = Self.rest(of: path, after: "/devices/"), let match = Self.device(parameter) {
-                self = match
-            } else if let parameter = Self.rest(of: path, after: "/models/"), let match = Self.model(parameter) {
-                self = match
-            } else if let parameter = Self.rest(of: path, after: "/alarms/"), let match = Self.alarm(parameter) {
-                self = match
-            } else if let parameter = Self.rest(of: path, after: "/limits/"), !parameter.utf8.contains(0x2F) {
-                self.init(.limit, parameter: parameter)
-            } else if let parameter = Self.rest(of: path, after: "/assets/") {
-                self.init(.asset, parameter: parameter)
-            } else {
-                return nil
-            }
+        if let route = Self.exact[path] {
+            self.init(route)
+            return
         }
-    }
-
-    /// A `/` within a device ID is percent-encoded, so a literal slash ends the ID.
-    private static func device(_ parameter: Substring) -> RouteMatch? {
-        guard let slash = parameter.utf8.firstIndex(of: 0x2F) else { return RouteMatch(.device, parameter: parameter) }
-        guard slash > parameter.startIndex else { return nil }
-        switch parameter[slash...] {
-        case "/restore": return RouteMatch(.restore, parameter: parameter[..<slash])
-        case "/relearn": return RouteMatch(.relearn, parameter: parameter[..<slash])
-        default:
-            guard let metric = rest(of: parameter[slash...], after: "/metrics/"), !metric.utf8.contains(0x2F) else {
-                return nil
-            }
-            var match = RouteMatch(.metricNames, parameter: parameter[..<slash])
-            match.metric = metric
-            return match
+        for (pattern, route) in Self.patterns {
+            guard let parameters = pattern.parameters(in: path) else { continue }
+            self.init(route, parameters: parameters)
+            return
         }
-    }
-
-    /// The action follows the last slash, because IDs from webhooks and `/anomalies` contain slashes.
-    private static func alarm(_ parameter: Substring) -> RouteMatch? {
-        guard let slash = parameter.utf8.lastIndex(of: 0x2F), slash > parameter.startIndex else { return nil }
-        let id = parameter[..<slash]
-        switch parameter[slash...] {
-        case "/acknowledge": return RouteMatch(.acknowledgeAlarm, parameter: id)
-        case "/unacknowledge": return RouteMatch(.unacknowledgeAlarm, parameter: id)
-        case "/shelve": return RouteMatch(.shelveAlarm, parameter: id)
-        case "/unshelve": return RouteMatch(.unshelveAlarm, parameter: id)
-        case "/accept": return RouteMatch(.acceptAlarm, parameter: id)
-        case "/reopen": return RouteMatch(.reopenAlarm, parameter: id)
-        default: return nil
-        }
-    }
-
-    private static func model(_ parameter: Substring) -> RouteMatch? {
-        guard let slash = parameter.utf8.firstIndex(of: 0x2F) else { return RouteMatch(.model, parameter: parameter) }
-        guard slash > parameter.startIndex else { return nil }
-        let type = parameter[..<slash]
-        switch parameter[slash...] {
-        case "/train": return RouteMatch(.trainModel, parameter: type)
-        case "/activate": return RouteMatch(.activateModel, parameter: type)
-        case "/shadow": return RouteMatch(.shadowModel, parameter: type)
-        case "/rollback": return RouteMatch(.rollBackModel, parameter: type)
-        default: return nil
-        }
-    }
-
-    private static func rest(of path: Substring, after prefix: String) -> Substring? {
-        guard path.utf8.starts(with: prefix.utf8), path.utf8.count > prefix.utf8.count else { return nil }
-        return path[path.utf8.index(path.startIndex, offsetBy: prefix.utf8.count)...]
-    }
-}
-
-/// A request target such as `/devices/a%2Fb?x=1`, split into path and query without decoding.
-struct RequestTarget {
-    let path: Substring
-    let query: Substring
-
-    init(_ target: String) {
-        var rest = target[...]
-        if !rest.utf8.starts(with: "/".utf8) { rest = Self.withoutAuthority(rest) }
-        if let fragment = rest.utf8.firstIndex(of: 0x23) { rest = rest[..<fragment] }
-        if let mark = rest.utf8.firstIndex(of: 0x3F) {
-            path = rest[..<mark]
-            query = rest[rest.utf8.index(after: mark)...]
-        } else {
-            path = rest
-            query = ""
-        }
-    }
-
-    /// Strips the scheme and host from the absolute form that proxies use, `http://host/path`.
-    private static func withoutAuthority(_ target: Substring) -> Substring {
-        let afterScheme = target.utf8.drop { (0x61...0x7A).contains($0 | 0x20) }
-        guard afterScheme.starts(with: "://".utf8) else { return target }
-        let rest = afterScheme.dropFirst(3).drop { !"/?#".utf8.contains($0) }
-        return rest.first == 0x2F ? Substring(rest) : "/"
+        return nil
     }
 }

@@ -21,3 +21,10 @@ struct Answer {
     var headers: HTTPFields
     var body: Body
 }
+
+struct Call {}
+
+/// Has a handler of every name, so that the fuzzer routes by the server's own table.
+@dynamicMemberLookup struct Handlers {
+    static subscript(dynamicMember name: String) -> Route.Handler { { _ in { _ in throw Problem(detail: name) } } }
+}

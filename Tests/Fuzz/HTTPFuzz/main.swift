@@ -34,8 +34,10 @@ func checkTarget(_ uri: String) {
     precondition(target.path.utf8.count + target.query.utf8.count <= max(1, uri.utf8.count), "\(uri)")
     checkDecoded(target.path)
     if let match = RouteMatch(path: target.path) {
-        precondition(match.parameter.isEmpty != match.route.template.contains("{"), "\(uri) is \(match.route)")
-        checkDecoded(match.parameter)
+        let template = match.route.template
+        precondition(match.parameters.count == template.count { $0 == "{" }, "\(uri) is \(template)")
+        precondition(!match.parameters.contains(where: \.isEmpty), "\(uri) is \(template)")
+        match.parameters.forEach(checkDecoded)
     }
     guard let query = try? Query(target.query) else { return }
     _ = try? query.flag("all")
@@ -74,7 +76,9 @@ func checkRequest(_ request: Request, _ head: HTTPRequestHead) {
 
 func checkSmallPost(_ head: HTTPRequestHead, received: Int) {
     let announced = Int(head.headers.first(name: "content-length")?.filter(\.isNumber) ?? "") ?? 0
-    let paths = ["/data"] + ["/write", "/api/v2/write", "/api/v3/write_lp"].flatMap { [$0, "/influx" + $0] }
+    let paths =
+        ["/data", "/api/v1/write", "/v1/metrics"]
+        + ["/write", "/api/v2/write", "/api/v3/write_lp"].flatMap { [$0, "/influx" + $0] }
     precondition(head.method == .POST && paths.contains(String(RequestTarget(head.uri).path)), "\(head)")
     precondition((1...HTTPLimits.smallBodyBytesMax).contains(announced), "\(announced) bytes")
     precondition(received == announced, "\(received) of \(announced) bytes")

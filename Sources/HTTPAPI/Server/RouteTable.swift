@@ -1,0 +1,94 @@
+import HTTPTypes
+import Ports
+
+/// Every route with its methods, their scopes and their handlers. Routing, keys, `405` with `Allow` and the labels of
+/// metrics all follow from these rows. A test compares them with `openapi.json`.
+extension Route {
+    package static let all: [Route] = [forSenders, ofReadings, ofDevices, ofAlarms, ofModels, ofNode].flatMap(\.self)
+
+    static let data = Route("/data", for: .starling, .readings)
+    static let dashboard = Route("/", .on(.get, .read, Handlers.getDashboard))
+    /// A client that signs in or out has no key yet, or one that is no longer valid.
+    static let session = Route(
+        "/session", .on(.get, .read, Handlers.getSession), .on(.post, nil, Handlers.postSession),
+        .on(.delete, nil, Handlers.deleteSession))
+
+    private static let forSenders: [Route] = [
+        data,
+        Route("/write", alsoBelow: "/influx", for: .influx, .readings),
+        Route("/api/v2/write", alsoBelow: "/influx", for: .influx, .readings),
+        Route("/api/v3/write_lp", alsoBelow: "/influx", for: .influx, .readings),
+        Route("/ping", alsoBelow: "/influx", for: .influx, .on(.get, nil, Handlers.getPing)),
+        Route(
+            "/query", alsoBelow: "/influx", for: .influx, .on(.get, .ingest, Handlers.answerQuery),
+            .on(.post, .ingest, Handlers.answerQuery)),
+        Route("/influx/health", for: .influx, .on(.get, nil, Handlers.getInfluxHealth)),
+        Route("/api/v1/write", for: .prometheus, .readings),
+        Route("/v1/metrics", for: .otlp, .readings),
+    ]
+
+    private static let ofReadings: [Route] = [
+        Route("/latest", .on(.get, .read, Handlers.getLatest)),
+        Route("/history", .on(.get, .read, Handlers.getHistory)),
+        Route("/stream", .on(.get, .read, Handlers.getStream)),
+        Route("/usual", .on(.get, .read, Handlers.getUsual)),
+        Route("/anomalies", .on(.get, .read, Handlers.getAnomalies)),
+        Route("/rejected", .on(.get, .read, Handlers.getRejected)),
+        Route("/metrics/readings", .on(.get, .read, Handlers.getReadingMetrics)),
+    ]
+
+    private static let ofDevices: [Route] = [
+        Route("/devices", .on(.get, .read, Handlers.getDevices)),
+        Route(
+            "/devices/{device_id}", .on(.get, .read, Handlers.getDevice), .on(.patch, .operate, Handlers.patchDevice),
+            .on(.delete, .admin, Handlers.deleteDevice)),
+        Route("/devices/{device_id}/metrics/{type}", .on(.patch, .operate, Handlers.patchMetric)),
+        Route("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
+        Route("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
+        Route("/names", .on(.get, .read, Handlers.getNames), .on(.post, .operate, Handlers.postNames)),
+        Route("/audit", .on(.get, .read, Handlers.getAudit)),
+        Route("/prune", .on(.get, .read, Handlers.getPrune)),
+        Route("/prune/approve", .on(.post, .admin, Handlers.postApprove)),
+        // Keeping a device loses nothing, but releasing it lets the pruner delete its readings.
+        Route(
+            "/prune/refuse", .on(.post, .operate, Handlers.changeRefusal), .on(.delete, .admin, Handlers.changeRefusal)),
+    ]
+
+    /// The ids of alarms from webhooks and `/anomalies` contain slashes.
+    private static let ofAlarms: [Route] = [
+        Route("/alarms", .on(.get, .read, Handlers.getAlarms)),
+        Route("/alarms/load", .on(.get, .read, Handlers.getAlarmLoad)),
+        Route("/alarms/{id...}/acknowledge", .on(.post, .operate, Handlers.postAcknowledge)),
+        Route("/alarms/{id...}/unacknowledge", .on(.post, .operate, Handlers.postUnacknowledge)),
+        Route("/alarms/{id...}/shelve", .on(.post, .operate, Handlers.postShelve)),
+        Route("/alarms/{id...}/unshelve", .on(.post, .operate, Handlers.postUnshelve)),
+        Route("/alarms/{id...}/accept", .on(.post, .operate, Handlers.postAccept)),
+        Route("/alarms/{id...}/reopen", .on(.post, .operate, Handlers.postReopen)),
+        Route("/limits", .on(.get, .read, Handlers.getLimits)),
+        Route("/limits/{id}", .on(.put, .operate, Handlers.putLimit), .on(.delete, .operate, Handlers.deleteLimit)),
+        Route("/mute", .on(.post, .admin, Handlers.postMute), .on(.delete, .admin, Handlers.deleteMute)),
+        Route("/mutes", .on(.get, .read, Handlers.getMutes)),
+    ]
+
+    private static let ofModels: [Route] = [
+        Route("/models", .on(.get, .read, Handlers.getModels)),
+        Route("/models/{type}", .on(.get, .read, Handlers.getModel), .on(.put, .admin, Handlers.putModel)),
+        Route("/models/{type}/train", .on(.post, .admin, Handlers.postTrain)),
+        Route("/models/{type}/activate", .on(.post, .admin, Handlers.postActivate)),
+        Route("/models/{type}/shadow", .on(.get, .read, Handlers.getShadow), .on(.post, .admin, Handlers.postShadow)),
+        Route("/models/{type}/rollback", .on(.post, .admin, Handlers.postRollback)),
+    ]
+
+    private static let ofNode: [Route] = [
+        dashboard,
+        session,
+        Route("/assets/{version}/{file...}", .on(.get, .read, Handlers.getAsset)),
+        Route("/openapi.json", .on(.get, .read, Handlers.getOpenAPI)),
+        Route("/cluster", .on(.get, .read, Handlers.getCluster)),
+        Route("/mqtt", .on(.get, .read, Handlers.getMQTT)),
+        Route("/metrics", .on(.get, .read, Handlers.getMetrics)),
+        Route("/health", .on(.get, nil, Handlers.getHealth)),
+        Route("/livez", .on(.get, nil, Handlers.getLiveness)),
+        Route("/readyz", .on(.get, nil, Handlers.getReadiness)),
+    ]
+}
