@@ -2,6 +2,7 @@ import Core
 import Formats
 import Foundation
 import Node
+import Ports
 import Telemetry
 
 /// Builds the webhook targets and the alert filter from the settings.
@@ -18,7 +19,7 @@ enum WebhookAssembly {
     static func poster(_ urls: [WebhookURL], _ settings: NodeSettings, version: String) throws -> WebhookPoster {
         WebhookPoster(
             urls, secret: settings.webhookSecret?.revealed, version: version, mail: try mailServer(settings),
-            clock: LocalClock(settings.timeZone))
+            clock: LocalClock(settings.timeZone), environment: settings.outboundVariables.mapValues(\.revealed))
     }
 
     static func mailServer(_ settings: NodeSettings) throws -> MailServer? {

@@ -1,5 +1,5 @@
-import AsyncHTTPClient
 import Foundation
+import HTTPClient
 import NIOSSL
 
 /// The API key and trusted CAs of client commands. They come only from the environment, because command lines are
@@ -12,7 +12,8 @@ enum ClientAccess {
     /// The paragraph that the commands include in their help.
     static let help = """
         If the node requires an API key, set STARLING_API_KEY to the key or STARLING_API_KEY_FILE to a file that holds \
-        it. To trust a private certificate or CA, set STARLING_CA_FILE to its PEM file.
+        it. To trust a private certificate or CA, set STARLING_CA_FILE to its PEM file. To use a proxy, set \
+        http_proxy or https_proxy, and list exceptions in no_proxy.
         """
 
     /// - Returns: nil if no key is configured.
@@ -34,14 +35,17 @@ enum ClientAccess {
         return key
     }
 
-    /// - Returns: nil to use only the system's CAs.
-    static func tls(_ environment: [String: String] = ProcessInfo.processInfo.environment) throws -> TLSConfiguration? {
-        guard let path = environment.nonEmpty(authorityVariable) else { return nil }
+    /// The settings of a client that trusts the configured CAs besides the system's.
+    static func settings(_ environment: [String: String] = ProcessInfo.processInfo.environment) throws
+        -> HTTPClient.Settings
+    {
+        var settings = HTTPClient.Settings()
+        settings.environment = environment
+        guard let path = environment.nonEmpty(authorityVariable) else { return settings }
         do { _ = try NIOSSLCertificate.fromPEMFile(path) } catch {
             throw Failure("\(authorityVariable): \(path) holds no certificate in PEM format")
         }
-        var configuration = TLSConfiguration.makeClientConfiguration()
-        configuration.additionalTrustRoots = [.file(path)]
-        return configuration
+        settings.authoritiesPath = path
+        return settings
     }
 }

@@ -1,5 +1,6 @@
 import Foundation
-import NIOHTTP1
+import HTTPClient
+import Telemetry
 
 /// Requests to a running node's `/models` routes, and their error handling.
 enum ModelsRequest {
@@ -13,13 +14,13 @@ enum ModelsRequest {
     static func post(
         _ path: String, to url: String, json: [UInt8]? = nil
     ) async throws -> (status: Int, body: [UInt8]) {
-        try await NodeClient.ask(.POST, path, of: url, json: json, seconds: seconds)
+        try await NodeClient.ask(.post, path, of: url, json: json, seconds: seconds)
     }
 
     static func put(
         _ path: String, to url: String, _ document: [UInt8]
     ) async throws -> (status: Int, body: [UInt8]) {
-        try await NodeClient.ask(.PUT, path, of: url, json: document, seconds: seconds)
+        try await NodeClient.ask(.put, path, of: url, json: document, seconds: seconds)
     }
 
     /// - Throws: `Failure` with the node's error message for any status other than 2xx.
@@ -33,8 +34,11 @@ enum ModelsRequest {
     }
 
     /// The JSON body that selects a model version. Nil is encoded as `null`.
-    static func body(version: UInt32?) throws -> [UInt8] {
-        [UInt8](try JSONEncoder().encode(["version": version]))
+    static func body(version: UInt32?) -> [UInt8] {
+        JSONWriter.object { json in
+            json.key("version")
+            json.value(version)
+        }
     }
 
     /// Percent-encodes a metric name as a path segment.

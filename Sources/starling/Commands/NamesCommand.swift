@@ -1,7 +1,7 @@
 import ArgumentParser
 import Foundation
 import HTTPAPI
-import NIOHTTP1
+import HTTPClient
 import Telemetry
 
 /// `starling names`.
@@ -56,7 +56,7 @@ struct NamesCommand: AsyncParsableCommand {
     func run() async throws {
         if let file { return try await send(file) }
         let query = NodeClient.query(filter.query + [("format", export ? "csv" : nil)])
-        let (status, body) = try await NodeClient.ask(.GET, "/names\(query)", of: url, seconds: Self.secondsMax)
+        let (status, body) = try await NodeClient.ask(.get, "/names\(query)", of: url, seconds: Self.secondsMax)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         // The sheet ends in a line feed, which `put` adds again.
         if export || json { return StandardOutput.put(exactly: export ? body.dropLast() : body) }
@@ -70,7 +70,7 @@ struct NamesCommand: AsyncParsableCommand {
     private func send(_ file: String) async throws {
         let bytes = try SmallFile.read(file, bytesMax: HTTPLimits.bodyBytesMax)
         let (status, body) = try await NodeClient.ask(
-            .POST, "/names?dry_run=\(dryRun)", of: url, body: ("text/csv", bytes), seconds: Self.secondsMax)
+            .post, "/names?dry_run=\(dryRun)", of: url, body: ("text/csv", bytes), seconds: Self.secondsMax)
         guard status == 200 else {
             guard var errors = try? JSONDecoder().decode(SheetErrors.self, from: Data(body)) else {
                 throw NodeClient.failure(status, body, from: url)

@@ -1,8 +1,6 @@
-import AsyncHTTPClient
 import Foundation
-import NIOCore
-import NIOHTTP1
-import NIOSSL
+import HTTPClient
+import Platform
 
 /// Sends single HTTP requests to a running node.
 enum NodeClient {
@@ -10,11 +8,12 @@ enum NodeClient {
 
     static let secondsMax: Int64 = 5
     static let answerBytesMax = 64 << 20
+    static let redirectsMax = 5
     static let defaultURL = "http://127.0.0.1:8080"
 
     /// - Throws: `Failure` with troubleshooting advice if the node does not respond.
     static func get(_ path: String, from url: String) async throws -> (status: Int, body: [UInt8]) {
-        try await ask(.GET, path, of: url)
+        try await ask(.get, path, of: url)
     }
 
     /// Like `get`, but sends a `POST`.
@@ -22,17 +21,17 @@ enum NodeClient {
     static func post(
         _ path: String, to url: String, json: [UInt8]? = nil
     ) async throws -> (status: Int, body: [UInt8]) {
-        try await ask(.POST, path, of: url, json: json)
+        try await ask(.post, path, of: url, json: json)
     }
 
     static func put(_ path: String, to url: String, json: [UInt8]) async throws -> (status: Int, body: [UInt8]) {
-        try await ask(.PUT, path, of: url, json: json)
+        try await ask(.put, path, of: url, json: json)
     }
 
     static func delete(_ path: String, from url: String, json: [UInt8]? = nil) async throws -> (
         status: Int, body: [UInt8]
     ) {
-        try await ask(.DELETE, path, of: url, json: json)
+        try await ask(.delete, path, of: url, json: json)
     }
 
     /// Builds a query string including the `?`, or an empty string if all values are nil.
@@ -59,33 +58,30 @@ enum NodeClient {
     }
 
     /// Checks readiness. On loopback the certificate, which is issued for another name, is not verified. This is safe
-    /// because no secret is sent.
+    /// because no secret is sent. A probe of this machine uses no proxy, whose failure would restart a healthy node.
     static func probe(_ url: String) async throws -> (status: Int, body: [UInt8]) {
-        let host = URLComponents(string: url)?.host ?? ""
-        let isHere = HostPort(host: host.trimmingCharacters(in: ["[", "]"]), port: 0).isLoopback
-        var tls = try ClientAccess.tls()
-        if isHere {
-            tls = .makeClientConfiguration()
-            tls?.certificateVerification = .none
+        var settings = try ClientAccess.settings()
+        if NumericAddress.isLoopback(URLComponents(string: base(url))?.host ?? "") {
+            (settings.checksCertificates, settings.environment) = (false, [:])
         }
-        return try await ask(.GET, "/readyz", of: url, key: nil, tls: tls)
+        return try await ask(.get, "/readyz", of: url, key: nil, settings: settings)
     }
 
     /// - Parameters:
     ///   - json: The request body, if any.
     ///   - seconds: The request timeout.
     static func ask(
-        _ method: HTTPMethod, _ path: String, of url: String, json: [UInt8]? = nil, seconds: Int64 = secondsMax
+        _ method: HTTPCall.Method, _ path: String, of url: String, json: [UInt8]? = nil, seconds: Int64 = secondsMax
     ) async throws -> (status: Int, body: [UInt8]) {
         try await ask(method, path, of: url, body: json.map { ("application/json", $0) }, seconds: seconds)
     }
 
     static func ask(
-        _ method: HTTPMethod, _ path: String, of url: String, body: Body?, seconds: Int64
+        _ method: HTTPCall.Method, _ path: String, of url: String, body: Body?, seconds: Int64
     ) async throws -> (status: Int, body: [UInt8]) {
         let answer = try await ask(
             method, path, of: url, body: body, seconds: seconds, key: try ClientAccess.key(),
-            tls: try ClientAccess.tls())
+            settings: try ClientAccess.settings())
         if answer.status == 401 {
             let names = "\(ClientAccess.keyVariable) or \(ClientAccess.keyVariable)_FILE"
             throw Failure(
@@ -97,32 +93,35 @@ enum NodeClient {
     }
 
     private static func ask(
-        _ method: HTTPMethod, _ path: String, of url: String, body sent: Body? = nil, seconds: Int64 = secondsMax,
-        key: String?, tls: TLSConfiguration?
+        _ method: HTTPCall.Method, _ path: String, of url: String, body sent: Body? = nil, seconds: Int64 = secondsMax,
+        key: String?, settings: HTTPClient.Settings
     ) async throws -> (status: Int, body: [UInt8]) {
-        var base = url.contains("://") ? url : "http://" + url
-        while base.hasSuffix("/") { base.removeLast() }
-        var configuration = HTTPClient.Configuration()
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.tlsConfiguration = tls
-        let client = HTTPClient(configuration: configuration)
-        do {
-            var request = HTTPClientRequest(url: base + path)
-            request.method = method
-            if let key { request.headers.add(name: "authorization", value: "Bearer \(key)") }
-            if let sent {
-                request.headers.add(name: "content-type", value: sent.type)
-                request.body = .bytes(ByteBuffer(bytes: sent.bytes))
-            }
-            let response = try await client.execute(request, timeout: .seconds(seconds))
-            let body = try await response.body.collect(upTo: answerBytesMax)
-            try await client.shutdown()
-            return (Int(response.status.code), [UInt8](body.readableBytesView))
-        } catch {
-            try? await client.shutdown()
+        var call = HTTPCall(method, base(url) + path, timeout: .seconds(seconds), answerBytesMax: answerBytesMax)
+        if let key { call.headers.append(("authorization", "Bearer \(key)")) }
+        if let sent {
+            call.headers.append(("content-type", sent.type))
+            call.body = sent.bytes
+        }
+        var settings = settings
+        settings.redirectsMax = redirectsMax
+        let answer: HTTPAnswer
+        do { answer = try await HTTPClient.with(settings) { try await $0.send(call) } } catch {
             throw Failure(
-                "no answer from \(base)\(path): \(HTTPReadingSender.reason(of: error)). Is a node running there? Start one "
+                "no answer from \(call.url): \(error). Is a node running there? Start one "
                     + "with 'starling node' or 'cluster/up', or name another with --url")
         }
+        // A node's errors are JSON.
+        if let variable = answer.proxyVariable, answer.status >= 400, answer.body.first != UInt8(ascii: "{") {
+            throw Failure(
+                "the proxy in \(variable) answered \(answer.status) for \(base(url)); check its login and its log, or "
+                    + "list the host in no_proxy")
+        }
+        return (answer.status, answer.body)
+    }
+
+    private static func base(_ url: String) -> String {
+        var base = url.contains("://") ? url : "http://" + url
+        while base.hasSuffix("/") { base.removeLast() }
+        return base
     }
 }

@@ -1,6 +1,5 @@
 import Formats
 import Logging
-import NIOCore
 import ServiceLifecycle
 import Telemetry
 import UnixSignals
@@ -24,7 +23,7 @@ struct SendingRun {
     ) async throws -> Replay {
         let key = try ClientAccess.key()
         let total = files.extent.count
-        return try await HTTPReadingSender.withClient(tls: try ClientAccess.tls()) { client in
+        return try await HTTPReadingSender.withClient(try ClientAccess.settings()) { client in
             let replay = Replay(
                 ReplayBatches(readings, series: files.entries.map { $0?.series }, pace: pace), readingsCount: total,
                 isImport: isImport, servers: servers, seed: seed, sender: HTTPReadingSender(client: client, key: key),

@@ -2,7 +2,6 @@ import ArgumentParser
 import Formats
 import Foundation
 import Logging
-import NIOCore
 import Telemetry
 
 /// `starling simulate`.
@@ -76,7 +75,7 @@ struct SimulateCommand: AsyncParsableCommand {
         let key = try ClientAccess.key()
         let run = SendingRun(label: "starling.simulate")
         let total = options.messagesCountMax.map { $0 * options.devices.count * SignalProfile.usual.count }
-        try await HTTPReadingSender.withClient(tls: try ClientAccess.tls()) { client in
+        try await HTTPReadingSender.withClient(try ClientAccess.settings()) { client in
             let fleet = Fleet(
                 options: options, sender: HTTPReadingSender(client: client, key: key), clock: run.clock,
                 ledger: run.ledger,

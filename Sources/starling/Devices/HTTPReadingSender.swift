@@ -1,56 +1,37 @@
-package import AsyncHTTPClient
 import Formats
 import Foundation
-package import NIOCore
-import NIOHTTP1
-import NIOPosix
-package import NIOSSL
+package import HTTPClient
 import Platform
 import Telemetry
 
 /// Posts readings over HTTP/1.1 with kept-alive connections.
 package struct HTTPReadingSender: ReadingSender {
     /// The request timeout. A node responds after one disk sync, so ten seconds without a response means it is down.
-    package static let answerTimeout = TimeAmount.seconds(10)
-    package static let connectTimeout = TimeAmount.seconds(3)
+    package static let answerTimeout = Duration.seconds(10)
+    package static let connectTimeout = Duration.seconds(3)
     /// The connection pool size per server. Further devices wait for a free connection.
     package static let connectionsPerServerMax = 64
     /// The maximum size of a response body.
     package static let answerBytesMax = 1 << 20
 
     private let client: HTTPClient
-    private let timeout: TimeAmount
+    private let timeout: Duration
     private let key: String?
 
     /// - Parameter key: The API key, sent as a bearer token.
-    package init(client: HTTPClient, key: String? = nil, timeout: TimeAmount = answerTimeout) {
+    package init(client: HTTPClient, key: String? = nil, timeout: Duration = answerTimeout) {
         self.client = client
         self.key = key
         self.timeout = timeout
     }
 
     /// Runs `body` with a configured client, and always shuts the client down afterwards.
-    /// - Parameter tls: nil uses the system's CAs.
     package static func withClient<Result>(
-        tls: TLSConfiguration? = nil, _ body: (HTTPClient) async throws -> Result
+        _ settings: HTTPClient.Settings = .init(), _ body: (HTTPClient) async throws -> Result
     ) async throws -> Result {
-        var configuration = HTTPClient.Configuration()
-        configuration.tlsConfiguration = tls
-        configuration.redirectConfiguration = .disallow
-        configuration.timeout = .init(connect: connectTimeout)
-        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = connectionsPerServerMax
-        // The rotation decides when and where to retry, so the client must fail immediately.
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.httpVersion = .http1Only
-        let client = HTTPClient(configuration: configuration)
-        do {
-            let result = try await body(client)
-            try await client.shutdown()
-            return result
-        } catch {
-            try? await client.shutdown()
-            throw error
-        }
+        var settings = settings
+        (settings.connectTimeout, settings.connectionsPerServerMax) = (connectTimeout, connectionsPerServerMax)
+        return try await HTTPClient.with(settings, body)
     }
 
     package func post(
@@ -60,40 +41,21 @@ package struct HTTPReadingSender: ReadingSender {
     }
 
     func exchange(_ body: [UInt8], contentType: String, url: String, readings: Int) async -> PostReply {
-        var request = HTTPClientRequest(url: url)
-        request.method = .POST
-        request.headers.add(name: "content-type", value: contentType)
-        if let key { request.headers.add(name: "authorization", value: "Bearer \(key)") }
-        request.headers.add(name: "user-agent", value: "starling-simulate")
-        request.body = .bytes(ByteBuffer(bytes: body))
+        var call = HTTPCall(.post, url, timeout: timeout, answerBytesMax: Self.answerBytesMax)
+        call.headers = [("content-type", contentType), ("user-agent", "starling-simulate")]
+        if let key { call.headers.append(("authorization", "Bearer \(key)")) }
+        call.body = body
         do {
-            let response = try await client.execute(request, timeout: timeout)
-            let bytes = try await response.body.collect(upTo: Self.answerBytesMax)
-            let answer = Answer(Data(bytes.readableBytesView))
+            let response = try await client.send(call)
+            let answer = Answer(Data(response.body))
             let now = SystemClock().instant
             let outcome = PostOutcome(
-                status: Int(response.status.code), accepted: answer.accepted, rejected: answer.rejected,
-                reason: answer.reason,
-                retryAfterMicroseconds: response.headers.first(name: "retry-after").flatMap {
-                    RetryAfter.microseconds($0, now: now)
-                },
+                status: response.status, accepted: answer.accepted, rejected: answer.rejected, reason: answer.reason,
+                retryAfterMicroseconds: response.retryAfter.flatMap { RetryAfter.microseconds($0, now: now) },
                 readings: readings)
-            return PostReply(outcome, status: Int(response.status.code), retry: answer.retry)
+            return PostReply(outcome, status: response.status, retry: answer.retry)
         } catch {
-            return PostReply(.again(reason: Self.reason(of: error), retryAfterMicroseconds: nil), status: nil)
-        }
-    }
-
-    /// A short, user-facing description of an error.
-    package static func reason(of error: any Error) -> String {
-        switch error {
-        case let error as HTTPClientError where error == .deadlineExceeded: "no answer in time"
-        case let error as HTTPClientError: error.shortDescription
-        case is ChannelError: "cannot connect"
-        case let error as IOError: String(cString: strerror(error.errnoCode))
-        case let error as NIOConnectionError:
-            error.connectionErrors.first.map { reason(of: $0.error) } ?? "\(error.host) has no address"
-        default: String(describing: error)
+            return PostReply(.again(reason: error.description, retryAfterMicroseconds: nil), status: nil)
         }
     }
 }

@@ -1,5 +1,5 @@
 import Formats
-import NIOHTTP1
+import HTTPClient
 import Telemetry
 
 /// Gives imported series the units that their files name, unless the node has a unit for them already.
@@ -50,7 +50,7 @@ enum ImportedUnits {
             let path =
                 "/devices/\(ModelsRequest.encoded(series.device.text))/metrics/\(ModelsRequest.encoded(series.metric.text))"
             let (status, body) = try await NodeClient.ask(
-                .PATCH, path, of: url, json: Array(#"{"unit":\#(JSONString.quoted(unit))}"#.utf8))
+                .patch, path, of: url, json: JSONWriter.object { $0.member("unit", unit) })
             guard status != 200 else { continue }
             let reason =
                 switch status {

@@ -2,6 +2,7 @@ package import Core
 import Formats
 import Foundation
 package import Logging
+package import Ports
 
 /// The settings of one node, parsed and checked: plain values, no text left to interpret.
 package struct NodeSettings: Hashable, Sendable {
@@ -59,6 +60,8 @@ package struct NodeSettings: Hashable, Sendable {
     /// The receivers of alerts. Each address may contain a password or be a secret itself.
     package var webhooks: [Secret] = []
     package var webhookSecret: Secret?
+    /// The variables that name a proxy or authorities for webhooks. A settings file of variables may set them too.
+    package var outboundVariables: [String: Secret] = [:]
     /// Patterns of the metrics and devices for which alerts are sent.
     package var webhookTypes = ["*"]
     package var webhookDevices = ["*"]

@@ -1,4 +1,4 @@
-import Core
+import Ports
 
 /// Joins flags, environment and file (in this order of precedence) into `NodeSettings`.
 package struct SettingsLoader: Sendable {
@@ -22,6 +22,7 @@ package struct SettingsLoader: Sendable {
         readFile: (String) throws -> [UInt8], hostName: String, isTerminal: Bool,
         machine: () -> [MachineAddress] = { [] }
     ) throws(SettingsError) {
+        let outbound = environment.filter { $0.key.lowercased().hasSuffix("_proxy") || $0.key == "SSL_CERT_FILE" }
         let environment = try SettingsEnvironment(environment, readFile: readFile)
         func find(_ setting: Setting) -> (text: String, origin: String)? {
             if let text = flags[setting] { return (text, setting.flag) }
@@ -34,6 +35,7 @@ package struct SettingsLoader: Sendable {
         var keyFaults: String?
         let keysPath = flags[Setting.table.apiKeys] == nil ? environment.apiKeysPath : nil
         var settings = NodeSettings(name: hostName)
+        settings.outboundVariables = outbound.mapValues { Secret($0) }
         settings.logFormat = isTerminal ? .text : .json
         for setting in Setting.all {
             guard let (text, origin) = find(setting) else { continue }

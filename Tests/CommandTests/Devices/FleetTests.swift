@@ -1,7 +1,6 @@
 import Formats
 import Foundation
 import Logging
-import NIOCore
 import ServiceLifecycle
 import Telemetry
 import Testing
@@ -19,7 +18,7 @@ import starling
             intervalMicroseconds: 1_000_000, anomalyRate: 0.05, seed: 1, messagesCountMax: count)
     }
 
-    private func run(_ options: FleetOptions, timeout: TimeAmount = .seconds(10)) async throws {
+    private func run(_ options: FleetOptions, timeout: Duration = .seconds(10)) async throws {
         try await HTTPReadingSender.withClient { client in
             let sender = HTTPReadingSender(client: client, timeout: timeout)
             try await Fleet(options: options, sender: sender, clock: clock, ledger: ledger).run()

@@ -1,7 +1,8 @@
 import CCurl
-import Core
 import Formats
 import Foundation
+import HTTPClient
+import Ports
 import Synchronization
 
 /// Hands mail to an SMTP server through libcurl, with one connection and one attempt per call.
@@ -12,7 +13,6 @@ final class Mailer: Sendable {
     /// Relays pause on purpose before they greet, and check a message before they accept it.
     private static let answerSeconds = 60
     private static let connectSeconds = 20
-    private static let isReady = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
 
     /// The state that libcurl's callbacks share.
     private final class Transfer {
@@ -51,7 +51,7 @@ final class Mailer: Sendable {
     func close() { isClosed.store(true, ordering: .relaxed) }
 
     private func transfer(_ mail: [UInt8], _ sender: Mailbox, _ recipient: Mailbox) -> ReceiverReply {
-        guard Self.isReady, let curl = curl_easy_init() else {
+        guard Curl.isReady, let curl = curl_easy_init() else {
             return ReceiverReply(.unanswered(reason: "libcurl failed"))
         }
         let transfer = Transfer(mail, by: self)

@@ -1,21 +1,17 @@
-import AsyncHTTPClient
-package import Core
 package import Formats
 import Foundation
-import NIOCore
-import NIOHTTP1
-import NIOPosix
-import NIOSSL
+import HTTPClient
+package import Ports
 package import Telemetry
 
 /// Sends alerts in the form of each receiver, with one attempt per call. The caller handles retries.
 ///
 /// Redirects are not followed, since they would send the alert and its signature to an unconfigured address.
-/// Certificates are verified against the system's trust store.
+/// Certificates are verified against the system's trust store. Requests use the environment's proxy.
 package final class WebhookPoster: AlertPoster {
     /// This adapter's timeouts and limits.
     package struct Limits: Hashable, Sendable {
-        /// The timeout from the start of a request to the response head.
+        /// The timeout of a whole request.
         package var answer = Duration.seconds(10)
         package var connect = Duration.seconds(5)
         /// Limits on reading a response body. The status alone decides the outcome.
@@ -42,7 +38,7 @@ package final class WebhookPoster: AlertPoster {
     ///   - clock: the time zone of the times in messages for people.
     package init(
         _ urls: [WebhookURL], secret: String?, version: String, mail: MailServer? = nil, clock: LocalClock = .utc,
-        limits: Limits = Limits()
+        limits: Limits = Limits(), environment: [String: String] = ProcessInfo.processInfo.environment
     ) {
         mailer = mail.map(Mailer.init)
         self.clock = clock
@@ -52,16 +48,12 @@ package final class WebhookPoster: AlertPoster {
         self.secret = secret
         agent = "starling/\(version)"
         self.limits = limits
-        var configuration = HTTPClient.Configuration()
-        configuration.redirectConfiguration = .disallow
-        // Set no read timeout, which would race with each request's deadline.
-        configuration.timeout = .init(connect: TimeAmount(limits.connect))
+        var settings = HTTPClient.Settings()
+        settings.connectTimeout = limits.connect
         // Receivers on one host share a pool, which a slow one must not exhaust.
-        configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit =
-            limits.connectionsMax * max(1, targets.count)
-        configuration.connectionPool.retryConnectionEstablishment = false
-        configuration.httpVersion = .http1Only
-        client = HTTPClient(configuration: configuration)
+        settings.connectionsPerServerMax = limits.connectionsMax * max(1, targets.count)
+        settings.environment = environment
+        client = HTTPClient(settings)
     }
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
@@ -89,39 +81,38 @@ package final class WebhookPoster: AlertPoster {
         _ body: [UInt8], of key: AlertDelivery.Key, to address: ReceiverAddress, at time: Instant
     ) async -> ReceiverReply {
         do {
-            let response = try await client.execute(
-                request(body, of: key, to: address, at: time), timeout: TimeAmount(limits.answer))
-            let said = await drain(response.body)
-            let inHeader = response.headers.first(name: "retry-after").flatMap {
-                RetryAfter.microseconds($0, now: time)
+            let answer = try await client.send(call(body, of: key, to: address, at: time))
+            // A refusal is final only if it is surely the receiver's.
+            if let variable = answer.proxyVariable, answer.status == 401 || answer.status == 403 {
+                let reason =
+                    "the proxy in \(variable) or the receiver answered \(answer.status); check the logins of both"
+                return ReceiverReply(.unanswered(reason: reason))
             }
-            let inBody = response.status == .tooManyRequests ? ReceiverAddress.Form.retryAfter(in: said) : nil
+            let inHeader = answer.retryAfter.flatMap { RetryAfter.microseconds($0, now: time) }
+            let inBody = answer.status == 429 ? ReceiverAddress.Form.retryAfter(in: answer.body) : nil
             return ReceiverReply(
-                .answered(status: Int(response.status.code), retryAfter: [inHeader, inBody].compactMap(\.self).max()),
-                text: String(decoding: said.prefix(ReceiverReply.textBytesMax), as: UTF8.self))
+                .answered(status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max()),
+                text: String(decoding: answer.body.prefix(ReceiverReply.textBytesMax), as: UTF8.self))
         } catch {
-            return ReceiverReply(.unanswered(reason: Self.reason(of: error)))
+            return ReceiverReply(.unanswered(reason: error.description))
         }
     }
 
-    private func request(
-        _ body: [UInt8], of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant
-    ) -> HTTPClientRequest {
+    private func call(_ body: [UInt8], of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant) -> HTTPCall
+    {
         let timestamp = time.microseconds / 1_000_000
-        var request = HTTPClientRequest(url: url.url)
-        request.method = .POST
-        request.headers.add(name: "content-type", value: "application/json")
-        request.headers.add(name: "user-agent", value: agent)
-        request.headers.add(name: "starling-alert-id", value: Self.headerText(key.deliveryID))
-        request.headers.add(name: "starling-timestamp", value: "\(timestamp)")
+        var call = HTTPCall(.post, url.url, timeout: limits.answer, answerBytesMax: limits.drainBytesMax)
+        (call.body, call.bodyTimeout) = (body, limits.drain)
+        call.headers = [
+            ("content-type", "application/json"), ("user-agent", agent),
+            ("starling-alert-id", Self.headerText(key.deliveryID)), ("starling-timestamp", "\(timestamp)"),
+        ]
         if let secret {
-            request.headers.add(
-                name: "starling-signature",
-                value: Signature.header(secret: secret, timestamp: timestamp, body: body))
+            call.headers.append(
+                ("starling-signature", Signature.header(secret: secret, timestamp: timestamp, body: body)))
         }
-        if let authorization = url.authorization { request.headers.add(name: "authorization", value: authorization) }
-        request.body = .bytes(ByteBuffer(bytes: body))
-        return request
+        if let authorization = url.authorization { call.headers.append(("authorization", authorization)) }
+        return call
     }
 
     /// Makes text safe for a header value by percent-encoding `%` and everything but visible ASCII.
@@ -138,37 +129,8 @@ package final class WebhookPoster: AlertPoster {
         return String(decoding: bytes, as: UTF8.self)
     }
 
-    /// - Returns: the body; nothing if it is too long or too slow.
-    private func drain(_ body: HTTPClientResponse.Body) async -> [UInt8] {
-        await withTaskGroup(of: ByteBuffer?.self) { [limits] group in
-            group.addTask { try? await body.collect(upTo: limits.drainBytesMax) }
-            group.addTask {
-                try? await Task.sleep(for: limits.drain)
-                return nil
-            }
-            defer { group.cancelAll() }
-            return await group.next().flatMap(\.self).map { Array($0.readableBytesView) } ?? []
-        }
-    }
-
     package func close() async {
         mailer?.close()
-        try? await client.shutdown()
-    }
-
-    /// A human-readable description that omits the URL.
-    private static func reason(of error: any Error) -> String {
-        switch error {
-        case let error as HTTPClientError where error == .deadlineExceeded: "no answer in time"
-        case let error as HTTPClientError where error == .connectTimeout: "no connection in time"
-        case let error as HTTPClientError: error.shortDescription
-        case is NIOSSLError, is NIOSSLExtraError:
-            "TLS failed; check that the port speaks https, and that this machine trusts a certificate for that name"
-        case is ChannelError: "cannot connect"
-        case let error as IOError: String(cString: strerror(error.errnoCode))
-        case let error as NIOConnectionError:
-            error.connectionErrors.first.map { reason(of: $0.error) } ?? "\(error.host) has no address"
-        default: String(describing: type(of: error))
-        }
+        await client.close()
     }
 }

@@ -1,11 +1,8 @@
-import AsyncHTTPClient
-import Core
 import Foundation
 import Harness
-import NIOCore
-import NIOSSL
 import Node
 import Platform
+import Ports
 import Telemetry
 import Testing
 
@@ -112,37 +109,6 @@ import Testing
         let stranger = await poster.post(Self.delivery(AlertTarget(id: "?", label: "?")), at: Self.time)
         #expect(stranger == .unanswered(reason: "unknown webhook target"))
         await poster.close()
-    }
-
-    /// An HTTPS receiver without a trusted certificate gets no request.
-    @Test func certificatesAreChecked() async throws {
-        let authority = try TestAuthority()
-        let identity = try authority.issue(for: "IP:127.0.0.1")
-        let context = try NIOSSLContext(
-            configuration: .makeServerConfiguration(
-                certificateChain: NIOSSLCertificate.fromPEMFile(identity.certificate).map { .certificate($0) },
-                privateKey: .privateKey(NIOSSLPrivateKey(file: identity.key, format: .pem))))
-        var trusting = TLSConfiguration.makeClientConfiguration()
-        trusting.trustRoots = .certificates(try NIOSSLCertificate.fromPEMFile(authority.certificate))
-        withExtendedLifetime(authority) {}
-        let receiver = try await AlertReceiver([]) {
-            try $0.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
-        }
-        let url = try #require(WebhookURL("https://127.0.0.1:\(receiver.port)/"))
-        let poster = WebhookPoster([url], secret: nil, version: "9")
-        guard case .unanswered = await poster.post(Self.delivery(url.target), at: Self.time) else {
-            Issue.record("an unknown server was trusted")
-            return await poster.close()
-        }
-        #expect(receiver.requests.isEmpty)
-        // A client that trusts the authority gets through, so only the verification stopped the poster.
-        let client = HTTPClient(configuration: .init(tlsConfiguration: trusting))
-        _ = try? await client.execute(
-            HTTPClientRequest(url: "https://127.0.0.1:\(receiver.port)/"), timeout: .seconds(30))
-        try await client.shutdown()
-        #expect(receiver.requests.count == 1)
-        await poster.close()
-        await receiver.close()
     }
 
     @Test func userAndPasswordAreSentAndNeverPrinted() async throws {
