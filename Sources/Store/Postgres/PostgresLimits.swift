@@ -29,11 +29,13 @@ enum PostgresLimits {
     /// The interval at which a writing session checks whether the server has become read-only.
     static let writesCheckedMicroseconds: Int64 = 1_000_000
 
-    // MARK: Dead peer detection: TCP user timeout and keepalive
+    // MARK: Dead peers. Keepalives find one in 15 seconds on a quiet connection, and `Link` does after a write.
 
-    static let tcpUserTimeoutMilliseconds = 15_000
-    static let keepaliveIdleSeconds = 10
-    static let keepaliveIntervalSeconds = 5
+    /// How long sent data may stay unacknowledged. `tcp_user_timeout` is not used for this: since Linux 5.11 it also
+    /// breaks a connection to a live server that is too busy to read a large write.
+    static let unacknowledgedMicroseconds: Int64 = 15_000_000
+    static let keepaliveIdleSeconds = 9
+    static let keepaliveIntervalSeconds = 2
     static let keepaliveCount = 3
     /// The interval at which the server checks for a client disconnect during a pooled statement.
     static let lineCheckMilliseconds = 1_000

@@ -1,5 +1,5 @@
-import Core
 import Harness
+import Ports
 import Store
 import Telemetry
 import Testing
@@ -102,9 +102,10 @@ struct TimescaleServerTests {
         let (store, recorder) = try await Self.recorded(server, database)
         let isOld = recorder.lines.contains { $0.contains("readings are not compressed: TimescaleDB before 2.16") }
         #expect(try isOld == !server.compressesReadings(database))
+        // The policy's job starts soon after the schema. Of two sessions that compress one chunk, the later one fails.
+        try server.run("SELECT _timescaledb_functions.stop_background_workers()", in: database)
         if isOld {
-            // Recreate the older version's setup. Stop background jobs, which would compress at unpredictable times.
-            try server.run("SELECT _timescaledb_functions.stop_background_workers()", in: database)
+            // Recreate the older version's setup.
             try server.run(
                 """
                 ALTER TABLE readings SET (timescaledb.compress, timescaledb.compress_segmentby = 'series',

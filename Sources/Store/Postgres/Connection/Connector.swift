@@ -1,7 +1,7 @@
 import CDatabases
-import Core
 import Glibc
 import Platform
+import Ports
 import Telemetry
 
 /// Opens connections, trying each address in turn with the URL's TLS and password settings.
@@ -22,7 +22,7 @@ struct Connector: Sendable {
         }
         let defaults = [
             "application_name": "starling \(purpose)", "client_encoding": "UTF8",
-            "tcp_user_timeout": "\(PostgresLimits.tcpUserTimeoutMilliseconds)", "keepalives": "1",
+            "keepalives": "1",
             "keepalives_idle": "\(PostgresLimits.keepaliveIdleSeconds)",
             "keepalives_interval": "\(PostgresLimits.keepaliveIntervalSeconds)",
             "keepalives_count": "\(PostgresLimits.keepaliveCount)",

@@ -203,12 +203,19 @@ final class Link {
 
     @discardableResult
     private func wait(for events: Int16, until deadline: Moment) throws(Failure) -> Int16 {
-        guard let happened = PostgresPoll.wait(PQsocket(connection), for: events, until: deadline) else {
-            throw Failure.lost(
-                "the server did not answer within \(patienceMicroseconds / 1_000_000) s: "
-                    + "see whether it is overloaded or the network is down")
+        let socket = PQsocket(connection)
+        while true {
+            let look = SystemClock().moment.advanced(byMicroseconds: PostgresLimits.unacknowledgedMicroseconds)
+            if let happened = PostgresPoll.wait(socket, for: events, until: min(look, deadline)) { return happened }
+            guard look < deadline else {
+                throw Failure.lost(
+                    "the server did not answer within \(patienceMicroseconds / 1_000_000) s: "
+                        + "see whether it is overloaded or the network is down")
+            }
+            guard !PostgresPoll.isUnacknowledged(socket) else {
+                throw Failure.lost("the server's machine acknowledges nothing: see whether it or the network is down")
+            }
         }
-        return happened
     }
 
     // MARK: Failures
@@ -255,20 +262,5 @@ extension Substring {
         var rest = drop(while: \.isWhitespace)
         while rest.last?.isWhitespace == true { rest.removeLast() }
         return rest
-    }
-}
-
-enum PostgresPoll {
-    /// - Returns: The events that occurred, or nil on timeout.
-    static func wait(_ descriptor: Int32, for events: Int16, until deadline: Moment) -> Int16? {
-        var one = pollfd(fd: descriptor, events: events, revents: 0)
-        while true {
-            let left = deadline.microseconds - SystemClock().moment.microseconds
-            guard left > 0 else { return nil }
-            let result = poll(&one, 1, Int32(clamping: left / 1_000 + 1))
-            if result > 0 { return one.revents }
-            // If polling fails, return as if ready and let libpq report the error.
-            if result < 0, errno != EINTR { return events }
-        }
     }
 }

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The table `silences`.
@@ -62,19 +62,23 @@ enum PostgresSilences {
             """, NameDirectory.names(series))
     }
 
+    /// `LIMIT` and `ON CONFLICT` make the server look each silence up by its key. Its statistics say that few silences are
+    /// open, so after an outage of the whole fleet a join would pair each of them with each given end.
     private static func finish(_ ends: [SilenceEnd]) -> Link.Statement {
         .init(
             """
-            UPDATE silences SET ended = given.ended
+            INSERT INTO silences (series, start, noticed, value, usual_interval, cause, ended)
+            SELECT known.series, known.start, known.noticed, known.value, known.usual_interval, known.cause, given.ended
             FROM (
-                SELECT silences.series, silences.start, given.ended
+                SELECT series.id AS series, given.start, given.ended
                 FROM unnest($1, $2, $3, $4) AS given (device, metric, start, ended)
                 JOIN devices ON devices.name = given.device
                 JOIN series ON series.device = devices.id AND series.metric = given.metric
-                JOIN silences ON silences.series = series.id AND silences.start = given.start
-                WHERE silences.ended IS NULL
-                ORDER BY silences.series, silences.start FOR NO KEY UPDATE OF silences) AS given
-            WHERE silences.series = given.series AND silences.start = given.start
+                ORDER BY series.id, given.start) AS given
+            CROSS JOIN LATERAL (
+                SELECT * FROM silences WHERE series = given.series AND start = given.start
+                LIMIT 1 FOR NO KEY UPDATE) AS known
+            ON CONFLICT (series, start) DO UPDATE SET ended = excluded.ended WHERE silences.ended IS NULL
             """,
             NameDirectory.names(ends.map(\.series)) + [.times(ends.map(\.start)), .times(ends.map(\.end))])
     }
