@@ -1,6 +1,6 @@
-import Core
 import Logging
 import Platform
+import Ports
 import Telemetry
 
 /// Runs all write transactions serially on a dedicated thread. Each method is one transaction without `await`. Larger
@@ -77,7 +77,8 @@ actor Writer {
     }
 
     /// A barrier: returns once all running and queued transactions have committed or failed.
-    func settle() {}
+    /// It cannot be an empty method of the actor, because the optimiser would remove its hop to the executor.
+    nonisolated func settle() async { await executor.run {} }
 
     private func openedSession() throws(StoreError) -> WriteSession {
         if let session { return session }
