@@ -5,17 +5,14 @@ import Telemetry
 /// The heads of a fleet differ only in that name, so each pattern is parsed once instead of once per device.
 struct HeadPatterns {
     private let hash = NameHash(secret: NameHash.processSecret)
-    /// The tags that can name a device, numbered in order of precedence.
-    private var deviceTags = NameTable()
+    private let deviceTags: DeviceTags
     private var patterns = NameTable()
     private var pattern: [UInt8] = []
     /// Where the device's name was cut out of `pattern`, and that pattern's number.
     private var last: (cut: Int, number: Int)?
 
     init(_ rules: TagRules) {
-        for var tag in rules.deviceTags {
-            tag.withUTF8 { _ = deviceTags.number(of: .init($0), hash: hash(.init($0))) }
-        }
+        deviceTags = rules.deviceTags
     }
 
     /// - Returns: The number of the head's pattern, and its device. Without a device, the pattern is the whole head.
@@ -51,9 +48,9 @@ struct HeadPatterns {
         byte == LineByte.comma || byte == LineByte.equals || byte == LineByte.backslash
     }
 
-    /// The value that `TagRules.place` takes as the device. Nil if there is none, or the head has an escape or a fault.
+    /// The value of the tag that names the device. Nil if there is none, or the head has an escape or a fault.
     private func deviceRange(in head: UnsafeRawBufferPointer) -> Range<Int>? {
-        var best: (rank: Int, value: Range<Int>)?
+        var choice = DeviceTags.Choice<Range<Int>>()
         var tagStart: Int?
         var equals: Int?
         for index in 0...head.count {
@@ -64,12 +61,10 @@ struct HeadPatterns {
             guard byte == LineByte.comma else { continue }
             if let tagStart, let equals, equals + 1 < index {
                 let name = UnsafeRawBufferPointer(rebasing: head[tagStart..<equals])
-                if let rank = deviceTags.index(of: name, hash: hash(name)), rank <= best?.rank ?? .max {
-                    best = (rank, equals + 1..<index)
-                }
+                deviceTags.offer(equals + 1..<index, named: name, to: &choice)
             }
             (tagStart, equals) = (index + 1, nil)
         }
-        return best?.value
+        return choice.tag
     }
 }

@@ -46,7 +46,7 @@ package struct TagRules: Hashable, Sendable {
     private static let doubtfulTags = ["domain", "mode", "source", "topic", "unit"]
 
     let namedTags: [String]
-    let deviceTags: [String]
+    let deviceTags: DeviceTags
     private let ignoredTags: Set<String>
 
     /// - Parameters:
@@ -58,14 +58,14 @@ package struct TagRules: Hashable, Sendable {
         namedTags: [String] = defaultNamedTags
     ) {
         self.namedTags = namedTags
-        self.deviceTags = deviceTags
+        self.deviceTags = DeviceTags(deviceTags)
         self.ignoredTags = Set(ignoredTags)
     }
 
     /// - Parameter tags: The values by tag name.
     /// - Returns: A nil device if no tag names one.
     package func place(_ tags: [String: String]) -> (device: String?, instance: SeriesName.Instance) {
-        let key = deviceTags.first { tags[$0] != nil }
+        let key = deviceTags.chosen(among: tags)
         let rest = tags.compactMap { name, value in
             name == key || ignoredTags.contains(name) ? nil : SeriesTag(name: name, value: value)
         }
@@ -78,7 +78,7 @@ package struct TagRules: Hashable, Sendable {
 
     /// A hash of what tells a sensor from the others of its device, including the parts that its series' name omits.
     func source(measurement: String, tags: [String: String]) -> UInt64 {
-        let key = deviceTags.first { tags[$0] != nil }
+        let key = deviceTags.chosen(among: tags)
         var sum = FNV1a.hash(measurement)
         for (name, value) in tags where name != key && (!ignoredTags.contains(name) || Self.doubtfulTags.contains(name))
         {

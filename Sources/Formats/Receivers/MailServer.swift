@@ -1,4 +1,5 @@
 import Foundation
+import Telemetry
 
 /// An e-mail address that is safe to write into a header or an SMTP command.
 package struct Mailbox: Hashable, Sendable {
@@ -25,10 +26,10 @@ package struct MailServer: Hashable, Sendable, CustomStringConvertible, CustomRe
     package let url: String
     package let user: String?
     package let password: String?
-    package private(set) var needsTLS = true
+    package let needsTLS: Bool
     /// A PEM file of the authorities to trust in place of the system's.
-    package private(set) var authoritiesPath: String?
-    private var from: Mailbox?
+    package let authoritiesPath: String?
+    private let from: Mailbox?
 
     package init(_ text: String) throws(AddressFault) {
         guard let parts = URLComponents(string: text), let scheme = parts.scheme,
@@ -41,14 +42,13 @@ package struct MailServer: Hashable, Sendable, CustomStringConvertible, CustomRe
         }
         url = "\(scheme)://\(host):\(parts.port ?? usualPort)"
         (user, password) = (parts.user, parts.password)
-        for item in parts.queryItems ?? [] {
-            switch (item.name, item.value ?? "") {
-            case ("from", let value) where Mailbox(value) != nil: from = Mailbox(value)
-            case ("tls", "off") where scheme == "smtp": needsTLS = false
-            case ("sslrootcert", let path) where !path.isEmpty: authoritiesPath = path
-            default: throw AddressFault("only the parameters from=MAILBOX, sslrootcert=PATH and, for smtp://, tls=off")
-            }
-        }
+        let known = ["from", AddressParameters.authorities] + (scheme == "smtp" ? ["tls"] : [])
+        guard let given = AddressParameters(parts.percentEncodedQuery?[...] ?? "", known: known),
+            given["tls"] ?? "off" == "off", given["from"].map({ Mailbox($0) != nil }) ?? true
+        else { throw AddressFault("only the parameters from=MAILBOX, sslrootcert=PATH and, for smtp://, tls=off") }
+        from = given["from"].flatMap(Mailbox.init)
+        needsTLS = given["tls"] == nil
+        authoritiesPath = given[AddressParameters.authorities]
         guard needsTLS || user == nil else {
             throw AddressFault("no login together with tls=off, because the password would travel in clear text")
         }

@@ -1,6 +1,7 @@
 import Foundation
 import MQTTCore
 import NIOSSL
+import Telemetry
 
 /// `mqtt://user:password@host:port`, or with TLS `mqtts://…?sslrootcert=PATH&sslcert=PATH&sslkey=PATH`.
 ///
@@ -11,7 +12,7 @@ struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
     let port: Int
     let user: String?
     let password: String?
-    private var files: [String: String] = [:]
+    private let files: AddressParameters
 
     private static let bytesMax = 4_096
 
@@ -30,14 +31,14 @@ struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
         user = url.user.flatMap { $0.isEmpty ? nil : $0 }
         password = url.password
         guard user != nil || password == nil else { throw Self.mistake("a password needs a user name") }
-        for item in url.queryItems ?? [] {
-            guard isEncrypted, ["sslrootcert", "sslcert", "sslkey"].contains(item.name), let path = item.value else {
-                throw Self.mistake(
-                    "only mqtts:// takes parameters: sslrootcert, sslcert and sslkey; write a ? in a password as %3F")
-            }
-            files[item.name] = path
+        let known =
+            isEncrypted ? [AddressParameters.authorities, AddressParameters.certificate, AddressParameters.key] : []
+        guard let files = AddressParameters(url.percentEncodedQuery?[...] ?? "", known: known) else {
+            throw Self.mistake(
+                "only mqtts:// takes parameters: sslrootcert, sslcert and sslkey; write a ? in a password as %3F")
         }
-        guard (files["sslcert"] == nil) == (files["sslkey"] == nil) else {
+        self.files = files
+        guard (files[AddressParameters.certificate] == nil) == (files[AddressParameters.key] == nil) else {
             throw Self.mistake("a client certificate needs both sslcert and sslkey")
         }
         _ = try tlsContext()
@@ -60,9 +61,12 @@ struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
         }
         var tls = TLSConfiguration.makeClientConfiguration()
         tls.minimumTLSVersion = .tlsv12
-        if let roots = try read("sslrootcert", NIOSSLCertificate.fromPEMFile) { tls.trustRoots = .certificates(roots) }
-        tls.certificateChain = try read("sslcert", NIOSSLCertificate.fromPEMFile)?.map { .certificate($0) } ?? []
-        tls.privateKey = try read("sslkey") { [try NIOSSLPrivateKey(file: $0, format: .pem)] }?.first.map {
+        if let roots = try read(AddressParameters.authorities, NIOSSLCertificate.fromPEMFile) {
+            tls.trustRoots = .certificates(roots)
+        }
+        tls.certificateChain =
+            try read(AddressParameters.certificate, NIOSSLCertificate.fromPEMFile)?.map { .certificate($0) } ?? []
+        tls.privateKey = try read(AddressParameters.key) { [try NIOSSLPrivateKey(file: $0, format: .pem)] }?.first.map {
             .privateKey($0)
         }
         do { return try NIOSSLContext(configuration: tls) } catch {

@@ -1,5 +1,6 @@
-import Core
 import Glibc
+import Platform
+import Ports
 
 /// The location of the database file, in an existing folder on a local disk.
 struct DatabaseLocation: Hashable, Sendable {
@@ -77,9 +78,6 @@ struct DatabaseLocation: Hashable, Sendable {
     /// Makes the names of new files in the folder durable.
     func syncFolder() {
         let folder = path.lastIndex(of: "/").map { $0 == path.startIndex ? "/" : String(path[..<$0]) } ?? "."
-        let descriptor = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard descriptor >= 0 else { return }
-        fsync(descriptor)
-        close(descriptor)
+        _ = FolderSync.sync(folder)
     }
 }

@@ -80,6 +80,4 @@ enum SQLiteLimits {
     static let retentionSeriesMax = 1_000
     static let retentionRowsMax = 5_000
     static let retentionSilencesMax: Int64 = 5_000
-    /// The retention cutoff is rounded down to a multiple of this many microseconds, as in the PostgreSQL store.
-    static let retentionStretch: Int64 = 600_000_000
 }

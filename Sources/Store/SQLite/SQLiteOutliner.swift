@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 /// The readings of one series that a transaction stored.
@@ -66,14 +66,14 @@ struct SQLiteOutliner {
             let back = try connection.statement("UPDATE outlined SET through = ?2 WHERE series = ?1 AND through > ?2")
             for run in runs where run.oldest < newest {
                 try back.bind(run.series, 1)
-                try back.bind(Self.startOfStretch(Instant(microseconds: run.oldest)).microseconds, 2)
+                try back.bind(Stretch.start(holding: Instant(microseconds: run.oldest)).microseconds, 2)
                 try back.run()
                 if sqlite3_changes(connection.pointer) > 0 { due.insert(run.series) }
             }
         }
         count(runs, now: now)
         var room = SQLiteLimits.outlinedPerCommitMin + 2 * Int(stored)
-        let end = Self.startOfStretch(now.advanced(byMicroseconds: -SQLiteLimits.outlinedAfter))
+        let end = Stretch.start(holding: now.advanced(byMicroseconds: -SQLiteLimits.outlinedAfter))
         while room > 0, let series = due.first {
             if try Self.extend(series, to: end, room: &room, connection) { due.remove(series) }
         }
@@ -87,12 +87,6 @@ struct SQLiteOutliner {
             counts[run.series] = count < SQLiteLimits.outlinedEvery ? count : 0
             if count >= SQLiteLimits.outlinedEvery { due.insert(run.series) }
         }
-    }
-
-    private static func startOfStretch(_ time: Instant) -> Instant {
-        let start = Outline.start(of: Outline.stretch(of: time))
-        // The start of the very first stretch overflows.
-        return start <= time ? start : .distantPast
     }
 
     /// Outlines whole stretches until `room` readings are read.
@@ -127,7 +121,7 @@ struct SQLiteOutliner {
                     .int64(Int64(point.result.rawValue)),
                 ])
         }
-        let through = SQLValue.time(Outline.start(of: extremes.stretch))
+        let through = SQLValue.time(Stretch.start(of: extremes.stretch))
         try connection.run("INSERT OR REPLACE INTO outlined VALUES ($1, $2)", [.int64(series), through])
         try connection.run("UPDATE outline_state SET through = MAX(COALESCE(through, $1), $1)", [through])
         return isDone
@@ -145,7 +139,7 @@ private struct StretchExtremes {
 
     /// - Returns: Whether the point begins a new stretch after an earlier one.
     mutating func add(_ point: HistoryPoint) -> Bool {
-        let before = exchange(&stretch, with: Outline.stretch(of: point.time))
+        let before = exchange(&stretch, with: Stretch.holding(point.time))
         if before != stretch { finished += [low.take(), high.take(), peak.take()].compactMap(\.self) }
         if point.result == .anomaly {
             if point.score > peak?.score ?? -.infinity { peak = point }

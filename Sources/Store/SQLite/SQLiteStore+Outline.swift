@@ -1,5 +1,5 @@
 import CDatabases
-package import Core
+package import Ports
 package import Telemetry
 
 /// Charts over long ranges: from the series' outline where it has one, otherwise reduced inside SQLite's scan, which is
@@ -49,12 +49,12 @@ extension SQLiteStore {
         else { return nil }
         var plan = Plan(id: id, last: last, outlined: first..<first)
         // Starting at the first reading leaves out points whose readings have expired.
-        let start = Outline.firstStretch(from: first)
+        let start = Stretch.first(from: first)
         guard let through = try SQLiteOutliner.end(of: id, connection) else { return plan }
-        let end = Outline.stretch(of: min(through, last))
+        let end = Stretch.holding(min(through, last))
         // Fewer stretches would make a coarse chart.
         guard end > start, 2 * (end - start) >= Int64(points) else { return plan }
-        plan.outlined = Outline.start(of: start)..<Outline.start(of: end)
+        plan.outlined = Stretch.start(of: start)..<Stretch.start(of: end)
         plan.points = try outlinePoints(
             of: id, in: plan.outlined, anomaliesMax: max(points, SQLiteLimits.chartAnomaliesMax), connection)
         return plan

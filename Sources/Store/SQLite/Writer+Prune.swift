@@ -1,5 +1,5 @@
 import CDatabases
-import Core
+import Ports
 import Telemetry
 
 extension Writer {
@@ -71,7 +71,7 @@ extension Writer {
     ) throws(StoreError) -> RetentionPart {
         try fenced(token, "dropping old readings") { connection in
             if cursor == nil { try SQLiteSilences.forget(endedBefore: time, connection) }
-            let cut = Self.startOfStretch(time)
+            let cut = Stretch.start(holding: time).microseconds
             let series = try Self.series(after: cursor?.series ?? 0, connection)
             var left = SQLiteLimits.retentionRowsMax
             var done = cursor?.series ?? 0
@@ -95,12 +95,6 @@ extension Writer {
     }
 
     private static let retentionJob = "retention"
-
-    private static func startOfStretch(_ time: Instant) -> Int64 {
-        let (stretch, rest) = time.microseconds.quotientAndRemainder(dividingBy: SQLiteLimits.retentionStretch)
-        let whole = rest < 0 ? stretch - 1 : stretch
-        return whole.multipliedReportingOverflow(by: SQLiteLimits.retentionStretch).partialValue
-    }
 
     private static func series(
         after series: Int64, _ connection: SQLiteConnection

@@ -2,9 +2,6 @@ import CMemory
 import ServiceLifecycle
 
 /// Returns unused memory to the system. The C library otherwise keeps all that a burst of readings once needed.
-///
-/// Most of the code that a node has touched ran only at its start. Unmapped, those pages are plain file cache, which the
-/// kernel reclaims first.
 struct MemoryTrim: Service {
     private static let startLasts = Duration.seconds(2)
     private static let period = Duration.seconds(10)
@@ -15,7 +12,6 @@ struct MemoryTrim: Service {
     func run() async throws {
         try? await cancelWhenGracefulShutdown {
             try await Task.sleep(for: Self.startLasts)
-            starling_unmap_code()
             while true {
                 starling_trim_heap()
                 try await Task.sleep(for: Self.period)

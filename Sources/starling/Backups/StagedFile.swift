@@ -1,4 +1,5 @@
 import Foundation
+import Platform
 
 /// A private file that gets its name only when it is complete and on disk, so a failure leaves no partial backup.
 final class StagedFile {
@@ -34,11 +35,11 @@ final class StagedFile {
         guard fsync(descriptor) == 0, rename(path, destination) == 0 else {
             throw Self.failure("cannot write \(destination)")
         }
-        let entry = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        guard entry >= 0 else { return }
-        fsync(entry)
-        close(entry)
+        let number = FolderSync.sync(folder)
+        guard number == 0 else { throw Self.failure("cannot sync \(folder)", number) }
     }
 
-    private static func failure(_ what: String) -> Failure { Failure("\(what): \(String(cString: strerror(errno)))") }
+    private static func failure(_ what: String, _ number: Int32 = errno) -> Failure {
+        Failure("\(what): \(String(cString: strerror(number)))")
+    }
 }

@@ -39,8 +39,7 @@ package final class PoolerServer {
                 """, to: "settings")
             PostgresServer.handOver([folder.path, users, settings])
             let log = folder.file("log-\(wanted)")
-            let child = try ChildProcess(
-                "/bin/sh", ["-c", Self.watch, "sh"] + PostgresPrograms.unprivileged([program, settings]), output: log)
+            let child = try ChildProcess.server(PostgresPrograms.unprivileged([program, settings]), output: log)
             if Self.isReady(child, log) {
                 (self.child, port) = (child, wanted)
                 return
@@ -48,14 +47,6 @@ package final class PoolerServer {
         }
         throw HarnessError("pgbouncer does not start; see 'pgbouncer --version'")
     }
-
-    /// The shell stops the pooler when its socket to this process closes, for whatever reason.
-    private static let watch = """
-        "$@" 3>&- & pooler=$!
-        { read -r end <&3; kill -QUIT $pooler; } 2>/dev/null & watcher=$!
-        wait $pooler; code=$?; kill $watcher 2>/dev/null
-        exit $code
-        """
 
     private static func isReady(_ child: ChildProcess, _ log: String) -> Bool {
         let deadline = Deadline(in: startLimit)

@@ -81,16 +81,8 @@ package final class PostgresServer: @unchecked Sendable {
             let program = try programs.unprivileged(
                 "postgres", ["-D", data] + options.flatMap { ["-c", "\($0.key)=\($0.value)"] })
             let command = network.prefix + program
-            // The shell stops the server and cleans up when its socket to this process closes, for whatever reason.
-            let watch = """
-                folder=$1; shift; "$@" 3>&- & server=$!
-                { read -r end <&3; kill -QUIT $server; } 2>/dev/null & watcher=$!
-                wait $server; code=$?; kill $watcher 2>/dev/null
-                kill -0 $PPID 2>/dev/null || rm -rf "$folder"
-                exit $code
-                """
-            let child = try ChildProcess(
-                "/bin/sh", ["-c", watch, "sh", folder.path] + command, output: folder.file("log"))
+            let child = try ChildProcess.server(
+                command, endedBy: "QUIT", output: folder.file("log"), removing: folder.path)
             if isReady(child) {
                 lock.withLock {
                     self.child = child

@@ -73,16 +73,8 @@ package final class RedisServer {
                 user \(Self.user) on >\(Self.password) ~starling:* +set +eval +get +pexpire +del +select +asking
                 \(clusterPort.map { "cluster-enabled yes\ncluster-port \($0)\n" + Self.operatorLine } ?? "")
                 """, to: "redis.conf")
-            // The shell kills the server when its socket to this process closes, for whatever reason.
-            let watch = """
-                "$@" 3>&- & server=$!
-                { read -r end <&3; kill -KILL $server; } 2>/dev/null & watcher=$!
-                wait $server; code=$?; kill $watcher 2>/dev/null
-                exit $code
-                """
             let log = folder.file("log-\(UInt64.random(in: 0...UInt64.max))")
-            let child = try ChildProcess(
-                "/bin/sh", ["-c", watch, "sh"] + network.prefix + [program, settings], output: log)
+            let child = try ChildProcess.server(network.prefix + [program, settings], output: log)
             if isReady(child, log) {
                 self.child = child
                 port = wanted

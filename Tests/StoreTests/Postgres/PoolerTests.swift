@@ -1,5 +1,5 @@
-import Core
 import Harness
+import Ports
 import Store
 import Telemetry
 import Testing
@@ -37,6 +37,13 @@ struct PoolerTests {
             #expect(seen.output == expected + "\n", "\(seen.errors)")
         }
         for store in stores { await store.close() }
+    }
+
+    @Test func thePoolerEndsWithItsTest() throws {
+        let server = try Server.shared()
+        let port = try PoolerServer(to: server, .session).port
+        let deadline = Deadline(in: .seconds(30))
+        while (try? HTTPConnection(port: port)) != nil { try #require(!deadline.isPast, "pgbouncer still listens") }
     }
 
     /// The settings apply to every transaction on any pooled connection: a lock wait times out after ten seconds.

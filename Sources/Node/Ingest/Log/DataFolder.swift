@@ -1,5 +1,6 @@
-import Core
 import Glibc
+import Platform
+import Ports
 import Synchronization
 import Telemetry
 
@@ -116,12 +117,9 @@ final class DataFolder: Sendable {
 
     /// Syncs a folder's entries. If a new subfolder's entry is lost, so is everything in it.
     private static func syncEntries(of folder: String) throws(LogError) {
-        var number: Int32 = 0
-        guard let file = OpenFile(path: folder, flags: O_RDONLY | O_DIRECTORY, number: &number) else {
-            return  // an unreadable folder was not created by this node, so it needs no sync
-        }
-        guard fsync(file.descriptor) == 0 else {
-            throw LogError(.folder, "cannot sync \(folder): \(FileCalls.text(of: errno)). Check the disk.")
+        let number = FolderSync.sync(folder)
+        guard number == 0 else {
+            throw LogError(.folder, "cannot sync \(folder): \(FileCalls.text(of: number)). Check the disk.")
         }
     }
 

@@ -1,4 +1,5 @@
 import Glibc
+import Telemetry
 
 /// A user-facing error for an invalid `redis://…` URL. It never contains the password.
 package struct RedisURLError: Error, Hashable, Sendable, CustomStringConvertible {
@@ -85,17 +86,14 @@ package struct RedisURL: Hashable, Sendable, CustomStringConvertible, CustomDebu
     private static func rootsPath(
         _ query: Substring, isEncrypted: Bool, _ fail: (String) -> RedisURLError
     ) throws(RedisURLError) -> String {
-        let name = "sslrootcert="
+        let name = AddressParameters.authorities
         guard isEncrypted else {
             throw fail("redis:// has no parameters (a ? in user or password is written %3F)")
         }
-        guard query.hasPrefix(name), !query.contains("&") else {
+        guard let given = AddressParameters(query, known: [name]), given.count == 1, let path = given[name] else {
             throw fail(
-                "the only parameter, allowed once, is \(name); the certificate is always checked (a ? in "
-                    + "user or password is written %3F, a & in a path %26)")
-        }
-        guard let path = decoded(query.dropFirst(name.count)), !path.isEmpty else {
-            throw fail("sslrootcert is the path of a file (a % in it is written %25)")
+                "the only parameter, allowed once, is \(name)= with the path of a file; the certificate is always "
+                    + "checked (a ? in user or password is written %3F, a & or % in a path %26 or %25)")
         }
         return path
     }
@@ -111,20 +109,7 @@ package struct RedisURL: Hashable, Sendable, CustomStringConvertible, CustomDebu
     }
 
     private static func decoded(_ text: Substring) -> String? {
-        var bytes: [UInt8] = []
-        var rest = Array(text.utf8)[...]
-        while let byte = rest.popFirst() {
-            guard byte == UInt8(ascii: "%") else {
-                bytes.append(byte)
-                continue
-            }
-            guard rest.count >= 2, let value = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16),
-                value != 0
-            else { return nil }
-            bytes.append(value)
-            rest = rest.dropFirst(2)
-        }
-        return String(validating: bytes, as: UTF8.self)
+        PercentCoding.decode(text, plusIsSpace: false).flatMap { $0.utf8.contains(0) ? nil : $0 }
     }
 
     /// Whether the host is an IP address, which certificates list separately from DNS names.

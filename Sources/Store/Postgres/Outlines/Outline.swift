@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The cached summary of a series for long charts. For each ten-minute stretch it holds the lowest and highest
@@ -7,33 +7,15 @@ import Telemetry
 /// An outline is computed on first use, once its stretch is well in the past. A commit that adds a late reading deletes
 /// the outline in the same transaction, so outlines are correct on every kind of server (docs/develop/decisions/0014).
 enum Outline {
-    /// The length of a stretch in microseconds.
-    static let stretch: Int64 = 600_000_000
     /// The length of a stretch as an SQL interval.
     static let stretchInterval = "INTERVAL '10 minutes'"
-
-    /// The first stretch that begins at or after `time`.
-    static func firstStretch(from time: Instant) -> Int64 {
-        let (quotient, rest) = time.microseconds.quotientAndRemainder(dividingBy: stretch)
-        return rest > 0 ? quotient + 1 : quotient
-    }
-
-    /// The stretch that holds `time`.
-    static func stretch(of time: Instant) -> Int64 {
-        let (quotient, rest) = time.microseconds.quotientAndRemainder(dividingBy: stretch)
-        return rest < 0 ? quotient - 1 : quotient
-    }
-
-    static func start(of stretch: Int64) -> Instant {
-        Instant(microseconds: stretch.multipliedReportingOverflow(by: Self.stretch).partialValue)
-    }
 
     /// The stretches between two readings that are old enough to have outlines.
     /// - Parameter now: The server's time.
     static func stretches(from oldest: Instant, through newest: Instant, now: Instant) -> Range<Int64> {
         let closed = now.advanced(byMicroseconds: -PostgresLimits.outlinedAfterMicroseconds)
-        let first = stretch(of: oldest)
-        return first..<max(first, min(stretch(of: newest) + 1, stretch(of: closed)))
+        let first = Stretch.holding(oldest)
+        return first..<max(first, min(Stretch.holding(newest) + 1, Stretch.holding(closed)))
     }
 
     // MARK: Invalidation
@@ -48,7 +30,7 @@ enum Outline {
         var stretches: [Instant] = []
         // Rows are in key order, so those of one stretch are adjacent.
         for row in rows where row.time < newest {
-            let start = start(of: stretch(of: row.time))
+            let start = Stretch.start(holding: row.time)
             if series.last == row.series, stretches.last == start { continue }
             series.append(row.series)
             stretches.append(start)
@@ -92,7 +74,7 @@ enum Outline {
                         time: rows.time(row, column), value: rows.double(row, column + 1),
                         score: rows.double(row, column + 2), result: rows[row].result(column + 3))
             }
-            stretch = Outline.stretch(of: rows.time(row, 0))
+            stretch = Stretch.holding(rows.time(row, 0))
             extremes = [point(1), point(5)].compactMap(\.self)
             peak =
                 rows.isNull(row, 9)

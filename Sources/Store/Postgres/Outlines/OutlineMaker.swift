@@ -1,5 +1,5 @@
-import Core
 import Platform
+import Ports
 import Telemetry
 
 /// Computes outlines: on demand for a chart, and in advance for series with many readings.
@@ -23,7 +23,7 @@ enum OutlineMaker {
     /// Computes outlines, and saves them unless another transaction is storing old readings.
     static func make(_ gap: Range<Int64>, of id: Int64, _ link: Link) throws(Failure) -> [Outline.Row] {
         let parameters: [Parameter] = [
-            .int64(id), .time(Outline.start(of: gap.lowerBound)), .time(Outline.start(of: gap.upperBound)),
+            .int64(id), .time(Stretch.start(of: gap.lowerBound)), .time(Stretch.start(of: gap.upperBound)),
         ]
         return try link.transaction { link throws(Failure) in
             let isAlone = try link.query("SELECT pg_try_advisory_xact_lock($1)", [AdvisoryLock.outlining]).bool(0, 0)
@@ -50,8 +50,8 @@ enum OutlineMaker {
         guard !all.isEmpty, all.count <= PostgresLimits.outlineStretchesMax else { return false }
         let known = try link.query(
             "SELECT stretch FROM outlines WHERE series = $1 AND stretch >= $2 ORDER BY stretch",
-            [.int64(id), .time(Outline.start(of: all.lowerBound))])
-        let stretches = known.indices.map { Outline.stretch(of: known.time($0, 0)) }
+            [.int64(id), .time(Stretch.start(of: all.lowerBound))])
+        let stretches = known.indices.map { Stretch.holding(known.time($0, 0)) }
         for gap in gaps(in: all, between: stretches) {
             guard SystemClock().moment < deadline else { return true }
             _ = try make(gap, of: id, link)

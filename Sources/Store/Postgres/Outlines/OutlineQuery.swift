@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// See `ReadingStore.outline`. The edges of the range and readings too recent for outlines are read raw.
@@ -17,8 +17,8 @@ struct OutlineQuery: Sendable {
         let known: [Outline.Row]
 
         var gaps: [Range<Int64>] { OutlineMaker.gaps(in: stretches, between: known.map(\.stretch)) }
-        var start: Instant { Outline.start(of: stretches.lowerBound) }
-        var end: Instant { Outline.start(of: stretches.upperBound) }
+        var start: Instant { Stretch.start(of: stretches.lowerBound) }
+        var end: Instant { Stretch.start(of: stretches.upperBound) }
     }
 
     /// - Returns: nil if the caller should read the raw readings instead.
@@ -30,8 +30,8 @@ struct OutlineQuery: Sendable {
             WHERE series = $1 AND stretch >= $2 AND stretch < $3 ORDER BY stretch
             """,
             [
-                .int64(id), .time(Outline.start(of: stretches.lowerBound)),
-                .time(Outline.start(of: stretches.upperBound)),
+                .int64(id), .time(Stretch.start(of: stretches.lowerBound)),
+                .time(Stretch.start(of: stretches.upperBound)),
             ])
         return Plan(id: id, stretches: stretches, known: rows.indices.map { Outline.Row(rows, $0) })
     }
@@ -68,8 +68,8 @@ struct OutlineQuery: Sendable {
         let id = found.int64(0, 0)
         guard let span = try SeriesSpan.find(id, in: from..<to, try chunks.map(link), link) else { return nil }
         let all = Outline.stretches(from: span.first, through: span.last, now: found.time(0, 1))
-        let first = max(Outline.firstStretch(from: from), all.lowerBound)
-        let end = min(Outline.stretch(of: to), all.upperBound)
+        let first = max(Stretch.first(from: from), all.lowerBound)
+        let end = min(Stretch.holding(to), all.upperBound)
         guard end > first, end - first <= PostgresLimits.outlineStretchesMax, 2 * (end - first) >= Int64(points) else {
             return nil
         }

@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// Deletes expired readings: whole chunks on a hypertable, otherwise series by series.
@@ -15,7 +15,7 @@ struct RetentionSQL {
 
     private var after: Int64 { cursor?.series ?? 0 }
     /// The cutoff, rounded down to the start of an outline stretch.
-    private var cut: Instant { Outline.start(of: Outline.stretch(of: time)) }
+    private var cut: Instant { Stretch.start(holding: time) }
 
     func run(_ link: Link) throws(Failure) -> RetentionPart {
         try link.retryingLocks(PostgresLimits.deletionLockAttemptsMax) { link throws(Failure) in
