@@ -25,13 +25,19 @@ let isFuzzing = Context.environment["STARLING_FUZZ"] != nil
 let sanitizers = ["-sanitize=fuzzer,address"]
 let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + ["-assert-config", "Debug"])] : [])
 let cxx: [CXXSetting] = isFuzzing ? [.unsafeFlags(["-fsanitize=fuzzer-no-link,address"])] : []
-/// Pure targets are optimised in debug builds too, with assertions on: their simulations then run ten times faster.
-let optimised = swift + [.unsafeFlags(["-O", "-assert-config", "Debug"], .when(configuration: .debug))]
+/// Test code compiles several times faster without the optimiser, and the code that it tests is optimised all the same.
+/// No target imports it, so a separate job for its interface would only expand the macros twice.
+let unoptimised = swift + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
+/// Tests of these targets use `@testable import`, which an optimised build allows only with this flag.
+let testedInside: Set = ["Detection", "MQTT", "Node", "Store", "Transport", "starling"]
+
+func settings(of target: String) -> [SwiftSetting] {
+    swift + (testedInside.contains(target) ? [.unsafeFlags(["-enable-testing"], .when(configuration: .release))] : [])
+}
 
 // MARK: Libraries, each at one exact version
 
 let argumentParser = Target.Dependency.product(name: "ArgumentParser", package: "swift-argument-parser")
-let httpClient = Target.Dependency.product(name: "AsyncHTTPClient", package: "async-http-client")
 let httpTypes = Target.Dependency.product(name: "HTTPTypes", package: "swift-http-types")
 let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let metrics = Target.Dependency.product(name: "CoreMetrics", package: "swift-metrics")
@@ -45,43 +51,42 @@ let numerics = Target.Dependency.product(name: "RealModule", package: "swift-num
 let lifecycle = Target.Dependency.product(name: "ServiceLifecycle", package: "swift-service-lifecycle")
 let unixSignals = Target.Dependency.product(name: "UnixSignals", package: "swift-service-lifecycle")
 
-let packages: [(name: String, dependency: Package.Dependency)] = [
-    ("async-http-client", .package(url: "https://github.com/swift-server/async-http-client.git", exact: "1.37.0")),
-    ("swift-argument-parser", .package(url: "https://github.com/apple/swift-argument-parser.git", exact: "1.8.2")),
-    ("swift-http-types", .package(url: "https://github.com/apple/swift-http-types.git", exact: "1.8.0")),
-    ("swift-log", .package(url: "https://github.com/apple/swift-log.git", exact: "1.16.2")),
-    ("swift-metrics", .package(url: "https://github.com/apple/swift-metrics.git", exact: "2.13.0")),
-    ("swift-nio", .package(url: "https://github.com/apple/swift-nio.git", exact: "2.101.2")),
-    ("swift-nio-ssl", .package(url: "https://github.com/apple/swift-nio-ssl.git", exact: "2.37.6")),
-    ("swift-numerics", .package(url: "https://github.com/apple/swift-numerics.git", exact: "1.1.1")),
-    (
-        "swift-service-lifecycle",
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle.git", exact: "2.13.0")
-    ),
+/// Every build names them all. SwiftPM deletes the checkouts that a build leaves out, and later compiles them again.
+let packages: [Package.Dependency] = [
+    .package(url: "https://github.com/apple/swift-argument-parser.git", exact: "1.8.2"),
+    .package(url: "https://github.com/apple/swift-http-types.git", exact: "1.8.0"),
+    .package(url: "https://github.com/apple/swift-log.git", exact: "1.16.2"),
+    .package(url: "https://github.com/apple/swift-metrics.git", exact: "2.13.0"),
+    .package(url: "https://github.com/apple/swift-nio.git", exact: "2.101.2"),
+    .package(url: "https://github.com/apple/swift-nio-ssl.git", exact: "2.37.6"),
+    .package(url: "https://github.com/apple/swift-numerics.git", exact: "1.1.1"),
+    .package(url: "https://github.com/swift-server/swift-service-lifecycle.git", exact: "2.13.0"),
 ]
 
 // MARK: Targets (docs/develop/architecture.md has the table)
 
 func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
-    .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: swift)
+    .target(name: name, dependencies: dependencies, resources: resources, swiftSettings: settings(of: name))
 }
 
 func core(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
-    .target(name: name, dependencies: dependencies, path: path, swiftSettings: optimised)
+    .target(name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name))
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], in folder: String) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, path: "\(folder)/\(name)", swiftSettings: swift)
+    .executableTarget(
+        name: name, dependencies: dependencies, path: "\(folder)/\(name)", swiftSettings: settings(of: name))
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Resource] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: swift)
+    .testTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: unoptimised)
 }
 
 let pure: [Target] = [
     core("Telemetry"),
     core("Detection", ["Telemetry", numerics]),
-    core("Core", ["Telemetry", "Detection"]),
+    core("Ports", ["Telemetry"]),
+    core("Core", ["Ports", "Detection"]),
     core("MQTTCore", ["Telemetry"]),
     core("Evaluation", ["Core"]),
     core("Simulation", ["Core"], path: "Tests/Simulation"),
@@ -94,16 +99,17 @@ let drivers: [Target] = [
     platform,
     formats,
     library("Transport", ["Core", "Platform", logging, nioCore, nioPosix, lifecycle]),
-    library("Gate", ["Core", "Platform", "Formats", logging, metrics, lifecycle]),
-    library("Node", ["Core", "Formats", "Transport", "CCurl", httpClient, nioHTTP1, nioSSL, metrics]),
-    library("Store", ["Core", "Platform", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
+    library("HTTPClient", ["Platform", "CCurl"]),
+    library("Gate", ["Ports", "Platform", "Formats", logging, metrics, lifecycle]),
+    library("Node", ["Core", "Formats", "Transport", "HTTPClient", "CCurl", metrics]),
+    library("Store", ["Ports", "Platform", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
     library(
-        "HTTPAPI", ["Core", "Formats", "Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
+        "HTTPAPI", ["Ports", "Formats", "Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
         resources: [.copy("../Dashboard"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
     program(
-        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CMemory", argumentParser, unixSignals],
+        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CMemory", argumentParser, nioSSL, unixSignals],
         in: "Sources"),
 ]
 
@@ -141,7 +147,7 @@ let testTargets: [Target] = [
     tests("FormatsTests", ["Formats"], resources: [.copy("Models/Parity")]),
     tests("TransportTests", ["Transport"]),
     tests("GateTests", ["Gate"]),
-    tests("NodeTests", ["Node", "Harness"]),
+    tests("NodeTests", ["Node", "Harness", nioSSL]),
     tests("StoreTests", ["Store", "Harness", nioEmbedded]),
     tests("HTTPAPITests", ["HTTPAPI", "Harness"]),
     tests("MQTTCoreTests", ["MQTTCore"]),
@@ -168,7 +174,7 @@ let fuzzers: [Target] = [
         name: "Transport", dependencies: ["Core", "Platform", nioCore], path: "Tests/Fuzz/Transport",
         swiftSettings: swift),
     .target(
-        name: "Settings", dependencies: ["Core", "Formats", logging], path: "Sources/starling/Settings",
+        name: "Settings", dependencies: ["Core", "Formats", "Platform", logging], path: "Sources/starling/Settings",
         swiftSettings: swift),
     fuzzer("CallFuzz", ["Transport"]),
     fuzzer("DatagramFuzz", ["Core"]),
@@ -216,18 +222,12 @@ let chosen =
         closure(of: $0.split(separator: ",").map(String.init), in: all)
     } ?? (isFuzzing ? closure(of: fuzzers.map(\.name), in: all) : all)
 
-let usedPackages = Set(
-    chosen.flatMap(\.dependencies).compactMap { dependency -> String? in
-        guard case .productItem(_, let package, _, _) = dependency else { return nil }
-        return package
-    })
-
 let package = Package(
     name: "starling",
     platforms: [.macOS(.v26)],
     products: chosen.contains { $0.name == "CClockStep" }
         ? [.library(name: "ClockStep", type: .dynamic, targets: ["CClockStep"])] : [],
-    dependencies: packages.filter { usedPackages.contains($0.name) }.map(\.dependency),
+    dependencies: packages,
     targets: chosen,
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx20

@@ -11,6 +11,9 @@ unset STARLING_ONLY
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 RUN_DIR=${STARLING_RUN_DIR:-$ROOT/cluster/.run}
 BIN=$ROOT/.build/release/starling
+TEST_LOGS=$ROOT/.build/test-logs
+# The commit of the last green cluster/test, then the reasons for which it skipped tests.
+TEST_RECORD=$TEST_LOGS/passed
 
 # Timeouts in seconds. A node is normally ready within two seconds and known to the others a moment later. A graceful
 # stop takes less than five.
@@ -62,7 +65,7 @@ BUILD_PACKAGES=(
 )
 
 # Minimum library versions. Debian 12, Ubuntu 22.04 and later releases meet them.
-OLDEST_LIBRARIES=(libsimdjson-dev=1.0 libpq-dev=14 libssl-dev=3.0)
+OLDEST_LIBRARIES=(libsimdjson-dev=1.0 libpq-dev=14 libssl-dev=3.0 libcurl4-openssl-dev=7.80)
 
 # Reports an outdated library before it causes obscure compiler errors.
 check_libraries() {
@@ -158,52 +161,6 @@ install_packages() {
     say "Retrying with fresh package lists"
     as_root "${install[@]}" update </dev/null || return 1
     as_root "${install[@]}" --no-install-recommends install "$@" </dev/null
-}
-
-# --- Swift and the build --------------------------------------------------------------------------------------------
-
-ensure_swift() {
-    command -v swift >/dev/null ||
-        die "no 'swift' in PATH. Install Swift 6.3 or newer (https://www.swift.org/install/linux), then run this again"
-    local version
-    version=$(swift --version 2>/dev/null | sed -nE 's/.*Swift version ([0-9]+)\.([0-9]+).*/\1 \2/p' | head -n 1)
-    read -r major minor <<<"${version:-0 0}"
-    ((major > 6 || (major == 6 && minor >= 3))) ||
-        die "Swift ${major}.${minor} in PATH is too old; 6.3 or newer is needed (https://www.swift.org/install/linux)"
-}
-
-# Runs `swift build`, shows its progress and writes its full output to LOG.
-# Usage: [EXPECTED_CPU_SECONDS=N] build LOG SWIFT-BUILD-ARGUMENTS…
-build() {
-    local log=$1
-    shift
-    check_libraries
-    mkdir -p "${log%/*}"
-    # The subshell gives the build a process tree of its own, whose CPU time starts at zero.
-    if ! (
-        pid=$BASHPID
-        cd "$ROOT" && swift build "$@" </dev/null 2>&1 | tee "$log" | show_progress "$pid" "${EXPECTED_CPU_SECONDS:-0}"
-    ); then
-        warn "--- the end of $log"
-        grep -E 'error:|fatal' "$log" | sort -u | tail -n 20 >&2 || true
-        tail -n 10 "$log" >&2
-        die "the build failed; all of its output is in $log"
-    fi
-}
-
-build_release() {
-    local EXPECTED_CPU_SECONDS=0 cores minutes
-    # An interrupted first build leaves object files, and continues like a rebuild.
-    if [[ ! -x $BIN && -z $(find "$ROOT/.build/release/" -name '*.o' -print -quit 2>/dev/null) ]]; then
-        EXPECTED_CPU_SECONDS=$FIRST_BUILD_CPU_SECONDS
-        cores=$(nproc)
-        minutes=$((EXPECTED_CPU_SECONDS / cores / 60 + 1))
-        say "Building the release. The first time this takes about $minutes minute(s) on $cores core(s); later, seconds."
-    else
-        say "Building what changed since the last time."
-    fi
-    build "$ROOT/.build/release-build.log" -c release --product starling --static-swift-stdlib
-    [[ -x $BIN ]] || die "the build did not produce $BIN; its output is in $ROOT/.build/release-build.log"
 }
 
 # --- an installed program ---------------------------------------------------------------------------------------------
@@ -540,6 +497,8 @@ show_help() {
     exit 0
 }
 
+# shellcheck source=build.sh
+source "$ROOT/cluster/build.sh"
 # shellcheck source=progress.sh
 source "$ROOT/cluster/progress.sh"
 # shellcheck source=servers.sh

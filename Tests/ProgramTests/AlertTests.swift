@@ -6,7 +6,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests alerts from a real cluster to a real webhook receiver.
-    @Suite(.timeLimit(.minutes(5))) struct AlertTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct AlertTests {
         static let secret = "s3cret"
         static let limit = Duration.seconds(90)
 

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests `starling node --check`, which validates the settings without starting the node.
-    @Suite(.timeLimit(.minutes(1))) struct CheckTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct CheckTests {
         private static let key = "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE="
 
         private func check(

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests real nodes whose cluster keys differ, permanently or during key rotation.
-    @Suite(.timeLimit(.minutes(5))) struct ClusterKeyTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct ClusterKeyTests {
         private static let old = Data(repeating: 1, count: 32).base64EncodedString()
         private static let new = Data(repeating: 2, count: 32).base64EncodedString()
         /// Longer than the join timeout, after which a node continues alone.

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// The other commands: what they print and how they exit.
-    @Suite(.timeLimit(.minutes(1))) struct CommandTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct CommandTests {
         private func run(_ arguments: String...) throws -> ChildProcess.Result {
             try ChildProcess.run(try Programs.starling(), arguments)
         }

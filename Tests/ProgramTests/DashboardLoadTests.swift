@@ -5,7 +5,7 @@ import Testing
 extension ProgramTests {
     /// Tests the dashboard with 10,000 named devices in 200 places, open alarms and 5,000 readings per second, and
     /// prints the figures. It runs for seconds by default. Set `STARLING_DASHBOARD_MINUTES=60` for the full duration.
-    @Suite(.timeLimit(.minutes(90))) struct DashboardLoadTests {
+    @Suite(.tags(.alone), .timeLimit(.minutes(90))) struct DashboardLoadTests {
         /// The run is cut into at most this many parts, with a measurement of memory after each.
         private static let partsMax = 6
         /// Seconds between a device's messages. Each message has two metrics.

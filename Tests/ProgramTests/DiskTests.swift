@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests disks that are full or read-only, or that hold unexpected files.
-    @Suite(.timeLimit(.minutes(2))) struct DiskTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct DiskTests {
         private static let mebibytes = 24
 
         @Test(.enabled(if: SmallDisk.mayMount, "needs the right to mount a small disk: run the tests as root"))

@@ -3,7 +3,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests `starling drain`, which stores the log of a node that will not return.
-    @Suite(.timeLimit(.minutes(2))) struct DrainTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct DrainTests {
         /// Passes the store address through the environment, as is needed when it contains a password.
         private func drain(_ place: NodeProcess.Place, _ variable: String, _ value: String) throws
             -> ChildProcess.Result

@@ -4,7 +4,7 @@ import Harness
 import Testing
 
 extension ProgramTests {
-    @Suite(.timeLimit(.minutes(2))) struct EarlyStopTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct EarlyStopTests {
         /// A server that accepts connections but never responds blocks startup for a long time.
         @Test(arguments: [SIGTERM, SIGINT]) func aNodeThatWaitsForItsStoreIsStopped(_ number: Int32) throws {
             let listener = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)

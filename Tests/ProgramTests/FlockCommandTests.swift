@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests `starling flock`: showing a store's cluster id, and giving a copied store a new one.
-    @Suite(.timeLimit(.minutes(2))) struct FlockCommandTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct FlockCommandTests {
         private func call(_ command: String, _ database: String, _ more: String...) throws -> ChildProcess.Result {
             try ChildProcess.run(
                 try Programs.starling(), ["flock", command, "--store", "sqlite:" + database] + more)

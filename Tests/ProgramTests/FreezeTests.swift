@@ -5,7 +5,7 @@ import Testing
 extension ProgramTests {
     /// Tests a process that freezes for a minute and resumes, as with a suspended machine, paused container or
     /// debugger.
-    @Suite(.timeLimit(.minutes(5))) struct FreezeTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct FreezeTests {
         private static let frozen = Duration.seconds(60)
         /// The timeout of a client that waits for a frozen node.
         private static let patience = Duration.seconds(150)

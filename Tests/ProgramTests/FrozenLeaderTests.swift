@@ -4,7 +4,8 @@ import Testing
 
 extension ProgramTests {
     /// Tests a leader that freezes at critical moments for longer than its lease, then resumes.
-    @Suite(.timeLimit(.minutes(5)), .enabled(if: PrunedFlock.program, .init(rawValue: PrunedFlock.advice)))
+    @Suite(
+        .tags(.waits), .timeLimit(.minutes(5)), .enabled(if: PrunedFlock.program, .init(rawValue: PrunedFlock.advice)))
     struct FrozenLeaderTests {
         private static let arguments = [
             "--prune-every", "1s", "--inactive-after", "2s", "--delete-after", "4s",

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests the pruning of silent devices on the embedded store, including when it needs an operator's approval.
-    @Suite(.timeLimit(.minutes(6))) struct GhostTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(6))) struct GhostTests {
         private static let quick = ["--prune-every", "1s", "--inactive-after", "2s", "--delete-after", "4s"]
 
         private struct Fleet {

@@ -3,7 +3,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests the API's error responses over a raw socket.
-    @Suite(.timeLimit(.minutes(1))) struct HTTPTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct HTTPTests {
         private static let good = #"{"device_id":"d","metrics":[{"type":"t","value":1}]}"#
         private static let json = ("Content-Type", "application/json")
 

@@ -4,7 +4,7 @@ import Telemetry
 import Testing
 
 extension ProgramTests {
-    @Suite(.timeLimit(.minutes(2))) struct ImportTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct ImportTests {
         /// Runs a shell command in `folder`, in which `$0` is the program.
         private func shell(_ command: String, in folder: TemporaryFolder) throws -> ChildProcess.Result {
             try ChildProcess.run(

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests that nodes of one cluster find each other, and that different clusters stay separate.
-    @Suite(.timeLimit(.minutes(5))) struct IslandTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct IslandTests {
         @Test func twoIslandsOfOneFlockThatNeverMetFindEachOther() throws {
             let folder = try TemporaryFolder()
             let flock = try FlockProcess(4, folder: folder)

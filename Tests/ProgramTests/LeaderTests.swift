@@ -4,7 +4,8 @@ import Testing
 
 extension ProgramTests {
     /// Tests the pruner's leader election on real Redis and PostgreSQL while processes are killed or frozen.
-    @Suite(.timeLimit(.minutes(8)), .enabled(if: PrunedFlock.program, .init(rawValue: PrunedFlock.advice)))
+    @Suite(
+        .tags(.waits), .timeLimit(.minutes(8)), .enabled(if: PrunedFlock.program, .init(rawValue: PrunedFlock.advice)))
     struct LeaderTests {
         /// The promised limits in seconds at the default TTL of 3 s. They apply to the median, because a busy machine
         /// can cause single outliers.

@@ -4,7 +4,7 @@ import Testing
 extension ProgramTests {
     /// Tests scaling down while the store is blocked. The cluster's ledger must account for the leaving node's
     /// readings.
-    @Suite(.timeLimit(.minutes(3))) struct LeavingTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(3))) struct LeavingTests {
         private static let traffic = Traffic(batches: 30, of: 100, devices: 50)
 
         private static func waitForLedgers(

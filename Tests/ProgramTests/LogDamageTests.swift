@@ -1,11 +1,12 @@
 import Core
 import Harness
+import Ports
 import Telemetry
 import Testing
 
 extension ProgramTests {
     /// Tests recovery from an ingest log damaged by a crash or a bad disk.
-    @Suite(.timeLimit(.minutes(2))) struct LogDamageTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct LogDamageTests {
         private static let traffic = Traffic(batches: 12, of: 100)
 
         /// Kills a node while the store is locked, so that all its readings are in the log and none are stored.

@@ -4,7 +4,7 @@ import Testing
 
 /// Generates the table at the end of docs/reference/metrics.md from a node's `/metrics`, and checks that the committed
 /// page matches it.
-@Suite(.timeLimit(.minutes(1))) struct MetricsPageTests {
+@Suite(.tags(.waits), .timeLimit(.minutes(1))) struct MetricsPageTests {
     private static let command = "UPDATE_DOCS=1 swift test --filter MetricsPageTests"
     private static let marker = "<!-- The rest of this page is generated from a node's /metrics. -->\n"
     private static let header = "\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n"

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests a node's Prometheus metrics.
-    @Suite(.timeLimit(.minutes(1))) struct MetricsTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct MetricsTests {
         /// Every metric that the alert rules and the Grafana dashboard use.
         private static func watched() throws -> Set<String> {
             let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()

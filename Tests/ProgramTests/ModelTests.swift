@@ -5,7 +5,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests the model registry on two nodes through the command line.
-    @Suite(.timeLimit(.minutes(5))) struct ModelTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct ModelTests {
         private static let devices = 4
 
         private struct Device: Decodable {

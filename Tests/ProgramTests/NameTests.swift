@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests how the commands handle user-supplied names and reasons.
-    @Suite(.timeLimit(.minutes(2))) struct NameTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct NameTests {
         private func run(_ arguments: [String], on node: NodeProcess) throws -> ChildProcess.Result {
             try ChildProcess.run(try Programs.starling(), arguments + ["--url", "http://127.0.0.1:\(node.port)"])
         }

@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests what an operator sees and decides through the API and the commands of a running node.
-    @Suite(.timeLimit(.minutes(5))) struct OperatorTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct OperatorTests {
         @discardableResult
         private func run(_ node: NodeProcess, _ arguments: String...) throws -> String {
             let result = try ChildProcess.run(

@@ -3,7 +3,7 @@ import Harness
 import Testing
 
 extension ProgramTests {
-    @Suite(.timeLimit(.minutes(3))) struct PastReadingsTests {
+    @Suite(.tags(.alone), .timeLimit(.minutes(3))) struct PastReadingsTests {
         @Test func historyTeachesAndShowsItsFaultsWithoutAlarms() async throws {
             let plant = try await Plant(isLive: true)
             let now = Int(Date.now.timeIntervalSince1970)

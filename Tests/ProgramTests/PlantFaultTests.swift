@@ -3,7 +3,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests plant faults on a running node. Each must raise one alarm that lasts as long as its cause.
-    @Suite(.timeLimit(.minutes(5))) struct PlantFaultTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct PlantFaultTests {
         private let minute = Plant.minute
         private let hour = Plant.hour
         private let day = Plant.day

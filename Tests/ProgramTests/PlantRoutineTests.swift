@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests that a plant's normal operation raises few or no alarms on a running node.
-    @Suite(.timeLimit(.minutes(5))) struct PlantRoutineTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct PlantRoutineTests {
         private let minute = Plant.minute
         private let hour = Plant.hour
         private let day = Plant.day

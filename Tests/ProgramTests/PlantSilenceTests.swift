@@ -2,8 +2,8 @@ import Foundation
 import Harness
 import Testing
 
-/// Tests silence detection in real time. The suite mostly waits, so it runs in parallel with `NodeTests`.
-@Suite(.timeLimit(.minutes(10))) struct PlantSilenceTests {
+/// Tests silence detection in real time.
+@Suite(.tags(.waits), .timeLimit(.minutes(10))) struct PlantSilenceTests {
     /// One combined scenario, because each silence takes minutes: the node restarts and its clients retry after 20 s, a
     /// new device reports once a minute, and then 40 of 45 devices stop.
     @Test func onlyDevicesThatStopAreMissingAndTheyAreOneAlarm() async throws {

@@ -7,7 +7,7 @@ import Testing
 extension ProgramTests {
     /// Tests clusters on a real PostgreSQL server that fails. Every accepted reading must be stored exactly once.
     @Suite(
-        .timeLimit(.minutes(8)),
+        .tags(.waits), .timeLimit(.minutes(8)),
         .enabled(if: PostgresPrograms.found != nil, .init(rawValue: PostgresPrograms.advice)))
     struct PostgresTests {
         /// The duration of a server outage or held lock, in seconds. STARLING_AWAY_SECONDS overrides it.

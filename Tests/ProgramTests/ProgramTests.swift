@@ -3,7 +3,8 @@ import Testing
 
 /// Black-box tests of the real binary as a process, driven by clients, disk faults and signals.
 ///
-/// The tests run serially: each has a node, a client and a disk to itself, and most measure how they work together.
+/// They block their threads, so within one process they run serially. `cluster/test` gives each suite a process of its
+/// own, and runs them side by side as their tags allow.
 @Suite(.serialized) struct ProgramTests {
     /// The program under test, and a folder for one node.
     static func place(in folder: TemporaryFolder, _ moreArguments: [String] = []) throws -> NodeProcess.Place {

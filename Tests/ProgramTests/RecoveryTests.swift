@@ -6,7 +6,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests emptied, copied and restored folders and stores. Every reading still in the log must be stored once.
-    @Suite(.timeLimit(.minutes(4))) struct RecoveryTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(4))) struct RecoveryTests {
         @Test func anEmptyFolderOnAnOldStoreWorksAndTheOldFolderStoresItsReadings() throws {
             let traffic = Traffic(batches: 30, of: 100)
             let folder = try TemporaryFolder()
@@ -184,7 +184,7 @@ extension ProgramTests {
     }
 
     /// Tests that a node refuses to start when an operator must inspect the disk first.
-    @Suite(.timeLimit(.minutes(1))) struct RefusedStartTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct RefusedStartTests {
         /// The folder of a cleanly stopped node, and its only segment.
         private func stopped(in folder: TemporaryFolder) throws -> (NodeProcess.Place, LogFile) {
             let place = try ProgramTests.place(in: folder)

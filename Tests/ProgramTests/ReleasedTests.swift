@@ -4,9 +4,9 @@ import Testing
 
 /// Tests that this version reads all data of a released version and keeps its whole interface. `STARLING_RELEASED`
 /// names the folder with that version's data and the comparison scripts. Without it the tests are skipped.
-///
-/// The suite runs in parallel with `NodeTests`, because its nodes only open a store and answer queries.
-@Suite(.timeLimit(.minutes(5)), .enabled(if: Released.folder != nil, "SKIPPED: STARLING_RELEASED names no folder"))
+@Suite(
+    .tags(.waits), .timeLimit(.minutes(5)),
+    .enabled(if: Released.folder != nil, "SKIPPED: STARLING_RELEASED names no folder"))
 struct ReleasedTests {
     private static let limit = Duration.seconds(240)
 

@@ -5,7 +5,7 @@ import Testing
 
 extension ProgramTests {
     /// Recordings sent by `starling simulate --replay`.
-    @Suite(.timeLimit(.minutes(2))) struct ReplayTests {
+    @Suite(.tags(.alone), .timeLimit(.minutes(2))) struct ReplayTests {
         private func replay(
             _ file: String, device: String, type: String, to node: NodeProcess
         ) throws -> ChildProcess.Result {

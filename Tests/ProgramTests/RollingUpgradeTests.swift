@@ -3,21 +3,31 @@ import Harness
 import Testing
 
 extension ProgramTests {
-    /// Tests a rolling upgrade under load. `STARLING_FORMER_BINARY` names an earlier version to upgrade from and roll
-    /// back to. Without it, each node restarts on the same version.
+    /// Tests a rolling upgrade under load. `STARLING_FORMER_BINARIES` names a folder of earlier versions, called
+    /// `*-starling`, to upgrade from and roll back to; `STARLING_FORMER_BINARY` names one. Without either, each node
+    /// restarts on the same version.
     @Suite(.timeLimit(.minutes(10))) struct RollingUpgradeTests {
         /// The time to detect a killed node. A leaving node announces its departure, so it needs no detection.
         private static let detection = Duration.seconds(5)
 
-        private static var former: String? {
-            ProcessInfo.processInfo.environment["STARLING_FORMER_BINARY"].flatMap { $0.isEmpty ? nil : $0 }
+        static var formers: [String?] {
+            let environment = ProcessInfo.processInfo.environment.filter { !$0.value.isEmpty }
+            guard let folder = environment["STARLING_FORMER_BINARIES"] else {
+                return [environment["STARLING_FORMER_BINARY"]]
+            }
+            let names = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).filter {
+                $0.hasSuffix("-starling")
+            }
+            // A folder without programs must fail the test, not leave it without cases.
+            return names.isEmpty ? [folder] : names.sorted().map { "\(folder)/\($0)" }
         }
 
         enum Way: String, CaseIterable { case forth, back }
 
-        @Test(arguments: Way.allCases) func nodeByNodeNothingIsLostAndEverythingIsSeen(_ way: Way) throws {
+        @Test(arguments: formers, Way.allCases)
+        func nodeByNodeNothingIsLostAndEverythingIsSeen(former: String?, way: Way) throws {
             let this = try Programs.starling()
-            let versions = way == .forth ? (Self.former ?? this, this) : (this, Self.former ?? this)
+            let versions = way == .forth ? (former ?? this, this) : (this, former ?? this)
             let folder = try TemporaryFolder()
             let flock = try FlockProcess(3, folder: folder)
             for index in 0..<3 { flock.useBinary(versions.0, at: index) }

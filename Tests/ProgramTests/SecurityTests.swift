@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests a node's security as an unauthenticated client, a device, a reader and an administrator.
-    @Suite(.timeLimit(.minutes(5))) struct SecurityTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct SecurityTests {
         private static let reading = #"{"device_id":"device-1","metrics":[{"type":"t","value":1}]}"#
         private static let json = ("Content-Type", "application/json")
 

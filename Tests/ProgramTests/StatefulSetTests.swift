@@ -7,7 +7,7 @@ extension ProgramTests {
     /// started pods, ready or not. A terminating pod gets SIGTERM and the manifest's grace period. Its volume is reused
     /// by the next pod of that name, at a new address.
     @Suite(
-        .timeLimit(.minutes(10)),
+        .tags(.waits), .timeLimit(.minutes(10)),
         .disabled(if: NetworkNamespaces.obstacle != nil, "SKIPPED: \(NetworkNamespaces.obstacle ?? "")"))
     struct StatefulSetTests {
         private static let name = "starling-peers.starling.svc.cluster.local"

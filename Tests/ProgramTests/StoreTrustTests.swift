@@ -5,7 +5,7 @@ import Testing
 extension ProgramTests {
     /// Tests `postgres://…?sslmode=verify-full` as documented.
     @Suite(
-        .timeLimit(.minutes(2)),
+        .tags(.waits), .timeLimit(.minutes(2)),
         .enabled(if: PostgresPrograms.found != nil, .init(rawValue: PostgresPrograms.advice)),
         .enabled(if: TestAuthority.program != nil, .init(rawValue: TestAuthority.advice)))
     struct StoreTrustTests {

@@ -6,7 +6,7 @@ import Testing
     /// Runs `script` with the functions of `cluster/lib.sh` and an empty folder as the repository.
     private func shell(_ script: String) throws -> String {
         let library = Repository.root.appending(path: "cluster/lib.sh").path
-        let start = #"source "$1"; ROOT=$PWD BIN=$PWD/program PROGRESS_LOG_SECONDS=1; "#
+        let start = #"source "$1"; ROOT=$PWD BIN=$PWD/.build/release/starling PROGRESS_LOG_SECONDS=1; "#
         let result = try Tool.withFolder { try Tool.run("bash", ["-c", start + script, "bash", library], in: $0) }
         #expect(result.status == 0, "\(result.output)")
         return result.output
@@ -42,7 +42,7 @@ import Testing
             cpu_seconds() { echo 400; }
             swift() {
                 until grep -q Core shown || ((SECONDS > 60)); do echo '[96/100] Compiling Core'; sleep 0.1; done
-                install /dev/null "$BIN"
+                install -D /dev/null "$BIN"
             }
             build_release >shown
             cat shown

@@ -21,7 +21,8 @@ import Testing
         (sources, tests) = try Self.files.get()
         pureTargets = Rules.pureTargets(in: try Repository.read("Package.swift"))
         try #require(sources.count > 20 && tests.count > 10, "the rules must see the sources")
-        try #require(pureTargets.isSuperset(of: ["Telemetry", "Detection", "Core", "Evaluation", "Simulation"]))
+        try #require(
+            pureTargets.isSuperset(of: ["Telemetry", "Detection", "Ports", "Core", "Evaluation", "Simulation"]))
     }
 
     private var all: [SourceFile] { sources + tests }
@@ -126,7 +127,7 @@ import Testing
         let names = [
             "apt_source.py", "bench_mqtt.py", "check_api.py", "check_backup.py", "check_grafana.py", "check_influx.py",
             "check_manifests.py", "check_metrics.py", "check_package.py", "check_receivers.py",
-            "export_isolation_forest.py", "make_sbom.py",
+            "export_isolation_forest.py", "make_sbom.py", "run_suites.py",
             "watch_cluster.py",
         ]
         #expect(tools == names.map { "cluster/tools/" + $0 })

@@ -42,6 +42,7 @@ def swift_packages() -> Iterator[Component]:
 def debian_packages(program: str) -> Iterator[Component]:
     # The search is by name, because dpkg may know a library under /lib or under /usr/lib.
     paths = [pathlib.Path(path) for path in re.findall(r"=> (/\S+)", output("ldd", program))]
+    paths = [path for path in paths if path.parent.parts[-2:] != ("swift", "linux")]
     owners = output("dpkg-query", "--search", *(f"*/{path.parent.name}/{path.name}" for path in paths))
     names = sorted({line.split(": ")[0] for line in owners.splitlines()} | {CHART_PACKAGE})
     for line in output("dpkg-query", "--show", "--showformat=${Package} ${Version}\n", *names).splitlines():

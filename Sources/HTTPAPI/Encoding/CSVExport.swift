@@ -1,7 +1,7 @@
-import Core
 import Formats
 import HTTPTypes
 import NIOCore
+import Ports
 import Telemetry
 
 extension Call {

@@ -1,10 +1,10 @@
-import Core
-import NIOCore
+package import NIOCore
+package import Ports
 import Synchronization
 import Telemetry
 
 /// Writes the body of `GET /latest` for a large fleet by copying the unchanged devices from the previous body.
-final class LatestBodies: Sendable {
+package final class LatestBodies: Sendable {
     private struct Body {
         var devices: [LatestDevice] = []
         /// Where each device's text ends in `bytes`. Each text begins with the byte that separates it from the last.
@@ -24,13 +24,15 @@ final class LatestBodies: Sendable {
     private let state = Mutex(State())
 
     /// Shorter lists are quick to write, and must not displace a long one.
-    static let devicesMin = 1_000
+    package static let devicesMin = 1_000
     /// The previous body is freed after one or two such periods without a request.
     private static let keptFor = Duration.seconds(10)
     private static let bytesPerDevice = 320
 
+    package init() {}
+
     /// - Parameter devices: Sorted by id.
-    func body(of devices: [LatestDevice], names: NameCatalogue) -> ByteBuffer {
+    package func body(of devices: [LatestDevice], names: NameCatalogue) -> ByteBuffer {
         let isLong = devices.count >= Self.devicesMin
         let last = isLong ? state.withLock { $0.last }.flatMap { $0.namesDigest == names.digest ? $0 : nil } : nil
         var spare = state.withLock { isLong ? $0.spare.take() : nil }

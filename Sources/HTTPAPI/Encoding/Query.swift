@@ -1,4 +1,4 @@
-import Core
+import Ports
 import Telemetry
 
 /// The parameters of a query string. Each is validated on access, and errors name the parameter.

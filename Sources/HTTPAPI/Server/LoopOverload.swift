@@ -1,10 +1,10 @@
-import NIOCore
+package import NIOCore
 
 /// Decides when an event loop refuses readings because they queue in its sockets, where the node cannot see them.
 ///
 /// As in CoDel, only a delay that lasts is an overload. A frozen process is not one, and neither is a slow machine with
 /// few clients.
-struct LoopOverload {
+package struct LoopOverload {
     /// The longest that a request may have waited during an overload.
     static let waitMax = TimeAmount.milliseconds(50)
     /// An overload begins when requests have waited longer than that for this long.
@@ -17,8 +17,10 @@ struct LoopOverload {
     private var late: ClosedRange<NIODeadline>?
     private var refusedAt: NIODeadline?
 
+    package init() {}
+
     /// - Parameter requests: How many posts the loop's current or previous iteration has served.
-    mutating func refuses(waited: TimeAmount, among requests: Int, at now: NIODeadline) -> Bool {
+    package mutating func refuses(waited: TimeAmount, among requests: Int, at now: NIODeadline) -> Bool {
         guard waited > Self.waitMax, requests >= Self.requestsMin else {
             late = nil
             return false

@@ -1,5 +1,5 @@
-import Core
 import NIOCore
+import Ports
 import Telemetry
 
 /// Writes server-sent events (WHATWG HTML, 9.2). JSON has no line ends of its own, so each event is one `data` line.

@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 package import Telemetry
 
 /// Which events of the live feed a client wants.

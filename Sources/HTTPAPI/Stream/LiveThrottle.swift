@@ -1,4 +1,4 @@
-package import Core
+package import Ports
 import Telemetry
 
 /// Throttles a stream to four events per second for each series. An early reading is held for a later batch, and a

@@ -1,5 +1,5 @@
-import Core
 import NIOCore
+import Ports
 
 /// A bounded buffer between the node, which never blocks, and one possibly slow subscriber.
 ///

@@ -112,7 +112,7 @@ package struct ByteWriter: Sendable {
             guard let base = all.baseAddress else { return 0 }
             return body(base + start)
         }
-        assert(filled <= bytesMax, "\(filled) bytes in a room of \(bytesMax)")
+        precondition(filled <= bytesMax, "\(filled) bytes in a room of \(bytesMax)")
         count += filled
     }
 

@@ -3,7 +3,7 @@ import Harness
 import Testing
 
 /// Brokers that refuse, and the words in which the node says so.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct MQTTBrokerTests {
+@Suite(.tags(.waits), .serialized, .timeLimit(.minutes(5))) struct MQTTBrokerTests {
     private func node(_ address: String, _ more: String...) throws -> NodeProcess {
         try NodeProcess.ready(at: ProgramTests.place(in: TemporaryFolder(), ["--mqtt", address] + more))
     }

@@ -3,7 +3,7 @@ import Harness
 import Testing
 
 /// Real nodes read a real mosquitto while nodes, network, store and broker fail.
-@Suite(.serialized, .timeLimit(.minutes(10))) struct MQTTFaultTests {
+@Suite(.tags(.waits), .serialized, .timeLimit(.minutes(10))) struct MQTTFaultTests {
     private static let receiveMaximum = 1_000
 
     private func flock(_ count: Int, _ broker: Broker, _ more: String...) throws -> FlockProcess {

@@ -3,7 +3,7 @@ import Harness
 import Testing
 
 /// What devices publish through a real mosquitto, and what people and Home Assistant then see.
-@Suite(.serialized, .timeLimit(.minutes(5))) struct MQTTSenderTests {
+@Suite(.tags(.waits), .serialized, .timeLimit(.minutes(5))) struct MQTTSenderTests {
     private func node(_ broker: Broker, _ more: String...) throws -> NodeProcess {
         let node = try NodeProcess.ready(
             at: ProgramTests.place(in: TemporaryFolder(), ["--mqtt", broker.address] + more))

@@ -44,6 +44,7 @@ def read_texts() -> Texts:
         "cluster/nginx.conf",
         "cluster/init-database.sh",
         "cluster/lib.sh",
+        "cluster/build.sh",
         "cluster/tools/make-secrets",
         "cluster/tools/apt_source.py",
         "cluster/observability/*",

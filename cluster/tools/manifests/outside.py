@@ -10,6 +10,7 @@ from .facts import Check, Facts, Findings, is_ours, required
 
 def check_image(facts: Facts) -> Findings:
     text, lib = facts.texts["cluster/Dockerfile"], facts.texts["cluster/lib.sh"]
+    builds = facts.texts["cluster/build.sh"]
     nodes = facts.named("StatefulSet", "starling")
     user = re.search(r"^USER (.*)$", text, re.MULTILINE)
     if not user or not re.fullmatch(r"[1-9]\d*:[1-9]\d*", user.group(1)):
@@ -24,10 +25,11 @@ def check_image(facts: Facts) -> Findings:
     for package in packages:
         if package not in text:
             yield f"cluster/Dockerfile: cluster/up installs {package}, the image does not"
-    flags = set(required(r'release-build\.log" (.*)$', lib, re.MULTILINE).group(1).split())
+    lists = [required(rf"^{name}_FLAGS=\((.*)\)$", builds, re.MULTILINE).group(1) for name in ("RELEASE", "STATIC")]
+    flags = {*" ".join(lists).split(), "--product", "starling"}
     built = re.search(r"swift build ([^\\\n]*)", text)
     if not built or set(built.group(1).split()) != flags:
-        yield "cluster/Dockerfile: it builds with other flags than cluster/up"
+        yield "cluster/Dockerfile: it builds with other flags than cluster/package"
 
 
 def check_compose(facts: Facts) -> Findings:
