@@ -35,11 +35,8 @@ package struct SeriesRoster: Sendable {
     package var wantsUpdate: Bool { isFull || new.count >= newMax }
 
     package func hash(of series: Series) -> UInt64 {
-        var hash = salt
-        for byte in series.device.text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        hash = SeededGenerator.mixed(hash)
-        for byte in series.metric.text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01B3 }
-        return SeededGenerator.mixed(hash)
+        let device = SeededGenerator.mixed(FNV1a.hash(series.device.text, seed: salt))
+        return SeededGenerator.mixed(FNV1a.hash(series.metric.text, seed: device))
     }
 
     package func isKnown(_ hash: UInt64) -> Bool {
