@@ -103,6 +103,8 @@ extension ProgramTests {
         }
 
         private func theAddressKeepsSearchAndMetric(_ shift: Shift) async throws {
+            // Going back restores this position, and only a panel near the screen has a chart.
+            _ = try await shift.browser.value(of: "scrollTo(0, 0)")
             try await shift.browser.type("CH-29", into: ".metric-finder input")
             try await shift.click(".metric-title", saying: "ch-292")
             try await shift.browser.reload()
