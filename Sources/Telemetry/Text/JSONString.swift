@@ -31,12 +31,6 @@ package enum JSONString {
         bytes.append(quote)
     }
 
-    package static func quoted(_ text: String) -> String {
-        var bytes: [UInt8] = []
-        append(text, to: &bytes)
-        return String(decoding: bytes, as: UTF8.self)
-    }
-
     private static let quote: UInt8 = 0x22
 
     private static func needsEscape(_ code: UInt32) -> Bool { code < 0x20 || code == 0x22 || code == 0x5C }
