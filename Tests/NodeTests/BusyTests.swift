@@ -53,6 +53,14 @@ struct BusyTests {
         ) { _ in throw CancellationError() }
     }
 
+    /// A queue stands once an append leaves requests behind. This runs on the actor, so that the first request cannot
+    /// start an append before the others have arrived.
+    private static func offerTogether(
+        _ count: Int, to ingest: isolated Ingest, answer: @escaping @Sendable (AcceptError?) -> Void
+    ) {
+        for index in 0..<count { ingest.offer(NodeTests.batch(index, count: 1), answer: answer) }
+    }
+
     /// Behind a stuck sync, a request that has waited long is refused and a fresh one is not. The pruner learns of the
     /// refusal even after recovery.
     @Test func whatHasWaitedInFrontOfAStandingQueueIsRefused() async throws {
@@ -66,8 +74,8 @@ struct BusyTests {
 
         disk.hold()
         let (answers, answered) = AsyncStream<AcceptError?>.makeStream()
-        for index in 0..<3 { ingest.offer(NodeTests.batch(index, count: 1)) { answered.yield($0) } }
-        while ingest.refusal(waited: Self.hour) == nil { await Task.yield() }
+        await Self.offerTogether(3, to: ingest) { answered.yield($0) }
+        try await until { ingest.refusal(waited: Self.hour) != nil }
         #expect(ingest.refusal(waited: Self.hour) == .overloaded(retryAfterSeconds: 1))
         #expect(ingest.refusal(waited: 0) == nil)
         #expect(await ingest.refuses(within: Self.hour))
@@ -76,7 +84,7 @@ struct BusyTests {
         var given: [AcceptError?] = []
         for await answer in answers.prefix(3) { given.append(answer) }
         #expect(given == [nil, nil, nil])
-        while ingest.refusal(waited: Self.hour) != nil { await Task.yield() }
+        try await until { ingest.refusal(waited: Self.hour) == nil }
         #expect(await ingest.refuses(within: Self.hour))
         await ingest.stop()
         await running.value

@@ -39,7 +39,7 @@ import Testing
     @Test(arguments: [true, false]) func runningAndWaitingCallsEndAtOnce(byCancelling: Bool) async throws {
         let (receiver, client) = (try await AlertReceiver([.hang]), Self.client(connections: 1))
         let calls = (0..<3).map { _ in Task { await Self.failure(Self.call(receiver.url), by: client) } }
-        while receiver.requests.isEmpty { await Task.yield() }
+        try await until { !receiver.requests.isEmpty }
         if byCancelling { receiver.behave([.hang, .hang]) } else { await client.close() }
         for call in calls where byCancelling { call.cancel() }
         for call in calls { #expect(await call.value == "cancelled") }

@@ -109,10 +109,7 @@ extension NodeTests {
                     Reading(
                         series: Series(device: device, metric: Metric(unchecked: metric)), time: now, value: value)
                 }))
-        while await metric(metrics[0], at: node, of: device)?.time != now {
-            try Task.checkCancellation()
-            await Task.yield()
-        }
+        try await until { await metric(metrics[0], at: node, of: device)?.time == now }
     }
 
     private final class Listener: LiveSink {

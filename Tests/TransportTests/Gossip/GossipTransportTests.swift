@@ -37,8 +37,9 @@ struct GossipTransportTests {
     }
 
     /// Resends until the condition holds, because a datagram may be lost.
-    static func wait(_ isDone: () -> Bool, sending: () throws -> Void) async rethrows {
+    static func wait(_ isDone: () -> Bool, sending: () throws -> Void) async throws {
         while !isDone() {
+            try Task.checkCancellation()
             try sending()
             await Task.yield()
         }
@@ -91,14 +92,14 @@ struct GossipTransportTests {
         let watchedAddress = try await watched.start()
         _ = try await stranger.start()
         receiver.watch([watchedAddress, try await friend.start()])
-        await Self.wait({ receiver.counts.refused[.wrongKey, default: 0] > 3 }) {
+        try await Self.wait({ receiver.counts.refused[.wrongKey, default: 0] > 3 }) {
             stranger.send([(Self.message(1), address)])
         }
         friend.send([(Self.message(2), address)])
         #expect(try #require(await Self.next(receiver)).0 == Self.message(2))
         #expect(receiver.takeUnopened().isEmpty)
         var noted: Set<MemberAddress> = []
-        await Self.wait({
+        try await Self.wait({
             noted = receiver.takeUnopened()
             return !noted.isEmpty
         }) { watched.send([(Self.message(3), address)]) }
@@ -163,7 +164,7 @@ struct GossipTransportTests {
         let friend = Self.transport(ring)
         _ = try await friend.start()
         let heard = receiver.counts.messagesReceived
-        await Self.wait(
+        try await Self.wait(
             { receiver.counts.messagesReceived > heard }, sending: { friend.send([(Self.message(9), address)]) })
         var received: Message?
         while received != Self.message(9) { received = try #require(await Self.next(receiver)).0 }
@@ -205,7 +206,7 @@ struct GossipTransportTests {
         let address = try await slow.start()
         _ = try await fast.start()
         var number: UInt64 = 0
-        await Self.wait(
+        try await Self.wait(
             { slow.counts.messagesDropped > 0 },
             sending: {
                 number += 1

@@ -59,6 +59,7 @@ struct SeedLookupTests {
         #expect(asked.withLock { $0 } == ["hangs": 1, "answers": 3])
         release.signal()
         while asked.withLock({ $0["hangs"] }) == 1 {
+            try Task.checkCancellation()
             _ = await lookup.addresses(of: [Self.name("hangs")]); release.signal()
         }
     }

@@ -240,6 +240,7 @@ func withPair(
 /// Polls until the condition holds. The suite's time limit is the only timeout.
 func wait(_ holds: () async -> Bool) async throws {
     while await !holds() {
+        try Task.checkCancellation()
         try await MultiThreadedEventLoopGroup.singleton.next().scheduleTask(in: .milliseconds(5)) {}.futureResult.get()
     }
 }
