@@ -78,4 +78,19 @@ import Testing
             #expect(cluster.exists(".build/test-logs/suites/T.Slow.log") == (status == 0))
         }
     }
+
+    @Test func aSuiteThatNeverEndsFailsByName() throws {
+        try FakeCluster.use { cluster in
+            try cluster.install(
+                "bin/bundle",
+                #"""
+                #!/bin/bash
+                [[ $3 == --list-tests ]] || { trap 'exit 1' QUIT; while :; do read -rt 1 <> <(:); done; }
+                echo '{"kind":"test","payload":{"kind":"function","id":"T.Stuck/a()/F:1"}}' >"${!#}"
+                """#)
+            let result = try cluster.run("tools/run_suites.py", "bin/bundle", "--seconds=1")
+            #expect(result.status == 1 && result.output.contains("FAILED: T.Stuck"), "\(result.output)")
+            #expect(result.output.contains("timeout: "), "\(result.output)")
+        }
+    }
 }

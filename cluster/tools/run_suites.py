@@ -5,7 +5,7 @@ Tests that drive processes block their threads, so within one process only as ma
 cannot filter by tag either, so this reads the tags from the bundle's list of tests.
 
 Each suite's output goes to LOGS/NAME.log, and a line with its result to LOGS/suites.tsv. Exits with 1 if a suite fails,
-if one does not run all its tests, or if none is chosen.
+if one does not end in time or does not run all its tests, or if none is chosen.
 """
 
 import argparse
@@ -26,10 +26,14 @@ EXAMPLES = """examples:
 """
 # The stable versions of the event stream leave the tags out.
 LISTING = ["--list-tests", "--event-stream-version", "0", "--event-stream-output-path"]
+# A test's own time limit only cancels its task, which a stuck test may ignore. The slowest suite takes five minutes.
+SUITE_SECONDS_MAX = 900
+# SIGQUIT makes Swift print a backtrace; SIGKILL follows after this time.
+BACKTRACE_SECONDS_MAX = 30
 # The lines of a failed suite that are printed; its log has all.
 FAILURE_LINES_MAX = 40
 FAILURE = re.compile(
-    r"^(✘ Test .* recorded|↳ (?!///|Testing|Target)|Fatal error|.*: Fatal error|\*\*\* Program crashed)"
+    r"^(✘ Test .* recorded|↳ (?!///|Testing|Target)|Fatal error|.*: Fatal error|\*\*\* Program crashed|timeout: )"
 )
 
 
@@ -69,14 +73,21 @@ def list_suites(bundle: str) -> list[Suite]:
     return sorted(suites.values(), key=lambda suite: (-len(suite.tests), suite.name))
 
 
-def run(suite: Suite, bundle: str, logs: pathlib.Path) -> bool:
+def limited(seconds: int) -> list[str]:
+    return ["timeout", "--verbose", "--foreground", "-s", "QUIT", "-k", str(BACKTRACE_SECONDS_MAX), str(seconds)]
+
+
+def run(suite: Suite, bundle: str, logs: pathlib.Path, seconds_max: int) -> bool:
     name = suite.name.replace("/", ".").replace("ProgramTests.ProgramTests.", "ProgramTests.")
     log = logs / f"{name}.log"
     filters = [part for test in suite.tests for part in ("--filter", f"^{re.escape(test)}$")]
     begin = time.monotonic()
     with log.open("wb") as output:
         process = subprocess.Popen(
-            command(bundle, *filters), stdout=output, stderr=subprocess.STDOUT, env=os.environ | {"NO_COLOR": "1"}
+            limited(seconds_max) + command(bundle, *filters),
+            stdout=output,
+            stderr=subprocess.STDOUT,
+            env=os.environ | {"NO_COLOR": "1"},
         )
         _, status, usage = os.wait4(process.pid, 0)
     seconds, processor = time.monotonic() - begin, usage.ru_utime + usage.ru_stime
@@ -105,6 +116,9 @@ def main() -> int:
     parser.add_argument("--targets", metavar="NAMES", type=names, help="only suites of these test targets")
     parser.add_argument("--except-targets", metavar="NAMES", type=names, default=set(), help="no suite of these")
     parser.add_argument("--jobs", metavar="N", type=int, default=1, help="suites that run at once (1)")
+    parser.add_argument(
+        "--seconds", metavar="N", type=int, default=SUITE_SECONDS_MAX, help="a suite fails after them (%(default)s)"
+    )
     parser.add_argument("--logs", metavar="FOLDER", type=pathlib.Path, default=pathlib.Path(".build/test-logs/suites"))
     options = parser.parse_args()
     chosen = [
@@ -120,7 +134,7 @@ def main() -> int:
         return 1
     options.logs.mkdir(parents=True, exist_ok=True)
     with ThreadPoolExecutor(options.jobs) as pool:
-        results = list(pool.map(lambda suite: run(suite, options.bundle, options.logs), chosen))
+        results = list(pool.map(lambda suite: run(suite, options.bundle, options.logs, options.seconds), chosen))
     tests = sum(len(suite.tests) for suite in chosen)
     print(f"{tests} tests in {len(chosen)} suites; {results.count(False)} suites failed.")
     return 0 if all(results) else 1
