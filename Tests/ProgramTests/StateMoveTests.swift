@@ -3,7 +3,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests that a device's scoring state moves with it to a new owner.
-    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct StateMoveTests {
+    @Suite(.tags(.alone), .timeLimit(.minutes(5))) struct StateMoveTests {
         /// Exactly the number of readings that train a first model. Any more would be scored or learned from depending
         /// on how fast training finishes.
         static let trainingReadings = 256
