@@ -32,18 +32,15 @@ package struct ProxyChoice: Hashable, Sendable {
         let ported = ":\(port)"
         let hasPort = entry.hasSuffix("]" + ported) || (entry.hasSuffix(ported) && entry.count { $0 == ":" } == 1)
         let name = entry.dropLast(hasPort ? ported.count : 0).trimmingCharacters(in: ["*", ".", "[", "]"])
-        guard let address = bytes(of: host) else {
+        guard let address = NumericAddress.bytes(of: host) else {
             let host = host.trimmingCharacters(in: ["."])
             return entry == "*" || host == name || host.hasSuffix("." + name)
         }
         let parts = name.split(separator: "/")
-        guard let network = parts.first.flatMap({ bytes(of: String($0)) }), network.count == address.count,
+        guard let network = parts.first.flatMap({ NumericAddress.bytes(of: String($0)) }),
+            network.count == address.count,
             let bits = parts.count == 2 ? Int(parts[1]) : 8 * address.count, (0...8 * address.count).contains(bits)
         else { return entry == "*" }
         return (0..<bits).allSatisfy { (network[$0 / 8] ^ address[$0 / 8]) & (0x80 >> ($0 % 8)) == 0 }
-    }
-
-    private static func bytes(of host: String) -> [UInt8]? {
-        NumericAddress.bytes(ofIPv4: host) ?? NumericAddress.bytes(ofIPv6: host)
     }
 }

@@ -4,6 +4,7 @@ import Glibc
 package enum NumericAddress {
     package static func bytes(ofIPv4 text: String) -> [UInt8]? { bytes(of: text, AF_INET, count: 4) }
     package static func bytes(ofIPv6 text: String) -> [UInt8]? { bytes(of: text, AF_INET6, count: 16) }
+    package static func bytes(of text: String) -> [UInt8]? { bytes(ofIPv4: text) ?? bytes(ofIPv6: text) }
 
     /// Whether only this machine can reach the host. The only such name is `localhost`; others may resolve to anything.
     /// - Parameter host: An IPv6 address may have its brackets.

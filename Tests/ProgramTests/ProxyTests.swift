@@ -32,6 +32,22 @@ import Testing
         try ProgramTests.stop(node)
     }
 
+    @Test func simulateNamesAProxyThatRefusesItsLogin() throws {
+        let (folder, proxy) = (try TemporaryFolder(), try WebProxy(login: ("anna", "right")))
+        let environment = ["http_proxy": "http://anna:wrong@127.0.0.1:\(proxy.port)", "no_proxy": ""]
+        let (url, output) = ("http://127.0.0.1:\(try LoopbackPort.free())", folder.file("output"))
+        let simulator = try ChildProcess(
+            try Programs.starling(), ["simulate", "--server", url, "--devices", "1", "--interval", "0.1"],
+            output: output, environment: Programs.plainEnvironment().merging(environment) { $1 })
+        defer { simulator.kill() }
+        let deadline = Deadline(in: .seconds(60))
+        while try !String(contentsOfFile: output, encoding: .utf8).contains("the proxy in http_proxy answered") {
+            try #require(!deadline.isPast && simulator.isRunning)
+            simulator.nap(20)
+        }
+        withExtendedLifetime(proxy) {}
+    }
+
     @Test func aTestMessageUsesTheProxyOfTheSettingsFile() async throws {
         let (folder, proxy, receiver) = (try TemporaryFolder(), try WebProxy(), try await AlertReceiver())
         let file = try folder.write("STARLING_WEBHOOK=phone=\(receiver.url)\nhttp_proxy=\(proxy.url)\n", to: "node.env")

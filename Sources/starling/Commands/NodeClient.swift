@@ -110,8 +110,7 @@ enum NodeClient {
                 "no answer from \(call.url): \(error). Is a node running there? Start one "
                     + "with 'starling node' or 'cluster/up', or name another with --url")
         }
-        // A node's errors are JSON.
-        if let variable = answer.proxyVariable, answer.status >= 400, answer.body.first != UInt8(ascii: "{") {
+        if let variable = answer.refusingProxy {
             throw Failure(
                 "the proxy in \(variable) answered \(answer.status) for \(base(url)); check its login and its log, or "
                     + "list the host in no_proxy")
@@ -124,4 +123,9 @@ enum NodeClient {
         while base.hasSuffix("/") { base.removeLast() }
         return base
     }
+}
+
+extension HTTPAnswer {
+    /// The variable of the proxy that wrote this error in place of a node, whose errors are JSON.
+    var refusingProxy: String? { status >= 400 && body.first != UInt8(ascii: "{") ? proxyVariable : nil }
 }

@@ -49,8 +49,10 @@ package struct HTTPReadingSender: ReadingSender {
             let response = try await client.send(call)
             let answer = Answer(Data(response.body))
             let now = SystemClock().instant
+            let ofProxy = response.refusingProxy.map { "the proxy in \($0) answered; check its login and its log" }
             let outcome = PostOutcome(
-                status: response.status, accepted: answer.accepted, rejected: answer.rejected, reason: answer.reason,
+                status: response.status, accepted: answer.accepted, rejected: answer.rejected,
+                reason: ofProxy ?? answer.reason,
                 retryAfterMicroseconds: response.retryAfter.flatMap { RetryAfter.microseconds($0, now: now) },
                 readings: readings)
             return PostReply(outcome, status: response.status, retry: answer.retry)

@@ -46,7 +46,7 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
 
     /// Whether the host is the wildcard address, which can be listened on but not advertised.
     package var isWildcard: Bool {
-        (NumericAddress.bytes(ofIPv4: host) ?? NumericAddress.bytes(ofIPv6: host))?.allSatisfy { $0 == 0 } ?? false
+        NumericAddress.bytes(of: host)?.allSatisfy { $0 == 0 } ?? false
     }
 
     /// Whether the host is a routable unicast address: not loopback, link-local or multicast.
@@ -62,9 +62,7 @@ package struct HostPort: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Whether the host is an IP address and needs no DNS lookup.
-    package var isNumeric: Bool {
-        NumericAddress.bytes(ofIPv4: host) != nil || NumericAddress.bytes(ofIPv6: host) != nil
-    }
+    package var isNumeric: Bool { NumericAddress.bytes(of: host) != nil }
 
     package var description: String { host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)" }
 
