@@ -23,7 +23,14 @@ let always: [SwiftSetting] = [
 /// Fuzzers need coverage counters, AddressSanitizer and assertions in all code they reach (docs/develop/fuzzing.md).
 let isFuzzing = Context.environment["STARLING_FUZZ"] != nil
 let sanitizers = ["-sanitize=fuzzer,address"]
-let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + ["-assert-config", "Debug"])] : [])
+/// The fuzzers compile these targets a second time. Under other names, the copies can share a build folder with the
+/// program, and so the libraries that it has compiled.
+let fuzzedName = Dictionary(
+    uniqueKeysWithValues: [
+        "Telemetry", "Detection", "Ports", "Core", "MQTTCore", "Platform", "Formats", "Transport", "CSimdjson",
+    ].map { ($0, "Fuzzed\($0)") })
+let aliases = fuzzedName.filter { $0.key != "CSimdjson" }.sorted(by: <).flatMap { ["-module-alias", "\($0)=\($1)"] }
+let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + aliases + ["-assert-config", "Debug"])] : [])
 let cxx: [CXXSetting] = isFuzzing ? [.unsafeFlags(["-fsanitize=fuzzer-no-link,address"])] : []
 /// Test code compiles several times faster without the optimiser, and the code that it tests is optimised all the same.
 /// No target imports it, so a separate job for its interface would only expand the macros twice.
@@ -169,7 +176,7 @@ func fuzzer(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
 let fuzzers: [Target] = [
     .systemLibrary(name: "CLibFuzzer", path: "Tests/Fuzz/CLibFuzzer"),
     .target(name: "FuzzKit", dependencies: ["CLibFuzzer"], path: "Tests/Fuzz/FuzzKit", swiftSettings: swift),
-    // The decoders of two targets, without the network libraries that take minutes to build.
+    // Only the decoders of two targets, because the sanitizers make the rest slow to compile.
     .target(
         name: "Transport", dependencies: ["Core", "Platform", nioCore], path: "Tests/Fuzz/Transport",
         swiftSettings: swift),
@@ -193,6 +200,16 @@ let fuzzers: [Target] = [
 ]
 
 let fuzzed = pure + [platform, formats] + systemLibraries
+
+func renamedForFuzzing(_ target: Target) -> Target {
+    target.path = target.path ?? "Sources/\(target.name)"
+    target.name = fuzzedName[target.name] ?? target.name
+    target.dependencies = target.dependencies.map { dependency in
+        guard case .byNameItem(let name, _) = dependency else { return dependency }
+        return .target(name: fuzzedName[name] ?? name)
+    }
+    return target
+}
 
 // MARK: A part of the package, built alone
 //
@@ -228,7 +245,7 @@ let package = Package(
     products: chosen.contains { $0.name == "CClockStep" }
         ? [.library(name: "ClockStep", type: .dynamic, targets: ["CClockStep"])] : [],
     dependencies: packages,
-    targets: chosen,
+    targets: isFuzzing ? chosen.map(renamedForFuzzing) : chosen,
     swiftLanguageModes: [.v6],
     cxxLanguageStandard: .cxx20
 )

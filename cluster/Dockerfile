@@ -25,7 +25,8 @@ COPY Tests ./Tests
 # The flags match cluster/package. Stripping the symbols makes the program smaller.
 RUN --mount=type=cache,target=/src/.build,sharing=locked \
     --mount=type=cache,target=/root/.cache \
-    swift build -c release -debug-info-format none --product starling --static-swift-stdlib \
+    swift build -c release -debug-info-format none -Xcxx --config=/src/Sources/C/Prelude/clang.cfg \
+        --product starling --static-swift-stdlib \
     && mkdir -p /out \
     && strip -o /out/starling .build/release/starling \
     && cp -R .build/release/starling_HTTPAPI.resources /out/

@@ -3,11 +3,13 @@
 
 # SwiftPM compiles everything again when a flag changes, so all scripts build with these. Backtraces name functions
 # without debug information too.
-RELEASE_FLAGS=(-c release -debug-info-format none)
+RELEASE_FLAGS=(-c release -debug-info-format none -Xcxx "--config=$ROOT/Sources/C/Prelude/clang.cfg")
 # Packages and the image run on machines without Swift. This flag also changes how Swift compiles, so that build has a
 # folder of its own. Linker flags alone would not do: they leave out the time zones, without an error.
 STATIC_FLAGS=(--static-swift-stdlib)
 STATIC_BUILD=$ROOT/.build/static
+# The compilers need 6 % less time with this allocator. cluster/test installs it, and a build uses it if it is there.
+COMPILER_MALLOC=libtcmalloc_minimal.so.4
 
 ensure_swift() {
     command -v swift >/dev/null ||
@@ -29,6 +31,7 @@ build() {
     # The subshell gives the build a process tree of its own, whose CPU time starts at zero.
     if ! (
         pid=$BASHPID
+        if [[ $(/sbin/ldconfig -p 2>/dev/null) == *"$COMPILER_MALLOC "* ]]; then export LD_PRELOAD=$COMPILER_MALLOC; fi
         cd "$ROOT" && swift build "$@" </dev/null 2>&1 | tee "$log" | show_progress "$pid" "${EXPECTED_CPU_SECONDS:-0}"
     ); then
         warn "--- the end of $log"
