@@ -31,6 +31,7 @@ package struct HTTPAnswer: Sendable {
     package let status: Int
     /// The text of the header `Retry-After`.
     package let retryAfter: String?
+    /// Empty if the body of an error (400 and above) is too large or breaks off.
     package let body: [UInt8]
     /// The variable of the proxy that passed this answer on in clear text, and may have written it itself.
     package let proxyVariable: String?

@@ -134,7 +134,8 @@ final class Transfer: @unchecked Sendable {
                 isLogin ? "the user and the password in \(proxy.variable)" : "its log, or list the host in no_proxy"
             return .failure(HTTPFailure(description: "the proxy answered \(proxyStatus); check \(what)"))
         }
-        guard hasHead, code == CURLE_OK || bodyDeadline != nil else {
+        // A server that refuses a request unread resets the connection, which cuts off the body of its answer.
+        guard hasHead, code == CURLE_OK || bodyDeadline != nil || status >= 400 else {
             return .failure(HTTPFailure(description: reason(of: code, proxy: proxy)))
         }
         return .success(
