@@ -2,6 +2,7 @@
 
 import json
 import re
+import shlex
 
 import yaml
 
@@ -26,8 +27,9 @@ def check_image(facts: Facts) -> Findings:
         if package not in text:
             yield f"cluster/Dockerfile: cluster/up installs {package}, the image does not"
     lists = [required(rf"^{name}_FLAGS=\((.*)\)$", builds, re.MULTILINE).group(1) for name in ("RELEASE", "STATIC")]
-    flags = {*" ".join(lists).split(), "--product", "starling"}
-    built = re.search(r"swift build ([^\\\n]*)", text)
+    root = required(r"^WORKDIR (.*)$", text, re.MULTILINE).group(1)
+    flags = {*shlex.split(" ".join(lists).replace("$ROOT", root)), "--product", "starling"}
+    built = re.search(r"swift build ([^&\n]*)", text.replace("\\\n", ""))
     if not built or set(built.group(1).split()) != flags:
         yield "cluster/Dockerfile: it builds with other flags than cluster/package"
 
