@@ -12,7 +12,8 @@ step() {
     shift
     say "$(clock) $name"
     set +e
-    { time logged "$log" "$@"; } 2>"$log.time"
+    # In this shell, `time` would also count the background steps that end meanwhile.
+    (time logged "$log" "$@") 2>"$log.time"
     status=$?
     set -e
     read -r user system < <(tail -n 1 "$log.time")
