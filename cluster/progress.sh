@@ -7,7 +7,7 @@
 
 # CPU seconds (user + system) of a clean release build on AMD EPYC. On faster cores the build ends before 100 %.
 # shellcheck disable=SC2034  # read by lib.sh
-FIRST_BUILD_CPU_SECONDS=1600
+FIRST_BUILD_CPU_SECONDS=1500
 
 # Seconds between progress lines when the output is not a terminal.
 PROGRESS_LOG_SECONDS=30
