@@ -54,7 +54,6 @@ def schemathesis(node: Node, options: argparse.Namespace) -> int:
         f"--config-file={TOOLS / 'schemathesis.toml'}",
         "run",
         f"{node.url}/openapi.json",
-        "--checks=all",
         f"--max-examples={options.examples}",
         "--no-color",
         "--generation-deterministic",

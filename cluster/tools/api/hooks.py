@@ -95,6 +95,10 @@ def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any],
     if case.operation.path in LINE_PATHS and is_good(case):
         # The schema describes lines as any string, so send the string as a field of a valid line.
         case.body = f"temperature,device=device-00 value=20,note={json.dumps(str(case.body))}"
+    is_otlp_json = case.operation.path == "/v1/metrics" and case.media_type == "application/json"
+    if is_otlp_json and is_good(case) and not isinstance(case.body, dict):
+        # Only protobuf can be empty, and OTLP always needs a Content-Type. A schema can require neither.
+        case.body = {}
     if case.media_type == "application/x-protobuf" and is_good(case):
         # The schema describes a message as any bytes, so substitute a valid one without samples.
         case.body = "\x00" if case.operation.path == "/api/v1/write" else "\x0a\x00"
