@@ -1,0 +1,130 @@
+/// The forms of a reason, those of earlier releases included. Each function returns nil for a text of another form.
+extension Finding {
+    /// Words that mark an unknown reason as written for statisticians, not for the person who gets the alarm.
+    private static let jargon = ["σ", "score", "confidence", "anomal", "its model", "the limit "]
+
+    private func with(_ kind: Kind, _ fill: (inout Finding) -> Void = { _ in }) -> Finding {
+        var finding = self
+        finding.kind = kind
+        fill(&finding)
+        return finding
+    }
+
+    func unknown(_ text: ReasonScanner) -> Finding {
+        with(.other) { $0.phrase = text.isEmpty || Self.jargon.contains(where: text.contains) ? nil : text.string }
+    }
+
+    /// `12 devices fell silent together: a, b and 10 more; 3 of 12 are back, 9 are missing`
+    func ofGroup(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        guard let count = text.count(), text.take(" devices ") else { return nil }
+        let isSilence = text.take("fell silent together: ")
+        guard isSilence || text.take("became anomalous together: ") else { return nil }
+        var group = Group(count: count, named: [])
+        var rest = text
+        if var tail = rest.cut(atLast: "; "), let back = tail.count(), tail.take(" of "), let total = tail.count(),
+            tail.take(" are back")
+        {
+            (group.back, group.total, text) = (back, total, rest)
+        }
+        rest = text
+        if rest.takeLast(" more"), var tail = rest.cut(atLast: " and "), let more = tail.count(), tail.isEmpty {
+            (group.more, text) = (more, rest)
+        }
+        while let name = text.cut(atLast: ", ") { group.named.append(DeviceID(unchecked: name.string)) }
+        group.named.append(DeviceID(unchecked: text.string))
+        group.named.reverse()
+        return with(isSilence ? .groupSilence : .groupAnomaly) { ($0.group, $0.usual) = (group, []) }
+    }
+
+    func ofSilence(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        if text.take("reported offline") { return with(.offline) }
+        let isOfSeries = text.take(ReasonText.seriesPrefix)
+        guard isOfSeries || text.take("nothing heard") else { return nil }
+        return with(text.take(" within") ? .expired : .silence) {
+            $0.isOfSeries = isOfSeries
+            if text.take(" for ") { $0.seconds = text.seconds() }
+            if text.take(": it usually reports every ") { $0.interval = text.seconds() }
+        }
+    }
+
+    /// The reasons that begin with a number.
+    func ofNumber(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        let number = text.number()
+        guard number != nil || text.take("inf") || text.take("-inf") || text.take("nan") else { return nil }
+        if text.take(" σ ") { return unexpected(text)?.with(.unexpected) { $0.deviations = number } }
+        if text.take(" times as restless as usual") { return with(.restless) { $0.times = number } }
+        if text.take(" is far from what ") { return with(.unusual) { $0.value = number } }
+        guard text.take(" is ") else { return nil }
+        let side = text.side()
+        guard side != nil || text.take("not back within"), text.take(" the limit ") else { return nil }
+        return with(.limit) {
+            let id = text.word()
+            ($0.value, $0.side) = (number, side)
+            guard text.take(" of ") else { return }
+            $0.limitID = id
+            guard side == nil else { return $0.bound = text.number() }
+            let bounds = [text.number(), text.take(" to ") ? text.number() : nil].compactMap { $0 }
+            if text.take(" yet") { $0.bounds = bounds }
+        }
+    }
+
+    /// `above what was expected`, `below its usual 21:00 value`, `above its usual level`
+    private func unexpected(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        guard let side = text.side(), text.take(" what") || text.take(" its usual ") else { return nil }
+        let hour = text.count()
+        return with(.unexpected) { ($0.side, $0.hour) = (side, hour) }
+    }
+
+    /// The reasons about one series that begin with words.
+    func ofSeries(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        if text.take("for a while now ") { return unexpected(text) }
+        if text.take("outside everything seen so far: ") || text.take("outside its usual range: ") {
+            guard let value = text.number(), text.take(", never "), let side = text.side(), text.take(" "),
+                let edge = text.number(), text.take(" before")
+            else { return nil }
+            return with(.record) { ($0.value, $0.side, $0.edge) = (value, side, edge) }
+        }
+        if text.take(ReasonText.stillFarPrefix + "not back where it was") || text.take("not back where it was") {
+            return with(.lasting) { $0.seconds = text.take(" before the alarm, ") ? text.seconds() : nil }
+        }
+        if text.take("far outside of what this metric shows") { return with(.unlikeOthers) }
+        if text.take("unlike the values that its model") { return with(.unusual) }
+        if text.take("not a number") { return text.isEmpty ? with(.notANumber) : nil }
+        if text.take("a rare value: ") { return text.number().map { value in with(.rare) { $0.value = value } } }
+        if text.take("stuck at 0, the counter stands still") { return with(.stopped) }
+        if text.take("its last day was ") {
+            guard let distance = text.number(), text.take(" "), let side = text.side() else { return nil }
+            return with(.drift) { ($0.distance, $0.side) = (distance, side) }
+        }
+        let side: Side? = text.take("above ") ? .above : text.take("not above ") ? .below : nil
+        guard side != nil || text.take("stuck at "), let value = text.number(), text.take(" for "),
+            let seconds = text.seconds()
+        else { return nil }
+        return with(side == nil ? .stuck : .staying) { ($0.value, $0.side, $0.seconds) = (value, side, seconds) }
+    }
+
+    /// The reasons about a whole device, which begin with a metric's name and are therefore read from the end.
+    func ofDevice(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        if text.takeLast(" its usual level") {
+            guard var tail = text.cut(atLast: " σ "), let side = tail.side(), var number = text.cut(atLast: " ") else {
+                return nil
+            }
+            return with(.offLevel) { ($0.metrics, $0.side, $0.deviations) = ([metric(text)], side, number.number()) }
+        }
+        if text.takeLast(" times as restless as usual") {
+            guard var number = text.cut(atLast: " ") else { return nil }
+            return with(.restless) { ($0.metrics, $0.times) = ([metric(text)], number.number()) }
+        }
+        let isOff = text.takeLast(" are both off their usual levels")
+        guard isOff || text.takeLast(" disagree"), let second = text.cut(atLast: " and ") else { return nil }
+        return with(isOff ? .offTogether : .disagreement) { $0.metrics = [metric(text), metric(second)] }
+    }
+
+    private func metric(_ name: ReasonScanner) -> Metric { Metric(unchecked: name.string) }
+}

@@ -1,0 +1,104 @@
+/// What a stored reason says, as data. This folder is the only place that parses reasons.
+///
+/// A reason may come from another release, or be cut short. Every number is therefore optional, and finite if present.
+package struct Finding: Hashable, Sendable {
+    /// Raw values are in the API: never rename.
+    package enum Kind: String, CaseIterable, Sendable {
+        /// The value is off its forecast or its level, on `side`. `hour` is set if that hour's usual value was used.
+        case unexpected
+        /// `value` is on `side` of `edge`, the most extreme value until then.
+        case record
+        /// The series has not returned, `seconds` after its alarm began.
+        case lasting
+        /// A new series is far from what other devices report.
+        case unlikeOthers = "unlike_others"
+        /// A trained model finds the value unusual.
+        case unusual
+        /// `value` is on `side` of `bound`. Without a side it is within `bounds`, but by less than the hysteresis.
+        case limit
+        /// A contact shows a rare `value`.
+        case rare
+        /// The series, or the one of `metrics`, varies `times` as much as usual.
+        case restless
+        /// The series has had `value` for `seconds`.
+        case stuck
+        /// A counter that should rise does not.
+        case stopped
+        /// The series has been above `value`, or at or below it, for `seconds`.
+        case staying
+        /// The last day's mean is `distance` on `side` of the days before.
+        case drift
+        case notANumber = "not_a_number"
+        /// The one of `metrics` stays on `side` of its level.
+        case offLevel = "off_level"
+        /// The two `metrics` are both off their levels.
+        case offTogether = "off_together"
+        /// The two `metrics` no longer follow each other.
+        case disagreement
+        /// Nothing was heard for `seconds`, of a sender that reports every `interval`.
+        case silence
+        case offline
+        case expired
+        /// The devices of `group` fell silent together.
+        case groupSilence = "group_silence"
+        /// The devices of `group` became anomalous together.
+        case groupAnomaly = "group_anomaly"
+        /// An unknown reason. `phrase` has its words if they are fit to show.
+        case other
+    }
+
+    package enum Side: String, Sendable { case above, below }
+
+    /// The devices of an incident.
+    package struct Group: Hashable, Sendable {
+        package var count: Int
+        /// The first few.
+        package var named: [DeviceID]
+        /// The number of devices beyond the named ones.
+        package var more = 0
+        /// For an incident that ended before all were back: how many were, and of how many.
+        package var back: Int?
+        package var total: Int?
+    }
+
+    package var kind = Kind.other
+    package var side: Side?
+    /// The value as the reason gives it, which may be rounded.
+    package var value: Double?
+    /// The broken bound of a limit.
+    package var bound: Double?
+    /// The one or two bounds of a limit that the value is not yet safely within.
+    package var bounds: [Double] = []
+    package var limitID: String?
+    package var edge: Double?
+    package var distance: Double?
+    package var deviations: Double?
+    package var times: Double?
+    package var hour: Int?
+    /// How long the state had lasted when the reason was written.
+    package var seconds: Double?
+    /// The usual time between two readings, in seconds.
+    package var interval: Double?
+    package var metrics: [Metric] = []
+    package var group: Group?
+    package var phrase: String?
+    /// The usual ranges, starting with the one that the series left.
+    package var usual: [ClosedRange<Double>] = []
+    /// The numbers are a counter's rise per hour.
+    package var isRate = false
+    /// One series is silent while its device goes on.
+    package var isOfSeries = false
+    /// The alarm ended because its readings were deleted.
+    package var isDeleted = false
+
+    package init(_ reason: String) {
+        var text = ReasonScanner(reason)
+        isRate = text.take(ReasonText.ratePrefix)
+        while text.takeLast(ReasonText.deletedSuffix) { isDeleted = true }
+        text.dropReadingCount()
+        let whole = text
+        if text.cut(atLast: ReasonText.usualMark) != nil { usual = ReasonText.usual(in: whole.string) }
+        // Device names may hold any of the marks, so a group is read from the whole text.
+        self = ofGroup(whole) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text) ?? unknown(text)
+    }
+}

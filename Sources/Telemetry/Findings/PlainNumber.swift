@@ -1,0 +1,81 @@
+/// Numbers and durations for sentences, as the page writes them in British English (Dashboard/parts/format.js).
+enum PlainNumber {
+    /// A measured value: two decimals, three significant digits below 1, an exponent at the extremes.
+    static func measured(_ value: Double) -> String {
+        guard value.isFinite else { return "–" }
+        let (sign, size) = (value < 0 ? "-" : "", abs(value))
+        var number = Digits(size)
+        if size >= 1e9 || (size > 0 && size < 1e-4) {
+            number.round(to: 3)
+            let digits = (number.digits + [0, 0]).map(String.init)
+            return "\(sign)\(digits[0]).\(digits[1])\(digits[2])e\(number.point > 0 ? "+" : "")\(number.point - 1)"
+        }
+        number.round(to: size < 1 ? 3 : number.point + 2)
+        return sign + number.plain
+    }
+
+    /// Rounds to three significant digits.
+    static func roughly(_ size: Double) -> Double {
+        guard size.isFinite else { return size }
+        var number = Digits(abs(size))
+        number.round(to: 3)
+        return Double(number.plain) ?? size
+    }
+
+    /// A whole number with thousands separators.
+    static func count(_ size: Double) -> String {
+        guard size.isFinite else { return "–" }
+        let digits = Digits(abs(size).rounded()).plain
+        let length = digits.count
+        return digits.enumerated().map { $0 > 0 && (length - $0) % 3 == 0 ? ",\($1)" : "\($1)" }.joined()
+    }
+
+    /// `1 device`, `2 devices`
+    static func counted(_ size: Double, _ noun: String) -> String { "\(count(size)) \(noun)\(size == 1 ? "" : "s")" }
+
+    /// `40 minutes`
+    static func duration(seconds: Double) -> String {
+        let seconds = max(0, seconds.rounded())
+        func whole(_ unit: Double, _ noun: String) -> String { counted((seconds / unit).rounded(.down), noun) }
+        if seconds < 60 { return whole(1, "second") }
+        if seconds < 7_200, seconds != 3_600 { return whole(60, "minute") }
+        return seconds < 172_800 ? whole(3_600, "hour") : whole(86_400, "day")
+    }
+
+    /// The shortest decimal digits of a finite size. Rounding these, not the binary value, makes 1.005 into 1.01.
+    private struct Digits {
+        /// Without leading zeros, so zero has none.
+        var digits: [UInt8]
+        /// How many digits precede the decimal point; negative if zeros follow it.
+        var point: Int
+
+        init(_ size: Double) {
+            let parts = size.description.split(separator: "e")
+            let mantissa = parts[0].utf8
+            let all = mantissa.filter { $0 != UInt8(ascii: ".") }.map { $0 &- UInt8(ascii: "0") }
+            digits = Array(all.drop { $0 == 0 })
+            let exponent = parts.count > 1 ? Int(parts[1]) ?? 0 : 0
+            point = mantissa.prefix { $0 != UInt8(ascii: ".") }.count + exponent - (all.count - digits.count)
+        }
+
+        /// Rounds half up to this many digits, at least one.
+        mutating func round(to count: Int) {
+            guard digits.count > count else { return }
+            let isUp = digits[count] >= 5
+            digits.removeLast(digits.count - count)
+            guard isUp else { return }
+            while digits.last == 9 { digits.removeLast() }
+            if let last = digits.popLast() { digits.append(last + 1) } else { (digits, point) = ([1], point + 1) }
+        }
+
+        var plain: String {
+            guard !digits.isEmpty else { return "0" }
+            let lead = [UInt8](repeating: 0, count: max(0, 1 - point))
+            let all = lead + digits + [UInt8](repeating: 0, count: max(0, point - digits.count))
+            var fraction = all.dropFirst(max(1, point))
+            while fraction.last == 0 { fraction.removeLast() }
+            let whole = all.prefix(max(1, point)).map(String.init).joined()
+            return fraction.isEmpty ? whole : whole + "." + fraction.map(String.init).joined()
+        }
+    }
+}

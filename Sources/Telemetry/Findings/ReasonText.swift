@@ -1,0 +1,64 @@
+/// The machine-readable parts of a verdict's reason: the alarm category and the usual ranges.
+///
+/// They are embedded in the text because the log, the calls between nodes and the store all carry it, even on nodes
+/// running an older release (docs/develop/decisions/0027).
+package enum ReasonText {
+    /// Prefix of a reason whose numbers are a counter's rate.
+    package static let ratePrefix = "rise per hour: "
+    /// Begins the reason of a reading that continues the detector's alarm.
+    package static let lastingPrefix = "not back where it was before the alarm"
+    /// Precedes `lastingPrefix` while the series is far out, in case the alert sender missed the worst reading.
+    package static let stillFarPrefix = "far outside and "
+    /// Ends the reason of an alarm that ended because its series was deleted.
+    package static let deletedSuffix = "; its readings are deleted"
+    /// The reason of one series whose value has expired while its device goes on.
+    package static let seriesExpired = seriesPrefix + " within its announced expiry time"
+    static let seriesPrefix = "nothing heard of this metric"
+    static let usualMark = "; usually "
+    private static let openings: [(words: String, sign: AlarmSign)] = [
+        ("outside everything seen", .far), ("far outside ", .far), ("not a number", .far), ("a rare value", .contact),
+        ("stuck at ", .stuck), ("above ", .pattern), ("not above ", .pattern), ("its last day", .drift),
+    ]
+
+    /// The category of a reason produced by a per-series detector.
+    package static func sign(of reason: String) -> AlarmSign {
+        let text = reason.utf8.dropFirst(reason.hasPrefix(ratePrefix) ? ratePrefix.utf8.count : 0)
+        return openings.first { text.starts(with: $0.words.utf8) }?.sign ?? .level
+    }
+
+    /// The reason of one series that is silent while its device goes on.
+    /// - Parameter usualInterval: In microseconds; 0 while unknown.
+    package static func seriesSilence(usualInterval: Int64) -> String {
+        guard usualInterval > 0 else { return seriesPrefix }
+        return "\(seriesPrefix): it usually reports every \(SpanText(microseconds: usualInterval))"
+    }
+
+    /// Whether the reason is that of one silent series, not of a silent device.
+    package static func isOfSeries(_ reason: String) -> Bool { reason.utf8.starts(with: seriesPrefix.utf8) }
+
+    /// Appends `; usually 3.5 to 6 or 22 to 24`, with as many ranges as a verdict has room for.
+    package static func adding(
+        _ usual: [ClosedRange<Double>], to reason: String, number: (Double) -> String
+    ) -> String {
+        var text = reason
+        for (index, range) in usual.enumerated() {
+            let more = "\(index == 0 ? usualMark : " or ")\(number(range.lowerBound)) to \(number(range.upperBound))"
+            guard text.utf8.count + more.utf8.count <= Verdict.reasonUTF8CountMax else { break }
+            text += more
+        }
+        return text
+    }
+
+    /// The ranges that `adding` wrote; empty for a series that had shown no usual range yet.
+    package static func usual(in reason: String) -> [ClosedRange<Double>] {
+        let bytes = reason.utf8
+        guard let mark = bytes.lastIndex(of: UInt8(ascii: ";")), bytes[mark...].starts(with: usualMark.utf8) else {
+            return []
+        }
+        let numbers = bytes[mark...].split(separator: UInt8(ascii: " ")).compactMap { Double(Substring($0)) }
+        return stride(from: 1, to: numbers.count, by: 2).compactMap { index in
+            let (low, high) = (numbers[index - 1], numbers[index])
+            return low.isFinite && high.isFinite && low <= high ? low...high : nil
+        }
+    }
+}
