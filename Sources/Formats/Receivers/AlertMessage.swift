@@ -13,10 +13,15 @@ package struct AlertMessage: Sendable {
     let end: Instant?
     private let body: JSONTree
     private let clock: LocalClock
+    /// The members of `finding`, which are made from the reason if an older release stored the message.
+    private let finding: JSONTree
 
     /// The kind of the message that `starling alerts test` sends.
     package static let testKind = "test"
-    private static let deletedMark = "; its readings are deleted"
+    /// Why a start is told once more.
+    private static let occasions = [
+        "returned": "again", "graver": "worse", "worse": "worse", "reminder": "still not seen",
+    ]
 
     /// - Parameter body: One alert, or an array of them.
     /// - Returns: Nothing for a body that is damaged.
@@ -31,12 +36,29 @@ package struct AlertMessage: Sendable {
         (self.id, self.kind, self.start, self.body, self.clock) = (id, kind, start, body, clock)
         end = body["end"]?.text.flatMap(Instant.init(rfc3339:))
         priority = AlarmPriority.allCases.first { $0.name == body["priority"]?.text } ?? .low
+        finding = body["finding"].flatMap { $0["text"] == nil ? nil : $0 } ?? Self.finding(ofOlder: body)
+    }
+
+    private static func finding(ofOlder body: JSONTree) -> JSONTree {
+        let (finding, metric) = (Finding(body["reason"]?.text ?? ""), Metric(unchecked: body["type"]?.text ?? ""))
+        var value: Double?
+        if case .number(let number) = body["value"] { value = number }
+        let subject = Finding.Subject(
+            metric: metric, value: value, unit: body["unit"]?.text,
+            what: body["kind"]?.text == "silence" ? .silence : .level,
+            metricName: { ($0 == metric ? body["type_name"]?.text : nil) ?? $0.text })
+        var json = JSONWriter()
+        json.write(finding, text: finding.text(about: subject))
+        return JSONTree(parsing: json.bytes[...]) ?? .null
     }
 
     /// A member of the webhook's body, as one line that cannot reorder the text around it.
     subscript(key: String) -> String? { body[key]?.text.map(Self.line) }
 
     var link: String? { self["url"] }
+    /// Opening it shows a button. A POST acknowledges the alarm.
+    package var acknowledgeLink: String? { end == nil ? self["acknowledge_url"] : nil }
+    var linkLines: [String] { [link, acknowledgeLink.map { "Acknowledge: " + $0 }].compactMap(\.self) }
     var device: String { self["device_name"] ?? self["device_id"] ?? "" }
 
     /// Stands for `id` where that is too long or has forbidden characters.
@@ -46,39 +68,58 @@ package struct AlertMessage: Sendable {
         return hash.text
     }
 
-    var title: String {
-        if kind == Self.testKind { return "Test of Starling's alerts" }
-        let subject = kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device
-        return (end != nil ? "Ended" : priority == .high ? "Urgent alarm" : "Alarm") + ": " + subject
+    /// `Urgent alarm, still not seen`.
+    var heading: String {
+        end != nil ? "Ended" : (priority == .high ? "Urgent alarm" : "Alarm") + (occasion.map { ", \($0)" } ?? "")
     }
 
-    package var sentence: String {
-        let (place, reason) = (device + (self["place"].map { " in \($0)" } ?? ""), self["reason"] ?? "")
-        if kind == Self.testKind { return reason }
-        guard let end else {
-            if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + reason + "." + places }
-            if isSilence { return "\(place) is silent: \(reason)." }
-            return isOnMetric
-                ? "\(metric) of \(place) is \(value): \(cause)." : "\(place) behaves unusually: \(reason)."
-        }
-        let length = SpanText(microseconds: end.microseconds(since: start))
-        if kind == "fleet" { return "The incident is over after \(length). It began when \(reason)." + places }
-        if reason.hasSuffix(Self.deletedMark) { return "The readings of \(place) were deleted, which ends its alarm." }
-        if isSilence { return "\(place) reports again after \(length)." }
-        guard isOnMetric else { return "\(place) is back to normal after \(length)." }
-        return "\(metric) of \(place) is back to normal after \(length). At its worst it was \(value)."
+    package var title: String {
+        if kind == Self.testKind { return "Test of Starling's alerts" }
+        return heading + ": " + (kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device)
     }
+
+    /// An end does not say that all is well: an alarm also ends when its limit is removed or its series relearned.
+    package var sentence: String {
+        if kind == Self.testKind { return words }
+        let subject = (isOnMetric ? "\(metric) of " : "") + device + (self["place"].map { " in \($0)" } ?? "")
+        guard let end else {
+            if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
+            return "\(subject)\(isSilence ? " is silent" : ""): \(words)."
+        }
+        let length = SpanText(microseconds: end.microseconds(since: since))
+        let isAccepted = body["accepted"] == .boolean(true)
+        let over = isAccepted ? "was accepted as normal after \(length)" : "is over after \(length)"
+        if kind == "fleet" { return "The incident \(over). It began when \(words)." + places }
+        if finding["deleted"] == .boolean(true) {
+            return "The readings of \(subject) were deleted, which ends its alarm."
+        }
+        if isSilence, !isOnMetric, !isAccepted { return "\(subject) reports again after \(length)." }
+        let ending = "\(subject): " + (isAccepted ? "this \(over), which ends the alarm." : "the alarm \(over).")
+        return isOnMetric && !isSilence && !isAccepted ? ending + " At its worst it was \(value)." : ending
+    }
+
+    /// The sentence with its occasion, for forms without a title.
+    var news: String { (occasion.map { $0.prefix(1).uppercased() + $0.dropFirst() + ": " } ?? "") + sentence }
 
     /// Priority, local time, and a number by which readers match an end to its start.
     var details: String {
-        let span = end.map { "from \(time(start)) to \(time($0))" } ?? "since \(time(start))"
+        let span = end.map { "from \(time(since)) to \(time($0))" } ?? "since \(time(since))"
         return "Alarm \(digest.prefix(8)), \(priority.name) priority, \(span)."
     }
 
-    /// An incident's reason without its list of devices: `9 devices fell silent together`.
-    private var incident: String { String((self["reason"] ?? "").prefix { $0 != ":" }) }
+    /// An alarm may be older than the breach of its limit.
+    private var since: Instant { self["limit_since"].flatMap(Instant.init(rfc3339:)) ?? start }
+    private var occasion: String? { end == nil ? self["occasion"].flatMap { Self.occasions[$0] } : nil }
+    private var words: String { Self.line(finding["text"]?.text ?? "") }
+    /// An incident's words without its list of devices: `9 devices fell silent together`.
+    private var incident: String { String(words.prefix { $0 != ":" }) }
     private var isSilence: Bool { kind == "silence" || (kind == "fleet" && self["model"] == "none") }
-    private var isOnMetric: Bool { kind == "anomaly" && self["model"]?.hasPrefix("device-watch@") != true }
+
+    private var isOnMetric: Bool {
+        if kind == "silence" { return finding["of_series"] == .boolean(true) }
+        return kind == "anomaly" && self["model"]?.hasPrefix("device-watch@") != true
+    }
+
     private var metric: String { self["type_name"] ?? self["type"] ?? "" }
 
     private var value: String {
@@ -86,13 +127,6 @@ package struct AlertMessage: Sendable {
         // Seven digits hide the noise of binary fractions.
         let text = number.magnitude < 1e7 ? Float(number).description : number.rounded().description
         return (text.hasSuffix(".0") ? String(text.dropLast(2)) : text) + (self["unit"].map { " \($0)" } ?? "")
-    }
-
-    /// The reason of a broken limit begins with the value, which the sentence has named already.
-    private var cause: String {
-        let reason = self["reason"] ?? ""
-        let words = reason.split(separator: " ", maxSplits: 2)
-        return words.count == 3 && Double(words[0]) != nil && words[1] == "is" ? String(words[2]) : reason
     }
 
     private var places: String {

@@ -29,7 +29,11 @@ package struct MailServer: Hashable, Sendable, CustomStringConvertible, CustomRe
     package let needsTLS: Bool
     /// A PEM file of the authorities to trust in place of the system's.
     package let authoritiesPath: String?
+    package private(set) var secrets = ReceiverSecrets()
     private let from: Mailbox?
+
+    private static let labelBytesMax = 63
+    private static let nameBytesMax = 253
 
     package init(_ text: String) throws(AddressFault) {
         guard let parts = URLComponents(string: text), let scheme = parts.scheme,
@@ -52,10 +56,25 @@ package struct MailServer: Hashable, Sendable, CustomStringConvertible, CustomRe
         guard needsTLS || user == nil else {
             throw AddressFault("no login together with tls=off, because the password would travel in clear text")
         }
+        if let user { secrets.insert(user: user, password: password ?? "") }
     }
 
     /// The given sender, else the login if that is a mailbox, else the recipient itself.
     package func sender(to recipient: Mailbox) -> Mailbox { from ?? user.flatMap(Mailbox.init) ?? recipient }
+
+    /// The name for EHLO. Many servers refuse one without a dot, so a short name gets the sender's domain.
+    package static func greetingName(host: String, sender: Mailbox) -> String {
+        func labels(_ name: some StringProtocol) -> [String] {
+            name.split(separator: ".").map { label in
+                let runs = label.prefix(labelBytesMax).split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
+                return runs.joined(separator: "-")
+            }.filter { !$0.isEmpty }
+        }
+        let (own, domain) = (labels(host), labels(sender.domain))
+        let all = own.count > 1 ? own : [own.first ?? "starling"] + domain
+        let name = all.joined(separator: ".")
+        return all.count > 1 && name.utf8.count <= nameBytesMax ? name : "starling.invalid"
+    }
 
     package var description: String { url }
     package var customMirror: Mirror { Mirror(self, children: []) }

@@ -2,32 +2,56 @@ package import Telemetry
 
 /// The request bodies of the services that take alerts over HTTP. The limits are those of each service's documentation.
 extension ReceiverAddress.Form {
+    package var name: String {
+        switch self {
+        case .webhook: "webhook"
+        case .alertmanager: "alertmanager"
+        case .pagerduty: "pagerduty"
+        case .ntfy: "ntfy"
+        case .slack: "slack"
+        case .discord: "discord"
+        case .telegram: "telegram"
+        case .teams: "teams"
+        case .mail: "mail"
+        case .twilio: "twilio"
+        case .sms: "sms"
+        }
+    }
+
+    /// Whether people read the messages. Otherwise a program does.
+    package var isRead: Bool {
+        switch self {
+        case .webhook, .alertmanager, .pagerduty: false
+        case .ntfy, .slack, .discord, .telegram, .teams, .mail, .twilio, .sms: true
+        }
+    }
+
     /// The pause between two messages that keeps a sender within the service's rate, in microseconds.
     package var spacing: Int64 {
         switch self {
         case .webhook, .alertmanager: 0
         case .pagerduty, .discord, .mail: 500_000
-        case .slack, .telegram, .ntfy: 1_000_000
+        case .slack, .telegram, .ntfy, .teams, .twilio, .sms: 1_000_000
         }
     }
 
     /// Alertmanager keeps alerts in memory, and only until their `endsAt`.
     package var forgets: Bool { if case .alertmanager = self { true } else { false } }
 
-    /// - Returns: nil without a message, and for the forms that are no JSON made from words.
+    /// - Returns: nil without a message, and for the forms whose body the service does not prescribe.
     package func body(of messages: [AlertMessage], at now: Instant) -> [UInt8]? {
         guard let message = messages.first else { return nil }
-        let tree: JSONTree? =
-            switch self {
-            case .webhook, .mail: nil
-            case .alertmanager(let labels): .array(messages.map { $0.alertmanager(labels: labels, at: now) })
-            case .ntfy(let topic): message.ntfy(topic: topic)
-            case .slack: message.slack
-            case .discord: message.discord
-            case .telegram(let chat): message.telegram(chat: chat)
-            case .pagerduty(let key): message.pagerDuty(routingKey: key)
-            }
-        return tree?.bytes
+        return switch self {
+        case .webhook, .mail, .sms: nil
+        case .alertmanager(let labels): JSONTree.array(messages.map { $0.alertmanager(labels: labels, at: now) }).bytes
+        case .ntfy(let topic): message.ntfy(topic: topic).bytes
+        case .slack: message.slack.bytes
+        case .discord: message.discord.bytes
+        case .teams: message.teams.bytes
+        case .telegram(let chat): message.telegram(chat: chat).bytes
+        case .pagerduty(let key): message.pagerDuty(routingKey: key).bytes
+        case .twilio(let to, let from): message.twilio(to: to, from: from)
+        }
     }
 
     /// The delay in the body of a 429 from Discord or Telegram, in microseconds.
@@ -51,7 +75,7 @@ extension AlertMessage {
             "device": self["device_id"] ?? "", "type": self["type"] ?? "",
         ]
         var annotations = ["summary": sentence, "description": details, "priority": priority.name]
-        for key in ["device_name", "place", "type_name", "unit"] { annotations[key] = self[key] }
+        for key in ["device_name", "place", "type_name", "unit", "acknowledge_url"] { annotations[key] = self[key] }
         // A device's clock may be ahead, and Alertmanager resolves only at an end that has passed.
         let startsAt = min(start, now)
         let expiry = now.advanced(byMicroseconds: kind == Self.testKind ? Self.testFiringFor : Self.firingFor)
@@ -69,29 +93,46 @@ extension AlertMessage {
         let title = title.split(separator: "=?", omittingEmptySubsequences: false).joined(separator: "= ?")
         return [
             "topic": .text(topic), "sequence_id": .text(digest), "title": .text(title.cut(toBytes: 250)),
-            "message": .text(sentence.cut(toBytes: 3_000) + "\n" + details),
+            "message": .text(sentence.cut(toBytes: 2_000) + "\n" + details),
             "priority": .number(end != nil ? 2 : 3 + Double(priority.rawValue)),
             "tags": .array([.text(end != nil ? "white_check_mark" : priority == .high ? "rotating_light" : "warning")]),
-            "click": link.map(JSONTree.text),
+            "click": link.map(JSONTree.text), "actions": acknowledgeLink.map { .array([Self.ntfyButton(posting: $0)]) },
+        ]
+    }
+
+    /// `clear` removes the notification once the request has succeeded.
+    private static func ntfyButton(posting url: String) -> JSONTree {
+        [
+            "action": .text("http"), "label": .text("Seen"), "url": .text(url), "method": .text("POST"),
+            "clear": .boolean(true),
         ]
     }
 
     private var mark: String { end != nil ? "✅ " : priority == .high ? "🚨 " : "⚠️ " }
-    private var footer: String { "\n" + details + (link.map { "\n" + $0 } ?? "") }
+
+    /// The details and the links. If only one link fits, it is the one that acknowledges.
+    private func footer(bytesMax: Int) -> String {
+        let choices = [linkLines[...], linkLines.suffix(1), linkLines.prefix(1)]
+        let texts = choices.map { "\n" + ([details] + $0).joined(separator: "\n") }
+        return texts.first { $0.utf8.count <= bytesMax } ?? "\n" + details
+    }
 
     /// Slack's mentions and links are in angle brackets. It reads a bare `@everyone` only with `link_names`.
     fileprivate var slack: JSONTree {
-        let text = (mark + sentence.cut(toBytes: 3_000) + footer).unicodeScalars.map { scalar in
+        let text = (mark + news.cut(toBytes: 2_000) + footer(bytesMax: 1_990)).unicodeScalars.map { scalar in
             ["&": "&amp;", "<": "&lt;", ">": "&gt;"][scalar] ?? String(scalar)
         }
-        return ["text": .text(text.joined()), "mrkdwn": .boolean(false), "unfurl_links": .boolean(false)]
+        return [
+            "text": .text(text.joined()), "mrkdwn": .boolean(false), "unfurl_links": .boolean(false),
+            "unfurl_media": .boolean(false),
+        ]
     }
 
     /// Discord has no plain text, but a backslash disarms any punctuation. Flag 4 suppresses previews of links.
     fileprivate var discord: JSONTree {
         let contentMax = 2_000
-        let tail = footer.utf8.count > contentMax / 2 ? "\n" + details : footer
-        let plain = Array(sentence.unicodeScalars)
+        let tail = footer(bytesMax: 1_500)
+        let plain = Array(news.unicodeScalars)
         let escaped = plain.indices.map { index in
             let isScheme = plain[index] == ":" && plain[index...].starts(with: "://".unicodeScalars)
             return (isScheme || "\\*_~`|<>[]#@".unicodeScalars.contains(plain[index]) ? "\\" : "")
@@ -106,7 +147,7 @@ extension AlertMessage {
     /// Even in plain text Telegram finds mentions, commands and links, except within code. Offsets count UTF-16.
     fileprivate func telegram(chat: String) -> JSONTree {
         let entitiesMax = 50
-        let head = mark + sentence.cut(toBytes: 2_000)
+        let head = mark + news.cut(toBytes: 2_000)
         var (entities, offset) = ([JSONTree](), 0)
         for word in head.utf16.split(separator: 0x20, omittingEmptySubsequences: false) {
             defer { offset += word.count + 1 }
@@ -116,7 +157,7 @@ extension AlertMessage {
         }
         if entities.count > entitiesMax { entities = [Self.code(from: 0, count: head.utf16.count)] }
         return [
-            "chat_id": .text(chat), "text": .text(head + footer), "entities": .array(entities),
+            "chat_id": .text(chat), "text": .text(head + footer(bytesMax: 2_000)), "entities": .array(entities),
             "link_preview_options": ["is_disabled": .boolean(true)], "disable_notification": .boolean(end != nil),
         ]
     }
@@ -136,7 +177,44 @@ extension AlertMessage {
         return [
             "routing_key": .text(routingKey), "event_action": .text(end == nil ? "trigger" : "resolve"),
             "dedup_key": .text(id.utf8.count <= 255 ? id : digest), "payload": payload, "client": .text("Starling"),
-            "links": link.map { .array([["href": .text($0), "text": .text("Open the alarm")]]) },
+            "links": buttons.isEmpty ? nil : .array(buttons.map { ["href": .text($0.url), "text": .text($0.label)] }),
         ]
+    }
+
+    private var buttons: [(label: String, url: String)] {
+        [("Open the alarm", link), ("Acknowledge", acknowledgeLink)].compactMap { label, url in url.map { (label, $0) }
+        }
+    }
+
+    /// A `TextBlock` would read names as Markdown, which a `RichTextBlock` of version 1.2 does not.
+    fileprivate var teams: JSONTree {
+        func block(_ text: String, weight: String = "Default", color: String = "Default") -> JSONTree {
+            // Cards expand `{{DATE(…)}}` and `{{TIME(…)}}`.
+            let plain = text.cut(toBytes: 3_000).split(separator: "{{", omittingEmptySubsequences: false)
+            let run: JSONTree = [
+                "type": .text("TextRun"), "text": .text(plain.joined(separator: "{ { ")), "weight": .text(weight),
+                "color": .text(color),
+            ]
+            return ["type": .text("RichTextBlock"), "inlines": .array([run])]
+        }
+        let color = end != nil ? "Good" : priority == .high ? "Attention" : "Warning"
+        let card: JSONTree = [
+            "$schema": .text("http://adaptivecards.io/schemas/adaptive-card.json"), "type": .text("AdaptiveCard"),
+            "version": .text("1.2"),
+            "body": .array([block(title, weight: "Bolder", color: color), block(sentence), block(details)]),
+            "actions": .array(
+                buttons.map { ["type": .text("Action.OpenUrl"), "title": .text($0.label), "url": .text($0.url)] }),
+        ]
+        let attachment: JSONTree = [
+            "contentType": .text("application/vnd.microsoft.card.adaptive"), "contentUrl": .null, "content": card,
+        ]
+        return ["type": .text("message"), "attachments": .array([attachment])]
+    }
+
+    /// The id of a messaging service is `MG` and hexadecimal digits. Any other word is a sender's name.
+    fileprivate func twilio(to: String, from: String) -> [UInt8] {
+        let isService = from.hasPrefix("MG") && from.count > 2 && from.dropFirst(2).allSatisfy(\.isHexDigit)
+        let fields = [("To", to), (isService ? "MessagingServiceSid" : "From", from), ("Body", sms)]
+        return Array(fields.map { "\($0)=\($1.percentEncoded)" }.joined(separator: "&").utf8)
     }
 }

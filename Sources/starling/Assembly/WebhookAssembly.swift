@@ -10,9 +10,11 @@ enum WebhookAssembly {
     /// - Throws: `Failure` if an address cannot be used.
     static func telling(_ settings: NodeSettings, version: String) throws -> AlertSending {
         guard !settings.webhooks.isEmpty else { return AlertSending() }
-        var sending = AlertSending(
-            filter: filter(settings), poster: try poster(urls(settings), settings, version: version))
-        (sending.rules, sending.publicURL) = (settings.webhookRules, settings.publicURL)
+        let urls = try Self.urls(settings)
+        let names = Set(urls.map(\.target.name))
+        var sending = AlertSending(filter: filter(settings), poster: try poster(urls, settings, version: version))
+        sending.rules = settings.webhookRules.compactMap { AlertRule($0.description, receivers: names) }
+        sending.publicURL = settings.publicURL
         return sending
     }
 

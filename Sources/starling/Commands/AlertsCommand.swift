@@ -61,13 +61,15 @@ struct AlertsTestCommand: AsyncParsableCommand {
         var failures: [String] = []
         for target in poster.targets {
             let now = SystemClock().instant
-            let reply = await poster.send(Self.delivery(to: target, settings, at: now), at: now)
-            let words = reply.text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
-            let said = words.isEmpty ? "" : " It said: \(words)"
-            if let trouble = Self.trouble(with: reply.answer) {
+            let answer = await poster.post(Self.delivery(to: target, settings, at: now), at: now)
+            var said = ""
+            if case .answered(_, _, let words) = answer, !words.isEmpty { said = " It said: \(words)" }
+            if let trouble = Self.trouble(with: answer) {
                 failures.append("\(target.label) did not take the test message: \(trouble).\(said)")
-            } else if case .answered(let status, _) = reply.answer {
-                StandardOutput.put("\(target.label) took the test message with status \(status).\(said)")
+            } else if case .answered(let status, _, _) = answer {
+                // Workflows answers before it runs the flow.
+                let caveat = target.form == "teams" ? " Check that the card has appeared in Teams." : ""
+                StandardOutput.put("\(target.label) took the test message with status \(status).\(said)\(caveat)")
             }
         }
         await poster.close()
@@ -92,24 +94,26 @@ struct AlertsTestCommand: AsyncParsableCommand {
 
     private static func trouble(with answer: PostAnswer) -> String? {
         switch answer {
-        case .unanswered(let reason), .refused(let reason): reason
-        case .answered(200..<300, _): nil
-        case .answered(let status, _) where (300..<400).contains(status):
+        case .unanswered(let reason): reason
+        case .answered(200..<300, _, _): nil
+        case .answered(let status, _, _) where (300..<400).contains(status):
             "status \(status); give the address that it redirects to"
-        case .answered(429, _): "status 429, too many requests; try again later"
-        case .answered(let status, _) where status < 500: "status \(status); check the address and its key or token"
-        case .answered(let status, _): "status \(status); try again later"
+        case .answered(429, _, _): "status 429, too many requests; try again later"
+        case .answered(let status, _, _) where status < 500: "status \(status); check the address and its key or token"
+        case .answered(let status, _, _): "status \(status); try again later"
         }
     }
 
     /// Has the members of a real alert, so that a program that receives webhooks can read it.
     private static func delivery(to target: AlertTarget, _ settings: NodeSettings, at now: Instant) -> AlertDelivery {
         let id = AlertID("starling-test/test/\(now.microseconds)")
+        let text = "This is a test of Starling's alerts, sent from \(settings.name). Nothing is wrong."
         let body: JSONTree = [
             "id": .text(id.text), "event": .text("start"), "kind": .text(AlertMessage.testKind),
             "device_id": .text("starling-test"), "type": .text("test"), "start": .text(now.description),
             "peak": .text(now.description), "end": .null, "score": .number(0), "value": .number(0),
-            "reason": .text("This is a test of Starling's alerts, sent from \(settings.name). Nothing is wrong."),
+            "reason": .text(text), "finding": ["kind": .text(AlertMessage.testKind), "text": .text(text)],
+            "occasion": .text("first"),
             "model": .text("none"), "priority": .text("low"), "url": settings.publicURL.map { .text($0 + "/") },
             "flock": .text(""), "node": .text(settings.name),
         ]

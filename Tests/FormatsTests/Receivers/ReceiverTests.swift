@@ -4,10 +4,10 @@ import Telemetry
 import Testing
 
 @Suite struct ReceiverTests {
-    private static let now = Instant(rfc3339: "2026-11-22T15:30:00Z") ?? .epoch
-    private static var end: [String: Any] { ["event": "end", "end": "2026-11-22T15:16:05.000Z"] }
+    static let now = Instant(rfc3339: "2026-11-22T15:30:00Z") ?? .epoch
+    static var end: [String: Any] { ["event": "end", "end": "2026-11-22T15:16:05.000Z"] }
 
-    private static func messages(_ changes: [String: Any] = [:]) throws -> [AlertMessage] {
+    static func messages(_ changes: [String: Any] = [:]) throws -> [AlertMessage] {
         let body: [String: Any] = [
             "id": "press-7/t/1", "kind": "anomaly", "device_id": "press-7", "type": "t", "value": 91.50000000001,
             "start": "2026-11-22T15:04:05.000Z", "reason": "7.2 σ above its usual 14:00 value", "model": "t@1",
@@ -17,7 +17,7 @@ import Testing
         return AlertMessage.all(in: Array(bytes), clock: LocalClock(first: 3_600_000_000))
     }
 
-    private static func body(_ address: String, _ changes: [String: Any] = [:]) throws -> JSONTree {
+    static func body(_ address: String, _ changes: [String: Any] = [:]) throws -> JSONTree {
         let bytes = try #require(try ReceiverAddress(address).form.body(of: messages(changes), at: now))
         return try #require(JSONTree(parsing: bytes[...]))
     }
@@ -32,6 +32,14 @@ import Testing
         ("telegram:1:A-b@-100", "telegram", "https://api.telegram.org/bot1:A-b/sendMessage"),
         ("pagerduty:R0?url=https://eu.example", "pagerduty", "https://eu.example/v2/enqueue"),
         ("pagerduty:R0?url=https://eu.example/v2/enqueue", "pagerduty", "https://eu.example/v2/enqueue"),
+        ("discord+https://h/api/webhooks/1/X", "discord", "https://h/api/v10/webhooks/1/X?wait=true"),
+        ("discord+https://h/api/v7/webhooks/1/X", "discord", "https://h/api/v10/webhooks/1/X?wait=true"),
+        ("discord+https://h/api/v9/webhooks/1/X", "discord", "https://h/api/v9/webhooks/1/X?wait=true"),
+        ("teams+https://a.logic.azure.com/w?sp=%2Fa&sig=b", "teams", "https://a.logic.azure.com/w?sp=%2Fa&sig=b"),
+        ("webhook+https://a.logic.azure.com/w", "webhook", "https://a.logic.azure.com/w"),
+        ("https://biologic.azure.com/workflows/1", "webhook", "https://biologic.azure.com/workflows/1"),
+        ("twilio:AC1:T@+1555?from=+1666", "twilio", "https://api.twilio.com/2010-04-01/Accounts/AC1/Messages.json"),
+        ("twilio:AC1:T@+1555?from=MG1&url=http://h:8", "twilio", "http://h:8/2010-04-01/Accounts/AC1/Messages.json"),
         ("mailto:anna+farm@example.org", "mail", ""),
     ])
     func thePrefixChoosesTheRequest(text: String, name: String, url: String) throws {
@@ -40,14 +48,64 @@ import Testing
     }
 
     @Test(arguments: [
-        "", "teams+https://h/SECRET", "ntfy+https://h/", "ntfy+https://h/SECRET!", "slack+ftp://h/SECRET",
+        "", "fax+https://h/SECRET", "ntfy+https://h/", "ntfy+https://h/SECRET!", "slack+ftp://h/SECRET",
         "telegram:SECRET",
         "telegram:SECRET/../x@1", "pagerduty:", "pagerduty:SECRET?x=1", "mailto:a@b\r\nBcc: c@d", "mailto:a",
         "night=https://h/SECRET", "alertmanager+http://h?device=SECRET", "alertmanager+http://h?a-b=SECRET",
+        "teams+h/SECRET", "webhook+SECRET", "twilio:", "twilio:AC1:SECRET@+1555", "twilio:AC1:SECRET@1555?from=+1",
+        "twilio:SECRET@+1555?from=+1", "twilio:AC1/..:SECRET@+1555?from=+1", "twilio:AC1:SECRET@+1555?from=+1&x=1",
+        "sms+https://h/?key=SECRET", "sms+https://h/#key=SECRET", #"sms+https://h/#{"SECRET":{text}}"#,
+        "sms+https://SECRET:{text}@h/", "sms+https://{text}/SECRET?t={text}",
     ])
     func aBadAddressIsRefusedWithoutBeingQuoted(text: String) throws {
         let fault = try #require(throws: AddressFault.self) { try ReceiverAddress(text) }
         #expect(!fault.expected.contains("SECRET"))
+    }
+
+    @Test(arguments: [
+        "https://prod-1.westus.logic.azure.com:443/SECRET", "https://a.b.environment.api.powerplatform.com/SECRET",
+        "https://Farm.Webhook.Office.com./SECRET", "https://flow.microsoft.com/SECRET",
+        "http://h/workflows/1/triggers/manual/paths/invoke?sig=SECRET",
+    ])
+    func anAddressOfTeamsIsNoPlainWebhook(text: String) throws {
+        let fault = try #require(throws: AddressFault.self) { try ReceiverAddress(text) }
+        #expect(fault.expected.contains("teams+https://") && !fault.expected.contains("SECRET"))
+        let plain = try ReceiverAddress("webhook+" + text)
+        #expect(plain.text == text && plain.form == .webhook)
+    }
+
+    @Test func aListIsNotSplitWithinATemplate() {
+        let entries = [
+            "https://a/#b", #"sms+https://h#{"a":{"b":1,"c":"}\","},"t":"{text}"}"#, "", "sms+http://h#{text}",
+        ]
+        #expect(ReceiverAddress.entries(in: entries.joined(separator: " , ")) == entries)
+    }
+
+    @Test(arguments: [
+        ("pi", "a@farm.example", "pi.farm.example"), ("pi.lan.", "a@farm.example", "pi.lan"),
+        ("_Anna's Pi\r\n", "a@my_farm.example", "Anna-s-Pi.my-farm.example"), ("", "a@b", "starling.b"),
+        ("pi", "a@_", "starling.invalid"),
+    ])
+    func theGreetingHasAFullName(host: String, sender: String, name: String) throws {
+        #expect(MailServer.greetingName(host: host, sender: try #require(Mailbox(sender))) == name)
+    }
+
+    @Test(arguments: [
+        ("https://h/hook/k3y", "<html><style>p{}</style>\n<pre>Cannot POST /hook/k3y</pre>", "Cannot POST /…/…"),
+        ("https://h/a?to=b&SECRET", "a bad\u{1B}\r\nway to b: %3FSECRET", "… bad way to …: %3F…"),
+        ("https://me:p%40ss@h", "me, p@ss, p%40ss, Basic bWU6cEBzcw==", "…, …, …, Basic …"),
+        ("telegram:12:SECRET@7", "no /bot12:SECRET/", "no /bot…/"), ("pagerduty:K1", "bad key K1", "bad key …"),
+        ("twilio:AC1:T0@+1555?from=+1666", "AC1:T0 to +1555", "…:… to …"),
+        ("https://h", "550 <a@b> no", "550 <a@b> no"),
+        (#"sms+https://h#{"k":["k3y",4711],"t":"{text}"}"#, "k3y or 4711", "… or …"),
+        ("sms+https://h#k=k3y&t={text}", "k3y", "…"), ("https://h/x", "", ""),
+        (
+            "https://h/SECRET", String(repeating: "x", count: 194) + "SECRET!!!!",
+            String(repeating: "x", count: 194) + "……"
+        ),
+    ])
+    func anAnswerIsShownWithoutSecrets(address: String, answer: String, words: String) throws {
+        #expect(try ReceiverAddress(address).secrets.words(of: Array(answer.utf8)) == words)
     }
 
     @Test func aMailServerNeedsTLSForALogin() throws {
@@ -58,26 +116,6 @@ import Testing
         for text in ["smtp://a:b@h?tls=off", "smtps://h?tls=off", "smtp://h?from=x", "http://h"] {
             #expect(throws: AddressFault.self) { try MailServer(text) }
         }
-    }
-
-    @Test func aMessageIsASentence() throws {
-        func sentence(_ changes: [String: Any]...) throws -> String? {
-            try Self.messages(changes.reduce([:]) { $0.merging($1) { $1 } }).first?.sentence
-        }
-        let names = ["device_name": "Press 7", "place": "Hall 1", "type_name": "Oil", "unit": "°C"]
-        let silence = ["kind": "silence", "reason": "reported offline"]
-        let fleet: [String: Any] = [
-            "kind": "fleet", "model": "none", "reason": "9 devices fell silent", "places": ["A"],
-        ]
-        #expect(try sentence() == "t of press-7 is 91.5: 7.2 σ above its usual 14:00 value.")
-        #expect(try sentence(names, ["reason": "91.5 is above 9"]) == "Oil of Press 7 in Hall 1 is 91.5 °C: above 9.")
-        #expect(
-            try sentence(names, Self.end)
-                == "Oil of Press 7 in Hall 1 is back to normal after 12 min. At its worst it was 91.5 °C.")
-        #expect(try sentence(names, silence) == "Press 7 in Hall 1 is silent: reported offline.")
-        #expect(try sentence(silence, Self.end) == "press-7 reports again after 12 min.")
-        #expect(try sentence(fleet) == "9 devices fell silent. They are in A.")
-        #expect(try sentence(["model": "device-watch@1", "reason": "r"]) == "press-7 behaves unusually: r.")
     }
 
     @Test func alertmanagerGetsTheSameLabelsWhateverChanges() throws {
@@ -92,11 +130,14 @@ import Testing
     }
 
     @Test func longTextsAreCutToEachServicesLimit() throws {
-        let long = ["device_name": String(repeating: "@🐄*", count: 2_000), "id": String(repeating: "d", count: 300)]
+        let long = [
+            "device_name": String(repeating: "@🐄*", count: 2_000), "id": String(repeating: "d", count: 300),
+            "acknowledge_url": "https://p/" + String(repeating: "s", count: 900),
+        ]
         for (address, path, bytesMax) in [
             ("ntfy+http://h/t", ["message"], 4_096), ("discord+http://h", ["content"], 2_000),
             ("telegram:T@1", ["text"], 4_096), ("pagerduty:K", ["payload", "summary"], 1_024),
-            ("pagerduty:K", ["dedup_key"], 255),
+            ("pagerduty:K", ["dedup_key"], 255), ("slack+http://h", ["text"], 4_000),
         ] {
             #expect(
                 (16...bytesMax).contains(try Self.body(address, long)[path: path]?.text?.utf8.count ?? 0), "\(address)")

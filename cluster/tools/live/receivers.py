@@ -4,6 +4,7 @@ import contextlib
 import datetime
 import itertools
 import json
+import re
 import subprocess
 import tempfile
 import threading
@@ -13,13 +14,14 @@ from concurrent.futures import ThreadPoolExecutor
 from live import services
 from live.node import Node, temporary_node
 from live.servers import Alertmanager, mail_server, notification
-from live.services import Service, serving
+from live.services import Service, chats, phones, serving
 from live.waiting import expect, wait_until
 
 PUBLIC_URL = "https://plant.example/starling"
 NAME = "=cmd|' /C calc'!A0 <!channel> <@1> *Tank* _3_ [x](http://e.example) `a` \"b\" \\ & @everyone 🐄"
 PLACE = "Barn/<b>North</b>"
-SENTENCE = f"Milk of {NAME} in {PLACE} is 9.25 °C: above the limit cold of 8"
+SENTENCE = f"Milk of {NAME} in {PLACE}: 9.25 °C, above the limit of 8 °C."
+ENDING = f"Milk of {NAME} in {PLACE}: the alarm is over after 2 min. At its worst it was 9.25 °C."
 # The limit's off-delay is a minute, so an end that lies further back is sent at once.
 BACK_SECONDS = 100
 FLEET = 1_000
@@ -49,19 +51,6 @@ def name_tank(node: Node, device: str, back: float) -> None:
     node.ask("PATCH", f"/devices/{device}/metrics/temperature", json.dumps({"name": "Milk", "unit": "°C"}).encode())
 
 
-def chats(stack: contextlib.ExitStack) -> tuple[dict[str, Service], list[str]]:
-    """Starts one stand-in for each service, and returns them with their addresses."""
-    forms = (services.ntfy, services.slack, services.discord, services.telegram, services.pagerduty)
-    by_name = {form.__name__: stack.enter_context(serving(form)) for form in forms}
-    return by_name, [
-        f"ntfy+{by_name['ntfy'].url}/farm",
-        f"slack+{by_name['slack'].url}/services/T/B/X",
-        f"discord+{by_name['discord'].url}/api/webhooks/1/X",
-        f"telegram:{services.BOT_TOKEN}@-1001?url={by_name['telegram'].url}",
-        f"pagerduty:{services.ROUTING_KEY}?url={by_name['pagerduty'].url}",
-    ]
-
-
 def wait_for_all(by_name: dict[str, Service], count: int) -> None:
     for name, service in by_name.items():
         wait_until(f"{name} has {count} messages", lambda s=service: len(s.taken) >= count or s.faults)  # type: ignore[misc]
@@ -71,9 +60,11 @@ def wait_for_all(by_name: dict[str, Service], count: int) -> None:
 def every_form_tells_start_and_end(program: str, folder: str) -> str:
     with contextlib.ExitStack() as stack:
         by_name, addresses = chats(stack)
+        by_sms, numbers = phones(stack)
+        by_name |= by_sms
         boxes = stack.enter_context(mail_server(folder))
         boxes.busy = 1
-        hooks = ",".join([*addresses, "mailto:anna@farm.example"])
+        hooks = ",".join([*addresses, *numbers, "mailto:anna@farm.example"])
         flags = [f"--webhook={hooks}", f"--smtp={boxes.address()}", f"--public-url={PUBLIC_URL}/"]
         node = stack.enter_context(temporary_node(program, flags, None))
         set_limit(node, "cold", "*", "high")
@@ -87,9 +78,14 @@ def every_form_tells_start_and_end(program: str, folder: str) -> str:
         texts["mail"] = [mail.get_content() for mail in boxes.mails]
     link = f"{PUBLIC_URL}/#/device/tank%5F3?type=temperature"
     for name, (start, end) in texts.items():
+        acknowledging = [set(re.findall(re.escape(PUBLIC_URL) + r"\S+", text)) - {link} for text in (start, end)]
+        expect(f"the links that acknowledge in {name}", [len(links) for links in acknowledging], [1, 0])
+        if name in by_sms:
+            expect(f"the start in {name}", start.split("\n")[0], "Urgent alarm: " + SENTENCE.replace("°", ""))
+            expect(f"the end in {name}", end, ENDING.replace("°", ""))
+            continue
         expect(f"{start!r} from {name} has the sentence and the link", SENTENCE in start and link in start, True)
-        wanted = f"Milk of {NAME} in {PLACE} is back to normal after 2 min. At its worst it was 9.25 °C."
-        expect(f"{end!r} from {name} has the sentence and the link", wanted in end and link in end, True)
+        expect(f"{end!r} from {name} has the sentence and the link", ENDING in end and link in end, True)
         if name != "pagerduty":
             expect(f"the alarm's number in {name}", end.split("\nAlarm ")[1][:8], start.split("\nAlarm ")[1][:8])
     for name, key in (("ntfy", "sequence_id"), ("pagerduty", "dedup_key")):
@@ -101,7 +97,7 @@ def every_form_tells_start_and_end(program: str, folder: str) -> str:
     )
     expect("the id of the mail that was deferred", boxes.deferred[0]["Message-ID"], first["Message-ID"])
     expect("the thread of the end", second["References"], first["References"])
-    return "six forms told a start and an end under one id, with names intact"
+    return f"{len(texts)} forms told a start and an end under one id, with names intact"
 
 
 def alertmanager_fires_until_the_end(program: str, folder: str, hold: float) -> str:
@@ -168,6 +164,22 @@ def troubled_receivers_lose_nothing(program: str, folder: str) -> str:
     return "receivers that failed, hung or answered 429 got all 6 messages across a kill; a sound one was not held up"
 
 
+def refusals_and_returns_are_told(program: str, folder: str) -> str:
+    with serving(services.webhook) as hook, mail_server(folder) as boxes:
+        hook.mood = lambda _: (404, {}, {}) if len(hook.requests) == 1 else None
+        boxes.busy, boxes.refusal = 1, "550 5.4.5 Daily user sending limit exceeded."
+        flags = [f"--webhook={hook.url},mailto:anna@farm.example", f"--smtp={boxes.address()}"]
+        with temporary_node(program, flags, None) as node:
+            set_limit(node, "cold", "*", "high")
+            for count, (value, back) in enumerate([(9, BACK_SECONDS + 1), (4, BACK_SECONDS), (9, 0)], start=1):
+                send(node, ["tank"], value, back)
+                wait_until(f"both have {count}", lambda c=count: min(len(hook.taken), len(boxes.mails)) >= c)  # type: ignore[misc]
+    expect("the events", [message.body["event"] for message in hook.taken], ["start", "end", "start"])
+    expect("the id of the refused message", hook.requests[0].delivery, hook.taken[0].delivery)
+    expect("the id of the refused mail", boxes.deferred[0]["Message-ID"], boxes.mails[0]["Message-ID"])
+    return "a 404 and a mail server's 550 were retried, and an alarm that returned was told again"
+
+
 def a_fleet_fails_in_one_message(program: str, folder: str) -> str:
     with (
         serving(services.slack) as chat,
@@ -183,9 +195,8 @@ def a_fleet_fails_in_one_message(program: str, folder: str) -> str:
         node.ask("POST", "/write", b"level,device=last value=2")
         wait_until("the later alarm has come", lambda: "of last" in chat.taken[-1].text)
     expect("the number of messages before the later alarm", len(chat.taken) - 1, 1)
-    expect(
-        f"{chat.taken[0].text!r} counts all", f"{FLEET} devices became anomalous together" in chat.taken[0].text, True
-    )
+    wanted = f"{FLEET:,} devices showed unusual values together"
+    expect(f"{chat.taken[0].text!r} counts all", wanted in chat.taken[0].text, True)
     return f"{FLEET} devices that failed together were one message"
 
 
@@ -222,12 +233,16 @@ def the_test_command_says_what_came_back(program: str, folder: str) -> str:
         result = subprocess.run([program, "alerts", "test", *arguments], capture_output=True, text=True, timeout=120)
         said = result.stdout + result.stderr
         expect(f"the result of {arguments}, {said!r},", (result.returncode, words in said), (status, True))
-        expect("whether a secret is printed", services.BOT_TOKEN in said or "ss%2F" in said, False)
+        secrets = (services.BOT_TOKEN, services.TWILIO_TOKEN, services.GATEWAY_KEY, "ss%2F")
+        expect("the secrets that are printed", [secret for secret in secrets if secret in said], [])
 
     with contextlib.ExitStack() as stack:
         by_name, addresses = chats(stack)
-        for address in addresses:
+        _, numbers = phones(stack)
+        for address in addresses + numbers:
             test(0, "took the test message", address)
+        test(1, "Cannot handle /…?key=…", numbers[0].replace("/send", "/sent"))
+        test(64, "teams+https://", by_name["teams"].url + services.WORKFLOW)
         test(1, "chat not found", addresses[3].replace("-1001", "7"))
         with open(f"{folder}/node.json", "w") as file:
             json.dump({"webhook": [f"phone={addresses[0]}"]}, file)
@@ -240,6 +255,7 @@ def the_test_command_says_what_came_back(program: str, folder: str) -> str:
         test(0, "250 2.0.0 Queued", to, "--smtp", implicit.address("smtps"))
         test(0, "250 2.0.0 Queued", to, "--smtp", f"smtp://127.0.0.1:{plain.port}?tls=off")
         test(1, "check the user and the password", to, "--smtp", starttls.address(password="wrong"))
+        test(1, "a relay", to, "--smtp", starttls.address(password="microsoft"))
         test(1, "No such mailbox", "mailto:gone@farm.example", "--smtp", starttls.address())
         test(1, "sslrootcert", to, "--smtp", starttls.address().split("?")[0])
         test(1, "tls=off", to, "--smtp", plain.address())
@@ -252,6 +268,7 @@ def check(program: str, hold: float) -> None:
         lambda program, folder: alertmanager_fires_until_the_end(program, folder, hold),
         troubled_receivers_lose_nothing,
         every_form_tells_start_and_end,
+        refusals_and_returns_are_told,
         a_fleet_fails_in_one_message,
         rules_choose_the_receivers,
         the_test_command_says_what_came_back,

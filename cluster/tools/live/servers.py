@@ -54,7 +54,10 @@ class Alertmanager:
 
 
 class Mailboxes:
-    """Keeps the mails that the server accepts. It answers 451 while `busy` is above zero."""
+    """Keeps the mails that the server accepts. It answers `refusal` while `busy` is above zero.
+
+    Like Exchange it offers GSSAPI and NTLM, which fail. Like many a Postfix it wants a full name in EHLO.
+    """
 
     def __init__(self, authority: str) -> None:
         self.authority = authority
@@ -62,11 +65,19 @@ class Mailboxes:
         self.mails: list[email.message.EmailMessage] = []
         self.deferred: list[email.message.EmailMessage] = []
         self.busy = 0
+        self.refusal = "451 4.7.1 Try again later"
 
     def address(self, scheme: str = "smtp", password: str = "p%40ss%2Fword") -> str:
         return f"{scheme}://starling%40farm.example:{password}@127.0.0.1:{self.port}?sslrootcert={self.authority}"
 
+    async def auth_GSSAPI(self, server: Any, arguments: Any) -> Any:  # noqa: N802
+        return smtp.AuthResult(success=False, handled=False)
+
+    auth_NTLM = auth_GSSAPI  # noqa: N815
+
     async def handle_RCPT(self, server: Any, session: Any, envelope: Any, address: str, options: Any) -> str:  # noqa: N802
+        if "." not in session.host_name:
+            return "504 5.5.2 Helo command rejected: need fully-qualified hostname"
         if address.startswith("gone@"):
             return "550 5.1.1 No such mailbox"
         envelope.rcpt_tos.append(address)
@@ -77,12 +88,15 @@ class Mailboxes:
         if self.busy:
             self.busy -= 1
             self.deferred.append(mail)
-            return "451 4.7.1 Try again later"
+            return self.refusal
         self.mails.append(mail)
         return "250 2.0.0 Queued"
 
 
 def authenticate(server: Any, session: Any, envelope: Any, mechanism: str, login: Any) -> Any:
+    if login.password == b"microsoft":
+        refusal = "535 5.7.139 Authentication unsuccessful, basic authentication is disabled"
+        return smtp.AuthResult(success=False, handled=False, message=refusal)
     is_known = (login.login.decode(), login.password.decode()) == (MAIL_USER, MAIL_PASSWORD)
     return smtp.AuthResult(success=is_known, handled=False)
 

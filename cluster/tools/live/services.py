@@ -1,5 +1,6 @@
 """Stand-ins for the services that take alerts. Each refuses what its documentation forbids."""
 
+import base64
 import contextlib
 import dataclasses
 import datetime
@@ -8,11 +9,19 @@ import json
 import re
 import threading
 import time
+import urllib.parse
 from collections.abc import Callable, Iterator
 from typing import Any
 
 ROUTING_KEY = "0123456789abcdef0123456789abcdef"
 BOT_TOKEN = "123456:ABC-def_1"
+TWILIO_ACCOUNT = "AC0123456789abcdef0123456789abcdef"
+TWILIO_TOKEN = "fedcba9876543210fedcba9876543210"
+WORKFLOW = "/workflows/1/triggers/manual/paths/invoke?sp=%2Ftriggers%2Fmanual%2Frun&sig=X"
+GATEWAY_KEY = "gateway-key-1"
+PHONE = "+15550100"
+JSON = "application/json"
+FORM = "application/x-www-form-urlencoded"
 
 
 @dataclasses.dataclass
@@ -38,7 +47,9 @@ def ntfy(path: str, body: dict[str, Any]) -> tuple[int, str]:
         require(re.fullmatch(r"[-_A-Za-z0-9]{1,64}", body[name]), f"invalid {name}")
     require(body["priority"] in range(1, 6) and isinstance(body["tags"], list), "invalid priority or tags")
     require(len(body["message"].encode()) <= 4096 and not body.get("markdown"), "no plain message")
-    return 200, f"{body['message']}\n{body.get('click', '')}"
+    actions = body.get("actions", [])
+    require(len(actions) <= 3 and all(a["action"] == "http" and a["label"] for a in actions), "invalid actions")
+    return 200, "\n".join([body["message"], body.get("click", ""), *(action["url"] for action in actions)])
 
 
 def slack(path: str, body: dict[str, Any]) -> tuple[int, str]:
@@ -53,7 +64,7 @@ def slack(path: str, body: dict[str, Any]) -> tuple[int, str]:
 def discord(path: str, body: dict[str, Any]) -> tuple[int, str]:
     """https://discord.com/developers/docs/resources/webhook#execute-webhook"""
     content = body["content"]
-    require(path == "/api/webhooks/1/X?wait=true" and 0 < len(content) <= 2000, "Invalid Form Body")
+    require(path == "/api/v10/webhooks/1/X?wait=true" and 0 < len(content) <= 2000, "Invalid Form Body")
     require(body["allowed_mentions"] == {"parse": []}, "mentions would notify")
     require(not re.search(r"[*_~`|<>\[\]@#]", re.sub(r"\\.|https://\S+", "", content)), "unescaped markup")
     return 200, re.sub(r"\\(\W|_)", r"\1", content)
@@ -83,6 +94,34 @@ def pagerduty(path: str, body: dict[str, Any]) -> tuple[int, str]:
     return 202, "\n".join([payload["summary"], *(link["href"] for link in body.get("links", []))])
 
 
+def teams(path: str, body: dict[str, Any]) -> tuple[int, str]:
+    """https://learn.microsoft.com/connectors/teams. Workflows itself answers 202 to anything, and fails later."""
+    (attachment,) = body["attachments"]
+    card = attachment["content"]
+    require(path == WORKFLOW and body["type"] == "message" and len(json.dumps(body)) <= 28_000, "invalid message")
+    require(attachment["contentType"] == "application/vnd.microsoft.card.adaptive", "not a card")
+    require(card["type"] == "AdaptiveCard" and card["version"] == "1.2", "not a card")
+    require(all(block["type"] == "RichTextBlock" for block in card["body"]), "text would be read as Markdown")
+    require(all(action["type"] == "Action.OpenUrl" for action in card["actions"]), "an action that needs a bot")
+    texts = [run["text"] for block in card["body"] for run in block["inlines"]]
+    return 202, "\n".join([*texts, *(action["url"] for action in card["actions"])])
+
+
+def twilio(path: str, body: dict[str, Any]) -> tuple[int, str]:
+    """https://www.twilio.com/docs/messaging/api/message-resource"""
+    require(path == f"/2010-04-01/Accounts/{TWILIO_ACCOUNT}/Messages.json", f"The resource {path} was not found")
+    require(body["To"] == PHONE and ("From" in body or "MessagingServiceSid" in body), "invalid To or From")
+    require(0 < len(body["Body"]) <= 1600, "invalid Body")
+    return 201, body["Body"]
+
+
+def gateway(path: str, body: dict[str, Any]) -> tuple[int, str]:
+    """Any other SMS gateway. Like many servers, it echoes an address that it does not know."""
+    require(path.split("?")[0] == "/send" and body["key"] == GATEWAY_KEY, f"Cannot handle {path}")
+    require(body["to"] == PHONE, "invalid number")
+    return 200, body["text"]
+
+
 def webhook(path: str, body: dict[str, Any]) -> tuple[int, str]:
     return 204, body["reason"]
 
@@ -101,6 +140,10 @@ class Service(http.server.ThreadingHTTPServer):
         self.mood: Mood = lambda _: None
         self.requests: list[Message] = []
         self.faults: list[str] = []
+        # None stands for a GET.
+        self.content_type: str | None = FORM if check is twilio else JSON
+        login = base64.b64encode(f"{TWILIO_ACCOUNT}:{TWILIO_TOKEN}".encode()).decode()
+        self.authorization = f"Basic {login}" if check is twilio else None
 
     @property
     def taken(self) -> list[Message]:
@@ -110,12 +153,19 @@ class Service(http.server.ThreadingHTTPServer):
 class Handler(http.server.BaseHTTPRequestHandler):
     server: Service
 
+    def do_GET(self) -> None:
+        self.take(dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(self.path).query)))
+
     def do_POST(self) -> None:
-        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        text = self.rfile.read(int(self.headers["Content-Length"])).decode()
+        self.take(dict(urllib.parse.parse_qsl(text)) if self.headers["Content-Type"] == FORM else json.loads(text))
+
+    def take(self, body: dict[str, Any]) -> None:
         message = Message(time.monotonic(), self.headers["Starling-Alert-Id"], body)
         self.server.requests.append(message)
         try:
-            require(self.headers["Content-Type"] == "application/json", "not JSON")
+            require(self.headers["Content-Type"] == self.server.content_type, "wrong content type")
+            require(self.headers["Authorization"] == self.server.authorization, "wrong login")
             status, message.text = self.server.check(self.path, body)
             answer = self.server.mood(message) or (status, {}, {"ok": True})
         except (ValueError, KeyError) as fault:
@@ -142,3 +192,33 @@ def serving(check: Callable[[str, dict[str, Any]], tuple[int, str]]) -> Iterator
             yield service
         finally:
             service.shutdown()
+
+
+def chats(stack: contextlib.ExitStack) -> tuple[dict[str, Service], list[str]]:
+    """Starts one stand-in for each service, and returns them with their addresses."""
+    forms = (ntfy, slack, discord, telegram, pagerduty, teams)
+    by_name = {form.__name__: stack.enter_context(serving(form)) for form in forms}
+    return by_name, [
+        f"ntfy+{by_name['ntfy'].url}/farm",
+        f"slack+{by_name['slack'].url}/services/T/B/X",
+        f"discord+{by_name['discord'].url}/api/webhooks/1/X",
+        f"telegram:{BOT_TOKEN}@-1001?url={by_name['telegram'].url}",
+        f"pagerduty:{ROUTING_KEY}?url={by_name['pagerduty'].url}",
+        f"teams+{by_name['teams'].url}{WORKFLOW}",
+    ]
+
+
+def phones(stack: contextlib.ExitStack) -> tuple[dict[str, Service], list[str]]:
+    """Starts stand-ins for Twilio and for a gateway of each kind, and returns them with their addresses."""
+    by_name = {name: stack.enter_context(serving(gateway)) for name in ("get", "form", "json")}
+    by_name["twilio"] = stack.enter_context(serving(twilio))
+    by_name["get"].content_type, by_name["form"].content_type = None, FORM
+    fields = {"key": GATEWAY_KEY, "to": PHONE, "text": "{text}"}
+    form = "&".join(f"{name}={value}" for name, value in fields.items())
+    login = f"{TWILIO_ACCOUNT}:{TWILIO_TOKEN}"
+    return by_name, [
+        f"sms+{by_name['get'].url}/send?{form}",
+        f"sms+{by_name['form'].url}/send#{form}",
+        f"sms+{by_name['json'].url}/send#{json.dumps(fields)}",
+        f"twilio:{login}@{PHONE}?from=+15550199&url={by_name['twilio'].url}",
+    ]

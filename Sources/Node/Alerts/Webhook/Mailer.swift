@@ -5,22 +5,27 @@ import HTTPClient
 import Ports
 import Synchronization
 
-/// Hands mail to an SMTP server through libcurl, with one connection and one attempt per call.
+/// Hands mail to an SMTP server through libcurl, with one attempt per call.
 final class Mailer: Sendable {
     let server: MailServer
+    private let host = ProcessInfo.processInfo.hostName
     private let isClosed = Atomic(false)
 
     /// Relays pause on purpose before they greet, and check a message before they accept it.
     private static let answerSeconds = 60
     private static let connectSeconds = 20
+    /// Left to itself, libcurl prefers GSSAPI and NTLM, which Exchange offers but which need a Windows domain.
+    private static let passwordMechanisms = "AUTH=PLAIN;AUTH=LOGIN;AUTH=CRAM-MD5"
+    /// Microsoft 365's codes for a login by password that is turned off.
+    private static let noPasswordCodes = ["5.7.139", "5.7.30"]
 
     /// The state that libcurl's callbacks share.
     private final class Transfer {
         let mailer: Mailer
         var unsent: ArraySlice<UInt8>
         /// The server's last reply line, and its first one that reports a failure.
-        var reply = ""
-        var complaint: String?
+        var reply: [UInt8] = []
+        var complaint: [UInt8]?
 
         init(_ mail: [UInt8], by mailer: Mailer) {
             unsent = mail[...]
@@ -37,7 +42,7 @@ final class Mailer: Sendable {
     }
 
     /// Blocks a thread of its own, so that a slow server holds up no other receiver.
-    func send(_ mail: [UInt8], from sender: Mailbox, to recipient: Mailbox) async -> ReceiverReply {
+    func send(_ mail: [UInt8], from sender: Mailbox, to recipient: Mailbox) async -> PostAnswer {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
                 Thread.detachNewThread { continuation.resume(returning: self.transfer(mail, sender, recipient)) }
@@ -50,12 +55,15 @@ final class Mailer: Sendable {
     /// Aborts all transfers within a second.
     func close() { isClosed.store(true, ordering: .relaxed) }
 
-    private func transfer(_ mail: [UInt8], _ sender: Mailbox, _ recipient: Mailbox) -> ReceiverReply {
-        guard Curl.isReady, let curl = curl_easy_init() else {
-            return ReceiverReply(.unanswered(reason: "libcurl failed"))
-        }
+    private func transfer(
+        _ mail: [UInt8], _ sender: Mailbox, _ recipient: Mailbox, mechanisms: String? = passwordMechanisms
+    ) -> PostAnswer {
+        guard Curl.isReady, let curl = curl_easy_init() else { return .unanswered(reason: "libcurl failed") }
         let transfer = Transfer(mail, by: self)
         let recipients = curl_slist_append(nil, "<\(recipient.text)>")
+        // libcurl sends the URL's path as the name in EHLO.
+        curl_set_text(curl, CURLOPT_URL, server.url + "/" + MailServer.greetingName(host: host, sender: sender))
+        if let mechanisms { curl_set_text(curl, CURLOPT_LOGIN_OPTIONS, mechanisms) }
         configure(curl)
         connect(curl, to: transfer)
         curl_set_text(curl, CURLOPT_MAIL_FROM, "<\(sender.text)>")
@@ -65,12 +73,17 @@ final class Mailer: Sendable {
         // The clean-up still calls back, when it says QUIT.
         withExtendedLifetime(transfer) { curl_easy_cleanup(curl) }
         curl_slist_free_all(recipients)
-        if result == CURLE_OK { return ReceiverReply(.answered(status: 250, retryAfter: nil), text: reply) }
-        return ReceiverReply(Self.answer(to: result, complaint))
+        if result == CURLE_OK { return .answered(status: 250, retryAfter: nil, words: server.secrets.words(of: reply)) }
+        // A login that fails without a complaint was never tried: the server offers only other mechanisms.
+        if result == CURLE_LOGIN_DENIED, complaint == nil, mechanisms != nil {
+            return self.transfer(mail, sender, recipient, mechanisms: nil)
+        }
+        let said = complaint.map { "the mail server answered " + server.secrets.words(of: $0) }
+        return .unanswered(
+            reason: (said ?? String(cString: curl_easy_strerror(result))) + Self.advice(on: result, complaint ?? []))
     }
 
     private func configure(_ curl: UnsafeMutableRawPointer) {
-        curl_set_text(curl, CURLOPT_URL, server.url)
         // An empty proxy overrides the environment's.
         curl_set_text(curl, CURLOPT_PROXY, "")
         if let user = server.user {
@@ -102,8 +115,8 @@ final class Mailer: Sendable {
         }
         curl_set_callback(curl, CURLOPT_HEADERFUNCTION) { buffer, size, count, context in
             guard let transfer = Transfer.at(context) else { return 0 }
-            let bytes = UnsafeRawBufferPointer(start: buffer, count: size * count).prefix(ReceiverReply.textBytesMax)
-            transfer.reply = String(decoding: bytes.prefix { $0 != 0x0D && $0 != 0x0A }, as: UTF8.self)
+            let bytes = UnsafeRawBufferPointer(start: buffer, count: size * count)
+            transfer.reply = Array(bytes.prefix { $0 != 0x0D && $0 != 0x0A })
             if transfer.complaint == nil, bytes.first == 0x34 || bytes.first == 0x35 {
                 transfer.complaint = transfer.reply
             }
@@ -114,20 +127,17 @@ final class Mailer: Sendable {
         }
     }
 
-    /// Only a refusal of the mailbox or the message is final. An operator can still mend a login or a certificate.
-    private static func answer(to result: CURLcode, _ complaint: String?) -> PostAnswer {
-        let said = complaint.map { "the mail server answered \($0)" }
-        if let said, result != CURLE_LOGIN_DENIED, ["550", "551", "552", "553"].contains(complaint?.prefix(3)) {
-            return .refused(reason: said)
+    private static func advice(on result: CURLcode, _ complaint: [UInt8]) -> String {
+        let words = String(decoding: complaint, as: UTF8.self).split { $0 == " " || $0 == "-" }
+        if words.contains(where: { noPasswordCodes.contains(String($0)) }) {
+            return "; Microsoft 365 takes no password here, so give --smtp a relay that may send for your domain"
         }
-        let advice =
-            switch result {
-            case CURLE_LOGIN_DENIED: "; check the user and the password in --smtp"
-            case CURLE_SSL_CONNECT_ERROR: "; a port that starts without TLS needs smtp://"
-            case CURLE_USE_SSL_FAILED: "; use smtps://, or add ?tls=off to --smtp for a relay without TLS"
-            case CURLE_PEER_FAILED_VERIFICATION: "; for a private authority, add ?sslrootcert=PATH to --smtp"
-            default: ""
-            }
-        return .unanswered(reason: (said ?? String(cString: curl_easy_strerror(result))) + advice)
+        return switch result {
+        case CURLE_LOGIN_DENIED: "; check the user and the password in --smtp"
+        case CURLE_SSL_CONNECT_ERROR: "; a port that starts without TLS needs smtp://"
+        case CURLE_USE_SSL_FAILED: "; use smtps://, or add ?tls=off to --smtp for a relay without TLS"
+        case CURLE_PEER_FAILED_VERIFICATION: "; for a private authority, add ?sslrootcert=PATH to --smtp"
+        default: ""
+        }
     }
 }

@@ -57,56 +57,60 @@ package final class WebhookPoster: AlertPoster {
     }
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
-        await send(delivery, at: time).answer
-    }
-
-    package func send(_ delivery: AlertDelivery, at time: Instant) async -> ReceiverReply {
         guard let address = urls[delivery.key.target]?.address else {
-            return ReceiverReply(.unanswered(reason: "unknown webhook target"))
+            return .unanswered(reason: "unknown webhook target")
         }
-        if address.form == .webhook { return await post(delivery.body, of: delivery.key, to: address, at: time) }
-        let messages = AlertMessage.all(in: delivery.body, clock: clock)
-        if case .mail(let recipient) = address.form, let mailer, let message = messages.first {
+        let messages = address.form == .webhook ? [] : AlertMessage.all(in: delivery.body, clock: clock)
+        if case .mail(let recipient) = address.form, let message = messages.first {
+            guard let mailer else { return .unanswered(reason: "mailto: needs the mail server in --smtp") }
             let sender = mailer.server.sender(to: recipient)
             let mail = message.mail(from: sender, to: recipient, delivery: delivery.key.deliveryID, at: time)
             return await mailer.send(mail, from: sender, to: recipient)
         }
-        guard let body = address.form.body(of: messages, at: time) else {
-            return ReceiverReply(.refused(reason: "the stored message is damaged"))
-        }
-        return await post(body, of: delivery.key, to: address, at: time)
-    }
-
-    private func post(
-        _ body: [UInt8], of key: AlertDelivery.Key, to address: ReceiverAddress, at time: Instant
-    ) async -> ReceiverReply {
+        let request =
+            address.form == .webhook
+            ? address.request(posting: delivery.body) : address.request(telling: messages, at: time)
+        guard let request else { return .unanswered(reason: "the stored message is damaged") }
         do {
-            let answer = try await client.send(call(body, of: key, to: address, at: time))
-            // A refusal is final only if it is surely the receiver's.
+            let answer = try await client.send(call(request, of: delivery.key, to: address, at: time))
             if let variable = answer.proxyVariable, answer.status == 401 || answer.status == 403 {
-                let reason =
-                    "the proxy in \(variable) or the receiver answered \(answer.status); check the logins of both"
-                return ReceiverReply(.unanswered(reason: reason))
+                return .unanswered(
+                    reason:
+                        "the proxy in \(variable) or the receiver answered \(answer.status); check the logins of both")
             }
             let inHeader = answer.retryAfter.flatMap { RetryAfter.microseconds($0, now: time) }
             let inBody = answer.status == 429 ? ReceiverAddress.Form.retryAfter(in: answer.body) : nil
-            return ReceiverReply(
-                .answered(status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max()),
-                text: String(decoding: answer.body.prefix(ReceiverReply.textBytesMax), as: UTF8.self))
+            return .answered(
+                status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max(),
+                words: words(of: answer.body, from: address, to: delivery))
         } catch {
-            return ReceiverReply(.unanswered(reason: error.description))
+            return .unanswered(reason: error.description)
         }
     }
 
-    private func call(_ body: [UInt8], of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant) -> HTTPCall
-    {
-        let timestamp = time.microseconds / 1_000_000
-        var call = HTTPCall(.post, url.url, timeout: limits.answer, answerBytesMax: limits.drainBytesMax)
+    /// A receiver may echo the message too, and whoever reads its link can acknowledge the alarm.
+    private func words(of answer: [UInt8], from address: ReceiverAddress, to delivery: AlertDelivery) -> String {
+        guard !answer.isEmpty else { return "" }
+        var secrets = address.secrets
+        for link in AlertMessage.all(in: delivery.body, clock: clock).compactMap(\.acknowledgeLink) {
+            secrets.insert(link)
+        }
+        return secrets.words(of: answer)
+    }
+
+    private func call(
+        _ request: ReceiverRequest, of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant
+    ) -> HTTPCall {
+        let (timestamp, body) = (time.microseconds / 1_000_000, request.body)
+        var call = HTTPCall(
+            request.contentType == nil ? .get : .post, request.url, timeout: limits.answer,
+            answerBytesMax: limits.drainBytesMax)
         (call.body, call.bodyTimeout) = (body, limits.drain)
         call.headers = [
-            ("content-type", "application/json"), ("user-agent", agent),
-            ("starling-alert-id", Self.headerText(key.deliveryID)), ("starling-timestamp", "\(timestamp)"),
+            ("user-agent", agent), ("starling-alert-id", Self.headerText(key.deliveryID)),
+            ("starling-timestamp", "\(timestamp)"),
         ]
+        if let type = request.contentType { call.headers.append(("content-type", type)) }
         if let secret {
             call.headers.append(
                 ("starling-signature", Signature.header(secret: secret, timestamp: timestamp, body: body)))

@@ -15,8 +15,8 @@ package struct WebhookURL: Hashable, Sendable, CustomStringConvertible, CustomRe
         let digest = SHA256.hash(Array(address.text.utf8)).prefix(Self.idBytes)
         target = AlertTarget(
             id: digest.map { byte in String(byte >> 4, radix: 16) + String(byte & 15, radix: 16) }.joined(),
-            label: address.description, name: address.name, spacing: address.form.spacing,
-            forgets: address.form.forgets)
+            label: address.description, name: address.name, form: address.form.name,
+            spacing: address.form.spacing, forgets: address.form.forgets, isRead: address.form.isRead)
     }
 
     /// - Returns: nil unless the text is a `ReceiverAddress`.

@@ -64,7 +64,7 @@ import Testing
         await receiver.close()
     }
 
-    /// A final refusal would drop the alert, although the receiver has never seen it.
+    /// The receiver has never seen the alert, so the reason must point to the proxy.
     @Test(arguments: ["http", "https"]) func aProxyThatWantsALoginIsNoAnswer(scheme: String) async throws {
         let (receiver, proxy) = (try await AlertReceiver(), try WebProxy(login: ("anna", "right")))
         let (variable, url) = ("\(scheme)_proxy", "\(scheme)://127.0.0.1:\(receiver.port)/")

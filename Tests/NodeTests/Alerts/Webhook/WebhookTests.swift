@@ -128,6 +128,40 @@ import Testing
         await receiver.close()
     }
 
+    @Test func aGatewayWithoutABodyGetsAGet() async throws {
+        let receiver = try await AlertReceiver()
+        let url = try #require(WebhookURL("sms+\(receiver.url)?to=+1555&text={text}"))
+        let poster = WebhookPoster([url], secret: nil, version: "9")
+        var delivery = Self.delivery(url.target)
+        #expect(await poster.post(delivery, at: Self.time) == .unanswered(reason: "the stored message is damaged"))
+        delivery.body = Array(#"{"id":"1","kind":"test","start":"2026-11-22T15:04:05Z","finding":{"text":"a&b"}}"#.utf8)
+        #expect(await poster.post(delivery, at: Self.time) == .answered(status: 204, retryAfter: nil))
+        let request = try #require(receiver.requests.first)
+        #expect(request.method == "GET" && request.path == "/hook?to=%2B1555&text=a%26b")
+        #expect(request.body.isEmpty && request.headers["content-type"] == nil)
+        await poster.close()
+        await receiver.close()
+    }
+
+    @Test(arguments: [
+        ("https://h", "webhook", false), ("alertmanager+http://h", "alertmanager", false),
+        ("pagerduty:K", "pagerduty", false), ("phone=ntfy+https://h/t", "ntfy", true), ("mailto:a@b", "mail", true),
+        ("teams+https://h", "teams", true), ("twilio:AC1:T@+1?from=+2", "twilio", true),
+        ("sms+https://h/{text}", "sms", true),
+    ])
+    func aTargetSaysWhetherPeopleReadIt(text: String, form: String, isRead: Bool) throws {
+        let target = try #require(WebhookURL(text)).target
+        #expect(target.form == form && target.isRead == isRead)
+    }
+
+    /// Waiting messages are stored under the id, so it must outlast an upgrade.
+    @Test func theIdIsThatOfTheGivenAddress() {
+        #expect(WebhookURL("webhook+https://h/a")?.target == WebhookURL("https://h/a")?.target)
+        let discord = "discord+https://h/api/webhooks/1/X"
+        let digest = SHA256.hash(Array(discord.utf8)).prefix(8).map { String(format: "%02x", $0) }.joined()
+        #expect(WebhookURL(discord)?.target.id == digest)
+    }
+
     @Test func addressesAreToldApart() throws {
         let texts = [
             "http://h/a", "http://h/b", "https://h/a", "http://h:81/a", "http://u:p@h/a", "HTTP://h/a?x",
