@@ -17,7 +17,7 @@ import Testing
         ),
         (
             "far outside and not back where it was before the alarm, 10 min after it began", .lasting,
-            "not back to normal yet: 24 °C"
+            "still unusual: 24 °C"
         ),
         ("far outside of what this metric shows", .unlikeOthers, "far from what other devices report: 24 °C"),
         ("24.0 is far from what forest@3 expects (score 0.91, 2 readings)", .unusual, "an unusual value: 24 °C"),
@@ -48,6 +48,7 @@ import Testing
             "nothing heard for 1 h 5 min: it usually reports every 500 ms", .silence,
             "no readings for 65 minutes; it usually reports at least once a second"
         ),
+        ("nothing heard for 3 min; how often it reports is not known yet", .silence, "no readings for 3 minutes"),
         ("nothing heard since its reading of 2024-03-05T21:07:00Z", .silence, "no readings"),
         (
             ReasonText.seriesSilence(usualInterval: 60_000_000), .silence,

@@ -49,7 +49,7 @@ extension Finding {
         case .record:
             let before = "never \(side?.rawValue ?? "beyond") \(PlainNumber.measured(edge ?? .nan)) before"
             return measure.offUsual(value) ?? "\(measure.after(measure.than(side, "ever"), value)), \(before)"
-        case .lasting: return measure.offUsual() ?? measure.after("not back to normal yet")
+        case .lasting: return measure.offUsual() ?? measure.after("still unusual")
         case .unlikeOthers: return measure.offUsual() ?? measure.after("far from what other devices report")
         case .unusual: return measure.offUsual() ?? measure.after("an unusual value")
         case .limit: return limitWords(measure)

@@ -2,7 +2,7 @@
 struct ReasonScanner {
     private var bytes: ArraySlice<UInt8>
 
-    private static let space = UInt8(ascii: " ")
+    private static let wordEnds = Array(" ,:;".utf8)
     private static let unitSeconds: [String: Double] = [
         "ms": 0.001, "s": 1, "min": 60, "h": 3_600, "d": 86_400, "days": 86_400,
     ]
@@ -38,9 +38,9 @@ struct ReasonScanner {
         return ReasonScanner(bytes: bytes[index...].dropFirst(mark.utf8.count))
     }
 
-    /// Consumes everything up to the next space, comma or colon.
+    /// Consumes everything up to the next space, comma, colon or semicolon.
     mutating func word() -> String {
-        let word = bytes.prefix { $0 != Self.space && $0 != UInt8(ascii: ",") && $0 != UInt8(ascii: ":") }
+        let word = bytes.prefix { !Self.wordEnds.contains($0) }
         bytes = bytes.dropFirst(word.count)
         return String(decoding: word, as: UTF8.self)
     }
