@@ -1,6 +1,7 @@
 // Entry point: connects the live feed, the fleet's state and the pages, and shows how old the data is.
 // The types named in JSDoc comments are declared in cluster/tools/linters/page.d.ts.
 
+import { showBanner } from "./alarms/banner.js";
 import { announceAlarms, showTitle } from "./alarms/herald.js";
 import { isUnusual } from "./device/events.js";
 import { Backfill } from "./fleet/backfill.js";
@@ -10,6 +11,7 @@ import { alarms } from "./live/alarms.js";
 import { ClusterWatch } from "./live/cluster-watch.js";
 import { Feed } from "./live/feed.js";
 import { names } from "./live/names.js";
+import { reach } from "./live/reach.js";
 import { sessionKnown } from "./live/session.js";
 import { Announcer } from "./parts/announcer.js";
 import { byId, find, say } from "./parts/dom.js";
@@ -146,6 +148,7 @@ function show() {
 }
 
 alarms.onChange(() => showTitle(page?.title ?? ""));
+reach.onChange(showBanner);
 announceAlarms((text) => announcer.say(text));
 
 clusterWatch.onChange(() => {
@@ -181,7 +184,8 @@ document.addEventListener("visibilitychange", () => {
   if (document.visibilityState === "hidden") history.save(Date.now());
   else show();
 });
-alarms.run();
+// The receivers wait for the alarms, which the first screen needs.
+alarms.run().then(() => reach.run());
 names.run();
 sessionKnown.then(go);
 freshness.show();
@@ -189,6 +193,7 @@ setInterval(show, SHOW_EVERY_MILLISECONDS);
 setInterval(() => {
   freshness.show();
   showTitle(page?.title ?? "");
+  showBanner();
   if (document.visibilityState === "visible") page?.tick();
   whenIdle(() => history.saveIfDue(Date.now()));
 }, 1000);

@@ -3,7 +3,7 @@ import Harness
 import Telemetry
 import Testing
 
-/// The page's wording of the node's reasons, and its formats in several countries.
+/// The page's wording of the node's findings, and its formats in several countries.
 struct DashboardWordsTests {
     @Test func thePageSpeaksPlainEnglishInTheReadersFormats() async throws {
         try await inBrowser(FakeNode()) { browser, address in
@@ -15,6 +15,11 @@ struct DashboardWordsTests {
                 #expect(wrong == [], "\(locale)")
             }
         }
+    }
+
+    @Test func theComparisonCoversEveryKind() {
+        let kinds = (Self.texts.map(\.reason) + Self.otherTexts).map { Finding($0).kind }
+        #expect(Set(kinds) == Set(Finding.Kind.allCases))
     }
 
     private static let (flow, level) = (Metric(unchecked: "flow"), Metric(unchecked: "level"))
@@ -40,34 +45,84 @@ struct DashboardWordsTests {
         (.unsteady(flow, times: 1.4), "flow fluctuates more than usual"),
     ]
 
+    /// The finding of a reason, as the API gives it but without its words.
+    private static func found(_ reason: String) -> String {
+        var json = JSONWriter()
+        json.write(Finding(reason), text: nil)
+        return String(decoding: json.bytes, as: UTF8.self)
+    }
+
     /// The texts come from the node's own code, so a reworded reason fails here.
-    private static var ofTheNode: String {
+    private static let texts: [(reason: String, words: String)] = {
         let limit = AlarmLimit(id: "cold", metric: flow, low: 2, high: 8)
-        let texts =
-            reasons.map { ($0.description, $1) } + [
-                (ReasonText.stillFarPrefix + AnomalyReason.stillOutside(microseconds: 1).description, warm),
-                (limit.reason(9.5), "9.5 °C, above the limit of 8 °C"),
-                (limit.reason(-1), "-1 °C, below the limit of 2 °C"),
-                (limit.reason(7.9), "7.9 °C, not yet safely within the limit of 2 °C to 8 °C"),
-            ]
+        return reasons.map { ($0.description, $1) } + [
+            (ReasonText.stillFarPrefix + AnomalyReason.stillOutside(microseconds: 1).description, warm),
+            (limit.reason(9.5), "9.5 °C, above the limit of 8 °C"),
+            (limit.reason(-1), "-1 °C, below the limit of 2 °C"),
+            (limit.reason(7.9), "7.9 °C, not yet safely within the limit of 2 °C to 8 °C"),
+        ]
+    }()
+
+    private static var ofTheNode: String {
         let calls = texts.map { text, words in
             let reason = ReasonText.adding([3.5...6], to: text, number: AlarmLimit.short)
-            return "covers(\(Browser.quoted(reason)), \(Browser.quoted(words)));\n"
+            let counted = ["", " (1 reading)", " (7 readings)"].map { found(reason + $0) }.joined(separator: ",")
+            let deleted = found(reason + ReasonText.deletedSuffix)
+            return "covers([\(counted)], \(deleted), \(found(text)), \(Browser.quoted(words)));\n"
         }
-        let signs = AlarmSign.allCases.map { "said('', { what: '\($0.rawValue)' })" }
-        return calls.joined()
-            + "same(new Set([said('', { what: 'new' }), \(signs.joined(separator: ","))]).size, \(signs.count + 1));"
+        let signs = AlarmSign.allCases.map { "{ what: '\($0.rawValue)' }" }.joined(separator: ",")
+        return calls.joined() + """
+            const signs = [{ what: 'new' }, \(signs)];
+            same(new Set(signs.map(sign => said(\(found("")), sign))).size, \(AlarmSign.allCases.count + 1));
+            for (const sign of signs) same(said(undefined, sign), said(\(found("")), sign));
+
+            """
+    }
+
+    /// Reasons that the detectors do not write, or no longer do.
+    private static let otherTexts = [
+        "far outside of what this metric shows", "24.0 is far from what forest@3 expects (score 0.91, 2 readings)",
+        "nothing heard for 1 h 5 min: it usually reports every 2.5 s", "nothing heard for 1 h; how often is not known",
+        "nothing heard for 9 s: it usually reports every 200 ms", "nothing heard since its reading of 2024-03-05",
+        "reported offline", "nothing heard within its announced expiry time", ReasonText.seriesExpired,
+        ReasonText.seriesSilence(usualInterval: 0), ReasonText.seriesSilence(usualInterval: 60_000_000),
+        "1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing",
+        "2 devices became anomalous together: a, b; 0 of 2 are back, 2 are not", "9 is above the limit cut-sho",
+        "temp 2 σ above its usual level", "1500 times as restless as usual", "words of a newer node", "3 σ abo",
+    ]
+
+    /// Compares the page's words with those that the node puts into messages.
+    private static var asInMessages: String {
+        let subjects: [(type: String, value: Double?, unit: String?, now: ClosedRange<Double>?)] = [
+            ("t", 24, "°C", nil), ("oil_temp", -1_234.567, nil, nil), ("temp", 0.012_345, "bar", 19...21),
+            ("t", 4, "deg F", nil), ("t", nil, nil, nil), ("t", 2.5e12, "l", nil), ("t", 1e-7, "K", 0...0),
+        ]
+        let reasons = (texts.map(\.reason) + otherTexts).flatMap { text in
+            let usual = ReasonText.adding([3.5...6, 30...30], to: text, number: AlarmLimit.short)
+            return [text, usual, ReasonText.ratePrefix + usual + ReasonText.deletedSuffix]
+        }
+        let rows = reasons.map { ($0, AlarmSign.level) } + AlarmSign.allCases.map { ("", $0) }
+        return subjects.map { type, value, unit, now in
+            let range = now.map { "{ low: \($0.lowerBound), high: \($0.upperBound) }" } ?? "undefined"
+            let more = "type: '\(type)', value: \(value?.description ?? "null"), unit: '\(unit ?? "")'"
+            return rows.map { reason, what in
+                let subject = Finding.Subject(
+                    metric: Metric(unchecked: type), value: value, unit: unit, what: what, usualNow: now)
+                let words = Browser.quoted(Finding(reason).text(about: subject))
+                return "same(said(\(found(reason)), { \(more), usual_now: \(range), what: '\(what)' }), \(words));\n"
+            }.joined()
+        }.joined()
     }
 
     private static let everywhere = #"""
         const { explain, explainRow, valueAndUsual } = await import(folder + 'parts/explain.js');
         const format = await import(folder + 'parts/format.js');
-        const alarm = (reason, more) => ({ device_id: 'd', type: 't', unit: '°C', value: 24, reason, ...more });
-        const said = (reason, more) => explain(alarm(reason, more));
-        const covers = (reason, words) => {
-            for (const end of ['', ' (1 reading)', ' (7 readings)']) same(said(reason + end), words);
-            same(said(reason + '; its readings are deleted'), words + '; its readings were deleted');
-            const bare = said(reason.split(';')[0], { value: null, unit: undefined });
+        const alarm = (finding, more) => ({ device_id: 'd', type: 't', unit: '°C', value: 24, finding, ...more });
+        const said = (finding, more) => explain(alarm(finding, more));
+        const covers = (findings, deleted, withoutUsual, words) => {
+            for (const finding of findings) same(said(finding), words);
+            same(said(deleted), words + '; its readings were deleted');
+            const bare = said(withoutUsual, { value: null, unit: undefined });
             check(bare, bare && !/σ|score|model|NaN|undefined|null|–/.test(bare));
         };
         const time = Date.parse('2024-03-05T21:07:00Z');
@@ -79,43 +134,44 @@ struct DashboardWordsTests {
 
         """#
 
+    private static let spike = "12.4 σ above its usual 21:00 value"
     private static let english = #"""
         same(sample, '-1234.5 | 1,234,567 | 5 Mar, 21:07 | 1.5 | 1500');
         same([0, 1, 2].map(n => format.counted(n, 'episode')), '0 episodes,1 episode,2 episodes');
         same([1, 60, 2400, 3600, 7200, 259200].map(s => format.duration(s * 1000)), '1 second,1 minute,40 minutes,1 hour,2 hours,3 days');
         same([-1, 0, 1, 400].map(days => format.when(time, time + days * 864e5)), 'tomorrow 21:07,21:07,yesterday 21:07,5 Mar 2024, 21:07');
         same(format.isolated('מיכל\u2069 3'), '\u2068מיכל 3\u2069');
-        const spike = '12.4 σ above its usual 21:00 value';
-        same(said(spike, { usual_now: { low: 19, high: 21 } }), '3 °C warmer than usual at this hour: 24 °C, usually 19 to 21');
-        same(said(spike + '; usually 10 to 30'), 'warmer than usual at this hour: 24 °C');
-        same(said(spike + '; usually 1 to 2 or 26 to 28', { unit: 'bar' }), '2 bar lower than usual: 24 bar, usually 1 to 2 or 26 to 28');
-        same(valueAndUsual(alarm(spike, { usual: [{ low: 3.5, high: 6 }] })), '24 °C, usually 3.5 to 6');
-        same(valueAndUsual(alarm('24 is above the limit a of 8; usually 3 to 6')), '24 °C, above the limit of 8 °C');
-        same(said('rise per hour: outside its usual range: 90, never above 12 before; usually 8 to 11', { unit: 'l' }), 'counts faster than usual: 90 l per hour, usually 8 to 11');
-        same(said('rise per hour: 9 σ below what was expected; usually 8 to 11'), 'counts slower than expected');
-        same(said('outside everything seen so far: 24, never above 6.2 before'), 'warmer than ever: 24 °C, never above 6.2 before');
-        same(said('far outside of what this metric shows'), 'far from what other devices report: 24 °C');
-        same(said('24.0 is far from what forest@3 expects (score 0.91, 2 readings)'), 'an unusual value: 24 °C');
-        same(said('a-long-metric 3 σ abo', { what: 'together' }), 'its values do not fit together as they usually do');
+        same(said(\#(found(spike)), { usual_now: { low: 19, high: 21 } }), '3 °C warmer than usual at this hour: 24 °C, usually 19 to 21');
+        same(said(\#(found(spike + "; usually 10 to 30"))), 'warmer than usual at this hour: 24 °C');
+        same(said(\#(found(spike + "; usually 1 to 2 or 26 to 28")), { unit: 'bar' }), '2 bar lower than usual: 24 bar, usually 1 to 2 or 26 to 28');
+        same(valueAndUsual(alarm(\#(found(spike)), { usual: [{ low: 3.5, high: 6 }] })), '24 °C, usually 3.5 to 6');
+        same(valueAndUsual(alarm(\#(found("24 is above the limit a of 8; usually 3 to 6")))), '24 °C, above the limit of 8 °C');
+        same(said(\#(found("rise per hour: outside its usual range: 90, never above 12 before; usually 8 to 11")), { unit: 'l' }), 'counts faster than usual: 90 l per hour, usually 8 to 11');
+        same(said(\#(found("rise per hour: 9 σ below what was expected; usually 8 to 11"))), 'counts slower than expected');
+        same(said(\#(found("outside everything seen so far: 24, never above 6.2 before"))), 'warmer than ever: 24 °C, never above 6.2 before');
+        same(said(\#(found("far outside of what this metric shows"))), 'far from what other devices report: 24 °C');
+        same(said(\#(found("24.0 is far from what forest@3 expects (score 0.91, 2 readings)"))), 'an unusual value: 24 °C');
+        same(said(\#(found("a-long-metric 3 σ abo")), { what: 'together' }), 'its values do not fit together as they usually do');
         const start = '2024-03-05T21:07:00Z';
-        same(said('nothing heard for 3 min: it usually reports every 1 min', { start, end: '2024-03-05T21:47:00Z' }), 'no readings for 40 minutes; it usually reports every minute');
-        same(said('nothing heard for 1 h 5 min; how often it reports is not known yet'), 'no readings for 65 minutes');
-        same(said('nothing heard since its reading of ' + start, { start }), 'no readings since ' + format.when(time));
-        same(said('1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing'), '1,200 devices fell silent together: a, b and 1,198 more; 1 of 1,200 is back');
-        same(said('2 devices became anomalous together: a, b'), '2 devices showed unusual values together: a, b');
-        same(['normal', 'learning', 'unscored', 'anomaly'].map(result => explainRow('d', { type: 'temperature', value: 9, reason: spike, result })), 'normal,still learning,not checked,warmer than usual at this hour: 9');
+        same(said(\#(found("nothing heard for 3 min: it usually reports every 1 min")), { start, end: '2024-03-05T21:47:00Z' }), 'no readings for 40 minutes; it usually reports every minute');
+        same(said(\#(found("nothing heard for 1 h 5 min; how often it reports is not known yet"))), 'no readings for 65 minutes');
+        same(said(\#(found("nothing heard since its reading of 2024-03-05T21:07:00Z")), { start }), 'no readings since ' + format.when(time));
+        same(said(\#(found("1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing"))), '1,200 devices fell silent together: a, b and 1,198 more; 1 of 1,200 is back');
+        same(said(\#(found("2 devices became anomalous together: a, b"))), '2 devices showed unusual values together: a, b');
+        same(said({ kind: 'of_a_newer_node', text: 'its own words' }), 'its own words');
+        same(['normal', 'learning', 'unscored', 'anomaly'].map(result => explainRow('d', { type: 'temperature', value: 9, finding: \#(found(spike)), result })), 'normal,still learning,not checked,warmer than usual at this hour: 9');
 
         """#
 
     private static let readers = [
-        ("en-GB", "UTC", english + ofTheNode),
+        ("en-GB", "UTC", english + ofTheNode + asInMessages),
         ("en-US", "America/Chicago", "same(sample, '-1234.5 | 1,234,567 | Mar 5, 3:07 PM | 1.5 | 1500');"),
         ("ja-JP", "Asia/Tokyo", "same(sample, '-1234.5 | 1,234,567 | Mar 6, 06:07 | 1.5 | 1500');"),
         (
             "de-DE", "Europe/Berlin",
             """
             same(sample, '-1234,5 | 1.234.567 | 5 Mar, 22:07 | 1500 | 1.5');
-            same(said('9 σ above its usual level; usually 3.5 to 6.5'), '17,5 °C warmer than usual: 24 °C, usually 3,5 to 6,5');
+            same(said(\(found("9 σ above its usual level; usually 3.5 to 6.5"))), '17,5 °C warmer than usual: 24 °C, usually 3,5 to 6,5');
             """
         ),
     ]

@@ -6,10 +6,12 @@ import { element, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
 import { isAimedAt, isHeld } from "../parts/hand.js";
 import { AlarmRow } from "./alarm-row.js";
-import { isUnseen } from "./facts.js";
+import { isUnseen, isUrgent } from "./facts.js";
 
 /** Rows added by each click on "Show more". */
 const STEP = 50;
+/** Unseen high alarms are shown beyond a list's limit, up to this many. More rows would stall a phone. */
+const URGENT_MAX = 200;
 const TICK_MILLISECONDS = 1000;
 /** After an action the row stays this long, so that its undo is at hand without a pointer too. */
 const LINGER_MILLISECONDS = 6000;
@@ -17,21 +19,22 @@ const LINGER_MILLISECONDS = 6000;
 export class AlarmList {
   element;
   #list = element("ol.alarm-rows", { tabindex: "-1" });
-  #more = element("button.link.alarm-more", { type: "button", hidden: true, on: { click: () => this.#resize(this.#max + STEP) } });
-  #fewer = element("button.link", { type: "button", text: "Show fewer", hidden: true, on: { click: () => this.#resize(this.#limit) } });
+  #more = element("button.link.alarm-more", { type: "button", hidden: true, on: { click: () => this.#resize(this.#extra + STEP) } });
+  #fewer = element("button.link", { type: "button", text: "Show fewer", hidden: true, on: { click: () => this.#resize(0) } });
   /** @type {Map<string, AlarmRow>} In the order on screen. */
   #rows = new Map();
   /** @type {Alarm[]} */
   #alarms = [];
   #limit;
-  #max;
+  /** Rows that the user has asked for with "Show more". */
+  #extra = 0;
   #actedAt = -Infinity;
   #context;
   #timer = setInterval(() => document.hidden || this.show(this.#alarms), TICK_MILLISECONDS);
 
   /** @param {{limit?: number} & Partial<AlarmContext>} options `limit` is the number of rows before "Show more" */
   constructor({ limit = STEP, now = Date.now, present = () => "" } = {}) {
-    this.#limit = this.#max = limit;
+    this.#limit = limit;
     this.#context = { now, present, acted: () => (this.#actedAt = performance.now()) };
     this.element = element("div.alarm-list", {}, this.#list, element("div.alarm-foot", {}, this.#more, this.#fewer));
   }
@@ -47,18 +50,25 @@ export class AlarmList {
    */
   show(list, isAsked = false) {
     this.#alarms = list;
-    const wanted = list.slice(0, this.#max);
+    const wanted = this.#wanted(list);
     // A poll may bring an action's result before the action's own answer does.
     const isActing = [...this.#rows.values()].some((row) => row.isBusy);
     const isWaiting = !isAsked && (isActing || isHeld(this.element) || performance.now() - this.#actedAt < LINGER_MILLISECONDS);
     if (!isWaiting) this.#place(wanted);
     else if (isAimedAt(this.#list) || !isHeld(this.element)) {
       // A row at the end moves none above it, so a new alarm need not wait.
-      this.#place([...this.shown, ...wanted.filter(({ id }) => !this.#rows.has(id))].slice(0, this.#max + STEP));
+      this.#place([...this.shown, ...wanted.filter(({ id }) => !this.#rows.has(id))].slice(0, wanted.length + STEP));
     }
     const known = new Map((isWaiting ? [...alarms.list, ...list] : wanted).map((alarm) => [alarm.id, alarm]));
-    for (const [id, row] of this.#rows) row.show(known.get(id) ?? row.alarm, !known.has(id));
+    for (const [id, row] of this.#rows) row.show(known.get(id) ?? row.alarm, !known.has(id), isWaiting);
     this.#showRest(isWaiting);
+  }
+
+  /** @param {Alarm[]} list */
+  #wanted(list) {
+    const urgent = new Set(list.filter(isUrgent).slice(0, URGENT_MAX));
+    let extra = this.#extra;
+    return list.filter((alarm, index) => index < this.#limit || urgent.has(alarm) || extra-- > 0);
   }
 
   /** @param {Alarm[]} list */
@@ -77,15 +87,16 @@ export class AlarmList {
     say(this.#more, unseen > 0 ? `${more} (${count(unseen)} not seen)` : more);
     if (isWaiting && !isAimedAt(this.#list)) return;
     this.#more.hidden = rest.length === 0;
-    this.#fewer.hidden = this.#max === this.#limit || this.#rows.size <= this.#limit;
+    this.#fewer.hidden = this.#extra === 0 || this.#rows.size <= this.#limit;
   }
 
-  /** @param {number} max */
-  #resize(max) {
-    const next = Math.min(this.#rows.size, max - 1);
-    this.#max = max;
+  /** @param {number} extra */
+  #resize(extra) {
+    const before = this.#rows;
+    this.#extra = extra;
     this.show(this.#alarms, true);
-    this.#list.children[next]?.querySelector("a")?.focus();
+    const next = [...this.#rows].find(([id]) => !before.has(id))?.[1].element ?? this.#list.lastElementChild;
+    next?.querySelector("a")?.focus();
   }
 
   dispose() {

@@ -1,4 +1,4 @@
-// One alarm: what is wrong, since when, what people did about it, and the actions. Each button turns into its own undo.
+// One alarm: what is wrong, since when, who was told, what people did, and the actions. Each button turns into its own undo.
 
 import { alarms } from "../live/alarms.js";
 import { may } from "../live/session.js";
@@ -7,7 +7,8 @@ import { explain } from "../parts/explain.js";
 import { counted, span, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { act, newest } from "./acts.js";
-import { isActive, isGroup, isOnMetric, isUnseen, linkOf, subjectOf } from "./facts.js";
+import { DeliveryLine } from "./delivery.js";
+import { isActive, isGroup, isLimitLater, isOnMetric, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
 import { NAMELESS } from "./person.js";
 import { askRepair } from "./repair-dialog.js";
 
@@ -27,7 +28,7 @@ const LABELS = {
  */
 function actionsFor(alarm) {
   const isOn = alarm.end === null && !alarm.accepted;
-  const canBeNormal = isOn && isOnMetric(alarm) && alarm.what !== "limit";
+  const canBeNormal = isOn && isOnMetric(alarm) && alarm.what !== "limit" && alarm.what !== "silence";
   return [
     alarm.accepted ? "" : alarm.acknowledged ? "unacknowledge" : "acknowledge",
     alarm.shelved_until ? "unshelve" : isOn || alarm.state === "unseen" ? "shelve" : "",
@@ -70,6 +71,7 @@ export class AlarmRow {
     actions: element("div.alarm-actions", { role: "group" }),
   };
   #buttons = [0, 1, 2].map(() => element("button.button.small", { type: "button", on: { click: (event) => this.#click(event) } }));
+  #delivery = new DeliveryLine();
   #isBusy = false;
   #context;
 
@@ -86,13 +88,18 @@ export class AlarmRow {
       element("p.alarm-subject", {}, part.device, " ", part.metric, " ", part.place),
       element("p.alarm-why", {}, part.reason, " ", part.present),
       element("p.alarm-time", {}, part.length, " ", part.start),
+      this.#delivery.element,
       part.actions,
       part.record,
     );
   }
 
-  /** @param {Alarm} given @param {boolean} isGone whether the row only holds its place until the pointer has left */
-  show(given, isGone = false) {
+  /**
+   * @param {Alarm} given
+   * @param {boolean} isGone whether the row only holds its place until the pointer has left
+   * @param {boolean} isStill whether the row must keep its height
+   */
+  show(given, isGone, isStill) {
     const alarm = (this.alarm = newest(given));
     const part = this.#part;
     const subject = subjectOf(alarm);
@@ -106,11 +113,14 @@ export class AlarmRow {
     say(part.metric, subject.metric);
     say(part.place, subject.place);
     say(part.reason, isGroup(alarm) ? explain(alarm).replace(`${subject.device} `, "") : explain(alarm));
-    say(part.present, [this.#context.present(alarm), alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`].filter(Boolean).join(", "));
+    const earlier = isLimitLater(alarm) && `the alarm began ${when(Date.parse(alarm.start))}`;
+    say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`].filter(Boolean).join(", "));
     part.device.href = linkOf(alarm);
     part.limit.href = `${linkOf(alarm)}&edit=limit`;
     this.#showTime(isOver);
-    const record = recordOf(alarm);
+    this.#delivery.show(alarm.deliveries ?? [], isStill);
+    // The delivery line tells of a mute, and says more.
+    const record = recordOf({ ...alarm, muted: alarm.muted && !alarm.deliveries?.some(({ state }) => state === "muted") });
     if (record.map((one) => one.textContent).join("") !== part.record.textContent) part.record.replaceChildren(...record);
     part.actions.setAttribute("aria-label", `Actions for ${subject.device} ${subject.metric}`.trim());
     this.#showActions();
@@ -119,11 +129,11 @@ export class AlarmRow {
   /** @param {boolean} isOver */
   #showTime(isOver) {
     const { alarm } = this;
-    const start = Date.parse(alarm.start);
+    const start = Date.parse(sinceOf(alarm));
     const length = span((alarm.end ? Date.parse(alarm.end) : this.#context.now()) - start);
     say(this.#part.length, alarm.end ? `lasted ${length}` : isOver ? "just ended" : `for ${length}`);
     say(this.#part.start, `${isOver ? "began" : "since"} ${when(start)}`);
-    this.#part.start.dateTime = alarm.start;
+    this.#part.start.dateTime = sinceOf(alarm);
   }
 
   #showActions() {
@@ -150,7 +160,7 @@ export class AlarmRow {
     try {
       await act(alarm, action, details);
       this.#context.acted();
-      this.show(this.alarm);
+      this.show(this.alarm, false, true);
     } catch (error) {
       tell(error.message, "bad");
     }

@@ -9,7 +9,7 @@ import { isHeld } from "../parts/hand.js";
 import { closedByHand, newest } from "./acts.js";
 import { AlarmList } from "./alarm-list.js";
 import { AlarmTools, ofKind } from "./alarm-tools.js";
-import { byUrgency, devicesOf, isActive, isOnMetric, isSetAside, isSilence, subjectOf } from "./facts.js";
+import { byUrgency, devicesOf, isActive, isMissing, isOnMetric, isSetAside, isUrgent, subjectOf } from "./facts.js";
 import { Fold } from "./fold.js";
 import { personField } from "./person.js";
 import { Removals } from "./removals.js";
@@ -69,7 +69,9 @@ export class Attention {
    */
   #present(alarm) {
     const row = this.#site.fleet.get(alarm.device_id)?.metrics.get(alarm.type);
-    return row && !row.isSilent && isOnMetric(alarm) ? `${this.#site.clusterWatch.failures > 0 ? "last" : "now"} ${withUnit(row.value, subjectOf(alarm).unit)}` : "";
+    const isSilent = alarm.what === "silence" && alarm.end === null;
+    if (!row || !isOnMetric(alarm) || (row.isSilent && !isSilent)) return "";
+    return `${isSilent || this.#site.clusterWatch.failures > 0 ? "last" : "now"} ${withUnit(row.value, subjectOf(alarm).unit)}`;
   }
 
   /**
@@ -90,7 +92,7 @@ export class Attention {
     const fitting = byUrgency(all.filter((alarm) => this.#fits(alarm)));
     this.#filteredOut = all.filter(isActive).length - fitting.filter(isActive).length;
     this.#sorted = { missing: [], open: [], aside: [] };
-    for (const alarm of fitting) this.#sorted[isSetAside(alarm) ? "aside" : isSilence(alarm) && isActive(alarm) ? "missing" : "open"].push(alarm);
+    for (const alarm of fitting) this.#sorted[isSetAside(alarm) ? "aside" : isMissing(alarm) && isActive(alarm) ? "missing" : "open"].push(alarm);
     if (this.#ids.some((id) => !ids.has(id))) this.#closedDueAt = Math.min(this.#closedDueAt, performance.now() + CLOSED_SOONEST_MILLISECONDS);
     this.#ids = [...ids];
     this.#removals.missing = this.#sorted.missing.flatMap(devicesOf);
@@ -127,6 +129,7 @@ export class Attention {
     const isGravest = missing.length > 0 && byUrgency([missing[0], ...open.slice(0, 1)])[0] === missing[0];
     const since = missing.length === 1 ? `since ${when(Date.parse(missing[0].start))}${named.length > 0 ? ": " : ""}` : "";
     const hasMissing = devices > 0 || this.#lists.missing.shown.length > 0;
+    this.#missing.isPinned = missing.some(isUrgent);
     this.#missing.show(hasMissing ? `${counted(devices, "device is", "devices are")} missing` : "", since + named.join(", "), isGravest, isAsked);
     mark(this.#missing.element, "priority", missing[0]?.priority ?? "none");
   }

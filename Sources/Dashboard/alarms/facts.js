@@ -5,19 +5,38 @@ import { deviceAddress } from "../parts/address.js";
 import { counted } from "../parts/format.js";
 
 export const PRIORITIES = ["high", "medium", "low"];
+const MINUTE_MILLISECONDS = 60000;
 
 /** @param {Alarm} alarm */
 export const isGroup = (alarm) => alarm.cause === "fleet";
+/**
+ * Whether whole devices are silent. The silence of one series is an alarm on its metric.
+ * @param {Alarm} alarm
+ */
+export const isMissing = (alarm) => alarm.what === "silence" && !alarm.finding?.of_series;
 /** @param {Alarm} alarm */
-export const isSilence = (alarm) => alarm.what === "silence";
-/** @param {Alarm} alarm */
-export const isOnMetric = (alarm) => !isSilence(alarm) && alarm.what !== "together";
+export const isOnMetric = (alarm) => !isMissing(alarm) && alarm.what !== "together";
 /** @param {Alarm} alarm */
 export const isUnseen = (alarm) => alarm.state === "open" || alarm.state === "unseen";
 /** @param {Alarm} alarm */
 export const isSetAside = (alarm) => alarm.state === "shelved" || alarm.state === "ended" || Boolean(alarm.accepted);
 /** @param {Alarm} alarm */
 export const isActive = (alarm) => alarm.end === null && !isSetAside(alarm);
+/**
+ * Whether the alarm must never be folded away.
+ * @param {Alarm} alarm
+ */
+export const isUrgent = (alarm) => alarm.priority === "high" && isUnseen(alarm) && !isSetAside(alarm);
+/**
+ * Since when the alarm's words are true. A value may have been unusual for a while before it broke a limit.
+ * @param {Alarm} alarm
+ */
+export const sinceOf = (alarm) => alarm.limit_since ?? alarm.start;
+/**
+ * Whether the limit was broken so long after the alarm began that the two times read differently.
+ * @param {HistoryEntry} entry
+ */
+export const isLimitLater = ({ limit_since, start }) => Date.parse(limit_since ?? start) - Date.parse(start) >= MINUTE_MILLISECONDS;
 /** @param {Alarm} alarm */
 export const devicesOf = (alarm) => (isGroup(alarm) ? (alarm.members ?? []) : [alarm.device_id]);
 
@@ -48,7 +67,7 @@ function sharedPlace(ids) {
 /** @param {Alarm} alarm */
 export function linkOf(alarm) {
   if (!isGroup(alarm)) return deviceAddress(alarm.device_id, { type: isOnMetric(alarm) ? alarm.type : "" });
-  return `#/?${new URLSearchParams(isSilence(alarm) ? { state: "silent" } : { state: "anomaly", type: alarm.type })}&show=devices`;
+  return `#/?${new URLSearchParams(isMissing(alarm) ? { state: "silent" } : { state: "anomaly", type: alarm.type })}&show=devices`;
 }
 
 /**

@@ -5,14 +5,23 @@ import { isHeld } from "../parts/hand.js";
 
 export class Fold {
   element;
+  /** Keeps the fold open, even against the user's choice. */
+  isPinned = false;
+  #summary;
   #title = element("b.fold-title");
   #hint = element("span.fold-hint");
   #isChosen = false;
 
   /** @param {string} name the element's class @param {Child[]} content */
   constructor(name, ...content) {
-    const summary = element("summary", { on: { click: () => (this.#isChosen = true) } }, this.#title, " ", this.#hint);
-    this.element = element("details", { class: `fold ${name}`, hidden: true }, summary, ...content);
+    this.#summary = element("summary", { on: { click: (event) => this.#click(event) } }, this.#title, " ", this.#hint);
+    this.element = element("details", { class: `fold ${name}`, hidden: true }, this.#summary, ...content);
+  }
+
+  /** @param {Event} event */
+  #click(event) {
+    if (this.isPinned && this.element.open) event.preventDefault();
+    else this.#isChosen = true;
   }
 
   /**
@@ -26,6 +35,8 @@ export class Fold {
     if (!isAsked && isHeld(this.element)) return;
     if (title === "" && this.element.contains(document.activeElement)) byId("page").focus({ preventScroll: true });
     this.element.hidden = title === "";
-    if (!this.#isChosen && !this.element.contains(document.activeElement)) this.element.open = isOpen;
+    this.#summary.setAttribute("aria-disabled", String(this.isPinned));
+    if (this.isPinned) this.element.open = true;
+    else if (!this.#isChosen && !this.element.contains(document.activeElement)) this.element.open = isOpen;
   }
 }

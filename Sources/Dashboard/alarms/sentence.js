@@ -2,7 +2,7 @@
 
 import { valueAndUsual } from "../parts/explain.js";
 import { count, counted, duration, isolated } from "../parts/format.js";
-import { isActive, isGroup, isSilence, subjectOf } from "./facts.js";
+import { isActive, isGroup, isMissing, sinceOf, subjectOf } from "./facts.js";
 
 /**
  * Counts the missing devices that are not under repair, including silent ones that have no alarm.
@@ -10,7 +10,7 @@ import { isActive, isGroup, isSilence, subjectOf } from "./facts.js";
  * @param {number} silent
  */
 export function missingCount(list, silent) {
-  const silences = list.filter((alarm) => isSilence(alarm) && alarm.end === null);
+  const silences = list.filter((alarm) => isMissing(alarm) && alarm.end === null);
   /** @param {Alarm[]} some */
   const devices = (some) => some.reduce((sum, alarm) => sum + (isGroup(alarm) ? alarm.members?.length || alarm.devices : 1), 0);
   return devices(silences.filter(isActive)) + Math.max(0, silent - devices(silences));
@@ -33,10 +33,10 @@ export function sentence({ list, isKnown, trouble }, counts, now) {
   if (active.length === 0) return withoutAlarms(list, counts);
   const [gravest] = active;
   const { device, metric, unit } = subjectOf(gravest);
-  const lead = `${counted(active.length, "alarm")},${active.length > 1 ? " the gravest" : ""} for ${duration(now - Date.parse(gravest.start))}:`;
-  if (isSilence(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} missing` };
-  // A unit says what was measured. Without one, the metric's name does.
-  const parts = [isolated(device), unit ? "" : isolated(metric), valueAndUsual(gravest)];
+  const lead = `${counted(active.length, "alarm")},${active.length > 1 ? " the gravest" : ""} for ${duration(now - Date.parse(sinceOf(gravest)))}:`;
+  if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} missing` };
+  // A value's unit says what was measured. Without one, the metric's name does.
+  const parts = [isolated(device), unit && gravest.what !== "silence" ? "" : isolated(metric), valueAndUsual(gravest)];
   return { tone: gravest.priority, lead, rest: parts.filter(Boolean).join(", ") };
 }
 

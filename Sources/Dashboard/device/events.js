@@ -22,7 +22,7 @@ export const isSilence = (event) => event.what === "silence" || ("kind" in event
  * Returns the metric that an event is about, or "" for the whole device.
  * @param {Alarm | Episode} event
  */
-export const metricOf = (event) => (isTogether(event) || isSilence(event) ? "" : event.type);
+export const metricOf = (event) => (isTogether(event) || (isSilence(event) && !event.finding?.of_series) ? "" : event.type);
 
 /** @param {Alarm | Episode} event @returns {[number, number]} */
 export const timesOf = ({ start, end }) => [Date.parse(start), end === null ? Infinity : Date.parse(end)];

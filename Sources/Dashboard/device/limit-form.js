@@ -1,14 +1,33 @@
 // The form that sets, changes or removes a value limit. The chart shows its bounds while the user types.
 
 import { names } from "../live/names.js";
+import { reach } from "../live/reach.js";
 import { element, say } from "../parts/dom.js";
 import { counted, exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { field, input, mistake, select } from "./editor.js";
-import { delayText, hasWildcard, limitText, matchesPattern } from "./limits.js";
+import { coversType, delayText, hasWildcard, limitText, matchesPattern, ownType } from "./limits.js";
 
 const DELAYS = ["0s", "1m", "5m", "10m", "30m", "1h", "4h"];
 const PRIORITIES = ["low", "medium", "high"];
+/** The end of a receiver's rule that admits only some priorities, or none (AlertRule.swift). */
+const PRIORITY_RULE = /(?:^|: )(?:nothing|only ((?:low|medium|high|[| ])+))$/;
+
+/**
+ * Names the receivers' rules that can hold back an alarm of this priority, or returns "".
+ * @param {string} priority
+ */
+function heldText(priority) {
+  /** @type {Map<string, Set<string>>} */
+  const holding = new Map();
+  for (const { name, rules = [] } of reach.receivers ?? []) {
+    for (const rule of rules) {
+      const found = PRIORITY_RULE.exec(rule);
+      if (found && !found[1]?.includes(priority)) holding.set(rule, (holding.get(rule) ?? new Set()).add(isolated(name)));
+    }
+  }
+  return [...holding].map(([rule, receivers]) => `The rule “${isolated(rule)}” can hold back a ${priority} alarm from ${[...receivers].join(", ")}.`).join(" ");
+}
 
 /**
  * @param {HTMLInputElement} control
@@ -28,21 +47,29 @@ export class LimitForm {
   remove;
   isOpen = true;
   #context;
+  #type;
   #limit;
+  #stop;
   #unit;
   #part;
   #changed;
   /** The field that a click on the chart fills. */
   #picked;
 
-  /** @param {DeviceContext} context @param {ValueLimit} limit @param {() => void} changed */
-  constructor(context, limit, changed) {
+  /**
+   * @param {DeviceContext} context
+   * @param {string} type the metric whose panel shows the form; the limit's own may be a pattern or a family
+   * @param {ValueLimit} limit
+   * @param {() => void} changed
+   */
+  constructor(context, type, limit, changed) {
     this.id = limit.id;
-    this.title = `Limit of ${names.metric(context.id, limit.type)}`;
+    this.title = `Limit of ${names.metric(context.id, type)}`;
     this.#context = context;
+    this.#type = type;
     this.#limit = limit;
     this.#changed = changed;
-    this.#unit = names.unit(context.id, limit.type);
+    this.#unit = names.unit(context.id, type);
     // The bounds are text fields, because a phone's decimal keypad may have no minus sign.
     const part = (this.#part = {
       high: input("high", exact(limit.high ?? ""), { size: "8" }),
@@ -51,9 +78,10 @@ export class LimitForm {
       priority: select("priority", limit.priority, PRIORITIES.map((priority) => [priority, priority])),
       devices: input("devices", limit.devices, { size: "14", autocapitalize: "off" }),
       hint: element("p.editor-hint"),
+      held: element("p.editor-hint.editor-held", { role: "status" }),
     });
     const unit = this.#unit ? ` (${isolated(this.#unit)})` : "";
-    this.fields = [field(`Warn above${unit}`, part.high), field(`Warn below${unit}`, part.low), field("When", part.delay), field("Priority", part.priority), field("Devices", part.devices), part.hint];
+    this.fields = [field(`Warn above${unit}`, part.high), field(`Warn below${unit}`, part.low), field("When", part.delay), field("Priority", part.priority), field("Devices", part.devices), part.hint, part.held];
     this.#picked = part.high;
     for (const control of [part.high, part.low]) {
       control.addEventListener("input", changed);
@@ -61,6 +89,10 @@ export class LimitForm {
     }
     part.devices.addEventListener("input", () => this.#showReach());
     this.#showReach();
+    const showHeld = () => (part.held.isConnected ? say(part.held, heldText(part.priority.value)) : this.#stop());
+    part.priority.addEventListener("change", showHeld);
+    this.#stop = reach.onChange(showHeld);
+    say(part.held, heldText(limit.priority));
     this.remove = limit.low === null && limit.high === null ? undefined : () => this.#remove();
   }
 
@@ -75,15 +107,24 @@ export class LimitForm {
     this.#changed();
   }
 
-  /** @param {string} pattern */
+  /**
+   * Says what the limit applies to besides this series, or returns "".
+   * @param {string} pattern
+   */
   #reach(pattern) {
-    const matching = [...this.#context.site.fleet.devices].filter((device) => device.metrics.has(this.#limit.type) && matchesPattern(pattern, device.id));
-    return `This limit applies to every device that matches ${isolated(pattern)}: ${counted(matching.length, "active device")}.`;
+    const { type, place } = this.#limit;
+    const metrics = type === ownType(this.#type) ? "" : `every metric ${isolated(type)} of `;
+    const where = place ? ` in ${isolated(place)}` : "";
+    if (!hasWildcard(pattern)) return metrics && `This limit applies to ${metrics}this device.`;
+    const matching = [...this.#context.site.fleet.devices].filter(
+      ({ id, metrics }) => matchesPattern(pattern, id) && names.inPlace(id, place ?? "") && [...metrics.keys()].some((one) => coversType(type, one)),
+    );
+    return `This limit applies to ${metrics}every device${where} that matches ${isolated(pattern)}: ${counted(matching.length, "active device")}.`;
   }
 
   #showReach() {
     const pattern = this.#part.devices.value;
-    say(this.#part.hint, `Type a value or click on the chart. ${hasWildcard(pattern) ? this.#reach(pattern) : "For several devices, use * in the id."}`);
+    say(this.#part.hint, `Type a value or click on the chart. ${this.#reach(pattern) || "For several devices, use * in the id."}`);
   }
 
   save = async () => {
@@ -96,20 +137,24 @@ export class LimitForm {
     if (low !== null && high !== null && low >= high) throw mistake(part.low, "“Warn below” must be less than “Warn above”");
     if (!matchesPattern(part.devices.value, this.#context.id)) throw mistake(part.devices, `“Devices” must match this device's id, ${isolated(this.#context.id)}`);
     const limit = { ...this.#limit, low, high, for: part.delay.value, priority: part.priority.value, devices: part.devices.value };
-    await this.#context.limits.put(limit);
-    tell(`Saved: ${limitText(limit, this.#unit)}. It applies from the next reading.`);
+    const { warning } = await this.#context.limits.put(limit);
+    const saved = `Saved: ${limitText(limit, this.#unit, this.#type)}.`;
+    if (warning) tell(`${saved} Warning: ${warning}`, "bad");
+    else tell(`${saved} It applies from the next reading.`);
   };
 
   async #remove() {
     const { devices } = this.#limit;
-    if (hasWildcard(devices) && !(await confirmed("Remove this limit from all its devices?", this.#reach(devices), "Remove"))) return false;
+    const others = this.#reach(devices);
+    if (others && !(await confirmed(`Remove this limit from all its ${hasWildcard(devices) ? "devices" : "metrics"}?`, others, "Remove"))) return false;
     await this.#context.limits.remove(this.id);
-    tell(`Removed: ${limitText(this.#limit, this.#unit)}.`);
+    tell(`Removed: ${limitText(this.#limit, this.#unit, this.#type)}.`);
     return true;
   }
 
   closed() {
     this.isOpen = false;
+    this.#stop();
     this.#changed();
   }
 }

@@ -1,6 +1,7 @@
-// The value limits that apply to one device, by its id or by a pattern.
+// The value limits that apply to one device, by its id, a pattern or its place.
 
 import { boundsOf } from "../charts/guides.js";
+import { names } from "../live/names.js";
 import { counted, exact, isolated } from "../parts/format.js";
 import * as requests from "./requests.js";
 
@@ -39,14 +40,58 @@ export function matchesPattern(pattern, id) {
   return id.startsWith(first) && id.endsWith(last) && start <= id.length - last.length;
 }
 
+/**
+ * Whether a limit's `type` covers a metric or its family, which is `disk` for `disk[sda1]`. As on the node, a `type`
+ * without a star has no escapes.
+ * @param {string} pattern
+ * @param {string} type
+ */
+export function coversType(pattern, type) {
+  const bracket = type.endsWith("]") ? type.indexOf("[") : -1;
+  const candidates = bracket > 0 ? [type, type.slice(0, bracket)] : [type];
+  return pattern.includes("*") ? candidates.some((name) => matchesPattern(pattern, name)) : candidates.includes(pattern);
+}
+
+/** @param {string} name */
+const escaped = (name) => name.replace(/[\\*]/g, "\\$&");
+/**
+ * Returns the `type` of a limit on just this metric.
+ * @param {string} type
+ */
+export const ownType = (type) => (type.includes("*") ? escaped(type) : type);
+
 /** @param {string} delay such as `10m` */
 export const delayText = (delay) => (delay === "0s" ? "at once" : `after ${counted(Number.parseInt(delay), TIME_UNITS[delay.slice(-1)])}`);
 
 /** @param {ValueLimit} limit @param {string} unit */
-export function limitText(limit, unit) {
+export function limitRule(limit, unit) {
   const bounds = boundsOf([limit]).map(({ side, value }) => `${side} ${exact(value)} ${isolated(unit)}`.trim());
-  const group = limit.devices === "*" ? " · all devices" : hasWildcard(limit.devices) ? ` · all ${isolated(limit.devices)}` : "";
-  return `Warn ${bounds.join(" or ")} ${delayText(limit.for)} · ${limit.priority} priority${group}`;
+  return `Warn ${bounds.join(" or ")} ${delayText(limit.for)} · ${limit.priority} priority`;
+}
+
+/** @param {string} devices a pattern with a wildcard */
+const groupText = (devices) => (devices === "*" ? "all devices" : `all ${isolated(devices)}`);
+
+/**
+ * Describes a limit on the panel of the metric `type`, with what else it applies to.
+ * @param {ValueLimit} limit
+ * @param {string} unit
+ * @param {string} type
+ */
+export function limitText(limit, unit, type) {
+  const { devices, place } = limit;
+  const others = [limit.type !== ownType(type) && `every ${isolated(limit.type)}`, hasWildcard(devices) && groupText(devices), place && `in ${isolated(place)}`];
+  return [limitRule(limit, unit), ...others].filter(Boolean).join(" · ");
+}
+
+/**
+ * Says what a limit applies to: "temperature of all tank-* in Cellar".
+ * @param {ValueLimit} limit
+ */
+export function scopeText({ type, devices, place }) {
+  const [id] = literalsOf(devices);
+  const subject = hasWildcard(devices) ? `${isolated(type)} of ${groupText(devices)}` : `${isolated(names.metric(id, type))} of ${isolated(names.device(id))}`;
+  return place ? `${subject} in ${isolated(place)}` : subject;
 }
 
 /**
@@ -58,7 +103,7 @@ export function limitText(limit, unit) {
 export function newLimit(device, type) {
   const stem = `${device}-${type}`.match(/\w+/g)?.join("-").slice(0, ID_STEM_MAX) ?? "limit";
   const id = `${stem}-${crypto.getRandomValues(new Uint32Array(1))[0].toString(36)}`;
-  return { id, type, devices: device.replace(/[\\*]/g, "\\$&"), low: null, high: null, hysteresis: null, for: "1m", priority: "medium" };
+  return { id, type: ownType(type), devices: escaped(device), low: null, high: null, hysteresis: null, for: "1m", priority: "medium" };
 }
 
 export class Limits {
@@ -78,7 +123,7 @@ export class Limits {
 
   /** @param {string} type */
   of(type) {
-    return this.#list.filter((limit) => limit.type === type);
+    return this.#list.filter((limit) => coversType(limit.type, type) && names.inPlace(this.#device, limit.place ?? ""));
   }
 
   async refresh() {
@@ -92,17 +137,16 @@ export class Limits {
     }
   }
 
-  /** @param {ValueLimit} limit */
+  /** @param {ValueLimit} limit @returns {Promise<ValueLimit>} the limit as the node stored it */
   async put(limit) {
     const stored = await requests.putLimit(limit);
     this.#take([...this.#list.filter((one) => one.id !== limit.id), stored]);
+    return stored;
   }
 
   /** @param {string} id */
   async remove(id) {
-    await requests.deleteLimit(id).catch((error) => {
-      if (error.status !== 404) throw error;
-    });
+    await requests.deleteLimit(id);
     this.#take(this.#list.filter((one) => one.id !== id));
   }
 

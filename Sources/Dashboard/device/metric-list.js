@@ -112,7 +112,7 @@ export class MetricList {
    */
   editLimit(type = this.#chosen) {
     const limits = this.#context.limits.of(type);
-    const limit = limits.find(({ id }) => this.#alarms.get(type)?.reason.includes(` limit ${id} `)) ?? limits[0];
+    const limit = limits.find(({ id }) => id === this.#alarms.get(type)?.finding?.limit_id) ?? limits[0];
     const panel = this.#panels.get(type);
     if (limit) panel?.editLimit(limit);
     return Boolean(limit && panel);

@@ -1,4 +1,4 @@
-// The requests that only the device's page makes. Times are in milliseconds.
+// The requests that the first page never makes: of one device, and of limits. Times are in milliseconds.
 
 import { json, list, named, query, request, time } from "../live/api.js";
 import { isAlarm, isObject } from "../live/shapes.js";
@@ -10,16 +10,21 @@ const series = (device, type, from, to) => ({ device_id: device, type, from: tim
 /** @param {unknown} value */
 const isBound = (value) => value === null || Number.isFinite(value);
 /** @param {unknown} limit @returns {limit is ValueLimit} */
-const isLimit = (limit) => isObject(limit) && [limit.id, limit.devices, limit.for].every((text) => typeof text === "string") && isBound(limit.low) && isBound(limit.high);
+const isLimit = (limit) => isObject(limit) && [limit.id, limit.type, limit.devices, limit.for].every((text) => typeof text === "string") && isBound(limit.low) && isBound(limit.high);
 
 export const limits = () => list("/limits", isLimit);
 /** @param {ValueLimit} limit @returns {Promise<ValueLimit>} */
-export function putLimit({ id, type, devices, low, high, hysteresis, priority, for: delay }) {
-  const body = { type, devices, low: low ?? undefined, high: high ?? undefined, hysteresis: hysteresis ?? undefined, for: delay, priority };
+export function putLimit({ id, type, devices, place, low, high, hysteresis, priority, for: delay }) {
+  const body = { type, devices, place: place ?? undefined, low: low ?? undefined, high: high ?? undefined, hysteresis: hysteresis ?? undefined, for: delay, priority };
   return json(`/limits/${id}`, { method: "PUT", body });
 }
 /** @param {string} id */
-export const deleteLimit = (id) => request(`/limits/${id}`, { method: "DELETE" });
+export async function deleteLimit(id) {
+  await request(`/limits/${id}`, { method: "DELETE" }).catch((error) => {
+    // Somebody else was faster.
+    if (error.status !== 404) throw error;
+  });
+}
 
 /**
  * Includes the fleet incidents that the device is part of.

@@ -80,7 +80,7 @@ export class Series {
    */
   #points(readings) {
     const together = this.#episodes.filter(isTogether).map(timesOf);
-    const own = this.marksTrouble ? [...this.#episodes, ...alarms.ofDevice(this.#context.id)].filter((event) => metricOf(event) === this.#type).map(timesOf) : null;
+    const own = this.marksTrouble ? [...this.#episodes, ...alarms.ofDevice(this.#context.id)].filter((event) => !isSilence(event) && metricOf(event) === this.#type).map(timesOf) : null;
     /** @param {number} x @param {number[][]} spans */
     const isIn = (x, spans) => spans.some(([start, end]) => start <= x && x <= end);
     return readings.map(([x, y, anomaly]) => ({ x, y, isAnomaly: anomaly === 1 && !isIn(x, together) && (!own || isIn(x, own)) }));

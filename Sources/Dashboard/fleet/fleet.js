@@ -66,7 +66,7 @@ export class Device {
     row.score = metric.score;
     row.model = typeof metric.model === "string" ? metric.model : "none";
     row.isSilent = metric.silent === true;
-    row.reason = typeof metric.reason === "string" ? metric.reason : "";
+    row.finding = metric.finding;
     row.expected = range(metric.expected);
     this.judge(now);
     return true;

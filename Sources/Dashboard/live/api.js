@@ -1,7 +1,7 @@
 // The page's API requests, apart from the live feed. Error messages are written to be shown to the user.
 
 import { readLongList } from "./long-list.js";
-import { isAlarm, isEpisode, isMember, isNamed, isObject, isPoint, isRejected } from "./shapes.js";
+import { isAlarm, isEpisode, isMember, isMute, isNamed, isObject, isPoint, isReceiver, isRejected } from "./shapes.js";
 
 const TIMEOUT_MILLISECONDS = 8000;
 /** Timeout of slow requests. Training reads from the store and evaluates the new model. */
@@ -161,6 +161,9 @@ export const alarms = () => list("/alarms", isAlarm);
  * @returns {Promise<Alarm>}
  */
 export const actOnAlarm = (alarm, act, words = {}) => json(`/alarms/${alarm.id}/${act}`, { method: "POST", body: { ...words, rev: alarm.rev } });
+export const receivers = () => list("/receivers", isReceiver);
+/** Returns the mutes that are in force. */
+export const mutes = () => list("/mutes", isMute);
 /** @returns {Promise<Session>} */
 export const session = () => json("/session");
 export const signOut = () => request("/session", { method: "DELETE" });

@@ -49,6 +49,16 @@ export function isMember(member) {
   return isObject(member) && typeof member.name === "string" && typeof member.status === "string";
 }
 
+/** @param {unknown} receiver @returns {receiver is Receiver} */
+export function isReceiver(receiver) {
+  return isObject(receiver) && typeof receiver.name === "string" && typeof receiver.state === "string";
+}
+
+/** @param {unknown} mute @returns {mute is Mute} */
+export function isMute(mute) {
+  return isObject(mute) && (mute.until === null || isTime(mute.until));
+}
+
 /** @param {unknown} row @returns {row is Rejected} */
 export function isRejected(row) {
   return isObject(row) && isTime(row.last) && Number.isFinite(row.readings) && typeof row.reason === "string";

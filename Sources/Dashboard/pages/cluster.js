@@ -1,8 +1,10 @@
-// The System page: one sentence on the nodes' health, then the broker, members, ledger, ring, pruner, refused readings and audit log.
+// The System page: one sentence on the nodes' health, then the receivers, limits, broker, members, ledger, ring, pruner, refused readings and audit log.
 
+import { reachTrouble } from "../alarms/banner.js";
 import { drawRing } from "../charts/ring-picture.js";
 import { FlockStrip } from "../fleet/flock-strip.js";
 import * as api from "../live/api.js";
+import { reach } from "../live/reach.js";
 import { renew } from "../parts/arrange.js";
 import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count, counted, moment, smallShare, span } from "../parts/format.js";
@@ -11,6 +13,8 @@ import { auditItem } from "../system/audit.js";
 import { BrokerPanel } from "../system/broker.js";
 import { GiveUp } from "../system/give-up.js";
 import { healthOf } from "../system/health.js";
+import { LimitsPanel } from "../system/limits.js";
+import { ReceiversPanel } from "../system/receivers.js";
 
 const AUDIT_SHOWN = 20;
 const REFUSED_SHOWN = 20;
@@ -36,6 +40,8 @@ export class ClusterPage {
   #strip;
   #giveUp = new GiveUp();
   #broker = new BrokerPanel();
+  #receivers = new ReceiversPanel();
+  #limits = new LimitsPanel();
   /** @type {{digest: string, owners: number[], members: string[]} | null} */
   #ring = null;
   #isAskingRing = false;
@@ -44,7 +50,7 @@ export class ClusterPage {
   #askedAt = -Infinity;
   /** The result of the pruner's last run. A new one may change what waits for approval. */
   #result = "";
-  #stop;
+  #stops;
   #abort = new AbortController();
 
   /** @param {Site} site */
@@ -75,6 +81,8 @@ export class ClusterPage {
       element(
         "div.cluster-grid",
         {},
+        this.#receivers.element,
+        this.#limits.element,
         this.#broker.element,
         element("section.panel.wide", { "aria-label": "Nodes" }, element("h2", { text: "Nodes" }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
         element("section.panel", { "aria-label": "Ledger" }, element("h2", { text: "Where every reading is" }), this.#part.ledger),
@@ -84,7 +92,7 @@ export class ClusterPage {
         element("section.panel.wide", { "aria-label": "Decisions" }, element("h2", { text: "What people and the pruner did" }), this.#part.audit, this.#part.auditSaid),
       ),
     );
-    this.#stop = site.clusterWatch.onChange(() => this.#show());
+    this.#stops = [site.clusterWatch, reach].map((source) => source.onChange(() => this.#show()));
     addEventListener("resize", () => this.#draw(), { signal: this.#abort.signal });
   }
 
@@ -97,6 +105,7 @@ export class ClusterPage {
   #askLists() {
     this.#askedAt = performance.now();
     this.#giveUp.ask();
+    this.#limits.ask();
     this.#askAudit();
     this.#askRefused();
   }
@@ -154,7 +163,8 @@ export class ClusterPage {
 
   #show() {
     const { view, ledger, failures } = this.#site.clusterWatch;
-    const { level, sentence, advice } = healthOf({ view, ledger, failures }, this.#site.feed.now);
+    const { level, sentence, advice } = healthOf({ view, ledger, failures }, this.#site.feed.now, reachTrouble(reach));
+    this.#receivers.show();
     mark(this.#part.health, "level", level);
     say(firstChild(this.#part.health), sentence);
     say(lastChild(this.#part.health), advice.join("\n"));
@@ -238,7 +248,7 @@ export class ClusterPage {
   dispose() {
     this.#strip.dispose();
     this.#abort.abort();
-    this.#stop();
+    for (const stop of this.#stops) stop();
   }
 }
 

@@ -65,7 +65,7 @@ export class MetricPanel {
     for (const control of [part.limit, part.rename, part.save]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
     part.limit.hidden = part.rename.hidden = !may("operate");
     const keys = own.map((limit) => {
-      const text = limitText(limit, unit);
+      const text = limitText(limit, unit, this.#type);
       if (!may("operate")) return element("span.limit-key", { text });
       return element("button.limit-key", { type: "button", text, title: "Change or remove this limit", on: { click: () => this.editLimit(limit) } });
     });
@@ -90,7 +90,7 @@ export class MetricPanel {
 
   /** @param {ValueLimit} limit */
   editLimit(limit) {
-    this.#limitForm = new LimitForm(this.#context, limit, () => this.chart.draw());
+    this.#limitForm = new LimitForm(this.#context, this.#type, limit, () => this.chart.draw());
     this.#editor.open(this.#limitForm);
   }
 

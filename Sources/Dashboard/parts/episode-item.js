@@ -1,7 +1,7 @@
 // One line of History: when, what, why, for how long, and what people did.
 
 import { recordOf } from "../alarms/alarm-row.js";
-import { isActive } from "../alarms/facts.js";
+import { isActive, isLimitLater } from "../alarms/facts.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "./address.js";
 import { element } from "./dom.js";
@@ -19,14 +19,17 @@ export function episodeItem(entry, now) {
   const length = end === null ? `going on for ${duration(now - start)}` : end > start ? `lasted ${duration(end - start)}` : "one reading";
   const alarm = "priority" in entry ? entry : null;
   // The line stands under the day of its start, so a time without a date means that day.
-  const record = alarm ? recordOf(alarm, (time) => (dateOf(time) === dateOf(start) ? minuteOf(time) : moment(time, start))) : [];
+  /** @param {number} time */
+  const timeText = (time) => (dateOf(time) === dateOf(start) ? minuteOf(time) : moment(time, start));
+  const record = alarm ? recordOf(alarm, timeText) : [];
+  const broken = isLimitLater(entry) ? ` since ${timeText(Date.parse(entry.limit_since ?? ""))}` : "";
   return element(
     "li.episode",
     { data: { open: end === null, episode: entry.id } },
     element("time.episode-time", { datetime: entry.start, text: minuteOf(start) }),
-    element("span.priority", { text: "priority" in entry ? entry.priority : KINDS[entry.kind], data: { priority: alarm && isActive(alarm) ? alarm.priority : "none" } }),
+    element("span.priority", { text: "priority" in entry ? entry.priority : entry.finding?.of_series ? "silent" : KINDS[entry.kind], data: { priority: alarm && isActive(alarm) ? alarm.priority : "none" } }),
     element("p.episode-subject", {}, ...subject(entry, start, end)),
-    element("p.episode-reason", { text: explain(entry) }),
+    element("p.episode-reason", { text: explain(entry) + broken }),
     element("p.episode-length", { text: alarm && alarm.times > 1 ? `${length}, ${counted(alarm.times, "time")}` : length }),
     alarm ? element("p.episode-record", {}, ...(record.length > 0 ? record : ["Not marked as seen"])) : null,
   );
@@ -36,7 +39,8 @@ export function episodeItem(entry, now) {
 function subject(entry, start, end) {
   const id = entry.device_id;
   const cause = "priority" in entry ? entry.cause : entry.kind;
-  const type = cause === "silence" || entry.what === "silence" || entry.what === "together" ? "" : entry.type;
+  const isMissing = (cause === "silence" || entry.what === "silence") && !entry.finding?.of_series;
+  const type = isMissing || entry.what === "together" ? "" : entry.type;
   const margin = Math.max((end ?? start) - start, MARGIN_MILLISECONDS);
   const address = deviceAddress(id, end === null ? { type } : { type, from: String(start - margin), to: String(end + margin) });
   const where =

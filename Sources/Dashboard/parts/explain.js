@@ -1,17 +1,14 @@
 // Puts alarms, episodes and readings into plain words, with the metric's unit and the reader's number format.
-// The node's reasons are fixed phrases (AnomalyReason.swift), and stored ones may come from an earlier release.
+// The node has the same words for its messages (Finding+Words.swift), and a test compares the two.
 
 import { names } from "../live/names.js";
 import { count, counted, duration, isolated, when } from "./format.js";
 import { Measure } from "./measure.js";
 
-const RATE_PREFIX = "rise per hour: ";
-const DELETED = "; its readings are deleted";
-const STATISTICS = /σ|score|confidence|anomal/;
-/** @type {Record<string, number>} */
-const MILLISECONDS = { ms: 1, s: 1000, min: 60000, h: 3600000, d: 86400000, days: 86400000 };
+/** The kinds of finding that say that the value is too high or too low. */
+const LEVELS = new Set(["unexpected", "record", "lasting", "unlike_others", "unusual"]);
 
-/** @type {Record<string, string>} Words for each `what`, used if the reason is unknown. */
+/** @type {Record<string, string>} Words for each `what`, used if the finding is missing or unknown. */
 const KINDS = {
   far: "far outside its usual range",
   level: "outside its usual range",
@@ -24,52 +21,18 @@ const KINDS = {
   limit: "outside its limit",
 };
 
-/** @typedef {(parts: string[], measure: Measure, alarm: Explained) => string} Wording */
-
-/** @type {[RegExp, Wording][]} Reasons that say that the value is too high or too low. */
-const LEVELS = [
-  [/^\S+ σ (above|below) (?:what|its usual (?:level|(\d)))/, ([side, hour], measure) => measure.against(side, Boolean(hour))],
-  [/^for a while now (above|below) (?:what|its usual (\d))/, ([side, hour], measure) => measure.against(side, Boolean(hour))],
-  [/^outside (?:everything seen so far|its usual range): (\S+), never (above|below) (\S+) before/, ([value, side, edge], measure) => measure.beyond(Number(value), side, edge)],
-  [/^(?:far outside and )?not back where it was/, (_, measure) => measure.offUsual() || measure.after("not back to normal yet")],
-  [/^far outside of what this metric shows/, (_, measure) => measure.offUsual() || measure.after("far from what other devices report")],
-  [/^unlike the values that its model|^\S+ is far from what .* expects/, (_, measure) => measure.offUsual() || measure.after("an unusual value")],
-];
-
-/** @type {[RegExp, Wording][]} */
-const OTHERS = [
-  [/^(\S+) is (above|below) the limit \S+ of (\S+)$/, ([value, side, bound], measure) => `${measure.of(value)}, ${side} the limit of ${measure.of(bound)}`],
-  [/^(\S+) is not back within the limit \S+ of (.+) yet$/, ([value, bounds], measure) => `${measure.of(value)}, not yet safely within the limit of ${bounds.split(" to ").map((bound) => measure.of(bound)).join(" to ")}`],
-  [/^a rare value: (\S+)$/, ([value], measure) => `shows ${measure.of(value)}, which it rarely does`],
-  [/^(\S+) times as restless as usual$/, ([times]) => fluctuates(times)],
-  [/^stuck at 0, the counter stands still$/, () => "the counter has stopped"],
-  // The node measured these spans at the worst reading, and the state may have lasted since.
-  [/^stuck at (\S+) for (.+)$/, ([value, span], measure) => `stuck at ${measure.of(value)} for at least ${spelled(span)}`],
-  [/^(not )?above (\S+) for (.+), longer than ever before$/, ([not, value, span], measure) => `${not ? "at or below" : "above"} ${measure.of(value)} for at least ${spelled(span)}, longer than ever before`],
-  [/^its last day was (\S+) (above|below) the days before$/, ([by, side], measure) => `drifting: ${measure.of(by)} ${measure.word(side)} over the last day than on the days before`],
-  [/^not a number$/, () => "the device sent a value that is not a number"],
-  [/^reported offline$/, (_, __, alarm) => `${silence(alarm)}; it is reported offline`],
-  [/^nothing heard within/, (_, __, alarm) => `${silence(alarm)}; its last value has expired`],
-  [/^nothing heard (?:for ([^:;]+)(?:: it usually reports every (.+))?|since)/, ([span, interval], _, alarm) => silence(alarm, span, interval)],
-  [/^(\d+) devices (fell silent|became anomalous) together: (.*?)(?: and (\d+) more)?(?:; (\d+) of (\d+) are back, .*)?$/, group],
-  [/^(.+) \S+ σ (above|below) its usual level$/, ([type, side], _, { device_id }) => `${metric(device_id, type)} stays ${new Measure({ device_id, type, reason: "" }).word(side)} than usual`],
-  [/^(.+) and (.+) are both off their usual levels$/, (types, _, alarm) => `${pair(alarm, types)} are both away from their usual values`],
-  [/^(.+) and (.+) disagree$/, (types, _, alarm) => `${pair(alarm, types)} do not move together as they usually do`],
-  [/^(.+) (\S+) times as restless as usual$/, ([type, times], _, alarm) => `${metric(alarm.device_id, type)} ${fluctuates(times)}`],
-];
-
 /**
  * Says what is wrong: "18 °C warmer than usual: 24 °C, usually 3.5 to 6".
  * @param {Explained} alarm
  */
 export function explain(alarm) {
-  const { phrase, measure } = parsed(alarm);
-  const ending = alarm.reason.endsWith(DELETED) ? "; its readings were deleted" : "";
-  for (const [pattern, wording] of [...LEVELS, ...OTHERS]) {
-    const parts = pattern.exec(phrase);
-    if (parts) return wording(parts.slice(1), measure, alarm) + ending;
-  }
-  return unknown(alarm, phrase, measure) + ending;
+  const { finding } = alarm;
+  const measure = measureOf(alarm);
+  if (!finding) return unknown(alarm, measure);
+  const words = ofValue(finding, measure) ?? ofDevice(finding, alarm);
+  // A newer node may know more kinds than this page.
+  if (words === null && finding.kind !== "other" && finding.text) return isolated(finding.text);
+  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + (finding.deleted ? "; its readings were deleted" : "");
 }
 
 /**
@@ -77,73 +40,101 @@ export function explain(alarm) {
  * @param {Explained} alarm
  */
 export function valueAndUsual(alarm) {
-  const { phrase, measure } = parsed(alarm);
-  return LEVELS.some(([pattern]) => pattern.test(phrase)) && measure.offUsual() ? measure.figures() : explain(alarm);
+  const measure = measureOf(alarm);
+  return LEVELS.has(alarm.finding?.kind ?? "") && measure.offUsual() ? measure.figures() : explain(alarm);
 }
 
 /** @param {string} id @param {MetricRow} row the newest reading of a metric */
-export function explainRow(id, { type, value, reason, result, isSilent, time }) {
+export function explainRow(id, { type, value, finding, result, isSilent, time }) {
   if (isSilent) return `no readings since ${when(time)}`;
-  if (result === "anomaly") return explain({ device_id: id, type, value, reason });
+  if (result === "anomaly") return explain({ device_id: id, type, value, finding });
   return result === "normal" ? "normal" : result === "learning" ? "still learning" : "not checked";
 }
 
-/**
- * Separates a reason's phrase from what the node puts around it.
- * @param {Explained} alarm
- */
-function parsed(alarm) {
-  const isRate = alarm.reason.startsWith(RATE_PREFIX);
-  const text = alarm.reason.slice(isRate ? RATE_PREFIX.length : 0).replace(DELETED, "").replace(/ \(\d+ readings?\)$/, "");
-  const [phrase, ranges = ""] = text.split("; usually ");
-  const written = [...ranges.matchAll(/(\S+) to (\S+)/g)].map(([, low, high]) => ({ low: Number(low), high: Number(high) }));
-  return { phrase, measure: new Measure({ ...alarm, usual: alarm.usual?.length ? alarm.usual : written }, isRate) };
+/** @param {Explained} alarm */
+function measureOf(alarm) {
+  return new Measure({ ...alarm, usual: alarm.usual?.length ? alarm.usual : alarm.finding?.usual }, alarm.finding?.rate);
 }
 
 /**
- * Words for a reason that is missing, cut short, or from a newer node.
- * @param {Explained} alarm
- * @param {string} phrase
+ * Words for a finding on the values of one series, or null for another kind.
+ * @param {Finding} finding
  * @param {Measure} measure
  */
-function unknown(alarm, phrase, measure) {
-  if (phrase && !STATISTICS.test(phrase)) return isolated(phrase);
+function ofValue(finding, measure) {
+  const { side = "", value = NaN, seconds = 0 } = finding;
+  // The node measured a span at the worst reading, and the state may have lasted since.
+  const lasted = () => `for at least ${spelled(seconds)}`;
+  switch (finding.kind) {
+    case "unexpected": return measure.against(side, finding.hour !== undefined);
+    case "record": return measure.beyond(value, side, finding.edge ?? NaN);
+    case "lasting": return measure.offUsual() || measure.after("still unusual");
+    case "unlike_others": return measure.offUsual() || measure.after("far from what other devices report");
+    case "unusual": return measure.offUsual() || measure.after("an unusual value");
+    case "limit": return limit(finding, measure);
+    case "rare": return `shows ${measure.of(value)}, which it rarely does`;
+    case "stuck": return `stuck at ${measure.of(value)} ${lasted()}`;
+    case "stopped": return "the counter has stopped";
+    case "staying": return `${side === "above" ? "above" : "at or below"} ${measure.of(value)} ${lasted()}, longer than ever before`;
+    case "drift": return `drifting: ${measure.of(finding.distance ?? NaN)} ${measure.word(side)} over the last day than on the days before`;
+    case "not_a_number": return "the device sent a value that is not a number";
+    default: return null;
+  }
+}
+
+/**
+ * Words for a finding that may concern several metrics or devices, or null for another kind.
+ * @param {Finding} finding
+ * @param {Explained} alarm
+ */
+function ofDevice(finding, alarm) {
+  const { device_id } = alarm;
+  const { side = "", times = 0, types = [] } = finding;
+  const metrics = types.map((type) => isolated(names.metric(device_id, type))).join(" and ");
+  switch (finding.kind) {
+    case "restless": return `${metrics && `${metrics} `}fluctuates ${times >= 2 ? `about ${count(times)} times as much as` : "more than"} usual`;
+    case "off_level": return `${metrics} stays ${new Measure({ device_id, type: types[0], unit: types[0] === alarm.type ? alarm.unit : "" }).word(side)} than usual`;
+    case "off_together": return `${metrics} are both away from their usual values`;
+    case "disagreement": return `${metrics} do not move together as they usually do`;
+    case "silence": return silence(finding, alarm);
+    case "offline": return `${silence(finding, alarm)}; it is reported offline`;
+    case "expired": return `${silence(finding, alarm)}; its last value has expired`;
+    case "group_silence": return group(finding, "fell silent");
+    case "group_anomaly": return group(finding, "showed unusual values");
+    default: return null;
+  }
+}
+
+/** @param {Explained} alarm @param {Measure} measure */
+function unknown(alarm, measure) {
   const what = alarm.what ?? (alarm.kind === "silence" ? "silence" : "level");
   if (alarm.device_id === "*") return `several devices ${what === "silence" ? "fell silent" : "showed unusual values"} together`;
   if (what === "far" || what === "level") return measure.offUsual() || measure.after(KINDS[what]);
   return KINDS[what] ?? "behaves unusually";
 }
 
-/** @param {string} span as the node writes it, such as "1 h 5 min" */
-function spelled(span) {
-  let total = 0;
-  for (const [, amount, unit] of span.matchAll(/([\d.]+) (\w+)/g)) total += Number(amount) * (MILLISECONDS[unit] ?? 0);
-  return duration(Math.round(total / 1000) * 1000);
+/** @param {Finding} finding @param {Measure} measure */
+function limit({ value, side, bound, bounds = [] }, measure) {
+  const numbers = (bound === undefined ? bounds : [bound]).map((one) => measure.of(one)).join(" to ");
+  return `${value === undefined ? "" : `${measure.of(value)}, `}${side ?? "not yet safely within"} ${numbers ? `the limit of ${numbers}` : "its limit"}`;
 }
 
-/** @param {Explained} alarm @param {string} [span] @param {string} [interval] */
-function silence({ start, end }, span, interval) {
-  // The span in a stored reason dates from when the node noticed the silence, so the alarm's own times go first.
-  let length = span ? ` for ${spelled(span)}` : "";
+/** @param {number} seconds */
+const spelled = (seconds) => duration(Math.round(seconds) * 1000);
+
+/** @param {Finding} finding @param {Explained} alarm */
+function silence({ seconds, interval, of_series }, { start, end }) {
+  // The finding's span dates from when the node noticed the silence, so the alarm's own times go first.
+  let length = seconds === undefined ? "" : ` for ${spelled(seconds)}`;
   if (start) length = end ? ` for ${duration(Date.parse(end) - Date.parse(start))}` : ` since ${when(Date.parse(start))}`;
-  if (!interval) return `no readings${length}`;
-  const rhythm = interval.endsWith(" ms") ? "at least once a second" : `every ${spelled(interval).replace(/^1 /, "")}`;
-  return `no readings${length}; it usually reports ${rhythm}`;
+  const words = `no readings${of_series ? " of this metric" : ""}${length}`;
+  if (interval === undefined) return words;
+  return `${words}; it usually reports ${interval < 1 ? "at least once a second" : `every ${spelled(interval).replace(/^1 /, "")}`}`;
 }
 
-/** @param {string[]} parts */
-function group([devices, verb, ids, more, back, all]) {
-  const some = ids.split(", ").map((id) => isolated(names.device(id))).join(", ") + (more ? ` and ${count(Number(more))} more` : "");
-  const recovered = back ? `; ${count(Number(back))} of ${count(Number(all))} ${back === "1" ? "is" : "are"} back` : "";
-  return `${counted(Number(devices), "device")} ${verb === "fell silent" ? verb : "showed unusual values"} together: ${some}${recovered}`;
+/** @param {Finding} finding @param {string} verb */
+function group({ devices = 0, device_ids = [], more, back, total }, verb) {
+  const some = device_ids.map((id) => isolated(names.device(id))).join(", ") + (more ? ` and ${count(more)} more` : "");
+  const recovered = back === undefined ? "" : `; ${count(back)} of ${count(total)} ${back === 1 ? "is" : "are"} back`;
+  return `${counted(devices, "device")} ${verb} together: ${some}${recovered}`;
 }
-
-/** @param {string} times */
-function fluctuates(times) {
-  return Number(times) >= 2 ? `fluctuates about ${count(Number(times))} times as much as usual` : "fluctuates more than usual";
-}
-
-/** @param {string} id @param {string} type */
-const metric = (id, type) => isolated(names.metric(id, type));
-/** @param {Explained} alarm @param {string[]} types */
-const pair = (alarm, types) => types.map((type) => metric(alarm.device_id, type)).join(" and ");

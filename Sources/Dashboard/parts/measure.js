@@ -76,13 +76,13 @@ export class Measure {
 
   /**
    * Words for a value beyond all earlier ones.
-   * @param {number} written the value as the reason gives it, which is rounded
+   * @param {number} written the value as the finding gives it, which is rounded
    * @param {string} side
-   * @param {string} edge the most extreme value until then
+   * @param {number} edge the most extreme value until then
    */
   beyond(written, side, edge) {
     const value = Number.isFinite(this.#value) ? this.#value : written;
-    return this.offUsual(value) || `${this.after(this.#than(side, "ever"), value)}, never ${side} ${number(Number(edge))} before`;
+    return this.offUsual(value) || `${this.after(this.#than(side, "ever"), value)}, never ${side} ${number(edge)} before`;
   }
 
   /** @param {string} side @param {string} what */

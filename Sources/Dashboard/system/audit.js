@@ -15,6 +15,8 @@ const ALARM_ACTS = {
   accept: "called normal",
   reopen: "not normal after all",
 };
+/** @type {Record<string, string>} */
+const LABELS = { ...ALARM_ACTS, mute: "muted", unmute: "mute lifted" };
 /** The text of an action, as AlarmAct.swift writes it. An alarm's id ends with its start in microseconds. */
 const ALARM_ACT = /^(.*?)(?: until (\d{4}-\S+Z))?: alarm \S+:(\d+)(?:: (.*))?$/s;
 
@@ -34,7 +36,7 @@ export function auditItem(row) {
     "li.decision",
     { data: { decision: row.decision } },
     element("time", { datetime: row.time, text: moment(Date.parse(row.time)) }),
-    element("b", { text: ALARM_ACTS[row.decision] ?? String(row.decision) }),
+    element("b", { text: LABELS[row.decision] ?? String(row.decision) }),
     typeof row.device_id === "string" ? element("a.where", { href: deviceAddress(row.device_id), dir: "auto", text: names.device(row.device_id) }) : null,
     element("span.decision-reason", { text: reasonOf(row), title: row.reason }),
   );

@@ -1,4 +1,4 @@
-// Says which node is in trouble and whether readings were lost. It claims only what the ledger proves.
+// Says which node is in trouble, whether readings were lost and whether alarms get out. It claims only what it can prove.
 
 import { count, counted, isolated, when } from "../parts/format.js";
 
@@ -15,9 +15,10 @@ function clause(nodes, singular, plural) {
 /**
  * @param {{view: ClusterView | null, ledger: Ledger | null, failures: number}} watch
  * @param {number} now
+ * @param {ReachTrouble} reach
  * @returns {SystemHealth}
  */
-export function healthOf({ view, ledger, failures }, now) {
+export function healthOf({ view, ledger, failures }, now, reach = { text: "", isFailing: false }) {
   if (failures > 0) {
     const advice = ["Check this computer's network, or open the page of another node. The figures below are from the last answer."];
     return { level: "bad", sentence: `${view ? `Node ${isolated(view.node)}` : "The node"} does not answer this page, so it is not known whether anything was lost.`, advice };
@@ -35,10 +36,10 @@ export function healthOf({ view, ledger, failures }, now) {
   ].filter(Boolean);
   const nodes = troubles.join(", and ") || (here.length === 1 ? "the node is running" : `all ${count(here.length)} nodes are running`);
   const readings = ledger ? fate(ledger, Math.max(dead.length + quiet.length, view.partial.length), isStoreAway) : "it is not known whether anything was lost";
-  const isBad = dead.length > 0 || isStoreAway || Boolean(ledger?.damaged);
+  const isBad = dead.length > 0 || isStoreAway || Boolean(ledger?.damaged) || reach.isFailing;
   return {
-    level: isBad ? "bad" : troubles.length > 0 || ledger?.orphaned ? "warn" : "well",
-    sentence: `${nodes[0].toUpperCase()}${nodes.slice(1)}; ${readings}.`,
+    level: isBad ? "bad" : troubles.length > 0 || ledger?.orphaned || reach.text ? "warn" : "well",
+    sentence: `${nodes[0].toUpperCase()}${nodes.slice(1)}; ${readings}. ${reach.text}`.trim(),
     advice: [...adviceOn(ledger, dead.length > 0, isStoreAway), ...storeAdvice],
   };
 }

@@ -9,7 +9,7 @@ interface LatestMetric {
   model: string;
   timestamp: string;
   silent?: boolean;
-  reason?: string;
+  finding?: Finding;
   expected?: number[];
 }
 
@@ -50,7 +50,60 @@ interface SeriesNames {
   unit?: string;
 }
 
+/** What a reason says, as data. Which numbers are present depends on `kind`. Spans are in seconds. */
+interface Finding {
+  kind: string;
+  side?: "above" | "below";
+  value?: number;
+  bound?: number;
+  bounds?: number[];
+  limit_id?: string;
+  edge?: number;
+  distance?: number;
+  times?: number;
+  hour?: number;
+  seconds?: number;
+  interval?: number;
+  types?: string[];
+  devices?: number;
+  device_ids?: string[];
+  more?: number;
+  back?: number;
+  total?: number;
+  phrase?: string;
+  usual?: UsualRange[];
+  rate?: boolean;
+  of_series?: boolean;
+  deleted?: boolean;
+  text?: string;
+}
+
+interface Delivery {
+  receiver: string;
+  state: "sent" | "waiting" | "held" | "failing" | "muted";
+  at: string | null;
+  detail: string;
+}
+
+interface Receiver {
+  name: string;
+  form: string;
+  state: "ok" | "failing";
+  waiting: number;
+  last_error: string | null;
+  rules?: string[];
+}
+
+interface Mute {
+  device_id: string | null;
+  type: string | null;
+  until: string | null;
+  reason: string;
+}
+
 interface Episode extends SeriesNames {
+  finding?: Finding;
+  limit_since?: string;
   what?: string;
   usual?: UsualRange[];
   alarm_id?: string;
@@ -77,6 +130,9 @@ interface Alarm extends SeriesNames {
   start: string;
   end: string | null;
   reason: string;
+  finding?: Finding;
+  limit_since?: string | null;
+  deliveries?: Delivery[];
   peak: string;
   times: number;
   value: number | null;

@@ -4,11 +4,15 @@ interface ValueLimit {
   id: string;
   type: string;
   devices: string;
+  place?: string | null;
   low: number | null;
   high: number | null;
   hysteresis: number | null;
   for: string;
   priority: string;
+  /** The number of series that the limit covers, and a warning if that is 0. */
+  covers?: number;
+  warning?: string;
 }
 
 type Bounds = { low: number | null; high: number | null };

@@ -31,7 +31,7 @@ interface Page {
 }
 
 /** An alarm, an episode or a reading: what parts/explain.js puts into words. */
-type Explained = Pick<Alarm, "device_id" | "type" | "reason"> & Partial<Alarm> & { kind?: string };
+type Explained = Pick<Alarm, "device_id" | "type"> & Partial<Alarm> & { kind?: string };
 
 // The fleet
 
@@ -46,7 +46,7 @@ interface MetricRow {
   score: number;
   model: string;
   isSilent: boolean;
-  reason: string;
+  finding?: Finding;
   expected: number[] | null;
   seen: number;
   round?: number;

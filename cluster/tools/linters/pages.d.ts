@@ -11,6 +11,8 @@ type SheetError = { line?: number; field?: string; reason?: string };
 type SheetReport = { devices: number; metrics: number; unknown?: string[]; ignored_columns?: string[]; preview?: NamedDevice[] };
 
 type SystemHealth = { level: "well" | "warn" | "bad"; sentence: string; advice: string[] };
+/** What keeps alarms from reaching a person. `text` is empty if nothing does. */
+type ReachTrouble = { text: string; isFailing: boolean };
 type NodeApproval = { waits: string | null; approval: { members: string[]; silent: unknown[] } | null };
 
 interface ModelVersion {

@@ -1,0 +1,59 @@
+// The Limits panel: every limit with the number of series that it covers. Those that cover none come first.
+
+import { limitRule, scopeText } from "../device/limits.js";
+import * as requests from "../device/requests.js";
+import { may } from "../live/session.js";
+import { renew } from "../parts/arrange.js";
+import { element, say } from "../parts/dom.js";
+import { counted } from "../parts/format.js";
+import { isAimedAt } from "../parts/hand.js";
+import { confirmed, tell } from "../parts/notice.js";
+
+export class LimitsPanel {
+  #list = element("ul.limit-list", { tabindex: "-1" });
+  #said = element("p.quiet", { text: "asking…" });
+  element = element("section.panel.wide.limits", { "aria-label": "Limits" }, element("h2", { text: "Limits" }), this.#list, this.#said);
+  #round = 0;
+
+  /** @param {boolean} isAsked whether the user caused the change, which then shows even under the pointer */
+  async ask(isAsked = false) {
+    const round = ++this.#round;
+    try {
+      const limits = await requests.limits();
+      if (round !== this.#round || (!isAsked && isAimedAt(this.#list))) return;
+      limits.sort((one, other) => Number(other.covers === 0) - Number(one.covers === 0));
+      renew(this.#list, limits.map((limit) => this.#item(limit)));
+      say(this.#said, limits.length === 0 ? "There is none. “Add limit” on a device's page sets one." : "");
+    } catch (error) {
+      say(this.#said, `Not known: ${error.message}.`);
+    }
+  }
+
+  /** @param {ValueLimit} limit */
+  #item(limit) {
+    const { id, covers, warning } = limit;
+    const remove = element("button.button.small", { type: "button", text: "Remove", "aria-label": `Remove the limit on ${scopeText(limit)}`, on: { click: () => this.#remove(limit) } });
+    const facts = element(
+      "p.setting-facts",
+      {},
+      element("b", { text: scopeText(limit), title: id }),
+      element("span", { text: limitRule(limit, "") }),
+      covers ? element("span.quiet", { text: `covers ${counted(covers, "series", "series")}` }) : null,
+      covers === 0 ? element("span.setting-more.setting-state", { text: `Warning: ${warning ?? "it covers no series"}` }) : null,
+    );
+    return element("li.setting", { data: { limit: id, tone: covers === 0 ? "medium" : "none" } }, facts, may("operate") ? remove : null);
+  }
+
+  /** @param {ValueLimit} limit */
+  async #remove(limit) {
+    if (!(await confirmed(`Remove the limit on ${scopeText(limit)}?`, `${limitRule(limit, "")}.`, "Remove"))) return;
+    try {
+      await requests.deleteLimit(limit.id);
+      tell(`Removed the limit on ${scopeText(limit)}.`);
+      this.#list.focus({ preventScroll: true });
+    } catch (error) {
+      tell(`Not done: ${error.message}.`, "bad");
+    }
+    await this.ask(true);
+  }
+}

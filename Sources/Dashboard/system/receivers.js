@@ -1,0 +1,43 @@
+// The Receivers panel: who is told of alarms, by which rules, whether that works, and the mutes in force.
+
+import { muteText } from "../alarms/banner.js";
+import { reach } from "../live/reach.js";
+import { renew } from "../parts/arrange.js";
+import { element, say } from "../parts/dom.js";
+import { counted, isolated } from "../parts/format.js";
+
+/** @param {Receiver} receiver */
+function receiverItem({ name, form, state, waiting, last_error, rules = [] }) {
+  const isFailing = state === "failing";
+  return element(
+    "li.setting",
+    { data: { receiver: name, tone: isFailing ? "high" : "none" } },
+    element("b", { dir: "auto", text: name }),
+    form === name ? null : element("span.quiet", { text: form }),
+    element("span.setting-state", { text: `${isFailing ? "failing" : "no failure known"}${waiting > 0 ? `, ${counted(waiting, "message")} waiting` : ""}` }),
+    last_error ? element("span.setting-more.setting-state", { dir: "auto", text: last_error }) : null,
+    rules.length > 0 ? element("span.setting-more.quiet", { text: `Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
+  );
+}
+
+/** @param {Mute} mute */
+function muteItem(mute) {
+  return element("li.setting", { data: { tone: "medium" } }, element("span.setting-state", { text: muteText(mute) }), element("bdi", { text: mute.reason }));
+}
+
+export class ReceiversPanel {
+  #list = element("ul");
+  #said = element("p.quiet");
+  element = element("section.panel.wide.receivers", { "aria-label": "Receivers" }, element("h2", { text: "Receivers" }), this.#list, this.#said);
+
+  show() {
+    const { receivers, mutes, trouble } = reach;
+    renew(this.#list, [...(receivers ?? []).map(receiverItem), ...mutes.map(muteItem)]);
+    const notes = [
+      !receivers && (trouble ? `Not known: ${trouble}.` : "asking…"),
+      receivers?.length === 0 && "There is none, so alarms show only on these pages. Add a phone, a mailbox or a chat with the node's setting “--webhook”.",
+      mutes.length > 0 && "“starling mute --lift” ends a mute early.",
+    ];
+    say(this.#said, notes.filter(Boolean).join(" "));
+  }
+}
