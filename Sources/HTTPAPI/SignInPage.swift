@@ -6,6 +6,8 @@ import Platform
 struct SignInPage: Sendable {
     /// Allows the page's own style sheet and script by their digests, and nothing else.
     let contentSecurityPolicy: String
+    /// The style sheet, which the page of a link shares.
+    let style: String
     private let before: String
     private let after: String
 
@@ -14,23 +16,28 @@ struct SignInPage: Sendable {
 
     /// - Returns: nil if the template lacks the message placeholder, the style sheet or the script.
     init?(_ text: String) {
-        guard let mark = text.firstRange(of: Self.messageMark), let style = Self.source(of: "style", in: text),
-            let script = Self.source(of: "script", in: text)
+        guard let mark = text.firstRange(of: Self.messageMark), let style = Self.content(of: "style", in: text),
+            let script = Self.content(of: "script", in: text)
         else { return nil }
+        self.style = style
         before = String(text[..<mark.lowerBound])
         after = String(text[mark.upperBound...])
         contentSecurityPolicy =
-            "default-src 'none'; style-src \(style); script-src \(script); img-src data:; form-action 'self'; "
-            + "base-uri 'none'; frame-ancestors 'none'"
+            "default-src 'none'; style-src \(Self.source(style)); script-src \(Self.source(script)); img-src data:; "
+            + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
     }
 
-    /// The policy's hash source for the content of the first element with this tag.
-    private static func source(of tag: String, in text: String) -> String? {
+    /// The content of the first element with this tag.
+    private static func content(of tag: String, in text: String) -> String? {
         guard let start = text.firstRange(of: "<\(tag)>"), let end = text.firstRange(of: "</\(tag)>"),
             start.upperBound <= end.lowerBound
         else { return nil }
-        let digest = Data(SHA256.hash(Array(text[start.upperBound..<end.lowerBound].utf8)))
-        return "'sha256-\(digest.base64EncodedString())'"
+        return String(text[start.upperBound..<end.lowerBound])
+    }
+
+    /// The policy's hash source for an element's content.
+    private static func source(_ content: String) -> String {
+        "'sha256-\(Data(SHA256.hash(Array(content.utf8))).base64EncodedString())'"
     }
 
     /// - Parameter message: Trusted text without markup. It is not escaped.

@@ -10,6 +10,7 @@ import Telemetry
 /// Startup and shutdown.
 extension Node {
     func begin() async {
+        await takeLocalCopy()
         setState(.starting("asking the store"))
         var flock = await prepareStore()
         let isPrepared = flock != nil
@@ -59,6 +60,8 @@ extension Node {
             let flock = try await store.prepare()
             await loadModels(try await store.models())
             try? await takeNames()
+            try await takeLinkKey()
+            await takeLimits()
             remember(flock)
             return flock
         } catch {

@@ -61,8 +61,16 @@ extension Node: NodeService {
         let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await store.anomalies(rows)))
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(store: store, now: clock.instant).incidents(query).map(\.episode)
+        // Most faults are also in the readings, and are listed once.
+        var others = Dictionary(grouping: episodes, by: \.series)
+        var faults: [AnomalyEpisode] = []
+        for fault in try await store.faults(query).reversed()
+        where others[fault.series]?.contains(where: fault.overlaps) != true {
+            others[fault.series, default: []].append(fault)
+            faults.append(fault)
+        }
         return await store.typed(
-            AnomalyEpisode.newest(of: episodes + incidents, silences, limit: query.limit, at: clock.instant))
+            AnomalyEpisode.newest(of: episodes + faults + incidents, silences, limit: query.limit, at: clock.instant))
     }
 
     package func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] {

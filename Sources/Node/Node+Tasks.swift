@@ -16,6 +16,16 @@ extension Node {
             group.addTask { await self.flushLatest() }
             group.addTask { await self.trainModels() }
             group.addTask { await self.watchLimits() }
+            group.addTask { await self.storeFaults() }
+            group.addTask { await self.keepFaults() }
+        }
+    }
+
+    /// Stores faults in its own task, so that the sender has them before the alarm's first message.
+    private func storeFaults() async {
+        while (try? await Task.sleep(for: Self.faultsPeriod)) != nil {
+            await scoring.whenLocal { await $0.tellFaults() }
+            await scoring.whenLocal { await $0.catchUp() }
         }
     }
 

@@ -30,6 +30,8 @@ package final class Node: Service {
         package var wallClock = LocalClock.utc
         /// How long until a steady low-priority alarm is accepted as normal; nil means never.
         package var acceptAfter: Duration?
+        /// Where the node keeps its copy of the limits and the names; nil for nowhere.
+        package var dataDirectory: String?
 
         package init(
             name: String, httpAddress: String, gossipAddress: String, version: String, inactiveAfter: Duration
@@ -69,6 +71,8 @@ package final class Node: Service {
     package static let preparePeriod = Duration.seconds(1)
     /// How often `latest` is flushed to the store.
     package static let flushPeriod = Duration.seconds(2)
+    /// How often new faults are stored.
+    package static let faultsPeriod = Duration.milliseconds(250)
     /// How often slot deadlines are checked. This plus `SlotCore.warmUpTimeout` must fit in a call's deadline.
     package static let scoringTickPeriod = Duration.milliseconds(100)
     /// How often failed model registrations are retried and the store is polled for other nodes' models.
@@ -109,6 +113,8 @@ package final class Node: Service {
     let fills: StoreFallback
     let latestCache = Mutex(LatestCache())
     let catalogue = Mutex(NameCatalogue())
+    let watching = Mutex(Watching())
+    let localCopy: LocalCopy?
     let rejected: Rejected
     let mqttBoard = MQTTBoard()
     let farewells: LeaveNotices
@@ -173,6 +179,7 @@ package final class Node: Service {
         self.neighbourhood = neighbourhood
         self.scoring = scoring
         self.ingest = ingest
+        localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
         fills = StoreFallback(store)
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
         owner = Owner(name: settings.name, incarnation: incarnation)

@@ -1,9 +1,12 @@
-/// Operator-defined bounds for one metric on a set of devices.
+/// Operator-defined bounds for the matching metrics on a set of devices.
 package struct AlarmLimit: Hashable, Sendable {
     /// A URL-safe name chosen by the operator.
     package let id: String
+    /// The name of a metric or of a family, or a pattern for either.
     package let metric: Metric
     package let devices: GlobPattern
+    /// The limit covers only the devices in this place or below it.
+    package let place: String?
     /// The lower bound, if any.
     package let low: Double?
     /// The upper bound, if any.
@@ -20,12 +23,14 @@ package struct AlarmLimit: Hashable, Sendable {
     package static let patienceMax: Int64 = 7 * 86_400_000_000
 
     package init(
-        id: String, metric: Metric, devices: GlobPattern = .all, low: Double?, high: Double?, hysteresis: Double? = nil,
+        id: String, metric: Metric, devices: GlobPattern = .all, place: String? = nil, low: Double?, high: Double?,
+        hysteresis: Double? = nil,
         patience: Int64 = patienceUsual, priority: AlarmPriority = .medium
     ) {
         self.id = id
         self.metric = metric
         self.devices = devices
+        self.place = place
         self.low = low
         self.high = high
         self.hysteresis = hysteresis
@@ -94,19 +99,5 @@ package struct AlarmLimit: Hashable, Sendable {
     package static func priority(of model: ModelID) -> AlarmPriority? {
         guard model.name.utf8.starts(with: modelPrefix.utf8) else { return nil }
         return AlarmPriority.allCases.first { modelPrefix + $0.name == model.name }
-    }
-}
-
-/// All limits, indexed by metric and sorted by descending priority. Most readings match none.
-package struct LimitIndex: Hashable, Sendable {
-    private var all: [Metric: [AlarmLimit]] = [:]
-
-    package init(_ limits: [AlarmLimit] = []) {
-        all = Dictionary(grouping: limits.sorted { ($1.priority, $0.id) < ($0.priority, $1.id) }, by: \.metric)
-    }
-
-    package func limits(of series: Series) -> [AlarmLimit] {
-        guard !all.isEmpty, let limits = all[series.metric] else { return [] }
-        return limits.filter { $0.devices.matches(series.device.text) }
     }
 }

@@ -31,6 +31,14 @@ package struct GlobPattern: Hashable, Sendable {
     /// The text without its escapes.
     package var unescaped: String { parts.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "*") }
 
+    /// Whether some name matches both patterns.
+    package func overlaps(_ other: GlobPattern) -> Bool {
+        guard parts.count > 1 else { return other.matches(unescaped) }
+        guard other.parts.count > 1 else { return matches(other.unescaped) }
+        return zip(parts[0], other.parts[0]).allSatisfy(==)
+            && zip(parts[parts.count - 1].reversed(), other.parts[other.parts.count - 1].reversed()).allSatisfy(==)
+    }
+
     /// Matches each literal part at its first occurrence. That leaves the most input, so no backtracking is needed.
     package func matches(_ name: String) -> Bool {
         var name = name

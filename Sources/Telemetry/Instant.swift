@@ -46,4 +46,9 @@ package struct Moment: Hashable, Comparable, Sendable {
     package func advanced(byMicroseconds delta: Int64) -> Moment {
         Moment(microseconds: microseconds &+ delta)
     }
+
+    /// Microseconds from `other` to this moment, saturating.
+    package func microseconds(since other: Moment) -> Int64 {
+        Instant(microseconds: microseconds).microseconds(since: Instant(microseconds: other.microseconds))
+    }
 }

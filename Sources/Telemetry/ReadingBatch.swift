@@ -28,6 +28,8 @@ package struct ReadingBatch: Hashable, Sendable {
 
     /// The age at receipt beyond which a reading of a marked batch is history, in microseconds.
     package static let historyAge: Int64 = 900_000_000
+    /// The age up to which old readings may come from an agent's buffer instead of an import: one day.
+    package static let bufferedAgeMax: Int64 = 86_400_000_000
 
     /// - Precondition: the three columns are equally long and every index is within `series`. Decoders check first.
     package init(
@@ -74,9 +76,20 @@ package struct ReadingBatch: Hashable, Sendable {
         range == 0..<count ? self : picking(range)
     }
 
-    /// A batch with history in the order in which detectors learn: each series oldest first.
-    package func historyInOrder() -> ReadingBatch {
-        guard holdsHistory else { return self }
+    /// The batch of an agent, which sends imports and the readings that it had to buffer in the same way. A buffer
+    /// reaches the present and spans less than a day.
+    package func markedUnlessBuffered() -> ReadingBatch {
+        let marked = markedAsHistory()
+        guard marked.holdsHistory else { return self }
+        let isRecent = times.allSatisfy { receivedAt.microseconds(since: $0) <= Self.bufferedAgeMax }
+        return (isRecent && !times.allSatisfy(isOld) ? self : marked).inOrder()
+    }
+
+    /// A batch with history in the order in which detectors learn.
+    package func historyInOrder() -> ReadingBatch { holdsHistory ? inOrder() : self }
+
+    /// The batch with each series oldest first.
+    private func inOrder() -> ReadingBatch {
         var newest = [Instant](repeating: .distantPast, count: series.count)
         for (number, time) in zip(seriesIndices, times) {
             if time < newest[Int(number)] { return picking(times.indices.sorted { times[$0] < times[$1] }) }

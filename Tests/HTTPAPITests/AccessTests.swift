@@ -42,7 +42,7 @@ import Testing
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
         switch (route.template, method) {
         case ("/devices/{device_id}", .patch), ("/devices/{device_id}/metrics/{type}", _), ("/names", .post): .operate
-        case ("/ping", _), ("/influx/health", _): nil
+        case ("/ping", _), ("/influx/health", _), ("/seen/{token}", _): nil
         case ("/write", _), ("/api/v2/write", _), ("/api/v3/write_lp", _), ("/query", _), ("/api/v1/write", _),
             ("/v1/metrics", _):
             .ingest

@@ -26,7 +26,8 @@ import Testing
                 == #"""
                 [{"id":"e1","kind":"anomaly","device_id":"d","type":"t","start":"2026-11-22T15:04:05.000Z",\#
                 "peak":"2026-11-22T15:04:05.000001Z","end":null,"score":0.9,"value":99,"reason":"far above",\#
-                "model":"forest@2","what":"level","usual":[]}]
+                "model":"forest@2","finding":{"kind":"other","phrase":"far above","text":"far above"},\#
+                "what":"level","usual":[]}]
                 """#)
     }
 
@@ -48,7 +49,8 @@ import Testing
                 == #"""
                 [{"id":"d/t/silence/1","kind":"silence","device_id":"d","type":"t","start":"2026-11-22T15:04:05.000Z",\#
                 "peak":"2026-11-22T15:04:20.000Z","end":"2026-11-22T15:04:25.000Z","score":0.625,"value":21.5,\#
-                "reason":"nothing heard for 20 s","model":"none","what":"silence","usual":[]}]
+                "reason":"nothing heard for 20 s","model":"none",\#
+                "finding":{"kind":"silence","seconds":20,"text":"no readings for 20 seconds"},"what":"silence","usual":[]}]
                 """#)
     }
 

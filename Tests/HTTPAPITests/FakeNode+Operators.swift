@@ -9,6 +9,18 @@ extension FakeNode {
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] { alarms }
 
+    func receivers() async throws(StoreError) -> [ReceiverStatus] {
+        if let error = now.storeError { throw error }
+        return [ReceiverStatus(AlertTarget(id: "t", label: "t", name: "phone"), queue: ReceiverQueue(), rules: [])]
+    }
+
+    /// The token `signed` is the link in a message of low priority about the first alarm.
+    func link(_ token: String) async throws(StoreError) -> SeenLink? {
+        if let error = now.storeError { throw error }
+        guard token == "signed", let alarm = now.alarms.first else { return nil }
+        return SeenLink(alarm: alarm.id, priority: .low, receiver: "phone")
+    }
+
     func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {
         AnomalyEpisode.linked(episodes, to: now.alarms)
     }

@@ -73,7 +73,9 @@ extension FakeNode {
 }
 
 extension FakeNode {
-    func mute(_ scope: Mute.Scope, for length: Int64?, reason: String) async throws(StoreError) -> Mute? {
+    func mute(_ scope: Mute.Scope, for length: Int64?, reason: String, by name: String) async throws(StoreError)
+        -> Mute?
+    {
         if let error = now.storeError { throw error }
         guard now.mutes.count < now.mutesMax else { return nil }
         let mute = Mute(
@@ -83,7 +85,7 @@ extension FakeNode {
         return mute
     }
 
-    func unmute(_ scope: Mute.Scope) async throws(StoreError) -> Bool {
+    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
         if let error = now.storeError { throw error }
         let existed = now.mutes.contains { $0.scope == scope }
         change { $0.mutes.removeAll { $0.scope == scope } }

@@ -42,7 +42,8 @@ import Testing
         let episode =
             #"{"id":"e","kind":"anomaly","device_id":"a","type":"t","start":"2026-11-22T15:04:05.000Z","#
             + #""peak":"2026-11-22T15:04:05.000Z","end":null,"score":0.75,"value":99,"reason":"far off","#
-            + #""model":"forest@3","what":"level","usual":[]}"#
+            + #""model":"forest@3","finding":{"kind":"other","phrase":"far off","text":"far off"},"#
+            + #""what":"level","usual":[]}"#
         #expect(events[2] == EventReader.Event(name: "anomaly", id: id, data: episode))
     }
 

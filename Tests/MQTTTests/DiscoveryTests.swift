@@ -74,6 +74,39 @@ struct DiscoveryTests {
         #expect(presence.due(at: .epoch, Moment(microseconds: 99)) == [])
     }
 
+    @Test func aSensorExpiresAloneOnlyWhileItsDeviceGoesOn() {
+        var presence = Presence()
+        func hear(_ metrics: String..., at time: Int64) -> [String] {
+            for metric in metrics {
+                let series = Series(device: DeviceID(unchecked: "d"), metric: Metric(unchecked: metric))
+                presence.hear(series, expiry: 10, receivedAt: .epoch, Moment(microseconds: time))
+            }
+            let due = presence.due(at: .epoch, Moment(microseconds: time))
+            presence.settle(Set(due))
+            return due.map { $0.metric?.text ?? "the device" }
+        }
+        #expect(hear("milk", "room", at: 0) + hear("room", at: 5) + hear(at: 12) == [])
+        #expect(hear(at: 15) == ["the device"])
+        #expect(hear("room", at: 30) + hear("room", at: 39) == [])
+        #expect(hear("room", at: 41) + hear("room", at: 45) == ["milk"])
+    }
+
+    @Test func aSensorThatDiedBeforeTheReaderBeganExpiresToo() throws {
+        var (interpreter, presence) = (try Interpreter(), Presence())
+        interpreter.read(
+            "homeassistant/sensor/milk/config", #"{"stat_t":"tank/milk","exp_aft":60,"dev":{"ids":"tank"}}"#)
+        let room = Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: "room"))
+        let told = [0, 59, 600, 1_200].map { second in
+            let now = Moment(microseconds: Int64(second) * 1_000_000)
+            presence.expect(sensorsOf: room.device, in: interpreter.discovery, now)
+            presence.hear(room, expiry: nil, receivedAt: .epoch, now)
+            let due = presence.due(at: .epoch, now)
+            presence.settle(Set(due))
+            return due.map { $0.metric?.text }
+        }
+        #expect(told == [[], [], ["milk"], []])
+    }
+
     @Test func aDeviceConfigHasComponentsThatShareItsTopic() throws {
         var interpreter = try Interpreter()
         interpreter.read(

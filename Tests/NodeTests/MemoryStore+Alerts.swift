@@ -10,6 +10,7 @@ extension MemoryStore {
         var mutes: [Mute.Scope: Mute] = [:]
         var notes: [String] = []
         var limits: [String: AlarmLimit] = [:]
+        var faults: [AlertID: (fault: AnomalyEpisode, isTaken: Bool)] = [:]
     }
 
     private func keep<Answer: Sendable>(_ body: (inout AlertTables) -> Answer) throws(StoreError) -> Answer {
@@ -30,9 +31,7 @@ extension MemoryStore {
             for delivery in change.deliveries {
                 if let known = tables.deliveries[delivery.key] {
                     guard known.state == .pending, known.attempts <= delivery.attempts else { continue }
-                    tables.deliveries[delivery.key]?.state = delivery.state
-                    tables.deliveries[delivery.key]?.attempts = delivery.attempts
-                    tables.deliveries[delivery.key]?.next = delivery.next
+                    tables.deliveries[delivery.key] = delivery
                 } else if !change.known.contains(delivery.key) {
                     tables.deliveries[delivery.key] = delivery
                     fresh.insert(delivery.key)
@@ -93,14 +92,55 @@ extension MemoryStore {
         }
     }
 
-    func audience(
-        among targets: [String], endedSince time: Instant, limit: Int
-    ) async throws(StoreError) -> [AlertID: Set<String>] {
-        let recent = Set(try await alerts(endedSince: time, limit: limit).map(\.id))
-        return try keep { tables in
-            let keys = tables.deliveries.keys.filter { recent.contains($0.alert) && targets.contains($0.target) }
-            return Dictionary(keys.map { ($0.alert, [$0.target]) }) { $0.union($1) }
+    func deliveries(of alerts: [AlertID]) async throws(StoreError) -> [AlertDelivery] {
+        try keep { $0.deliveries.values.filter { alerts.contains($0.key.alert) } }
+    }
+
+    func queue(of target: String, after time: Instant) async throws(StoreError) -> ReceiverQueue {
+        let pending = try await pendingDeliveries(to: [target], after: time, limit: .max)
+        return ReceiverQueue(waiting: pending.count, trouble: pending.map(\.trouble).last { !$0.isEmpty })
+    }
+
+    func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm] {
+        try await alarms(AlarmQuery(from: time, limit: limit)).filter { $0.acknowledgement != nil || $0.shelved != nil }
+    }
+
+    func linkKey(proposing key: String) async throws(StoreError) -> String { try keep { _ in "key" } }
+
+    func note(faults: [AnomalyEpisode]) async throws(StoreError) {
+        try keep { tables in
+            for fault in faults where fault.score > tables.faults[fault.id]?.fault.score ?? 0 {
+                tables.faults[fault.id] = (fault, false)
+            }
         }
+    }
+
+    func faults(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
+        try withEnds(keep { $0.faults.values.map(\.fault) }).filter {
+            $0.start >= query.from && $0.start < query.to && query.device ?? $0.series.device == $0.series.device
+        }
+    }
+
+    func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode] {
+        try withEnds(keep { $0.faults.values.filter { !$0.isTaken }.map(\.fault) })
+    }
+
+    private func withEnds(_ faults: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        faults.map { fault in
+            let later = content.withLock {
+                $0.readings.filter { $0.key.series == fault.series && $0.key.time > fault.start }
+            }
+            let end = later.filter { fault.kind == .silence || $0.value.result != .anomaly }.map(\.key.time).min()
+            var ended = AnomalyEpisode(
+                id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak, end: end,
+                score: fault.score, value: fault.value, reason: fault.reason, model: fault.model)
+            ended.limitSince = fault.limitSince
+            return ended
+        }
+    }
+
+    func markTaken(_ faults: [AnomalyEpisode], at time: Instant) async throws(StoreError) {
+        try keep { tables in for fault in faults { tables.faults[fault.id]?.isTaken = true } }
     }
 
     func pendingDeliveries(
@@ -114,14 +154,14 @@ extension MemoryStore {
         }
     }
 
-    func mute(_ mute: Mute) async throws(StoreError) -> Bool {
+    func mute(_ mute: Mute, by name: String) async throws(StoreError) -> Bool {
         try keep { tables in
             tables.mutes[mute.scope] = mute
             return true
         }
     }
 
-    func unmute(_ scope: Mute.Scope) async throws(StoreError) -> Bool {
+    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
         try keep { $0.mutes.removeValue(forKey: scope) != nil }
     }
 

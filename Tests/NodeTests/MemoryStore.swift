@@ -4,7 +4,9 @@ import Synchronization
 import Telemetry
 
 /// An in-memory store that can simulate outages and lose the reply to a successful commit.
-final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, AlertStore, LimitStore, NameStore {
+final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, AlertStore, LimitStore, FaultStore,
+    NameStore
+{
     struct Content: Sendable {
         var flock = FlockID(high: 1, low: 2)
         var rows: [LogID: Checkpoint] = [:]

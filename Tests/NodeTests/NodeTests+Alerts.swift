@@ -109,9 +109,9 @@ extension NodeTests {
             }
             let query = AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)
             #expect(try await node.anomalies(query).map(\.id) == [incident.id])
-            let mute = try await node.mute(Mute.Scope(device: DeviceID("d")), for: 60_000_000, reason: "r")
+            let mute = try await node.mute(Mute.Scope(device: DeviceID("d")), for: 60_000_000, reason: "r", by: "anna")
             #expect(try await node.mutes() == [try #require(mute)])
-            #expect(try await node.unmute(Mute.Scope(device: DeviceID("d"))))
+            #expect(try await node.unmute(Mute.Scope(device: DeviceID("d")), by: "anna"))
         }
     }
 }

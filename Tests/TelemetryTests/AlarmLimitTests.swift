@@ -2,6 +2,19 @@ import Telemetry
 import Testing
 
 @Suite struct AlarmLimitTests {
+    @Test(
+        arguments: [
+            ("disk", nil, true), ("disk[sda1]", nil, true), ("d*k", nil, true), ("*sda*", nil, true),
+            ("Disk", nil, false),
+            ("dis", nil, false), ("disk[sdb1]", nil, false), ("*", "barn", true), ("*", "Barn/South", false),
+        ] as [(String, String?, Bool)])
+    func aLimitCoversPatternsFamiliesAndPlaces(type: String, place: String?, covers: Bool) {
+        let series = Series(device: DeviceID(unchecked: "pi"), metric: Metric(unchecked: "disk[sda1]"))
+        let limit = AlarmLimit(id: "l", metric: Metric(unchecked: type), place: place, low: nil, high: 90)
+        let index = LimitIndex([limit], places: [series.device: Place("Barn/North")])
+        #expect(index.limits(of: series) == (covers ? [limit] : []))
+    }
+
     @Test func aValueMustBeBackInsideByTheMargin() {
         let limit = AlarmLimit(id: "l", metric: Metric(unchecked: "t"), low: 2, high: 8)
         #expect(limit.holds(8) && limit.holds(2) && !limit.holds(8.1) && !limit.holds(1.9) && !limit.holds(.nan))

@@ -15,10 +15,10 @@ extension AlertCore {
                 ? .medium : .low
         case .silence:
             // A silent device's limits cannot be checked, so the silence inherits their priority.
-            let series = ([episode.series.metric] + episode.types).map {
+            let series = (episode.metrics ?? [episode.series.metric]).map {
                 Series(device: episode.series.device, metric: $0)
             }
-            return series.flatMap(limitBook.limits).map(\.priority).max() ?? .low
+            return series.flatMap(valueLimits.limits).map(\.priority).max() ?? .low
         case .level, .stuck, .pattern, .drift, .together: return .low
         }
     }

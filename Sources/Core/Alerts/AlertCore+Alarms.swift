@@ -17,13 +17,15 @@ extension AlertCore {
         guard let old = candidates.max(by: { entries[$0].alert.through < entries[$1].alert.through }) else {
             return false
         }
+        let isNews = !entries[old].isSame(new.episode)
         entries[old].take(new, step.moment)
-        rate(&entries[old], &step)
-        awaitEnd(of: entries[old])
-        if let fate = entries[old].fate.written { write(entries[old].written(fate)) }
+        var entry = entries[old]
         entries.remove(at: index)
         entriesCount -= 1
         lines[line] = entries
+        rate(&entry, isNews: isNews, &step)
+        if let fate = entry.fate.written { write(entry.written(fate)) }
+        lines[line]?[old < index ? old : old - 1] = entry
         return true
     }
 
@@ -31,81 +33,55 @@ extension AlertCore {
         switch old.fate {
         case .told: break
         // The old alarm was suppressed, but the new episode should be sent.
-        case .muted where !isMuted(new.episode.series, at: step.time): return false
+        case .muted where !isMuted(new.episode, at: step.time): return false
         case .unwanted where isWanted(new.episode) && settings.filter.after.isEmpty: return false
         case .muted, .unwanted: break
         case .held, .member: return false
         }
+        guard !old.endsInFuture(step.time) || new.endsInFuture(step.time) || old.episode.id == new.episode.id else {
+            return false
+        }
         return old.isContinued(by: new, limits)
     }
 
-    /// Records an alarm's end. Only the first end that outlasts the off-delay is sent.
-    mutating func end(_ entry: inout AlertEntry, _ step: inout Step) {
-        guard let fate = entry.fate.written else { return }
-        guard fate == .told, !entry.isEndTold else { return write(entry.written(fate)) }
-        guard entry.alert.isEndSure(at: step.time) else {
-            awaitEnd(of: entry)
-            return write(entry.written(fate))
-        }
-        entry.isEndTold = true
-        let isPlain = entry.alert.times == 1 || entry.alert.priority == .low
-        tell(entry.written(.told), isPlain ? .end : entry.alert.priority == .high ? .endOfHigh : .endOfMedium, &step)
-    }
-
-    mutating func awaitEnd(of entry: AlertEntry) {
-        guard let end = entry.episode.end, entry.fate == .told, !entry.isEndTold else { return }
-        closing.insert(AlertLine(entry.episode))
-        let delay = entry.alert.offDelay
-        closingAt = min(closingAt, delay > 0 ? end.advanced(byMicroseconds: delay) : .distantPast)
-    }
-
-    /// Sends the ends whose off-delay is over. An episode that is still held may continue the alarm, so the end waits for it.
+    /// Sends the ends whose off-delay is over.
     mutating func releaseEnds(_ step: inout Step) {
-        guard closingAt <= step.time else { return }
+        guard
+            closingAt <= step.time
+                || closingAt < .distantFuture
+                    && closingAt.microseconds(since: step.time) > Alert.offDelayMax + Alert.aheadMax
+        else { return }
         let waiting = closing.sorted()
         (closing, closingAt) = ([], .distantFuture)
         for line in waiting {
-            let entries = lines[line] ?? []
-            let mayGoOn = entries.contains { $0.fate == .held }
-            for (index, var entry) in entries.enumerated() where entry.fate == .told && !entry.isEndTold {
-                if (mayGoOn && entry.alert.offDelay > 0) || !entry.alert.isEndSure(at: step.time) {
-                    awaitEnd(of: entry)
-                } else {
-                    end(&entry, &step)
-                }
-                lines[line]?[index] = entry
-            }
+            for entry in lines[line] ?? [] where entry.isOver { follow(entry, &step) }
         }
     }
 
     // MARK: Priority
 
-    /// Updates the priority, which never falls. Notifies receivers of a rise, or once the alarm has lasted long enough
-    /// for their filter.
-    mutating func rate(_ entry: inout AlertEntry, _ step: inout Step) {
+    /// Updates the priority, which never falls, and tells the receivers what they are owed.
+    /// - Parameter isNews: See `DeliveryPlan`.
+    mutating func rate(_ entry: inout AlertEntry, isNews: Bool = false, _ step: inout Step) {
         let old = entry.alert.priority
         entry.alert.priority = max(old, priority(of: entry, at: step.time))
-        if isShelved(entry.episode.series, at: step.time) {
-            if entry.fate == .muted || (entry.fate == .told && entry.alert.priority > old) { entry.isKeptBack = true }
-        } else if entry.isKeptBack, !entry.isOver, isWanted(entry.episode),
-            !isMuted(entry.episode.series, at: step.time)
-        {
-            entry.isKeptBack = false
-            return entry.fate == .told ? tellRise(of: entry.written(.told), &step) : tellStart(of: &entry, &step)
-        }
-        switch entry.fate {
-        case .unwanted where !settings.filter.after.isEmpty && hasLasted(entry, step) && isWanted(entry.episode):
-            guard !isMuted(entry.episode.series, at: step.time) else { return }
-            tellStart(of: &entry, &step)
-        case .told where entry.alert.priority > old:
-            let isFresh =
-                entry.toldAt.map { step.moment < $0.advanced(byMicroseconds: limits.riseIsNewsAfter) } ?? false
-            guard entry.alert.what != .far || !isFresh || entry.isEndTold else { return }
-            entry.isEndTold = false
-            tellRise(of: entry.written(.told), &step)
-        case .member(let id) where entry.alert.priority > old: raise(id, to: entry.alert.priority, &step)
-        default: break
-        }
+        let hasRisen = entry.alert.priority > old
+        if case .member(let id) = entry.fate, hasRisen { raise(id, to: entry.alert.priority, &step) }
+        let isAdmitted = admit(&entry, &step)
+        follow(entry, isNews: isNews || isAdmitted || hasRisen, hasRisen: hasRisen, &step)
+    }
+
+    /// Lets an alarm go to the receivers once neither the filter nor a mute holds it back.
+    /// - Returns: Whether its fate changed.
+    mutating func admit(_ entry: inout AlertEntry, _ step: inout Step) -> Bool {
+        // An alarm that ends is sent only if it has just lasted long enough.
+        let mayBeDue = !entry.isOver || (entry.fate == .unwanted && !settings.filter.after.isEmpty)
+        guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, isWanted(entry.episode),
+            settings.filter.hasLasted(entry.alert, at: step.time), !isMuted(entry.episode, at: step.time)
+        else { return false }
+        entry.fate = .told
+        write(entry.written(.told))
+        return true
     }
 
     /// Adopts a worse reading that the live feed missed and the store shows in a finished part of an alarm.
@@ -114,7 +90,7 @@ extension AlertCore {
         for (index, var entry) in (lines[line] ?? []).enumerated() where episode.score > entry.episode.score {
             guard entry.isSame(episode), end <= entry.episode.end ?? entry.alert.through else { continue }
             entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)
-            if entry.isOver {
+            if entry.isOver, !episode.isWatchedFault {
                 entry.alert.priority = max(entry.alert.priority, priority(of: entry, at: step.time))
             } else {
                 rate(&entry, &step)
@@ -122,24 +98,6 @@ extension AlertCore {
             lines[line]?[index] = entry
             if let fate = entry.fate.written { write(entry.written(fate)) }
         }
-    }
-
-    /// Whether the alarm has lasted as long as `--webhook-after` requires for its priority.
-    func hasLasted(_ entry: AlertEntry, _ step: Step) -> Bool {
-        guard let after = settings.filter.after[entry.alert.priority] else { return true }
-        return (entry.episode.end ?? step.time).microseconds(since: entry.episode.start) >= after
-    }
-
-    mutating func tellStart(of entry: inout AlertEntry, _ step: inout Step) {
-        entry.fate = .told
-        entry.toldAt = step.moment
-        entry.isEndTold = false
-        tell(entry.written(.told), .start, &step)
-    }
-
-    mutating func tellRise(of alert: Alert, _ step: inout Step) {
-        guard !isMuted(alert.episode.series, at: step.time) else { return write(alert) }
-        tell(alert, alert.priority == .high ? .high : .medium, &step)
     }
 
     /// Re-rates open alarms, since some priorities rise with duration alone.
@@ -164,18 +122,25 @@ extension AlertEntry {
         // Another sender has reported it in the meantime.
         if isSame(new.episode) { return true }
         if let end = episode.end, new.episode.start >= end {
-            return new.episode.begins(within: limits.sameWithin, after: end)
+            return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
                 && !episode.isOfOtherSetPoint(than: new.episode)
         }
         guard let end = new.episode.end, end <= episode.start else { return false }
-        return episode.start.microseconds(since: end) < limits.sameWithin
+        return episode.start.microseconds(since: end) < limits.sameWithin && !episode.isOnOtherSide(of: new.episode)
+    }
+
+    /// Whether `new` is an active alarm of its own that began after this one had ended.
+    func isReplaced(by new: AlertEntry, _ limits: AlertLimits) -> Bool {
+        !new.isOver && episode.end.map { $0 <= new.episode.start } == true && !isContinued(by: new, limits)
     }
 
     /// Adds a recurrence to this alarm, unless it is already included.
     mutating func take(_ new: AlertEntry, _ now: Moment) {
         touched = now
         missingSince = nil
+        standing = new.standing ?? standing
+        episode.limitSince = [episode.limitSince, new.episode.limitSince].compactMap(\.self).max()
         if isSame(new.episode) {
             // A sender that subscribed late sees a later start for the same episode.
             if !isPast(new.episode), let end = new.episode.end {
@@ -186,6 +151,7 @@ extension AlertEntry {
         let isLater = new.alert.through > alert.through
         if isLater {
             before = alert
+            present = new.episode.score > episode.score ? nil : new.episode
             hasSeveralReadings = new.hasSeveralReadings
             knownScore = knownScore ?? episode.score
         }
@@ -209,7 +175,7 @@ extension AlertEntry {
         var past = written(fate)
         past.episode = past.episode.with(end: end)
         alert = before
-        self.before = nil
+        (self.before, present) = (nil, nil)
         return past
     }
 }

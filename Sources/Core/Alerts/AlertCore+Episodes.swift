@@ -12,9 +12,7 @@ extension AlertCore {
         // readings merged it with the next one, which takes that end and keeps its own id.
         let isKnown = entries.contains { $0.knowsAll(of: episode) }
         if isKnown, episode.end == nil { return }
-        let same = entries.indices.filter {
-            entries[$0].isSame(episode) && !isNews(episode, after: entries[$0], source, step)
-        }
+        let same = entries.indices.filter { entries[$0].isSame(episode) }
         let open = same.filter { !entries[$0].isOver }
         if let last = same.last, open.isEmpty {
             // A late reading ended the silence and the device is silent again: report it under a new id.
@@ -32,23 +30,14 @@ extension AlertCore {
         {
             lines[line] = entries
             write(past)
-            awaitEnd(of: entries[index])
+            follow(entries[index], &step)
             return begin(episode, in: line, source, isWorse: true, &step)
         }
         for index in open { grow(&entries[index], by: episode, in: line, mayRename: !isKnown, &step) }
         lines[line] = entries
     }
 
-    /// Whether the store shows a new episode after a mute. The live feed skips readings, so it may miss a recovery and
-    /// mistake the new episode for the muted one. The store has every reading.
-    private func isNews(
-        _ episode: AnomalyEpisode, after entry: AlertEntry, _ source: EpisodeSource, _ step: Step
-    ) -> Bool {
-        source == .store && entry.fate == .muted && !entry.isKeptBack && !entry.isOver && episode.end == nil
-            && episode.start > entry.alert.through && !isMuted(episode.series, at: step.time)
-    }
-
-    private mutating func begin(
+    mutating func begin(
         _ heard: AnomalyEpisode, in line: AlertLine, _ source: EpisodeSource, isWorse: Bool = false,
         _ step: inout Step
     ) {
@@ -57,16 +46,16 @@ extension AlertCore {
         var entry = AlertEntry(Alert(episode, fate: .unwanted), .held, touched: step.moment)
         entry.isWorse = isWorse
         entry.alert.priority = priority(of: entry, at: step.time)
-        if isMuted(episode.series, at: step.time) {
+        if isMuted(episode, at: step.time) {
             entry.fate = .muted
-            entry.isKeptBack = isShelved(entry.episode.series, at: step.time)
             add(entry, to: line)
             if !resume(from: episode.start, in: line, &step) { noteMuted(entry, &step) }
             return
         }
         // A flapping device already has an alarm and does not count towards incidents.
         let stutters = lines[line]?.contains { $0.fate.written != nil && $0.isClosing(at: episode.start) } == true
-        if !stutters, let incident = fleet(for: line, episode, isLive: source == .live) {
+        let mayGroup = !stutters && !line.isOfSeries
+        if mayGroup, let incident = fleet(for: line, episode, isLive: source == .live) {
             entry.fate = .member(incident)
             join(incident, entry, in: line, &step)
             step.effects.append(.note(.grouped))
@@ -74,13 +63,15 @@ extension AlertCore {
             let wait = min(episode.due.microseconds(since: episode.start) / 4, limits.silenceHoldMax)
             hold(line, from: episode.start, until: step.moment.advanced(byMicroseconds: max(limits.holdBack, wait)))
             // Episodes truncated by the row limit only appear to start together.
-            if source != .storeCut, !stutters {
+            if source != .storeCut, mayGroup {
                 groups[line.group, default: []].append(
                     GroupedEpisode(line: line, start: episode.start, due: episode.due, heard: step.moment))
                 changedGroups.insert(line.group)
             }
         }
         add(entry, to: line)
+        guard closing.contains(line) else { return }
+        for old in lines[line] ?? [] where old.isReplaced(by: entry, limits) { follow(old, &step) }
     }
 
     /// Keeps `held` in the order in which its episodes are due.
@@ -96,12 +87,18 @@ extension AlertCore {
         entry.missingSince = nil
         if entry.isPast(episode) { return }
         let old = entry.alert
+        if episode.types.count > old.episode.types.count { entry.episode.types = episode.types }
         entry.hasSeveralReadings = entry.hasSeveralReadings || episode.hasSeveralReadings
         // Until the episode is reported, prefer the store's id, which has the true start.
         let isEarlier = mayRename && entry.fate == .held && episode.start < old.episode.start
-        entry.episode = old.episode.with(
+        entry.episode = entry.episode.with(
             id: isEarlier ? episode.id : nil, start: isEarlier ? episode.start : nil,
             peakOf: episode.score >= old.episode.score ? episode : nil, end: episode.end)
+        // A worse value may score lower, while the `for` of a more urgent limit starts anew.
+        let isWorse = episode.isWatchedFault && episode.isWorse(than: (entry.present ?? old.episode).value, times: 1)
+        if episode.peak >= old.through, isWorse || entry.present.map({ episode.score > $0.score }) == true {
+            entry.present = episode
+        }
         if isEarlier {
             entry.alert.through = episode.start
             for index in held.indices where held[index].line == line && held[index].start == old.episode.start {
@@ -114,12 +111,11 @@ extension AlertCore {
             raise(id, to: entry.alert.priority, &step)
         }
         rate(&entry, &step)
-        guard entry.isOver else {
-            let isGraver = entry.episode.score > old.episode.score || entry.alert.priority > old.priority
-            if isGraver, let fate = entry.fate.written { write(entry.written(fate)) }
-            return
-        }
-        end(&entry, &step)
+        let isGraver = entry.episode.score > old.episode.score || entry.alert.priority > old.priority
+        let isChanged = isGraver || entry.isOver || entry.episode.limitSince != old.episode.limitSince
+        if isChanged, let fate = entry.fate.written { write(entry.written(fate)) }
+        guard entry.isOver else { return }
+        entry.standing = nil
         endMembership(of: entry, in: line)
     }
 
@@ -137,8 +133,8 @@ extension AlertCore {
 
     func isShelved(_ series: Series, at time: Instant) -> Bool { shelved[series.device].map { time < $0 } ?? false }
 
-    func isMuted(_ series: Series, at time: Instant) -> Bool {
-        isShelved(series, at: time) || mutes.contains { $0.isInForce(at: time) && $0.scope.covers(series) }
+    func isMuted(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
+        isShelved(episode.series, at: time) || Mute.holding(episode, among: mutes, at: time) != nil
     }
 
     // MARK: Notifying
@@ -161,19 +157,18 @@ extension AlertCore {
     }
 
     private mutating func release(_ entry: inout AlertEntry, _ step: inout Step) {
-        let series = entry.episode.series
-        guard isWanted(entry.episode), hasLasted(entry, step) else {
+        guard isWanted(entry.episode), settings.filter.hasLasted(entry.alert, at: step.time) else {
             entry.fate = .unwanted
             return write(entry.written(.unwanted))
         }
         // The series may have been muted during the hold.
-        if isMuted(series, at: step.time) {
+        if isMuted(entry.episode, at: step.time) {
             entry.fate = .muted
-            entry.isKeptBack = isShelved(entry.episode.series, at: step.time)
             return noteMuted(entry, &step)
         }
-        tellStart(of: &entry, &step)
-        awaitEnd(of: entry)
+        entry.fate = .told
+        write(entry.written(.told))
+        follow(entry, isNews: true, &step)
     }
 
     /// Whether there are targets and the filter accepts the episode.
@@ -189,6 +184,8 @@ extension AlertCore {
         keepEntries { !($0.isOver && $0.touched < line) }
         let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
         fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
+        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(outbox.keys.lazy.map(\.alert))
+        conversations = conversations.filter { known.contains($0.key) || unwritten.alerts[$0.key] != nil }
     }
 
     /// Evicts a tenth of the entries at once to amortise the cost, ended ones first.
@@ -199,6 +196,7 @@ extension AlertCore {
         }
         let gone = Set(order.prefix(max(1, limits.entriesMax / 10)).map(\.episode.id))
         keepEntries { !gone.contains($0.episode.id) }
+        for id in gone.subtracting(outbox.keys.lazy.map(\.alert)) { conversations[id] = nil }
     }
 
     private mutating func keepEntries(_ isKept: (AlertEntry) -> Bool) {

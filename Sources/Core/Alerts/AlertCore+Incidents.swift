@@ -4,11 +4,12 @@ import Telemetry
 /// How incidents form, grow and end.
 extension AlertCore {
     /// The incident that an episode belongs to; the latest if several match. A suppressed incident does not absorb
-    /// episodes that should be sent.
+    /// episodes that should be sent, and an acknowledged one absorbs no limit that breaks later.
     func fleet(for line: AlertLine, _ episode: AnomalyEpisode, isLive: Bool) -> AlertID? {
         let (isWanted, start) = (isWanted(episode), episode.start)
         let covering = fleets.values.filter {
             guard $0.group == line.group, $0.covers(episode, limits) else { return false }
+            if episode.isWatchedFault, !$0.spans(start), handled[$0.alert.id]?.acknowledgement != nil { return false }
             return !isWanted || $0.tellAt != nil || $0.alert.fate == .told
                 // The episode belonged to the incident before the mute was lifted.
                 || ($0.alert.fate == .muted && !isLive && $0.spans(start))
@@ -45,7 +46,8 @@ extension AlertCore {
         fleets[id]?.alert = alert
         guard fleets[id]?.tellAt == nil else { return }
         // Always store it: the next sender derives the incident's devices from the row.
-        if alert.priority > old { tellRise(of: alert, &step) } else { write(alert) }
+        write(alert)
+        if alert.priority > old { follow(incident: alert, &step) }
     }
 
     /// Turns members that have not recovered when their incident ends into individual alarms.
@@ -155,7 +157,8 @@ extension AlertCore {
             if let tellAt = fleet.tellAt, tellAt <= step.moment {
                 fleet.tellAt = nil
                 fleet.alert.fate = fate(of: fleet, step)
-                tell(fleet.alert, .start, &step)
+                write(fleet.alert)
+                follow(incident: fleet.alert, isNews: true, &step)
                 if fleet.alert.fate == .muted { step.effects.append(.note(.muted(fleet.alert))) }
             }
             let isQuiet = fleet.joinedAt.advanced(byMicroseconds: limits.fleetJoinWindow) <= step.moment
@@ -172,14 +175,15 @@ extension AlertCore {
                 // The members' end times may have been deleted with their devices.
                 let episode = fleet.alert.episode
                 fleet.alert.episode = episode.with(end: max(fleet.lastEnd, episode.start, episode.peak))
-                tell(fleet.alert, .end, &step)
+                write(fleet.alert)
+                follow(incident: fleet.alert, &step)
             }
             fleets[id] = fleet
         }
     }
 
-    private func fate(of fleet: FleetIncident, _ step: Step) -> Alert.Fate {
+    func fate(of fleet: FleetIncident, _ step: Step) -> Alert.Fate {
         guard hasTargets, fleet.isWanted else { return .unwanted }
-        return isMuted(fleet.alert.episode.series, at: step.time) ? .muted : .told
+        return isMuted(fleet.alert.episode, at: step.time) ? .muted : .told
     }
 }

@@ -6,16 +6,21 @@ extension AlertCore {
     mutating func look(_ step: inout Step) {
         guard !isLooking else { return }
         let isFull = step.moment >= lookAt
-        guard isFull || (hasTargets && step.moment >= mutesAt) else { return }
+        guard isFull || ((hasTargets || !valueLimits.isEmpty) && step.moment >= mutesAt) else { return }
         isLooking = true
         let catchesUp = answersSince.map { step.moment < $0.advanced(byMicroseconds: limits.catchUpFor) } ?? true
         let from = step.time.advanced(byMicroseconds: -max(limits.lookBack, catchesUp ? limits.catchUpBack : 0))
-        step.effects.append(
-            .look(
-                AlertPoll.Request(
-                    isFull: isFull, from: from, to: step.time.advanced(byMicroseconds: limits.lookAhead),
-                    alertsFrom: from.advanced(byMicroseconds: -limits.sameWithin),
-                    followed: isFull ? followed(before: from) : [], known: Set(fleets.keys))))
+        // The sender before may have died during an off-delay, and left a receiver without the end.
+        let alertsFrom = from.advanced(byMicroseconds: hasRestored ? -limits.sameWithin : -limits.givenUpAfter)
+        let to = step.time.advanced(byMicroseconds: limits.lookAhead)
+        var request = AlertPoll.Request(
+            isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
+            followed: isFull ? followed(outside: from..<max(from, to)) : [], known: Set(fleets.keys))
+        if isFull {
+            request.unsettled = conversations.filter { $0.value.values.contains { $0.firstPending != nil } }.keys
+                .sorted()
+        }
+        step.effects.append(.look(request))
     }
 
     mutating func missLook(_ activeDevices: Int, _ step: inout Step) {
@@ -34,17 +39,20 @@ extension AlertCore {
         if look.request.isFull { incidentShelvings = look.incidentShelvings }
         shelved = Dictionary((look.shelvings + incidentShelvings).map { ($0.device, $0.until) }, uniquingKeysWith: max)
         mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
-        guard look.request.isFull else { return }
+        handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
+        guard look.request.isFull else {
+            if hasRestored { take(faults: look.faults, &step) }
+            return
+        }
         // Poll again soon after the first poll or an outage: readings scored around then may be in neither the poll nor
         // the live feed.
         let usual = hasTargets ? limits.lookEvery : limits.lookEveryAlone
         lookAt = step.moment.advanced(byMicroseconds: answersSince == nil ? limits.lookAgain : usual)
-        hasPolled = true
+        (hasPolled, hasRestored) = (true, true)
         answersSince = answersSince ?? step.moment
         activeDevices = look.activeDevices
-        limitBook = LimitIndex(look.limits)
         taken = Dictionary(look.alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
-        audience.merge(look.audience) { $0.union($1) }
+        restoreConversations(look, step)
         for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
         for delivery in look.deliveries { restore(delivery, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
@@ -54,17 +62,18 @@ extension AlertCore {
         let cut = look.cut(limits.cutMargin)
         for episode in look.episodes.sorted(by: Self.isBefore) {
             let isCut = episode.kind == .anomaly && episode.start < cut
-            hear(episode, isCut ? .storeCut : .store, &step)
+            hearStored(episode, isCut ? .storeCut : .store, &step)
         }
+        take(faults: look.faults, &step)
         let seen = max(look.request.from, look.cutAt ?? look.request.from)
         for id in fleets.keys where fleets[id].map({ $0.alert.episode.start >= seen }) == true {
             fleets[id]?.isWhole = true
         }
         adoptMembers(&step)
         endAlarms(of: look.deleted, &step)
+        endUnwatched(&step)
         rateOpen(&step)
         forgetOver(step)
-        catchUp(&step)
     }
 
     private static func isBefore(_ one: Alert, _ other: Alert) -> Bool { isBefore(one.episode, other.episode) }
@@ -75,24 +84,48 @@ extension AlertCore {
 
     // MARK: Restoring another sender's state
 
+    /// A message of an older release is taken to have described its alarm as that is now.
+    private mutating func restoreConversations(_ look: AlertPoll, _ step: Step) {
+        let alerts = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
+        for var message in look.told {
+            let key = message.key
+            if message.priority == nil {
+                let known = conversations[key.alert]?[key.target]?.messages.first { $0.key == key }
+                message.priority = known?.priority ?? alerts[key.alert]?.priority
+                message.value = known?.value ?? alerts[key.alert]?.episode.value
+            }
+            let isExpired = step.time.microseconds(since: message.created) >= limits.givenUpAfter
+            if message.state == .pending, isExpired, outbox[key] == nil { message.state = .givenUp }
+            // Another sender has finished it.
+            if message.state != .pending, outbox[key]?.isInFlight == false { outbox[key] = nil }
+            remember(message, isStored: true)
+        }
+    }
+
     private mutating func restore(_ alert: Alert, _ request: AlertPoll.Request, _ step: inout Step) {
-        if alert.episode.kind == .fleet { return restore(incident: alert, request, step) }
+        if alert.episode.kind == .fleet {
+            restore(incident: alert, request, step)
+            if isAwaitingEnd(alert) { follow(incident: alert, &step) }
+            return
+        }
         let line = AlertLine(alert.episode)
         var entries = lines[line] ?? []
         if let known = entries.firstIndex(where: { $0.episode.id == alert.id }) {
             if entries[known].fate == .held { entries[known].fate = alert.fate.entryFate }
+            // Another sender reported this member alone, so its own row must end too.
+            if case .member = entries[known].fate, alert.episode.end == nil {
+                entries[known].fate = alert.fate.entryFate
+                if entries[known].isOver { write(entries[known].written(alert.fate)) }
+            }
             if entries[known].fate.written != nil, alert.fate == .told { entries[known].fate = .told }
             let wasOver = entries[known].isOver
             entries[known].alert = entries[known].alert.joined(with: alert)
-            if entries[known].isOver, !wasOver {
-                resumeEnd(of: &entries[known])
-                endMembership(of: entries[known], in: line)
-            }
+            if entries[known].isOver, !wasOver { endMembership(of: entries[known], in: line) }
             lines[line] = entries
-            return
+            return awaitEnd(of: entries[known].alert)
         }
-        var entry = AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
-        resumeEnd(of: &entry)
+        let entry = AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
+        awaitEnd(of: alert)
         // The stored alert replaces a held entry for the same episode with a different id.
         if let held = entries.firstIndex(where: { $0.fate == .held && $0.isSame(alert.episode) }) {
             entries[held] = entry
@@ -102,11 +135,16 @@ extension AlertCore {
         }
     }
 
-    /// The sender before may have died during the off-delay. If it sent the end, the store knows that delivery and it is not
-    /// sent again.
-    private mutating func resumeEnd(of entry: inout AlertEntry) {
-        if entry.isOver, entry.alert.offDelay == 0 { entry.isEndTold = true }
-        awaitEnd(of: entry)
+    /// Whether a target's last message about the alert is a start.
+    private func isAwaitingEnd(_ alert: Alert) -> Bool {
+        alert.episode.end != nil
+            && conversations[alert.id]?.values.contains { $0.lastWord?.key.event.isEnd == false } == true
+    }
+
+    private mutating func awaitEnd(of alert: Alert) {
+        guard isAwaitingEnd(alert) else { return }
+        closing.insert(AlertLine(alert.episode))
+        closingAt = .distantPast
     }
 
     /// Ends the alarms of deleted devices.
@@ -122,7 +160,7 @@ extension AlertCore {
     }
 
     private mutating func endDeleted(_ episode: AnomalyEpisode, at time: Instant, _ step: inout Step) {
-        hear(episode.with(end: time).with(reason: episode.reason + "; its readings are deleted"), .store, &step)
+        hear(episode.with(end: time).with(reason: episode.reason + ReasonText.deletedSuffix), .store, &step)
     }
 
     private mutating func restore(incident alert: Alert, _ request: AlertPoll.Request, _ step: Step) {
@@ -146,11 +184,11 @@ extension AlertCore {
     // MARK: Alerts older than the poll window
 
     /// The open alerts to query individually. Rotates through them if there are too many.
-    private mutating func followed(before from: Instant) -> [AlertPoll.Followed] {
-        let incidents = fleets.values.filter { !$0.isOver && ($0.alert.episode.start < from || !$0.isWhole) }
+    private mutating func followed(outside window: Range<Instant>) -> [AlertPoll.Followed] {
+        let incidents = fleets.values.filter { !$0.isOver && (!window.contains($0.alert.episode.start) || !$0.isWhole) }
             .map { AlertPoll.Followed($0.alert) }
         let singles = lines.values.joined().filter {
-            $0.fate.written != nil && !$0.isOver && $0.alert.through < from
+            $0.fate.written != nil && !$0.isOver && !window.contains($0.alert.through)
         }.map { AlertPoll.Followed($0.alert, device: $0.episode.series.device) }
         let all = (incidents + singles).sorted { $0.alert < $1.alert }
         guard all.count > limits.followedMax else { return all }
@@ -162,7 +200,7 @@ extension AlertCore {
     private mutating func follow(
         _ id: AlertID, _ episodes: [AnomalyEpisode], _ look: AlertPoll, _ step: inout Step
     ) {
-        for episode in episodes.sorted(by: Self.isBefore) { hear(episode, .store, &step) }
+        for episode in episodes.sorted(by: Self.isBefore) { hearStored(episode, .store, &step) }
         if let fleet = fleets[id] {
             fleets[id]?.isWhole = true
             guard !look.partial.contains(id) else { return }

@@ -21,8 +21,9 @@ package import Telemetry
 ///    stored episodes. A delivery has the same id on every node, so receivers can deduplicate.
 /// 3. **Once per episode.** An episode that overlaps a known one of its series is the same, whatever its id: a new
 ///    subscriber joins the live feed mid-episode, and late readings move episode starts.
-/// 4. **Start before end**, per target. An undeliverable start blocks its end until it is abandoned.
-/// 5. **Bounded memory**: see `AlertLimits`.
+/// 4. **In order**, per alarm and target. An undeliverable message blocks the next until it is abandoned.
+/// 5. **Delivery follows state.** A target's last message comes to agree with the alarm (`DeliveryPlan`).
+/// 6. **Bounded memory**: see `AlertLimits`.
 package struct AlertCore: Hashable, Sendable {
     package enum Event: Hashable, Sendable {
         case tick
@@ -60,6 +61,8 @@ package struct AlertCore: Hashable, Sendable {
     package var settings: AlertSettings
     /// The names for messages and for the filter. The driver keeps them current.
     package var names = NameCatalogue()
+    /// The value limits, which give a silence its priority. The driver keeps them current too.
+    package var valueLimits = LimitIndex()
     package internal(set) var isSender = false
     var random: SeededGenerator
 
@@ -77,7 +80,9 @@ package struct AlertCore: Hashable, Sendable {
     var shelved: [DeviceID: Instant] = [:]
     var incidentShelvings: [Shelving] = []
     var activeDevices = 0
-    var limitBook = LimitIndex()
+    /// The alarms that operators have acknowledged or shelved.
+    var handled: [AlertID: Alarm] = [:]
+    var reviewAt = Moment(microseconds: .min)
     /// Lines with an alarm in its off-delay, and when to check them next.
     var closing: Set<AlertLine> = []
     var closingAt = Instant.distantFuture
@@ -89,6 +94,8 @@ package struct AlertCore: Hashable, Sendable {
     var lookAt = Moment(microseconds: .min)
     var mutesAt = Moment(microseconds: .min)
     var followFrom = 0
+    /// Whether a full poll has succeeded since this node became the sender.
+    var hasRestored = false
     /// The start of the current run of successful polls; nil after a failure.
     var answersSince: Moment?
 
@@ -100,11 +107,9 @@ package struct AlertCore: Hashable, Sendable {
     var upkeepAt = Moment(microseconds: .min)
     var isStoreAway = false
     var outbox: [AlertDelivery.Key: Outgoing] = [:]
-    /// The tracked targets (`AlertSettings.isTracked`) to which each alert was sent.
-    var audience: [AlertID: Set<String>] = [:]
+    /// What each target was told about each alert.
+    var conversations: [AlertID: [String: Conversation]] = [:]
     var lanes: [String: Lane] = [:]
-    /// Recently finished deliveries, which a concurrent poll may still report as pending.
-    var through: [AlertDelivery.Key: Moment] = [:]
 
     /// - Parameter seed: the random seed for this process run; different on every node.
     package init(settings: AlertSettings, seed: UInt64) {
@@ -142,7 +147,7 @@ package struct AlertCore: Hashable, Sendable {
         case .sending(let isSender): send(isSender, &step)
         case .heard(let episodes):
             guard isSender else { break }
-            for episode in episodes { hear(episode, .live, &step) }
+            for episode in episodes { hearLive(episode, &step) }
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
         case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)
@@ -157,6 +162,7 @@ package struct AlertCore: Hashable, Sendable {
                 moveFleets(&step)
                 // Members that outlast their incident get their rows in the same write as its end.
                 releaseHeld(&step)
+                review(&step)
             }
             look(&step)
         }
@@ -176,7 +182,7 @@ package struct AlertCore: Hashable, Sendable {
         changedGroups = []
         fleets = [:]
         taken = [:]
-        audience = [:]
+        hasRestored = false
         hasPolled = false
         answersSince = nil
         lookAt = step.moment
@@ -191,4 +197,6 @@ struct Step {
     let moment: Moment
     let time: Instant
     var effects: [AlertCore.Effect] = []
+    /// The messages noted so far, without their targets.
+    var told: Set<AlertDelivery.Key> = []
 }

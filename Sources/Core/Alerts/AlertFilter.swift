@@ -17,14 +17,26 @@ package struct AlertFilter: Hashable, Sendable {
     }
 
     package func accepts(_ episode: AnomalyEpisode, names: NameCatalogue = NameCatalogue()) -> Bool {
+        refusal(of: episode, names: names) == nil
+    }
+
+    /// The setting that excludes the episode, if any.
+    func refusal(of episode: AnomalyEpisode, names: NameCatalogue) -> String? {
         // A node that could never read the places sends alerts for all of them.
-        if !places.isEmpty, names.stamp != nil {
-            guard places.contains(where: { $0.contains(names.of(episode).place) }) else { return false }
+        if !places.isEmpty, names.stamp != nil, !places.contains(where: { $0.contains(names.of(episode).place) }) {
+            return "--webhook-places"
         }
-        guard devices.contains(where: { $0.matches(episode.series.device.text) }) else { return false }
+        guard devices.contains(where: { $0.matches(episode.series.device.text) }) else { return "--webhook-devices" }
         // If the device's types are unknown, prefer an extra message to a missed one.
-        if episode.kind == .silence, episode.types.isEmpty { return true }
-        let all = [episode.series.metric] + episode.types
-        return types.contains { type in all.contains { type.matches($0.text) } }
+        guard let all = episode.metrics else { return nil }
+        return types.contains { type in all.contains(where: type.covers) } ? nil : "--webhook-types"
+    }
+
+    /// Whether the alarm has lasted as long as its priority requires. A start far ahead dates from before the clock
+    /// was set back.
+    func hasLasted(_ alert: Alert, at time: Instant) -> Bool {
+        guard let after = after[alert.priority] else { return true }
+        let lasted = (alert.episode.end ?? time).microseconds(since: alert.episode.start)
+        return lasted >= after || lasted < -Alert.aheadMax
     }
 }

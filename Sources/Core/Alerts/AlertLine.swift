@@ -5,16 +5,21 @@ import Telemetry
 struct AlertLine: Hashable, Comparable, Sendable {
     let series: Series
     let kind: AnomalyEpisode.Kind
+    /// Tells the silence of one series from that of its device, which is named after a series too.
+    let isOfSeries: Bool
 
     init(_ episode: AnomalyEpisode) {
         series = episode.series
         kind = episode.kind
+        isOfSeries = episode.isSilenceOfSeries
     }
 
     var group: AlertGroup { AlertGroup(metric: series.metric, kind: kind) }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
-        (lhs.series, lhs.kind.rawValue) < (rhs.series, rhs.kind.rawValue)
+        (lhs.series, lhs.kind.rawValue, lhs.isOfSeries ? 1 : 0) < (
+            rhs.series, rhs.kind.rawValue, rhs.isOfSeries ? 1 : 0
+        )
     }
 }
 
@@ -46,6 +51,11 @@ struct AlertEntry: Hashable, Sendable {
         case member(AlertID)
     }
 
+    struct Standing: Hashable, Sendable {
+        let start: Instant
+        let at: Moment
+    }
+
     /// The alert as it is stored, except for its fate.
     var alert: Alert
     var fate: Fate
@@ -59,12 +69,10 @@ struct AlertEntry: Hashable, Sendable {
     var knownScore: Double?
     /// Whether this is a separate alarm because it is much worse than the previous one.
     var isWorse = false
-    /// Whether the end has been reported.
-    var isEndTold = false
-    /// Whether a shelving suppressed the start or a rise. It is sent afterwards if the alarm is still open.
-    var isKeptBack = false
-    /// When this sender reported the start.
-    var toldAt: Moment?
+    /// The worst reading of the latest occurrence, if an earlier one was worse.
+    var present: AnomalyEpisode?
+    /// When the live feed last showed the fault of a watched series to last, and with which start.
+    var standing: Standing?
     /// Whether the latest occurrence has more than one anomalous reading.
     var hasSeveralReadings: Bool
 
@@ -83,6 +91,11 @@ struct AlertEntry: Hashable, Sendable {
     /// Whether this is a zero-length silence, cancelled by a late reading.
     var isVoid: Bool { episode.end == alert.through }
 
+    /// Whether the alarm ended before the clock went back. It then only seems to overlap the present faults.
+    func endsInFuture(_ now: Instant) -> Bool {
+        episode.end.map { max($0, alert.through).microseconds(since: now) > Alert.aheadMax } == true
+    }
+
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.
     func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }
 
@@ -91,6 +104,13 @@ struct AlertEntry: Hashable, Sendable {
         var alert = alert
         alert.fate = fate
         return alert
+    }
+
+    /// The alert as a start describes it: with the worst reading since it last returned.
+    var presentAlert: Alert {
+        var shown = written(.told)
+        if let present, present.what == episode.what { shown.episode = episode.with(peakOf: present, end: episode.end) }
+        return shown
     }
 
     /// Whether this entry already covers `other` from start to end.
@@ -106,10 +126,17 @@ struct AlertEntry: Hashable, Sendable {
         return other.start < alert.through && end <= alert.through
     }
 
+    /// Whether the list shows this alarm and a later or overlapping one as one.
+    func isListed(with other: AlertEntry) -> Bool {
+        episode.start <= other.episode.start
+            ? episode.isFollowed(by: other.episode, score: episode.score) : !isOver && isSame(other.episode)
+    }
+
     /// Whether `other` is the same episode, seen later or by another source.
     func isSame(_ other: AnomalyEpisode) -> Bool {
         if episode.id == other.id || episode.start == other.start { return true }
         return other.start < (episode.end ?? .distantFuture) && episode.start < (other.end ?? .distantFuture)
+            && !episode.isOnOtherSide(of: other)
     }
 }
 
@@ -148,6 +175,7 @@ extension AnomalyEpisode {
             score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
         episode.types = types.isEmpty ? peak.types : types
         episode.hasSeveralReadings = hasSeveralReadings
+        episode.limitSince = [limitSince, peak.limitSince].compactMap(\.self).max()
         return episode
     }
 }

@@ -4,17 +4,19 @@ package import Telemetry
 /// The result of a sender's poll of the store.
 package struct AlertPoll: Hashable, Sendable {
     package struct Request: Hashable, Sendable {
-        /// If false, only mutes and shelvings are read.
+        /// If false, only mutes, shelvings, `handled` and `faults` are read.
         package let isFull: Bool
         /// Selects episodes that overlap `from..<to`.
         package let from: Instant
         package let to: Instant
         /// Selects alerts that ended at or after this time, and so may recur.
         package let alertsFrom: Instant
-        /// Open alerts that began before `from`.
+        /// Open alerts that began outside that range.
         package let followed: [Followed]
         /// Incidents that the sender knows.
         package let known: Set<AlertID>
+        /// The alerts with messages that the sender takes to be pending.
+        package var unsettled: [AlertID] = []
 
         package init(
             isFull: Bool, from: Instant, to: Instant, alertsFrom: Instant, followed: [Followed],
@@ -30,6 +32,8 @@ package struct AlertPoll: Hashable, Sendable {
 
         /// Maximum number of rows read of each kind.
         package static let rowsMax = 10_000
+        /// Maximum number of new faults read at a time.
+        package static let faultsMax = 1_000
         /// Maximum number of other senders' incidents queried per poll.
         package static let unknownMax = 50
     }
@@ -66,8 +70,12 @@ package struct AlertPoll: Hashable, Sendable {
     package var incidentShelvings: [Shelving] = []
     package var alerts: [Alert] = []
     package var deliveries: [AlertDelivery] = []
-    /// The tracked targets to which each of `alerts` was sent.
-    package var audience: [AlertID: Set<String>] = [:]
+    /// The deliveries of `alerts` and of the unsettled alerts, in any state.
+    package var told: [AlertDelivery] = []
+    package var handled: [Alarm] = []
+    /// The faults that no alarm has taken yet.
+    package var faults: [AnomalyEpisode] = []
+    /// Episodes made from readings, silences and faults.
     package var episodes: [AnomalyEpisode] = []
     /// If the row limit truncated the anomalies, the time of the earliest one returned.
     package var cutAt: Instant?
@@ -76,7 +84,6 @@ package struct AlertPoll: Hashable, Sendable {
     /// The alerts in `followed` whose results were truncated.
     package var partial: Set<AlertID> = []
     package var activeDevices = 0
-    package var limits: [AlarmLimit] = []
     /// Deletions since the previous poll that may affect devices with open alarms.
     package var deleted: [Tombstone] = []
 

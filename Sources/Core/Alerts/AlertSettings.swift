@@ -23,10 +23,9 @@ package struct AlertSettings: Hashable, Sendable {
         self.node = node
     }
 
-    func rules(of target: AlertTarget) -> [AlertRule] { rules.filter { $0.receiver ?? target.name == target.name } }
-
-    /// Whether the sender must know which alerts the target has got. Other targets get all.
-    package func isTracked(_ target: AlertTarget) -> Bool { target.forgets || !rules(of: target).isEmpty }
+    package func rules(of target: AlertTarget) -> [AlertRule] {
+        rules.filter { $0.receiver ?? target.name == target.name }
+    }
 }
 
 /// All timeouts and limits of alerting. Times are in microseconds.
@@ -34,7 +33,7 @@ package struct AlertLimits: Hashable, Sendable {
     /// How long a new episode is held in case it joins an incident. Exceeds `mutesEvery` plus one poll, so that a
     /// confirmed mute applies to every later episode.
     package var holdBack: Int64 = 2_000_000
-    /// How often a sender with targets reads the mutes.
+    /// How often a sender with targets or limits reads mutes, acknowledgements and new faults.
     package var mutesEvery: Int64 = 1_000_000
     /// How often a sender polls the store for episodes and other senders' unfinished work.
     package var lookEvery: Int64 = 30_000_000
@@ -61,7 +60,7 @@ package struct AlertLimits: Hashable, Sendable {
 
     // MARK: Alarms
 
-    /// A recurrence within this time of an alarm's end is merged into it and not reported. 0 disables merging.
+    /// A recurrence within this time of an alarm's end is merged into it. 0 disables merging.
     package var sameWithin = AnomalyEpisode.sameWithin
     /// A recurrence whose score is this much higher is reported anyway.
     package var worseBy = AnomalyEpisode.worseBy
@@ -69,6 +68,19 @@ package struct AlertLimits: Hashable, Sendable {
     package var farIsMediumAfter: Int64 = 120_000_000
     /// A rise to medium priority so soon after the first message is not sent: that message is still fresh.
     package var riseIsNewsAfter: Int64 = 600_000_000
+    /// An alarm is told again when its value is this many times as far outside as its last message said: usually, while
+    /// that message is fresh and the alarm no broken limit, and after an acknowledgement.
+    package var worseTimes = 3.0
+    package var worseTimesFresh = 10.0
+    package var worseTimesSeen = 2.0
+    /// The least off-delay of an alarm that has returned, and of one whose end was told `flappingEnds` times.
+    package var returnedEndsAfter: Int64 = 60_000_000
+    package var flappingEndsAfter: Int64 = 600_000_000
+    package var flappingEnds = 3
+    /// For how long an owner's word that a fault lasts overrules the store. It spans three of the owner's rounds.
+    package var standsFor = 3 * SlotCore.roundEvery
+    /// How far the live feed may be behind the store.
+    package var feedLagMax: Int64 = 5_000_000
     /// The share of active devices whose joint silence has high priority.
     package var urgentSilenceShare = 0.3
 
@@ -106,7 +118,7 @@ package struct AlertLimits: Hashable, Sendable {
 
     /// Maximum number of tracked episodes. The oldest ended ones are evicted first, then the oldest open ones.
     package var entriesMax = 40_000
-    /// Maximum number of pending deliveries. On overflow the oldest are abandoned.
+    /// Maximum number of pending deliveries. On overflow the oldest of the lowest priority are abandoned.
     package var outboxMax = 10_000
     /// Maximum number of rows per store call.
     package var recordMax = 500
@@ -122,6 +134,7 @@ package struct AlertLimits: Hashable, Sendable {
     /// Maximum delay before the first retry. It doubles with each attempt, with full jitter.
     package var backOffMin: Int64 = 1_000_000
     package var backOffMax: Int64 = 900_000_000
+    package var urgentBackOffMax: Int64 = 60_000_000
     /// Minimum retry delay.
     package var backOffFloor: Int64 = 100_000
     /// Upper bound applied to a receiver's `Retry-After`.
@@ -129,11 +142,16 @@ package struct AlertLimits: Hashable, Sendable {
     /// Upper bound of the pause after a 429 without `Retry-After`. The pause doubles from `backOffMin`.
     package var throttledMax: Int64 = 60_000_000
     package var attemptsMax = 2_000
-    /// The age at which a delivery is abandoned. It outlasts a weekend.
+    /// The age at which a delivery is abandoned. It outlasts a weekend. An alarm that is still active gets a new one.
     package var givenUpAfter: Int64 = 3 * 86_400_000_000
 
     // MARK: Repetitions
 
+    /// How often people are reminded of an unseen high alarm, unless a rule says otherwise.
+    package var remindEvery: Int64 = 1_800_000_000
+    /// How often all active alarms are compared with what the targets have heard: at least so long for each entry.
+    package var reviewEvery: Int64 = 1_000_000
+    package var reviewPerEntry: Int64 = 1_000
     /// How often a target that forgets alerts is told their state.
     package var repeatEvery: Int64 = 60_000_000
     /// Maximum number of alerts in one request, and the pause before the next part.

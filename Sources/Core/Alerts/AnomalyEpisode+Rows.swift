@@ -5,7 +5,8 @@ extension AnomalyEpisode {
     /// Anomalies more microseconds apart than this are separate episodes, even with no reading between them.
     package static let gapMax: Int64 = 3_600_000_000
 
-    /// Groups each series' anomalous readings into episodes. An episode ends with the next normal reading.
+    /// Groups each series' anomalous readings into episodes. An episode ends with the next normal reading, or
+    /// with one that breaks a limit on the other side.
     ///
     /// Episodes derive from stored readings, so all nodes agree and the two cannot diverge.
     /// - Parameter rows: newest first.
@@ -13,10 +14,17 @@ extension AnomalyEpisode {
     package static func episodes(of rows: [AnomalyRow]) -> [AnomalyEpisode] {
         var open: [Series: [AnomalyRow]] = [:]
         var episodes: [AnomalyEpisode] = []
+        var sides: [Series: Finding.Side] = [:]
         for row in rows.reversed() {
+            let side = AlarmLimit.priority(of: row.model) == nil ? nil : row.reason.flatMap { Finding($0).side }
             if let last = open[row.series]?.last, !continues(last, row) {
                 episodes.append(contentsOf: open.removeValue(forKey: row.series).map(episode) ?? [])
+                sides[row.series] = nil
+            } else if let side, let before = sides[row.series], side != before {
+                let ended = open.removeValue(forKey: row.series).map(episode) ?? []
+                episodes.append(contentsOf: ended.map { $0.with(end: row.time) })
             }
+            if let side { sides[row.series] = side }
             open[row.series, default: []].append(row)
         }
         for series in open.keys.sorted() { episodes.append(contentsOf: open[series].map(episode) ?? []) }

@@ -14,6 +14,8 @@ struct FleetIncident: Hashable, Sendable {
     private(set) var devices: Set<DeviceID> = []
     /// The first few device ids in sort order, for the reason text.
     private var names: [DeviceID] = []
+    /// The reason of the worst member, if that has broken a limit.
+    private var worstLimit: String?
     var open: Set<Member> = []
     /// The latest end among the members that have ended.
     var lastEnd: Instant
@@ -43,7 +45,8 @@ struct FleetIncident: Hashable, Sendable {
 
     /// Whether the episode is a silence that could have begun at the same moment as all the members.
     private func sharesCause(_ episode: AnomalyEpisode) -> Bool {
-        alert.cause == .silence && episode.kind == .silence && episode.start <= firstDue ?? alert.through
+        alert.cause == .silence && episode.kind == .silence && !episode.isSilenceOfSeries
+            && episode.start <= firstDue ?? alert.through
             && episode.due >= alert.through
     }
 
@@ -77,6 +80,7 @@ struct FleetIncident: Hashable, Sendable {
         firstDue = min(firstDue ?? member.due, member.due)
         joinedAt = now
         self.isWanted = self.isWanted || isWanted
+        noteLimit(of: member)
         if member.score > alert.episode.score {
             alert.episode = alert.episode.with(peakOf: member, end: alert.episode.end)
         }
@@ -92,8 +96,15 @@ struct FleetIncident: Hashable, Sendable {
     /// - Returns: true if the member is now the worst of all.
     mutating func takePeak(of member: AnomalyEpisode) -> Bool {
         guard member.score > alert.episode.score, !isOver else { return false }
-        alert.episode = alert.episode.with(peakOf: member, end: nil).with(reason: alert.episode.reason)
+        noteLimit(of: member)
+        alert.episode = alert.episode.with(peakOf: member, end: nil)
+            .with(reason: devices.count == alert.devices ? reason : alert.episode.reason)
         return true
+    }
+
+    private mutating func noteLimit(of member: AnomalyEpisode) {
+        guard member.score >= alert.episode.score, member.limitSide != nil else { return }
+        worstLimit = String(member.reason.prefix { $0 != ";" })
     }
 
     /// A human-readable summary with the device count and some names.
@@ -102,13 +113,16 @@ struct FleetIncident: Hashable, Sendable {
         let verb = alert.cause == .silence ? "fell silent" : "became anomalous"
         let list = names.map(\.text).joined(separator: ", ")
         return "\(alert.devices) devices \(verb) together: \(list)\(more)"
+            + (worstLimit.map { ReasonText.worstMark + $0 } ?? "")
     }
 }
 
 extension AnomalyEpisode {
     func with(reason: String) -> Self {
-        AnomalyEpisode(
+        var episode = AnomalyEpisode(
             id: id, kind: kind, series: series, start: start, peak: peak, end: end, score: score, value: value,
             reason: reason, model: model)
+        episode.limitSince = limitSince
+        return episode
     }
 }

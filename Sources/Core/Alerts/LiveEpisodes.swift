@@ -10,6 +10,7 @@ package struct LiveEpisodes: Hashable, Sendable {
 
     private var open: [Series: AnomalyEpisode] = [:]
     private var silences: [DeviceID: AnomalyEpisode] = [:]
+    private var seriesSilences: [Series: AnomalyEpisode] = [:]
 
     package init() {}
 
@@ -19,8 +20,10 @@ package struct LiveEpisodes: Hashable, Sendable {
         var changed: [Series: AnomalyEpisode] = [:]
         var silent: [DeviceID: AnomalyEpisode] = [:]
         var ended: [AnomalyEpisode] = []
+        var repeated: Set<DeviceID> = []
         for reading in readings {
             let (series, device) = (reading.series, reading.device)
+            guard !takeSilence(ofSeries: reading, at: now, &ended) else { continue }
             // All of a device's metrics fall silent together, each with its own row.
             if reading.metric.isSilent, let begun = silent[device] {
                 silences[device] = begun.joined(by: reading)
@@ -32,10 +35,15 @@ package struct LiveEpisodes: Hashable, Sendable {
                 silent[device] = nil
                 ended.append(silence.with(end: max(silence.start, reading.metric.time)))
                 // A repeat of the row before the silence means that a late reading arrived.
-                if reading.metric.time <= silence.start { continue }
+                let endsAnomaly = reading.metric.verdict.result == .normal && open[series] != nil
+                if reading.metric.time <= silence.start, !endsAnomaly { continue }
             }
             if reading.metric.isSilent {
-                guard silences[device] == nil else { continue }
+                // An owner repeats the silence of a watched device, so that no stored reading can seem to end it.
+                guard silences[device] == nil else {
+                    repeated.insert(device)
+                    continue
+                }
                 let silence = AnomalyEpisode(silent: reading, noticed: now)
                 silences[device] = silence
                 silent[device] = silence
@@ -43,6 +51,12 @@ package struct LiveEpisodes: Hashable, Sendable {
             }
             switch reading.metric.verdict.result {
             case .anomaly:
+                if let last = open[series], last.isWatchedFault,
+                    last.isOnOtherSide(of: AnomalyEpisode(live: reading, start: reading.metric.time))
+                {
+                    ended.append(last.with(end: reading.metric.time))
+                    (open[series], changed[series]) = (nil, nil)
+                }
                 let episode = grown(open[series], by: reading)
                 // An upload of many hours has the beginning of a long alarm and its continuation in one batch.
                 if let earlier = changed[series], earlier.start < episode.start { ended.append(earlier) }
@@ -55,9 +69,35 @@ package struct LiveEpisodes: Hashable, Sendable {
             case .learning, .unscored: continue
             }
         }
+        for device in repeated { silent[device] = silences[device] }
         Self.forgetOldest(of: &open)
         Self.forgetOldest(of: &silences)
+        Self.forgetOldest(of: &seriesSilences)
         return (ended + changed.values + silent.values).sorted { ($0.start, $0.id) < ($1.start, $1.id) }
+    }
+
+    /// Follows the silences of single series, which the next reading of that series ends.
+    /// - Returns: Whether the row reports such a silence, and so says nothing else.
+    private mutating func takeSilence(ofSeries row: LiveReading, at now: Instant, _ news: inout [AnomalyEpisode])
+        -> Bool
+    {
+        let metric = row.metric
+        guard metric.isSilent else {
+            // A new owner repeats the last reading if that broke a limit.
+            if !seriesSilences.isEmpty, let silence = seriesSilences[row.series], silence.start != metric.time {
+                seriesSilences[row.series] = nil
+                news.append(silence.with(end: max(metric.time, silence.start.advanced(byMicroseconds: 1))))
+            }
+            return false
+        }
+        guard let reason = metric.verdict.reason, ReasonText.isOfSeries(reason) else { return false }
+        let silence =
+            seriesSilences[row.series].flatMap { $0.start == metric.time ? $0 : nil }
+            ?? AnomalyEpisode(
+                silenceOf: row.series, value: metric.value, from: metric.time, noticed: now, reason: reason)
+        seriesSilences[row.series] = silence
+        news.append(silence)
+        return true
     }
 
     private func grown(_ episode: AnomalyEpisode?, by reading: LiveReading) -> AnomalyEpisode {

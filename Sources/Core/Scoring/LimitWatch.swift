@@ -5,7 +5,7 @@ import Telemetry
 struct LimitWatch: Hashable, Sendable {
     private struct Breach: Hashable, Sendable {
         let limit: String
-        let since: Instant
+        var since: Instant
         /// Whether the breach has lasted long enough to be reported.
         var isTold = false
         var isAbove = false
@@ -19,32 +19,55 @@ struct LimitWatch: Hashable, Sendable {
 
     var isBreached: Bool { !breaches.isEmpty }
 
-    /// Checks the newest reading of a series against its limits.
+    /// A limit that has been broken for longer than its `for`.
+    struct Broken {
+        let limit: AlarmLimit
+        /// The time of the reading that broke it.
+        let since: Instant
+        /// Whether the `for` ran out just now.
+        var isNew: Bool
+    }
+
+    /// Checks a value of a series against its limits.
     /// - Parameters:
+    ///   - until: The time up to which the value has held. A value holds until the next reading.
     ///   - limits: The limits, most severe first.
     ///   - usual: The series' typical level and spread, for limits without explicit hysteresis.
-    ///   - pause: The device's reporting interval or the time since its last reading, in microseconds. The value may
-    ///     have been out of range for that long, and is assumed to hold until the next reading.
-    /// - Returns: The most severe breached limit.
+    /// - Returns: The most severe broken limit.
     mutating func take(
-        _ value: Double, at time: Instant, _ limits: [AlarmLimit], usual: (mean: Double, width: Double), pause: Int64
-    ) -> AlarmLimit? {
+        _ value: Double, at time: Instant, until: Instant, _ limits: [AlarmLimit], usual: (mean: Double, width: Double)
+    ) -> Broken? {
         var left: [Breach] = []
-        var gravest: AlarmLimit?
+        var gravest: Broken?
         for limit in limits where left.count < Self.countMax {
-            var breach = breaches.first { $0.limit == limit.id } ?? Breach(limit: limit.id, since: time)
+            let isAbove = value > limit.high ?? .infinity
+            let known = breaches.first { $0.limit == limit.id && ($0.isAbove == isAbove || limit.holds(value)) }
+            var breach = known ?? Breach(limit: limit.id, since: time, isAbove: isAbove)
             if breach.isTold ? limit.isBack(value, fromAbove: breach.isAbove, usual: usual) : limit.holds(value) {
                 continue
             }
-            if !limit.holds(value) { breach.isAbove = value > limit.high ?? .infinity }
-            if time.microseconds(since: breach.since) >= limit.patience || pause >= limit.patience {
-                breach.isTold = true
+            let wasTold = breach.isTold
+            // Late readings may come newest first.
+            if until.microseconds(since: breach.since).magnitude >= limit.patience { breach.isTold = true }
+            if breach.isTold, gravest == nil {
+                gravest = Broken(limit: limit, since: min(breach.since, time), isNew: !wasTold)
             }
-            if breach.isTold, gravest == nil { gravest = limit }
             left.append(breach)
         }
         breaches = left
         return gravest
+    }
+
+    /// When the next `for` runs out if the value holds.
+    func nextDue(_ limits: [AlarmLimit]) -> Instant? {
+        breaches.lazy.filter { !$0.isTold }.compactMap { breach in
+            limits.first { $0.id == breach.limit }.map { breach.since.advanced(byMicroseconds: $0.patience) }
+        }.min()
+    }
+
+    /// Follows a step of the clock, in microseconds.
+    mutating func shift(by step: Int64) {
+        for index in breaches.indices { breaches[index].since = breaches[index].since.advanced(byMicroseconds: step) }
     }
 }
 

@@ -17,6 +17,10 @@ package struct Rhythm: Hashable, Sendable {
     private(set) var pausesLength: Int64 = 0
     /// Past silences that may turn out to recur, oldest first.
     private(set) var absences: [Absence] = []
+    /// The usual interval of imported history, which counts until live readings have shown the rhythm. 0 without one.
+    private(set) var imported: Int64 = 0
+    /// How long owners have listened in vain since the last reading, in microseconds. It outlasts restarts.
+    var unheardFor: Int64 = 0
 
     /// A silence that is over.
     struct Absence: Hashable, Sendable {
@@ -58,10 +62,14 @@ package struct Rhythm: Hashable, Sendable {
         pausesCount = interval > 0 ? Self.pausesMin : 0
     }
 
-    package var isKnown: Bool { pausesCount >= Self.pausesMin }
+    package var isKnown: Bool { isLearned || imported > 0 }
+    private var isLearned: Bool { pausesCount >= Self.pausesMin }
 
     /// A third of the unclamped silence timeout: the mean interval, or two thirds of the longest pause if larger.
-    package var usualInterval: Int64 { max(interval, longest / 3 * 2) }
+    package var usualInterval: Int64 { max(interval, longest / 3 * 2, imported) }
+
+    /// Whether the series reports at a steady pace, and not on change.
+    var isRegular: Bool { isKnown && longest <= 2 * interval }
 
     /// The silence timeout in microseconds. Until the rhythm is known this is `SilenceTimeout.longest`, after which any series
     /// counts as missing.
@@ -84,7 +92,7 @@ package struct Rhythm: Hashable, Sendable {
     /// - Parameter start: Receive time of the reading before the pause.
     package mutating func take(_ pause: Int64, from start: Instant) {
         guard pause > 0, pause <= SilenceTimeout.longest else { return }
-        let limit = silentAfter
+        let limit = isLearned ? silentAfter : SilenceTimeout.longest
         longest -= Int64(Double(longest) * Double(pause) / Self.memory)
         if pause <= limit {
             longest = max(longest, pause)
@@ -92,9 +100,15 @@ package struct Rhythm: Hashable, Sendable {
             note(Absence(start: start, length: pause, count: 1))
         }
         interval += interval == 0 ? pause : (min(pause, Self.silencesMax * limit) - interval) / Self.intervalWeight
-        guard !isKnown else { return }
+        guard !isLearned else { return }
         pausesLength = min(pausesLength + pause, Self.learnedFor)
         if pausesCount + 1 < Self.pausesMin || pausesLength >= Self.learnedFor { pausesCount += 1 }
+        if isLearned { imported = 0 }
+    }
+
+    /// - Parameter history: The rhythm of the timestamps in an import.
+    mutating func learn(from history: Rhythm) {
+        if !isLearned, history.isKnown { imported = history.usualInterval }
     }
 
     private mutating func note(_ absence: Absence) {
@@ -127,7 +141,14 @@ extension Rhythm {
     private static let absenceCount = 17
     static let encodedCountMax = headCount + absencesMax * absenceCount
 
+    /// `imported` and `unheardFor` are written as absences that occurred on no day and have these starts. Older releases
+    /// can read those.
+    private static let importedMark = Instant(microseconds: 0)
+    private static let unheardMark = Instant(microseconds: 1)
+
     package func encoded() -> [UInt8] {
+        let marks = [(Self.importedMark, imported), (Self.unheardMark, unheardFor)].filter { $0.1 > 0 }
+        let absences = (absences + marks.map { Absence(start: $0.0, length: $0.1, count: 0) }).suffix(Self.absencesMax)
         var bytes: [UInt8] = []
         bytes.reserveCapacity(Self.headCount + absences.count * Self.absenceCount)
         for number in [interval, longest, pausesLength] { bytes += Self.bytes(number) }
@@ -156,7 +177,11 @@ extension Rhythm {
             let start = Instant(microseconds: Self.number(&rest))
             let absence = Absence(start: start, length: Self.number(&rest), count: rest.removeFirst())
             guard lengths.contains(absence.length) else { return nil }
-            absences.append(absence)
+            switch (absence.count, start) {
+            case (0, Self.importedMark): imported = absence.length
+            case (0, Self.unheardMark): unheardFor = absence.length
+            default: absences.append(absence)
+            }
         }
     }
 

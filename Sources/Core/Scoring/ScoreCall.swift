@@ -44,6 +44,9 @@ package struct ScoreCall: Hashable, Sendable {
     /// Which readings are history. The column ends with the last one that is, so it is usually empty.
     package private(set) var history: [Bool] = []
 
+    /// The owner's wall clock when the call arrived. The owner sets it; it is not sent.
+    package var arrivedAt: Instant?
+
     package init(origin: LogID, writer: WriterID, number: CallNumber) {
         self.origin = origin
         self.writer = writer

@@ -21,6 +21,8 @@ struct SeriesPast: Hashable, Sendable {
     /// The age at receipt that readings have had since `lagSince`, in microseconds.
     private var lag: Int64 = 0
     private var lagSince = Instant.distantFuture
+    /// The rhythm of the timestamps of the history that was newer than the series' newest reading.
+    var rhythm = Rhythm()
 
     /// Scores history that is older than the series' newest reading.
     mutating func replay(_ reading: SeriesState.Arrival, of series: Series, _ models: inout ModelRegistry) -> Verdict {

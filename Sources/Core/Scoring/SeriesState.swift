@@ -5,14 +5,15 @@ package import Telemetry
 /// What an owner knows of one series: its newest reading, its rhythm, and its detector's state.
 package struct SeriesState: Hashable, Sendable {
     /// Timestamp of the newest reading, or nil before the first.
-    package private(set) var time: Instant?
+    package internal(set) var time: Instant?
     package private(set) var value = 0.0
     package private(set) var verdict = Verdict.learning
     /// The latest receive time, by the clock of the receiving node.
-    package private(set) var lastHeard = Instant.epoch
-    package private(set) var rhythm = Rhythm()
+    package internal(set) var lastHeard = Instant.epoch
+    package internal(set) var rhythm = Rhythm()
     @Indirect package private(set) var detector = DetectorState()
-    private(set) var limits = LimitWatch()
+    var limits = LimitWatch()
+    @IndirectOptional var vigil: Vigil?
     @IndirectOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
     @IndirectOptional package internal(set) var panel: DevicePanel?
@@ -24,7 +25,7 @@ package struct SeriesState: Hashable, Sendable {
     package internal(set) var isSilenceNoticed = false
     /// Whether the state came from another owner or the store and no reading has arrived since. The current pause may
     /// then be caused by the cluster rather than the device.
-    private(set) var isAwaited = false
+    var isAwaited = false
     /// When the last reading or the state arrived, on this node's monotonic clock. Wall clocks differ and can jump.
     var heardAt = Moment(microseconds: .min)
 
@@ -65,8 +66,16 @@ package struct SeriesState: Hashable, Sendable {
         let value: Double
         let receivedAt: Instant
         var isHistory: Bool
+        /// The owner's wall clock, if the driver supplies it.
+        let arrivedAt: Instant?
 
-        package init(time: Instant, value: Double, receivedAt: Instant, isHistory: Bool = false) {
+        /// The age at receipt, in microseconds.
+        var lag: Int64 { receivedAt.microseconds(since: time) }
+
+        package init(
+            time: Instant, value: Double, receivedAt: Instant, isHistory: Bool = false, arrivedAt: Instant? = nil
+        ) {
+            self.arrivedAt = arrivedAt
             self.time = time
             self.value = value
             self.receivedAt = receivedAt
@@ -79,7 +88,8 @@ package struct SeriesState: Hashable, Sendable {
         package let verdict: Verdict
         /// Whether the reading is newer than all before it.
         let isNewest: Bool
-        let isFirst: Bool
+        var isFirst = false
+        var watched = Watched()
     }
 
     /// The ordering key of the newest reading, or nil before the first.
@@ -92,47 +102,71 @@ package struct SeriesState: Hashable, Sendable {
         // A duplicate of the newest reading, possibly sent through another node, gets the same verdict.
         if time == reading.time, value == reading.value {
             hear(reading, now)
-            return Judged(verdict: verdict, isNewest: false, isFirst: false)
+            return Judged(verdict: verdict, isNewest: false)
         }
         let isFirst = time == nil
-        let isLate = age.map { !ReadingAge(time: reading.time, heard: reading.receivedAt).isNewer(than: $0) } ?? false
+        var isLate = age.map { !ReadingAge(time: reading.time, heard: reading.receivedAt).isNewer(than: $0) } ?? false
+        if isLate, followClock(back: reading, now) { isLate = false }
         var reading = reading
-        if reading.isHistory {
-            if past == nil { past = SeriesPast() }
-            if isLate, let verdict = past?.replay(reading, of: series, &models) {
-                return Judged(verdict: verdict, isNewest: false, isFirst: false)
-            }
-            reading.isHistory = past?.isOfSlowClock(reading) != true
-        } else if !isLate, let over = past, over.isOver(at: reading.receivedAt) {
-            detector = over.successor(of: detector, for: reading) ?? detector
-            past = nil
+        var watched = Watched()
+        if isLate {
+            let verdict = judge(late: reading, of: series, &models, now)
+            let broken = check(late: reading, of: series, models.limits, &watched, now)
+            return Judged(verdict: broken ?? verdict, isNewest: false, watched: watched)
         }
-        var verdict = detector.verdict(on: reading, of: series, isLate: isLate, &models)
-        if !isLate, let broken = breaks(models.limits.limits(of: series), by: reading) {
-            verdict = Verdict(
-                result: .anomaly, score: broken.score(reading.value), model: broken.model, isLate: reading.isHistory,
-                reason: detector.addingUsual(to: broken.reason(reading.value), at: reading.time))
-        } else if verdict.result == .learning, AlarmLimit.priority(of: self.verdict.model) != nil {
+        if reading.isHistory || past != nil { followImport(&reading) }
+        let broken = check(reading, of: series, models.limits, &watched, now)
+        var verdict = detector.verdict(on: reading, of: series, isLate: false, &models)
+        if let broken {
+            verdict = self.verdict(
+                on: reading.value, at: reading.time, breaking: broken.limit, isLate: reading.isHistory)
+            if broken.isNew, !reading.isHistory {
+                watched.faults.append(AnomalyEpisode(broken, in: series, reading.value, at: reading.time, verdict))
+            }
+        } else if verdict.result == .learning, let model = limitToEnd(of: series, models.limits) {
             // The metric has no model yet that could return `normal`, so end the limit alarm here.
-            verdict = Verdict(result: .normal, score: 0, model: self.verdict.model, isLate: verdict.isLate)
+            verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
         hear(reading, now)
-        guard !isLate else { return Judged(verdict: verdict, isNewest: false, isFirst: false) }
         time = reading.time
         value = reading.value
         self.verdict = verdict
         isChanged = true
-        return Judged(verdict: verdict, isNewest: true, isFirst: isFirst)
+        return Judged(verdict: verdict, isNewest: true, isFirst: isFirst, watched: watched)
     }
 
-    private mutating func breaks(_ known: [AlarmLimit], by reading: Arrival) -> AlarmLimit? {
-        guard !known.isEmpty || limits.isBreached else { return nil }
-        return limits.take(
-            reading.value, at: reading.time, known, usual: (detector.usualMean, detector.usualWidth),
-            pause: max(rhythm.usualInterval, time.map { reading.time.microseconds(since: $0) } ?? 0))
+    private mutating func judge(late reading: Arrival, of series: Series, _ models: inout ModelRegistry, _ now: Moment)
+        -> Verdict
+    {
+        if reading.isHistory, past == nil { past = SeriesPast() }
+        if reading.isHistory, let verdict = past?.replay(reading, of: series, &models) { return verdict }
+        defer { hear(reading, now) }
+        return detector.verdict(on: reading, of: series, isLate: true, &models)
     }
 
-    /// Replaces the newest reading's verdict with the result of multivariate detection.
+    /// Decides whether an old reading that is newer than all others is history, and learns from an import.
+    private mutating func followImport(_ reading: inout Arrival) {
+        if reading.isHistory {
+            guard !isLive(at: reading.receivedAt) else { return reading.isHistory = false }
+            if past == nil { past = SeriesPast() }
+            if let time { past?.rhythm.take(reading.time.microseconds(since: time), from: time) }
+            reading.isHistory = past?.isOfSlowClock(reading) != true
+            if reading.lag <= ReadingBatch.bufferedAgeMax, let past { rhythm.learn(from: past.rhythm) }
+        } else if let over = past, over.isOver(at: reading.receivedAt) {
+            rhythm.learn(from: over.rhythm)
+            detector = over.successor(of: detector, for: reading) ?? detector
+            past = nil
+        }
+    }
+
+    /// A series stays live for this many microseconds after a reading that was no history: a week.
+    private static let liveFor: Int64 = 604_800_000_000
+
+    func isLive(at now: Instant) -> Bool {
+        time != nil && !verdict.isLate && now.microseconds(since: lastHeard) <= Self.liveFor
+    }
+
+    /// Replaces the newest reading's verdict with the result of multivariate detection, or of a limit's timer.
     mutating func amend(_ verdict: Verdict) {
         self.verdict = verdict
     }
@@ -141,6 +175,7 @@ package struct SeriesState: Hashable, Sendable {
     /// replay one days later. Neither does late history.
     func isHeard(by reading: Arrival) -> Bool {
         time.map { $0 < reading.time } ?? true || (reading.receivedAt > lastHeard && !reading.isHistory)
+            || isAfterClockStep(reading)
     }
 
     private mutating func hear(_ reading: Arrival, _ now: Moment) {
@@ -152,6 +187,8 @@ package struct SeriesState: Hashable, Sendable {
         isHeard = true
         isChanged = true
         heardAt = now
+        rhythm.unheardFor = 0
+        if wasHeardBeforeClockStep(reading) { lastHeard = reading.receivedAt }
         let pause = reading.receivedAt.microseconds(since: lastHeard)
         guard pause > 0 else { return }
         if let time, !wasAwaited, !Rhythm.isUpload(step: reading.time.microseconds(since: time), pause: pause) {
@@ -187,6 +224,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = Rhythm()
         detector = DetectorState()
         limits = LimitWatch()
+        vigil = nil
         past = nil
         panel = nil
         isChanged = true
@@ -216,7 +254,7 @@ package struct SeriesState: Hashable, Sendable {
 
     /// Whether the silence timeout has passed, or the owner has already detected the silence on its own clock.
     package func isSilent(at now: Instant) -> Bool {
-        isSilenceNoticed || now.microseconds(since: lastHeard) > silentAfter
+        isSilenceNoticed || vigil?.silence != nil || now.microseconds(since: lastHeard) > silentAfter
     }
 
     /// Scores a reading that cannot end a silence, which this series alone can tell for nearly all readings.

@@ -3,7 +3,8 @@ package import Telemetry
 
 /// Tracks how long an owner has been able to receive a slot's readings, so that its own downtime is not a silence.
 ///
-/// A restart, a change of owner or a process stall restarts every device's silence timer. Only the owner's monotonic
+/// A restart, a change of owner or a process stall restarts every device's silence timer, less the time for
+/// which earlier owners have listened in vain. Only the owner's monotonic
 /// clock is used.
 package struct SilenceWatch: Hashable, Sendable {
     /// A longer gap between checks, in microseconds, means that the process was stalled or overloaded and may have
@@ -14,7 +15,7 @@ package struct SilenceWatch: Hashable, Sendable {
     /// often waits a minute before it retries.
     package static let returnTime: Int64 = 60_000_000
 
-    private var since = Moment(microseconds: .min)
+    private(set) var since = Moment(microseconds: .min)
     private var lookedAt = Moment(microseconds: .min)
     /// The earliest moment at which any device can become silent.
     private var dueAt = Moment(microseconds: .min)
@@ -37,9 +38,14 @@ package struct SilenceWatch: Hashable, Sendable {
     }
 
     /// The moment a device becomes silent unless it reports again. Only time since `begin` counts.
-    package func silentAt(heardAt: Moment, silentAfter: Int64) -> Moment {
-        let from = heardAt > since ? heardAt : since.advanced(byMicroseconds: Self.returnTime)
-        return from.advanced(byMicroseconds: silentAfter)
+    /// - Parameter unheardFor: See `Rhythm`. It includes the time before `begin`.
+    package func silentAt(heardAt: Moment, silentAfter: Int64, unheardFor: Int64 = 0) -> Moment {
+        guard heardAt <= since || unheardFor >= silentAfter else {
+            return heardAt.advanced(byMicroseconds: silentAfter)
+        }
+        let wait = unheardFor < silentAfter ? silentAfter : SilenceTimeout.shortest
+        let restarted = since.advanced(byMicroseconds: Self.returnTime + wait)
+        return heardAt > since ? min(restarted, heardAt.advanced(byMicroseconds: silentAfter)) : restarted
     }
 
     /// - Parameter next: The earliest deadline of the devices that are not silent. New readings only extend deadlines,

@@ -28,7 +28,7 @@ extension SlotCore {
         return nil
     }
 
-    private func judge(
+    private mutating func judge(
         _ call: ScoreCall, _ part: ScoreCall.Part, _ open: inout Open, _ now: Moment, _ models: inout ModelRegistry,
         _ reply: (Verdict) -> Void
     ) -> [SilenceEnd] {
@@ -63,7 +63,7 @@ extension SlotCore {
             }
             let arrival = SeriesState.Arrival(
                 time: reading.time, value: reading.value, receivedAt: call.receivedAt[index],
-                isHistory: call.isHistory(index))
+                isHistory: call.isHistory(index), arrivedAt: call.arrivedAt)
             let verdict = judge(reading, arrival, &open, &models, &ended, now)
             reply(verdict)
             given.append(CachedVerdict(position: position, reading: reading, verdict: verdict, asker: asker))
@@ -77,7 +77,7 @@ extension SlotCore {
         return ended
     }
 
-    private func judge(
+    mutating func judge(
         _ reading: Reading, _ arrival: SeriesState.Arrival, _ open: inout Open, _ models: inout ModelRegistry,
         _ ended: inout [SilenceEnd], _ now: Moment
     ) -> Verdict {
@@ -92,9 +92,13 @@ extension SlotCore {
         {
             judged = quick
         } else {
-            ended += open.endSilence(of: series, by: arrival)
+            ended += open.endSilence(of: series, by: arrival, now)
+            if open.rowsAskedAt != nil, open.series[series] == nil {
+                open.series[series, default: SeriesState()].isAwaited = true
+            }
             judged = open.series[series, default: SeriesState()].judge(arrival, of: series, &models, now: now)
         }
+        if judged.watched.due != nil || !judged.watched.faults.isEmpty { faults.take(judged.watched) }
         guard judged.isNewest else { return judged.verdict }
         return open.judgeTogether(reading, judged.verdict, isNew: judged.isFirst)
     }
@@ -104,6 +108,7 @@ extension SlotCore {
     mutating func bury(_ tombstone: Tombstone, in open: inout Open, isNews: Bool = false) {
         let isNew = isNews && !knows(tombstone)
         remember(tombstone)
+        if isNew { faults.news.faults.removeAll { $0.series.device == tombstone.device } }
         open.forget(tombstone.device, at: tombstone.time, isNews: isNew)
     }
 

@@ -21,26 +21,36 @@ extension SlotCore {
             guard let heard = open.hearing(of: device), !heard.isSilenceNoticed, let after = heard.silentAfter else {
                 continue
             }
-            let end = watch.silentAt(heardAt: heard.moment, silentAfter: after)
+            let end = watch.silentAt(heardAt: heard.moment, silentAfter: after, unheardFor: heard.unheardFor)
             if end < now { silent.append(heard) } else { next = min(next ?? end, end) }
         }
         silent.sort { $0.series < $1.series }
         watch.wait(until: silent.count > limit ? now : next, now)
         return silent.prefix(limit).map { heard in
-            open.markSilent(heard.series.device, true)
+            open.markSilent(heard.series.device)
             return heard.silence(noticed: noticed, cause: .pause)
         }
     }
 
-    /// Starts the silence of a device that is reported offline.
+    /// Starts the silence of a device that is reported offline. That of a single series goes to `takeFaults`.
     /// - Returns: nil if the report must be repeated, and no silence if the device is unknown, silent or heard since.
     package mutating func take(_ report: OfflineReport, noticed: Instant) -> [Silence]? {
         guard holder == .me, case .open(var open) = state else { return nil }
+        if let metric = report.metric {
+            let name = Series(device: report.device, metric: metric)
+            let lastHeard = open.series[name]?.lastHeard ?? .distantPast
+            if let after = report.after, lastHeard < after { return nil }
+            guard lastHeard <= report.after ?? report.time else { return [] }
+            state = .cold
+            beginSilence(of: name, because: ReasonText.seriesExpired, in: &open, noticed)
+            state = .open(open)
+            return []
+        }
         let heard = open.hearing(of: report.device)
         if let after = report.after, (heard?.instant ?? .distantPast) < after { return nil }
         guard let heard, !heard.isSilenceNoticed, heard.instant <= report.time else { return [] }
         state = .cold
-        open.markSilent(report.device, true)
+        open.markSilent(report.device)
         state = .open(open)
         return [heard.silence(noticed: noticed, cause: report.cause)]
     }
@@ -59,6 +69,7 @@ struct DeviceActivity {
     /// The latest arrival on the owner's monotonic clock.
     let moment: Moment
     let isSilenceNoticed: Bool
+    private(set) var unheardFor = Int64.max
     /// The silence timeout, or nil until a rhythm is known.
     let silentAfter: Int64?
     /// The usual interval of the series with the shortest timeout.
@@ -76,6 +87,8 @@ struct DeviceActivity {
             if first.map({ series < $0.series }) ?? true { first = (series, state.value) }
             (time, instant, moment) = (max(time, newest), max(instant, state.lastHeard), max(moment, state.heardAt))
             isSilenceNoticed = isSilenceNoticed || state.isSilenceNoticed
+            // A series stops counting at its own timeout.
+            unheardFor = min(unheardFor, state.rhythm.unheardFor < state.silentAfter ? state.rhythm.unheardFor : .max)
             if state.rhythm.isKnown { rhythms.append((state.lastHeard, state.rhythm)) }
         }
         guard let first else { return nil }
@@ -84,6 +97,11 @@ struct DeviceActivity {
         let due = Rhythm.dueFirst(of: rhythms, last: instant)
         silentAfter = due?.silentAfter
         usualInterval = due?.usualInterval ?? 0
+    }
+
+    /// Whether an earlier owner may have reported the device as silent. A time in the future tells nothing.
+    func mayBeSilent(at now: Instant) -> Bool {
+        silentAfter.map { unheardFor >= $0 || now.microseconds(since: instant).magnitude > $0 } ?? false
     }
 
     func silence(noticed: Instant, cause: Silence.Cause) -> Silence {
@@ -118,15 +136,23 @@ extension SlotCore.Open {
             })
     }
 
-    mutating func markSilent(_ device: DeviceID, _ isSilent: Bool) {
+    mutating func markSilent(_ device: DeviceID) {
+        for metric in metrics[device] ?? [] { series[Series(device: device, metric: metric)]?.isSilenceNoticed = true }
+    }
+
+    /// Gives each series of a device that is back its full time to report again.
+    private mutating func markBack(_ device: DeviceID, _ now: Moment) {
         for metric in metrics[device] ?? [] {
-            series[Series(device: device, metric: metric)]?.isSilenceNoticed = isSilent
+            let name = Series(device: device, metric: metric)
+            series[name]?.isSilenceNoticed = false
+            series[name]?.heardAt = now
+            series[name]?.rhythm.unheardFor = 0
         }
     }
 
     /// Ends a device's silence when a reading of any of its metrics arrives.
     /// - Returns: The ends of silences that this owner reported, or that a previous owner may have reported.
-    mutating func endSilence(of name: Series, by reading: SeriesState.Arrival) -> [SilenceEnd] {
+    mutating func endSilence(of name: Series, by reading: SeriesState.Arrival, _ now: Moment) -> [SilenceEnd] {
         let known = series[name]
         guard known?.isHeard(by: reading) ?? true, let heard = hearing(of: name.device) else { return [] }
         let isAwaited = known?.isAwaited ?? false
@@ -136,7 +162,7 @@ extension SlotCore.Open {
         var ended: [SilenceEnd] = []
         if heard.isSilenceNoticed || pause > (isAwaited ? SeriesState.noticedMin : heard.silentAfter ?? .max) {
             ended.append(SilenceEnd(series: heard.series, start: heard.time, end: max(reading.time, heard.time)))
-            markSilent(name.device, false)
+            if heard.isSilenceNoticed { markBack(name.device, now) }
         }
         // Older releases reported silences per series, so end that one too.
         if isAwaited, let time = known?.time, ended.first?.series != name || ended.first?.start != time {

@@ -193,7 +193,10 @@ extension SlotCore.Open {
             var stored = SeriesState(row)
             if let known = series[row.series] {
                 if let end = known.silenceEnd(of: row.series, meeting: stored) { ended.append(end) }
-                guard isLaterTaken, known.age.map({ row.age.isNewer(than: $0) }) ?? true else { continue }
+                guard isLaterTaken, known.age.map({ row.age.isNewer(than: $0) }) ?? true else {
+                    series[row.series]?.complete(from: stored)
+                    continue
+                }
             }
             stored.arrive(now)
             series[row.series] = stored

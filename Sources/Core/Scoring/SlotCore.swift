@@ -34,7 +34,8 @@ package import Telemetry
 /// 5. Only a reading newer than the last of its series updates the detector. Others are scored against the current
 ///    state and marked late, and a duplicate of the newest gets the same verdict. So no reading counts twice, whatever
 ///    the order or repetition. The exception is a reading dated in the future by a fast clock: the next one received
-///    supersedes it (`ReadingAge`), and it counts again if it is then resent.
+///    supersedes it (`ReadingAge`), and it counts again if it is then resent. The same holds after a node's clock
+///    went back.
 /// 6. A reading received before its device was deleted never changes `latest`, however late a log replays it, because
 ///    tombstones are loaded with the rows and transferred with the state.
 /// 7. History is scored in its own order and marked late, so that it raises no alerts (`SeriesPast`).
@@ -46,6 +47,7 @@ package struct SlotCore: Hashable, Sendable {
     /// Deletion times of recently deleted devices. Readings received earlier do not recreate them.
     var tombstones: [DeviceID: Instant] = [:]
     var watch = SilenceWatch()
+    var faults = FaultWatch()
 
     package init(slot: Slot) {
         self.slot = slot

@@ -32,7 +32,7 @@ export function explain(alarm) {
   const words = ofValue(finding, measure) ?? ofDevice(finding, alarm);
   // A newer node may know more kinds than this page.
   if (words === null && finding.kind !== "other" && finding.text) return isolated(finding.text);
-  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + (finding.deleted ? "; its readings were deleted" : "");
+  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + (finding.deleted ? "; its readings were deleted" : finding.unwatched ? "; its limit was removed" : "");
 }
 
 /**
@@ -100,7 +100,7 @@ function ofDevice(finding, alarm) {
     case "offline": return `${silence(finding, alarm)}; it is reported offline`;
     case "expired": return `${silence(finding, alarm)}; its last value has expired`;
     case "group_silence": return group(finding, "fell silent");
-    case "group_anomaly": return group(finding, "showed unusual values");
+    case "group_anomaly": return group(finding, "showed unusual values", finding.bound === undefined ? "" : `; the worst is ${limit(finding, measure)}`);
     default: return null;
   }
 }
@@ -133,8 +133,8 @@ function silence({ seconds, interval, of_series }, { start, end }) {
 }
 
 /** @param {Finding} finding @param {string} verb */
-function group({ devices = 0, device_ids = [], more, back, total }, verb) {
+function group({ devices = 0, device_ids = [], more, back, total }, verb, worst = "") {
   const some = device_ids.map((id) => isolated(names.device(id))).join(", ") + (more ? ` and ${count(more)} more` : "");
   const recovered = back === undefined ? "" : `; ${count(back)} of ${count(total)} ${back === 1 ? "is" : "are"} back`;
-  return `${counted(devices, "device")} ${verb} together: ${some}${recovered}`;
+  return `${counted(devices, "device")} ${verb} together: ${some}${worst}${recovered}`;
 }

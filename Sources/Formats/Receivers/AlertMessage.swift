@@ -93,6 +93,9 @@ package struct AlertMessage: Sendable {
         if finding["deleted"] == .boolean(true) {
             return "The readings of \(subject) were deleted, which ends its alarm."
         }
+        if finding["unwatched"] == .boolean(true) {
+            return "The limit of \(subject) was removed, which ends its alarm."
+        }
         if isSilence, !isOnMetric, !isAccepted { return "\(subject) reports again after \(length)." }
         let ending = "\(subject): " + (isAccepted ? "this \(over), which ends the alarm." : "the alarm \(over).")
         return isOnMetric && !isSilence && !isAccepted ? ending + " At its worst it was \(value)." : ending

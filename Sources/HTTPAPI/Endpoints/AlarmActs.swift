@@ -56,7 +56,7 @@ extension Handlers {
         switch answer {
         case .done(let alarm):
             var json = JSONWriter()
-            json.write(alarm, at: node.receiptTime(), names: node.names)
+            json.write(await node.detailed([alarm]).first ?? alarm, at: node.receiptTime(), names: node.names)
             return Answer(json: json, headers: [.cacheControl: "no-store"])
         case .unknown:
             throw Self.unknownAlarm

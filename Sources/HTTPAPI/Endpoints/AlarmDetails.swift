@@ -21,6 +21,16 @@ extension JSONWriter {
         write(remark: alarm.isShelved(at: now) ? alarm.shelved : nil)
         key("accepted")
         write(remark: alarm.isAccepted ? seen : nil)
+        key("deliveries")
+        array(alarm.deliveries) { json, delivery in
+            json.object { json in
+                json.member("receiver", delivery.receiver)
+                json.member("state", delivery.state.rawValue)
+                json.key("at")
+                json.value(delivery.at)
+                json.member("detail", delivery.detail)
+            }
+        }
         if let range = alarm.usualAtPeak {
             key("usual_now")
             write(usual: range)

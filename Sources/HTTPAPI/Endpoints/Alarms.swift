@@ -120,6 +120,7 @@ extension JSONWriter {
             json.array(episode.usual) { $0.write(usual: $1) }
             json.key("reason")
             json.value(episode.reason)
+            json.writeFinding(of: episode, names: names, usualNow: alarm.usualAtPeak)
             json.writeDetails(of: alarm, at: now)
             json.key("muted")
             json.value(alert.fate == .muted)

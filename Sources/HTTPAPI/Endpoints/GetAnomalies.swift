@@ -53,6 +53,7 @@ extension JSONWriter {
             json.value(episode.reason)
             json.key("model")
             json.value(episode.model.description)
+            json.writeFinding(of: episode, names: names)
             json.writeDetails(of: episode)
             if !episode.types.isEmpty {
                 json.key("types")

@@ -115,6 +115,8 @@ extension JSONWriter {
         if let reason = metric.verdict.reason {
             key("reason")
             value(reason)
+            key("finding")
+            write(Finding(reason), text: nil)
         }
         if let expected = metric.expected {
             key("expected")

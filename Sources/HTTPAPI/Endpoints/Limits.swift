@@ -13,7 +13,8 @@ extension Handlers {
             throw problem(of: error)
         }
         var json = JSONWriter(capacity: 64 + limits.count * 200)
-        json.array(limits) { $0.write($1) }
+        let covers = await covers(of: limits)
+        json.array(limits) { $0.write($1, covers: covers[$1.id] ?? 0) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -23,7 +24,7 @@ extension Handlers {
         let limit = try AlarmLimit(
             id,
             JSONObject(
-                body, members: ["type", "devices", "low", "high", "hysteresis", "for", "priority"],
+                body, members: ["type", "devices", "place", "low", "high", "hysteresis", "for", "priority"],
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
         let isTaken: Bool
         do {
@@ -35,7 +36,7 @@ extension Handlers {
             throw Problem(kind: .conflict, detail: "there are \(AlarmLimit.countMax) limits already: remove some")
         }
         var json = JSONWriter()
-        json.write(limit)
+        json.write(limit, covers: await covers(of: [limit])[id] ?? 0)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -49,6 +50,23 @@ extension Handlers {
         }
         guard existed else { throw Problem.notFound("there is no such limit: /limits lists the existing ones") }
         return Answer(.noContent)
+    }
+
+    /// The number of known series that each limit covers, by its id.
+    private func covers(of limits: [AlarmLimit]) async -> [String: Int] {
+        guard !limits.isEmpty else { return [:] }
+        var all = LatestQuery()
+        all.all = true
+        let index = LimitIndex(limits, places: node.names.places)
+        var counts: [String: Int] = [:]
+        for device in await node.latest(all).devices {
+            for metric in device.metrics {
+                for limit in index.limits(of: Series(device: device.device, metric: metric.metric)) {
+                    counts[limit.id, default: 0] += 1
+                }
+            }
+        }
+        return counts
     }
 
     private static func limitID(of call: Call) throws(Problem) -> String {
@@ -67,6 +85,8 @@ extension AlarmLimit {
         guard DeviceID(devices.unescaped) != nil else {
             throw JSONObject.bad("devices", "must be a device id, or a pattern in which * matches any text")
         }
+        let place = try body.text("place").flatMap { $0.isEmpty ? nil : $0 }
+        if let fault = place.flatMap(NameField.place.fault) { throw JSONObject.bad("place", fault) }
         let (low, high) = (try body.number("low"), try body.number("high"))
         guard low != nil || high != nil else { throw JSONObject.bad("high", "or low is required") }
         if let low, let high, low >= high { throw JSONObject.bad("low", "must be below high") }
@@ -84,13 +104,13 @@ extension AlarmLimit {
             throw JSONObject.bad("priority", "must be low, medium or high")
         }
         self.init(
-            id: id, metric: metric, devices: devices, low: low, high: high, hysteresis: hysteresis,
+            id: id, metric: metric, devices: devices, place: place, low: low, high: high, hysteresis: hysteresis,
             patience: patience, priority: priority)
     }
 }
 
 extension JSONWriter {
-    fileprivate mutating func write(_ limit: AlarmLimit) {
+    fileprivate mutating func write(_ limit: AlarmLimit, covers: Int) {
         object { json in
             json.key("id")
             json.value(limit.id)
@@ -98,6 +118,8 @@ extension JSONWriter {
             json.value(limit.metric.text)
             json.key("devices")
             json.value(limit.devices.text)
+            json.key("place")
+            json.value(limit.place)
             json.key("low")
             json.value(limit.low)
             json.key("high")
@@ -108,6 +130,12 @@ extension JSONWriter {
             json.value(Mute.text(limit.patience))
             json.key("priority")
             json.value(limit.priority.name)
+            json.key("covers")
+            json.value(covers)
+            guard covers == 0 else { return }
+            json.member(
+                "warning",
+                "this limit covers no series yet: check its type, devices and place")
         }
     }
 }

@@ -1,3 +1,4 @@
+import Gate
 import HTTPTypes
 import NIOCore
 import Ports
@@ -12,7 +13,7 @@ extension Handlers {
         let request = try MuteRequest(try await muteBody(call))
         let mute: Mute?
         do {
-            mute = try await node.mute(request.scope, for: request.length, reason: request.reason)
+            mute = try await node.mute(request.scope, for: request.length, reason: request.reason, by: call.caller.name)
         } catch {
             throw problem(of: error)
         }
@@ -34,7 +35,7 @@ extension Handlers {
         let scope = Mute.Scope(device: try query.device(), metric: try query.metric())
         let existed: Bool
         do {
-            existed = try await node.unmute(scope)
+            existed = try await node.unmute(scope, by: call.caller.name)
         } catch {
             throw problem(of: error)
         }

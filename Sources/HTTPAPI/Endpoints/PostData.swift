@@ -7,7 +7,7 @@ import Telemetry
 struct PostData: WriteFormat {
     private let parser: ReadingParser
     private let format: BodyFormat
-    let isHistory: Bool
+    private let isHistory: Bool
 
     var dialect: Dialect { .starling }
 
@@ -23,6 +23,8 @@ struct PostData: WriteFormat {
         // Devices may append any query to this route, so a malformed one is no error.
         isHistory = request.target != "/data" && (try? request.query().flag("history")) == true
     }
+
+    func marked(_ batch: ReadingBatch) -> ReadingBatch { isHistory ? batch.markedAsHistory().historyInOrder() : batch }
 
     func parse(
         _ body: UnsafeRawBufferPointer, receivedAt: Instant, through gate: AdmissionGate, stamp: () -> Instant

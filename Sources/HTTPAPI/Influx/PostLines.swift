@@ -10,7 +10,6 @@ struct PostLines: WriteFormat {
     private let acceptsPartial: Bool
 
     var dialect: Dialect { .influx }
-    var isHistory: Bool { true }
 
     init(_ query: Query, rules: TagRules, merges: MergeWatch) throws(Problem) {
         guard let precision = LinePrecision(name: query.text("precision") ?? "") else {

@@ -65,7 +65,7 @@ final class Intake: Sendable {
             let detail = "nothing of the body was accepted: a device " + rejection.reason
             return finish(format.dialect.answer(.retryLater(.tooManyReadings, detail, seconds: seconds)))
         }
-        let batch = format.isHistory ? parsed.batch.markedAsHistory().historyInOrder() : parsed.batch
+        let batch = format.marked(parsed.batch)
         offer(batch, through: gate, on: channel.eventLoop) { refusal in
             if let refusal { return finish(format.dialect.answer(Problem(refusal))) }
             finish(self.answer(to: parsed, as: format, at: gate, on: channel))

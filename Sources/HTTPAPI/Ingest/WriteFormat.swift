@@ -5,8 +5,9 @@ import Telemetry
 /// All that distinguishes one way of posting readings from another: its parser and its answers. `Intake` does the rest.
 protocol WriteFormat: Sendable {
     var dialect: Dialect { get }
-    /// Whether old readings in the body are history rather than a late upload (docs/send/history.md).
-    var isHistory: Bool { get }
+
+    /// Marks the old readings of a body as history, unless they are a late upload (docs/send/history.md).
+    func marked(_ batch: ReadingBatch) -> ReadingBatch
 
     /// - Throws: 415 for a `Content-Encoding` that the format does not have.
     func isGzipped(_ headers: RequestHeaders) throws(Problem) -> Bool
@@ -21,6 +22,7 @@ protocol WriteFormat: Sendable {
 }
 
 extension WriteFormat {
+    func marked(_ batch: ReadingBatch) -> ReadingBatch { batch.markedUnlessBuffered() }
     func isGzipped(_ headers: RequestHeaders) throws(Problem) -> Bool { try Handlers.isPacked(headers) }
 }
 

@@ -10,7 +10,6 @@ struct PostOTLP: WriteFormat {
     private let parser: OTLPParser
 
     var dialect: Dialect { .otlp(encoding) }
-    var isHistory: Bool { true }
 
     init(_ headers: RequestHeaders, rules: TagRules, rates: SumRates, merges: MergeWatch) throws(Problem) {
         guard let encoding = OTLPParser.Encoding(headers) else {

@@ -9,7 +9,6 @@ struct PostRemoteWrite: WriteFormat {
     private let parser: RemoteWriteParser
 
     var dialect: Dialect { .prometheus }
-    var isHistory: Bool { true }
 
     private static let versions: [String: RemoteWriteParser.Version] = [
         "prometheus.WriteRequest": .first, "io.prometheus.write.v2.Request": .second,

@@ -79,6 +79,8 @@ struct FrontDoor: Sendable {
     private func originProblem(_ request: Request, of caller: Caller) -> Problem? {
         guard !request.isForSenders || request.headers.isFromBrowser else { return nil }
         let headers = request.headers
+        // Only the reader of a message knows its link, and may open it in any page.
+        guard request.route != .seen else { return nil }
         if origins.isForeign(host: headers.host), !request.isForSenders || origins.isDisallowedOrigin(headers) {
             return .foreignHost
         }

@@ -12,6 +12,8 @@ extension Route {
     static let session = Route(
         "/session", .on(.get, .read, Handlers.getSession), .on(.post, nil, Handlers.postSession),
         .on(.delete, nil, Handlers.deleteSession))
+    /// The link in a message carries its own signature.
+    static let seen = Route("/seen/{token}", .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen))
 
     private static let forSenders: [Route] = [
         data,
@@ -68,6 +70,8 @@ extension Route {
         Route("/limits/{id}", .on(.put, .operate, Handlers.putLimit), .on(.delete, .operate, Handlers.deleteLimit)),
         Route("/mute", .on(.post, .admin, Handlers.postMute), .on(.delete, .admin, Handlers.deleteMute)),
         Route("/mutes", .on(.get, .read, Handlers.getMutes)),
+        Route("/receivers", .on(.get, .read, Handlers.getReceivers)),
+        seen,
     ]
 
     private static let ofModels: [Route] = [

@@ -1,5 +1,6 @@
 import Formats
 import MQTTCore
+import Telemetry
 
 /// The sensors that devices have announced to Home Assistant, indexed by the topics on which they report.
 struct Discovery: Sendable {
@@ -10,13 +11,17 @@ struct Discovery: Sendable {
     static let wildcardsMax = 1_000
 
     private let rules: TopicRules
-    private var configs: [String: (text: String, topics: Set<String>)] = [:]
+    private var configs: [String: (text: String, topics: Set<String>, expiring: Set<DeviceID>)] = [:]
     private var totalBytes = 0
     /// By the topic that reports, then by the topic of the config.
     private var listeners: [String: [String: (entities: [Entity], watches: [AvailabilityWatch])]] = [:]
     private var wildcards: Set<TopicFilter> = []
     /// The `unique_id` of each problem sensor that a flock has left on the broker, by the sensor's id.
     private(set) var problemSensors: [String: String] = [:]
+    /// The `expire_after` of each sensor that has one, by device and then by the topic of the config.
+    private(set) var expiries: [DeviceID: [String: [Metric: Int64]]] = [:]
+    /// Counts the changes of `expiries`.
+    private(set) var revision = 0
     /// Configs that changed since the owner of this value emptied the list. A removed one has an empty text.
     var changes: [String: String] = [:]
 
@@ -58,7 +63,12 @@ struct Discovery: Sendable {
         guard totalBytes + payload.count <= Self.totalBytesMax, listeners.count + topics.count <= Self.topicsMax,
             wildcards.count + filters.count <= Self.wildcardsMax
         else { return "discovery has reached its limit of sensors: remove old configs from the broker" }
-        configs[topic] = (text, topics)
+        let expiring = announced.entities.filter { $0.labels.expiry != nil }
+        for one in expiring {
+            expiries[one.series.device, default: [:]][topic, default: [:]][one.series.metric] = one.labels.expiry
+        }
+        if !expiring.isEmpty { revision += 1 }
+        configs[topic] = (text, topics, Set(expiring.map(\.series.device)))
         changes[topic] = text
         totalBytes += text.utf8.count
         wildcards.formUnion(filters)
@@ -75,6 +85,11 @@ struct Discovery: Sendable {
         guard let old = configs.removeValue(forKey: config) else { return }
         changes[config] = ""
         totalBytes -= old.text.utf8.count
+        for device in old.expiring {
+            expiries[device]?[config] = nil
+            if expiries[device]?.isEmpty == true { expiries[device] = nil }
+            revision += 1
+        }
         for topic in old.topics {
             listeners[topic]?[config] = nil
             guard listeners[topic]?.isEmpty == true else { continue }

@@ -91,7 +91,10 @@ struct ProblemSensors: Sendable {
                 json.member("priority", "\(alert.priority)")
                 json.member("since", "\(alert.episode.start)")
                 json.member("reason", alert.episode.reason)
-                json.member("metric", alert.cause == .silence ? nil : names.metrics[metric]?.name ?? metric.text)
+                json.member(
+                    "metric",
+                    alert.cause == .silence && !alert.episode.isSilenceOfSeries
+                        ? nil : names.metrics[metric]?.name ?? metric.text)
             }
             json.key("alarms")
             json.value(alarms.count)

@@ -52,6 +52,9 @@ extension Reader {
                 naming.note(sample, catalogue)
                 // With several readers, none hears all messages of a device.
                 let expiry = service.settings.readers == 1 ? sample.labels.expiry : nil
+                if service.settings.readers == 1 {
+                    presence.expect(sensorsOf: series.device, in: interpreter.discovery, now)
+                }
                 presence.hear(series, expiry: expiry, receivedAt: receivedAt, now)
             }
             for (device, isOnline) in meaning.availability { presence.note(device, isOnline: isOnline, at: receivedAt) }

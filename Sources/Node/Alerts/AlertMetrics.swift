@@ -26,7 +26,8 @@ package enum AlertMetrics {
         "starling_alerts_grouped_total": "Episodes reported as part of a fleet incident.",
         "starling_alerts_delivered_total": "Webhook messages that this node delivered.",
         "starling_alerts_failed_attempts_total": "Webhook deliveries that failed and will be retried.",
-        "starling_alerts_given_up_total": "Messages that were refused, or failed too often or for too long.",
+        "starling_alerts_given_up_total":
+            "Messages dropped undelivered, because they were too old or the queue was full.",
         "starling_alerts_pending": "Webhook messages queued on this node.",
         "starling_alerts_sender": "1 while this node is the one that sends alerts.",
     ]

@@ -19,6 +19,9 @@ actor Alerts {
         var activeDevices: @Sendable () async -> Int
         var subscribe: @Sendable (any LiveSink) -> Void
         var names: @Sendable () -> NameCatalogue
+        var limits: @Sendable () -> LimitIndex
+        /// The address that acknowledges the alarm of a message, if the node can make one.
+        var link: @Sendable (AlertDelivery) -> String?
     }
 
     private enum Order: Sendable {
@@ -42,8 +45,6 @@ actor Alerts {
     private let heardInput: AsyncStream<[AnomalyEpisode]>.Continuation
     /// Maximum age of a delivery that is still sent, in microseconds.
     private let deliveriesSent: Int64
-    /// The ids of the targets whose past deliveries a poll reads.
-    private let tracked: [String]
     /// The store's deletion count when tombstones were last read.
     private var deletionsKnown: Int64?
     private var listener: AlertListener?
@@ -60,7 +61,6 @@ actor Alerts {
         self.logger = logger
         core = AlertCore(settings: settings, seed: seed)
         deliveriesSent = settings.limits.givenUpAfter
-        tracked = settings.targets.filter(settings.isTracked).map(\.id)
         // Bounded by the core, which has at most one poll, one write and a few posts in flight.
         (orders, ordersInput) = AsyncStream.makeStream()
         (heard, heardInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(Self.heardMax))
@@ -92,7 +92,7 @@ actor Alerts {
 
     /// Adds the device's metrics to new silences. Skipped while the store is unreachable.
     private func typed(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {
-        let new = Set(episodes.lazy.filter { $0.kind == .silence }.filter(core.isNew).map(\.id))
+        let new = Set(episodes.lazy.filter { $0.metrics == nil }.filter(core.isNew).map(\.id))
         guard !new.isEmpty, node.store.isReachable else { return episodes }
         return await node.store.typed(episodes) { new.contains($0.id) }
     }
@@ -124,7 +124,7 @@ actor Alerts {
     // MARK: Driving the core
 
     private func step(_ event: AlertCore.Event) {
-        core.names = node.names()
+        (core.names, core.valueLimits) = (node.names(), node.limits())
         for effect in core.handle(event, now: node.clock.moment, at: node.clock.instant) {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))
@@ -153,12 +153,15 @@ actor Alerts {
             do throws(StoreError) {
                 let fresh = try await node.store.record(change)
                 note(nil)
+                // A fault that stays unmarked comes again with the next poll.
+                if !change.taken.isEmpty { try? await node.store.markTaken(change.taken, at: node.clock.instant) }
                 step(.recorded(number, fresh: fresh))
             } catch {
                 note(error)
                 step(.recordFailed(number))
             }
-        case .post(let delivery):
+        case .post(var delivery):
+            if let link = node.link(delivery) { delivery.body = AlertBody.adding(link: link, to: delivery.body) }
             let answer = await poster.post(delivery, at: node.clock.instant)
             step(.posted(delivery.key, answer))
         }
@@ -178,13 +181,17 @@ actor Alerts {
         do throws(StoreError) {
             look.mutes = try await store.mutes()
             look.shelvings = try await store.shelvings(at: node.clock.instant, limit: Node.shelvingsMax)
+            let (rows, now) = (AlertPoll.Request.rowsMax, node.clock.instant)
+            look.faults = try await store.newFaults(limit: AlertPoll.Request.faultsMax)
+            if !poster.targets.isEmpty {
+                let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
+                look.handled = try await store.handledAlarms(endedSince: since, limit: rows)
+            }
             guard request.isFull else { return (look, nil) }
-            let rows = AlertPoll.Request.rowsMax
             look.incidentShelvings = try await IncidentMembers(store: store, now: node.clock.instant).shelvings()
-            look.limits = try await store.limits()
             look.alerts = try await store.alerts(endedSince: request.alertsFrom, limit: rows)
-            if !tracked.isEmpty {
-                look.audience = try await store.audience(among: tracked, endedSince: request.alertsFrom, limit: rows)
+            if !poster.targets.isEmpty {
+                look.told = try await store.deliveries(of: Array(Set(look.alerts.map(\.id) + request.unsettled)))
             }
             // Deliveries that are expired or for other targets must not use up the row limit.
             look.deliveries = try await store.pendingDeliveries(
@@ -192,34 +199,18 @@ actor Alerts {
                 limit: rows)
             var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
             query.lateFrom = node.clock.instant.advanced(byMicroseconds: -ReadingBatch.historyAge)
-            let anomalies = try await anomalies(query)
-            look.episodes = try await anomalies.episodes + typed(silences(query).episodes)
-            look.cutAt = anomalies.isPartial ? anomalies.episodes.map(\.start).min() : nil
+            let anomalies = try await store.episodes(of: .anomaly, query, at: now)
+            look.episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, query, at: now).episodes)
+            look.cutAt = anomalies.cutAt
             for one in request.followed + look.unknownIncidents {
-                let answer = try await one.cause == .silence ? silences(one.query) : self.anomalies(one.query)
+                let answer = try await store.episodes(of: one.cause, one.query, at: now)
                 look.followed[one.alert] = answer.episodes
-                if answer.isPartial { look.partial.insert(one.alert) }
+                if answer.cutAt != nil { look.partial.insert(one.alert) }
             }
         } catch {
             return (nil, error)
         }
         return (look, nil)
-    }
-
-    /// - Returns: `isPartial` is true if the query's limit may have truncated the result.
-    private nonisolated func anomalies(
-        _ query: AnomalyQuery
-    ) async throws(StoreError) -> (episodes: [AnomalyEpisode], isPartial: Bool) {
-        let rows = try await node.store.anomalies(query)
-        return (AnomalyEpisode.episodes(of: rows), rows.count >= query.limit)
-    }
-
-    private nonisolated func silences(
-        _ query: AnomalyQuery
-    ) async throws(StoreError) -> (episodes: [AnomalyEpisode], isPartial: Bool) {
-        let now = node.clock.instant
-        let rows = try await node.store.silences(query)
-        return (rows.map { AnomalyEpisode($0, at: now) }, rows.count >= query.limit)
     }
 
     // MARK: Logging

@@ -19,11 +19,7 @@ struct IncidentMembers {
         var query = AlertPoll.Followed(incident).query
         query.device = device
         query.among = among
-        let found =
-            incident.cause == .silence
-            ? try await store.silences(query).map { AnomalyEpisode($0, at: now) }
-            : AnomalyEpisode.episodes(of: try await store.anomalies(query))
-        return found.filter(incident.includes)
+        return try await store.episodes(of: incident.cause, query, at: now).episodes.filter(incident.includes)
     }
 
     /// The incidents in the query's time range that have a member among its series.

@@ -17,22 +17,26 @@ extension Node {
     static let incidentsKept: Int64 = 900_000_000
     static let incidentsMax = 1_000
 
+    var alertSettings: AlertSettings {
+        var alerting = AlertSettings(targets: telling.poster.targets, filter: telling.filter, node: settings.name)
+        (alerting.limits, alerting.rules, alerting.publicURL) = (telling.limits, telling.rules, telling.publicURL)
+        alerting.clock = settings.wallClock
+        return alerting
+    }
+
     /// Runs the alerting role once the node is ready and knows its cluster id.
     func runAlerts() async {
         while (try? await Task.sleep(for: Self.readyLook)) != nil {
             guard case .ready = state.withLock({ $0 }), let flock = flockID.withLock({ $0 }) else { continue }
             var random = SystemRandomNumberGenerator()
-            var settings = AlertSettings(
-                targets: telling.poster.targets, filter: telling.filter, flock: "\(flock)", node: self.settings.name)
-            settings.limits = telling.limits
-            (settings.rules, settings.publicURL) = (telling.rules, telling.publicURL)
-            settings.clock = self.settings.wallClock
+            var settings = alertSettings
+            settings.flock = "\(flock)"
             let alerts = Alerts(
                 settings: settings, poster: telling.poster,
                 node: Alerts.Surroundings(
                     store: store, clock: clock, isSender: { self.owns(Self.alertSlot) },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
-                    names: { self.names }),
+                    names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) }),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return
@@ -58,15 +62,17 @@ extension Node {
     // MARK: Mutes
 
     package func mute(
-        _ scope: Mute.Scope, for length: Int64?, reason: String
+        _ scope: Mute.Scope, for length: Int64?, reason: String, by name: String
     ) async throws(StoreError) -> Mute? {
         let now = clock.instant
         let mute = Mute(
             scope: scope, since: now, until: length.map { now.advanced(byMicroseconds: $0) }, reason: reason)
-        return try await store.mute(mute) ? mute : nil
+        return try await store.mute(mute, by: name) ? mute : nil
     }
 
-    package func unmute(_ scope: Mute.Scope) async throws(StoreError) -> Bool { try await store.unmute(scope) }
+    package func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
+        try await store.unmute(scope, by: name)
+    }
 
     package func mutes() async throws(StoreError) -> [Mute] {
         let now = clock.instant

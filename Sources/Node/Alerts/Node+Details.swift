@@ -16,6 +16,11 @@ extension Node {
     }
 
     package func detailed(_ alarms: [Alarm]) async -> [Alarm] {
+        let detailed = await withRangesAndMembers(alarms)
+        return (try? await withDeliveries(detailed)) ?? detailed
+    }
+
+    private func withRangesAndMembers(_ alarms: [Alarm]) async -> [Alarm] {
         var detailed = alarms
         let ranged = Array(alarms.indices.lazy.filter { alarms[$0].hasOwnBaseline }.prefix(Self.detailedAlarmsMax))
         guard let known = try? await baselines(of: ranged.map { alarms[$0].alert.episode.series }) else {

@@ -1,11 +1,25 @@
 import Detection
 import Distributed
+import Logging
 package import Ports
+import Synchronization
 package import Telemetry
 
 /// Operator-defined limits. Any node accepts changes, and all nodes poll the store every few seconds.
 extension Node {
     static let limitsPeriod = Duration.seconds(2)
+    private static let keepFaultsEvery = Duration.seconds(1)
+    private static let linkKeyBytes = 32
+
+    /// What a node needs to raise and send alarms, as it last read it.
+    struct Watching {
+        var copy = LocalCopy.Limits()
+        var index = LimitIndex()
+        /// The number of reads of the limits begun, and that of the newest one in `copy`.
+        var reads = (begun: 0, taken: 0)
+    }
+
+    var valueLimits: LimitIndex { watching.withLock { $0.index } }
 
     package func limits() async throws(StoreError) -> [AlarmLimit] { try await store.limits() }
 
@@ -22,12 +36,60 @@ extension Node {
     }
 
     func watchLimits() async {
-        repeat { await takeLimits() } while (try? await Task.sleep(for: Self.limitsPeriod)) != nil
+        while (try? await Task.sleep(for: Self.limitsPeriod)) != nil {
+            if store.isReachable { await takeLimits() }
+        }
+    }
+
+    /// Saves the faults that wait for the store, so that they outlast a crash during its outage.
+    func keepFaults() async {
+        var isRunning = localCopy != nil
+        while isRunning {
+            isRunning = (try? await Task.sleep(for: Self.keepFaultsEvery)) != nil
+            if let waiting = await scoring.whenLocal({ $0.faults.faults }) { await localCopy?.keep(faults: waiting) }
+        }
+    }
+
+    /// Loads the copy in the data folder. Its limits and names count until the store answers.
+    func takeLocalCopy() async {
+        guard let (limits, names) = await localCopy?.read() else { return }
+        catalogue.withLock { if $0.stamp == nil { $0 = names } }
+        watching.withLock { if $0.reads.taken == 0 { $0.copy = limits } }
+        await indexLimits()
+        let faults = await localCopy?.readFaults() ?? []
+        await scoring.whenLocal { $0.faults.note(faults) }
     }
 
     /// Reloads the limits, keeping the current ones while the store is unreachable.
-    private func takeLimits() async {
-        guard store.isReachable, let limits = try? await store.limits() else { return }
-        await scoring.whenLocal { $0.models.limits = LimitIndex(limits) }
+    func takeLimits() async {
+        let read = watching.withLock {
+            $0.reads.begun += 1
+            return $0.reads.begun
+        }
+        guard let limits = try? await store.limits() else { return }
+        let before = watching.withLock { watching -> [AlarmLimit] in
+            guard read > watching.reads.taken else { return limits }
+            if exchange(&watching.reads.taken, with: read) == 0, limits.isEmpty, !watching.copy.limits.isEmpty {
+                logger.warning(
+                    "the store has none of the limits that this node last saw: if the store is new, set them again",
+                    metadata: ["limits": "\(watching.copy.limits.count)"])
+            }
+            return exchange(&watching.copy.limits, with: limits)
+        }
+        if before != limits { await indexLimits() }
+        await localCopy?.keep { [self] in (watching.withLock { $0.copy }, names) }
+    }
+
+    /// Call this after a change of the limits or of the names, which hold the places.
+    func indexLimits() async {
+        watching.withLock { $0.index = LimitIndex($0.copy.limits, places: names.places) }
+        await scoring.whenLocal { $0.use(self.valueLimits) }
+    }
+
+    /// Proposes the key from the data folder, so that sent links outlast a store that was emptied.
+    func takeLinkKey() async throws(StoreError) {
+        let new = HexText.text(of: (0..<Self.linkKeyBytes).map { _ in UInt8.random(in: .min ... .max) })
+        let key = try await store.linkKey(proposing: watching.withLock { $0.copy.linkKey } ?? new)
+        watching.withLock { $0.copy.linkKey = key }
     }
 }

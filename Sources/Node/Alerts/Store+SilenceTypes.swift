@@ -10,7 +10,7 @@ extension ReadingStore {
         _ episodes: [AnomalyEpisode], where isWanted: (AnomalyEpisode) -> Bool = { _ in true }
     ) async -> [AnomalyEpisode] {
         var typed = episodes
-        for index in typed.indices.filter({ typed[$0].kind == .silence && isWanted(typed[$0]) }).prefix(Self.typedMax) {
+        for index in typed.indices.filter({ typed[$0].metrics == nil && isWanted(typed[$0]) }).prefix(Self.typedMax) {
             do { typed[index].types = try await device(typed[index].series.device)?.metrics ?? [] } catch { break }
         }
         return typed

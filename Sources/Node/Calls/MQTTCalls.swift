@@ -3,6 +3,8 @@ package import Telemetry
 import Transport
 
 /// Reports of offline devices for their owners. The reply lists those that need no repeating.
+///
+/// The metrics follow the reports, if any has one. Older releases cannot read such a call.
 package struct OfflineCall: Hashable, Sendable, WireValue {
     package static let reportsMax = 1_000
 
@@ -22,15 +24,23 @@ package struct OfflineCall: Hashable, Sendable, WireValue {
                 try time.encode(into: &writer)
             }
         }
+        guard reports.contains(where: { $0.metric != nil }) else { return }
+        for report in reports { writer.write(string: report.metric?.text ?? "") }
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
-        reports = try (0..<reader.readCount(of: "reports", max: Self.reportsMax)).map { _ throws(FormatError) in
+        let ofDevices = try (0..<reader.readCount(of: "reports", max: Self.reportsMax)).map { _ throws(FormatError) in
             let device = try DeviceID(decoding: &reader)
             guard let cause = Silence.Cause(rawValue: try reader.readUInt8()) else { throw .invalid(what: "cause") }
             return OfflineReport(
                 device: device, cause: cause, time: try Instant(decoding: &reader),
                 after: try reader.readOptional { (reader) throws(FormatError) in try Instant(decoding: &reader) })
+        }
+        let hasMetrics = !reader.isAtEnd
+        reports = try ofDevices.map { report throws(FormatError) in
+            let metric = hasMetrics ? Metric(try reader.readString("metric", utf8CountMax: Metric.utf8CountMax)) : nil
+            return OfflineReport(
+                device: report.device, cause: report.cause, time: report.time, after: report.after, metric: metric)
         }
     }
 }

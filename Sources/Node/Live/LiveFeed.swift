@@ -58,6 +58,14 @@ struct LiveFeed {
         forgetOldest()
     }
 
+    /// Records the newest row of a watched series whose fault lasts, or has ended, without a new reading.
+    mutating func note(standing row: LiveReading) {
+        guard !row.metric.isSilent else { return note(silent: row) }
+        if row.metric.verdict.result == .anomaly, anomalous.count < Self.keptMax { anomalous.insert(row.series) }
+        kept.append(Entry(reading: row, isTurn: true))
+        forgetOldest()
+    }
+
     /// Records the newest row of a series whose silence ended with a late reading, which has no row of its own.
     mutating func note(heardAgain row: LiveReading) {
         guard silent.remove(row.series) != nil else { return }

@@ -1,5 +1,6 @@
 package import Ports
 import Synchronization
+import Telemetry
 
 /// Names, places and units. Any node accepts changes, and all nodes follow the store.
 extension Node {
@@ -26,6 +27,9 @@ extension Node {
         catalogue.withLock { current in
             let isNewer = (next.stamp?.revision ?? 0) > (current.stamp?.revision ?? 0)
             if current.stamp == known.stamp || isNewer { current = next }
+        }
+        if next.stamp != known.stamp, watching.withLock({ $0.copy.limits.contains { $0.place != nil } }) {
+            await indexLimits()
         }
     }
 }

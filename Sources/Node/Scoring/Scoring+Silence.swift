@@ -23,6 +23,7 @@ extension Scoring {
                     return false
                 }
                 announce(noticed, in: index)
+                noticeFaults(in: index)
                 return true
             })
     }

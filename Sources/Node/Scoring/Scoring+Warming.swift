@@ -119,6 +119,7 @@ extension Scoring {
                 noteChange(in: tickFrom)
             }
             noticeSilences(in: tickFrom)
+            noticeFaults(in: tickFrom)
             tickFrom = (tickFrom + 1) % slots.count
         }
         forgetUnaskedRows()

@@ -17,7 +17,7 @@ package distributed actor Scoring {
 
     var slots: [SlotCore]
     var models: ModelRegistry
-    let store: any ReadingStore & SilenceStore & ModelStore
+    let store: any ReadingStore & SilenceStore & FaultStore & ModelStore
     let clock: SystemClock
     let logger: Logger
     /// Metrics whose first model is being trained or stored.
@@ -60,6 +60,7 @@ package distributed actor Scoring {
     var shown = ShownDevices()
     var feed = LiveFeed()
     var silences = SilenceLog()
+    var faults = FaultLog()
     /// Increases with every event that may change the result of `latest`.
     private(set) var changes: UInt64 = 1
     /// The rows of the active devices and those of all, in that order, while clients ask for them.
@@ -71,7 +72,7 @@ package distributed actor Scoring {
     private static let flushPartRows = 5_000
 
     package init(
-        store: any ReadingStore & SilenceStore & ModelStore, clock: SystemClock,
+        store: any ReadingStore & SilenceStore & FaultStore & ModelStore, clock: SystemClock,
         wallClock: LocalClock = .utc, acceptAfter: Duration? = nil, inactiveAfter: Duration, listens: Bool = true,
         logger: Logger,
         actorSystem: ClusterActorSystem
@@ -96,6 +97,8 @@ package distributed actor Scoring {
     /// When a reading completes a metric's training set, the call pauses for the first model, so that the following
     /// readings are scored by it however fast they arrive.
     package distributed func score(_ call: ScoreCall) async throws -> ScoreReply {
+        var call = call
+        call.arrivedAt = clock.instant
         ticketsCount &+= 1
         let ticket = SlotCore.Ticket(ticketsCount)
         defer { pending[ticket] = nil }
@@ -152,6 +155,7 @@ package distributed actor Scoring {
         else { return false }
         noteChange(in: index)
         for end in ended { hearAgain(end) }
+        if slots[index].hasFaults { noticeFaults(in: index) }
         return true
     }
 
@@ -184,7 +188,14 @@ package distributed actor Scoring {
     func tellStore() async -> Told {
         // Silences go first: if a crash loses an end, it is detected again from the old row.
         await tellSilences()
+        await tellFaults()
         await tellShadows()
+        // A slot that opened without its rows must read them before its own replace them.
+        let blind = slots.indices.filter { slots[$0].awaitsRows && slots[$0].series != nil }.map { slots[$0].slot }
+        if !blind.isEmpty, store.isReachable {
+            toWarm.formUnion(blind)
+            await warmReady()
+        }
         var (slotsCount, room) = (0, Self.flushRowsMax)
         while slotsCount < slots.count, room > 0 {
             var rows: [LatestRow] = []

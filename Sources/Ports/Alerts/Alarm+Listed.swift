@@ -40,6 +40,9 @@ extension Alarm {
 
     private func isSame(asLater other: Alert) -> Bool {
         guard alert.episode.kind == .fleet else {
+            // Joined, an active alarm would take the end of one that only seems to be as recent: a silence that a late
+            // reading cancelled, or an alarm from before the clock went back.
+            if isOver, other.episode.end == nil, alert.through >= other.through { return false }
             return alert.episode.isFollowed(by: other.episode, score: alert.episode.score)
         }
         return other.episode.start.microseconds(since: alert.through) <= Self.twinsApartMax
@@ -50,9 +53,10 @@ extension Alarm {
         let series: Series?
         let kind: AnomalyEpisode.Kind
         let fate: Alert.Fate
+        let isOfSeries: Bool
 
         init(_ alert: Alert) {
-            (kind, fate) = (alert.episode.kind, alert.fate)
+            (kind, fate, isOfSeries) = (alert.episode.kind, alert.fate, alert.episode.isSilenceOfSeries)
             series = kind == .fleet && alert.cause == .silence ? nil : alert.episode.series
         }
     }
@@ -61,8 +65,17 @@ extension Alarm {
     private func joined(with other: Alarm) -> Alarm {
         // An incident stays active while either of its rows is.
         if alert.episode.kind == .fleet, isOver != other.isOver { return isOver ? other : self }
+        // A row that was written before the clock was set back must not end a present alarm.
+        if !isOver, other.isOver { return self }
         var alarm = self
-        alarm.alert = alert.joined(with: other.alert)
+        alarm.twins.append(other.id)
+        var twin = other.alert
+        // Of two ended rows the later end counts, whichever seems to have returned last.
+        if isOver, other.isOver {
+            twin.through = max(alert.through, twin.through)
+            alarm.alert.through = twin.through
+        }
+        alarm.alert = alarm.alert.joined(with: twin)
         for seen in [acknowledgement, other.acknowledgement].compactMap(\.self).sorted(by: { $0.at < $1.at }) {
             alarm.acknowledgement = seen
             if alarm.acknowledgement(at: seen.at) != nil { break }
@@ -95,7 +108,8 @@ extension AnomalyEpisode {
         }
     }
 
-    private func overlaps(_ other: AnomalyEpisode) -> Bool {
-        kind == other.kind && start < other.end ?? .distantFuture && other.start < end ?? .distantFuture
+    package func overlaps(_ other: AnomalyEpisode) -> Bool {
+        kind == other.kind && isSilenceOfSeries == other.isSilenceOfSeries && start < other.end ?? .distantFuture
+            && other.start < end ?? .distantFuture
     }
 }

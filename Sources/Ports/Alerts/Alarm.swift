@@ -64,6 +64,9 @@ package struct Alarm: Hashable, Sendable {
     /// The usual range for the hour of the peak, and the devices of an incident. `OperatorService.detailed` adds them.
     package var usualAtPeak: ClosedRange<Double>?
     package var members: [DeviceID]?
+    package var deliveries: [DeliveryStatus] = []
+    /// The other rows that are listed as part of this alarm.
+    package var twins: [AlertID] = []
 
     package init(
         _ alert: Alert, acknowledgement: Acknowledgement? = nil, shelved: Remark? = nil,
@@ -105,19 +108,17 @@ package struct Alarm: Hashable, Sendable {
             acknowledgement.acceptedThrough == nil || isAccepted
         else { return nil }
         // The acknowledgement of an ended alarm never expires.
-        guard !isOver, let length = Self.seenFor(alert.priority) else { return acknowledgement }
+        guard !isOver else { return acknowledgement }
+        // Nobody has seen a broken limit or an urgent fault that came back afterwards.
+        let isBack = alert.times > 1 && acknowledgement.at < alert.through && alert.through <= now
+        if isBack, alert.priority == .high || alert.what == .limit { return nil }
+        guard let length = Self.seenFor(alert.priority) else { return acknowledgement }
         return now < acknowledgement.at.advanced(byMicroseconds: length) ? acknowledgement : nil
     }
 
-    /// Whether the value has moved by more than the width of the usual range since the acknowledgement.
     private var hasGoneFurther: Bool {
-        guard !isAccepted, let seen = acknowledgement?.value, let usual = alert.episode.usual.first else {
-            return false
-        }
-        let width = usual.upperBound - usual.lowerBound
-        // Counters are excluded: their value is a total, but their usual range describes the rate.
-        return width > 0 && abs(alert.episode.value - seen) > width
-            && !alert.episode.reason.hasPrefix(ReasonText.ratePrefix)
+        guard !isAccepted, let seen = acknowledgement?.value else { return false }
+        return alert.episode.hasMoved(from: seen) || alert.episode.hasCrossedLimit(since: seen)
     }
 
     package func isShelved(at now: Instant) -> Bool { shelvedUntil.map { now < $0 } ?? false }

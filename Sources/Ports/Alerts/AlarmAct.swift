@@ -128,7 +128,7 @@ extension AlarmLimit {
     /// The text of this limit's `/audit` entry.
     package func told(by name: String) -> String {
         let bounds = [low.map { "from \($0)" }, high.map { "to \($0)" }].compactMap(\.self).joined(separator: " ")
-        return "\(name): limit \(id): \(metric) of \(devices.text) \(bounds)"
+        return "\(name): limit \(id): \(metric) of \(devices.text)\(place.map { " in \($0)" } ?? "") \(bounds)"
     }
 
     package static func removal(of id: String, by name: String) -> String { "\(name): limit \(id) is removed" }

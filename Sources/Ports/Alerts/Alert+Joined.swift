@@ -19,6 +19,7 @@ extension Alert {
             id: id, kind: episode.kind, series: episode.series, start: min(episode.start, other.episode.start),
             peak: peak.peak, end: end, score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
         alert.episode.types = episode.types
+        alert.episode.limitSince = [episode.limitSince, other.episode.limitSince].compactMap(\.self).max()
         alert.through = max(through, other.through)
         alert.devices = max(devices, other.devices)
         alert.times = max(times, other.times)
@@ -53,6 +54,7 @@ extension AnomalyEpisode {
     ///   - later: an episode of the same series and kind that does not start before this one.
     ///   - score: the score already reported to operators.
     package func isFollowed(by later: AnomalyEpisode, score: Double) -> Bool {
+        guard !isOnOtherSide(of: later) else { return false }
         guard let end else { return true }
         if later.start < end { return true }
         return later.begins(within: Self.sameWithin, after: end) && !later.isMuchWorse(than: score)

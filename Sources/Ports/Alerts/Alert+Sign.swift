@@ -21,15 +21,22 @@ extension Alert {
 
     /// Whether this alert is an incident and `other` began together with its episodes.
     package func includes(_ other: AnomalyEpisode) -> Bool {
-        episode.kind == .fleet && other.kind == cause && other.start <= through && other.due >= episode.start
+        episode.kind == .fleet && other.kind == cause && !other.isSilenceOfSeries && other.start <= through
+            && other.due >= episode.start
             && (cause == .silence || other.series.metric == episode.series.metric)
     }
 
-    package func isEndSure(at now: Instant) -> Bool {
+    package func isEndSure(at now: Instant) -> Bool { hasBeenOver(for: offDelay, at: now) }
+
+    /// An end far ahead of `now` dates from before the clock was set back.
+    package func hasBeenOver(for delay: Int64, at now: Instant) -> Bool {
         guard let end = episode.end else { return false }
-        let delay = offDelay
-        return delay == 0 || now.microseconds(since: end) >= delay
+        let time = now.microseconds(since: end)
+        return delay == 0 || time >= delay || time < -Self.aheadMax
     }
+
+    /// How far a reading's time may be ahead of the clock, in microseconds.
+    package static let aheadMax: Int64 = 300_000_000
 }
 
 extension AnomalyEpisode {

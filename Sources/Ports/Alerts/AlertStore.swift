@@ -4,12 +4,13 @@ package import Telemetry
 package protocol AlertStore: Sendable {
     /// Stores a change in one transaction. An existing alert is merged with its row (`Alert.joined`) and keeps its fate
     /// and operator actions; its `rev` increases if the priority or device count rises. An existing delivery has its
-    /// state, attempts and time updated unless it is finished. Deliveries in `known` are never inserted. Each call also
+    /// state, attempts, times and trouble updated unless it is finished. Deliveries in `known` are never inserted. Each call also
     /// deletes a batch of expired rows.
     /// - Returns: the newly inserted deliveries.
     func record(_ change: AlertChange) async throws(StoreError) -> Set<AlertDelivery.Key>
 
-    /// Up to `limit` alerts that are active or ended at or after `time`, latest start first.
+    /// Up to `limit` alerts that are active or ended at or after `time`, latest start first. The limit leaves out
+    /// ended ones first.
     func alerts(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alert]
 
     /// Up to `query.limit` matching alarms, latest start first.
@@ -34,21 +35,45 @@ package protocol AlertStore: Sendable {
         to targets: [String], after time: Instant, limit: Int
     ) async throws(StoreError) -> [AlertDelivery]
 
-    /// Which of `targets` have a delivery of each alert that is active or ended at or after `time`. Reads at most
-    /// `limit` alerts, latest start first.
-    func audience(
-        among targets: [String], endedSince time: Instant, limit: Int
-    ) async throws(StoreError) -> [AlertID: Set<String>]
+    /// The deliveries of these alerts in any state, without their bodies.
+    func deliveries(of alerts: [AlertID]) async throws(StoreError) -> [AlertDelivery]
 
-    /// Adds a mute, or replaces the one with the same scope. Deletes expired mutes.
+    /// Counts only the pending deliveries created after `time`.
+    func queue(of target: String, after time: Instant) async throws(StoreError) -> ReceiverQueue
+
+    /// Up to `limit` acknowledged or shelved alarms that are active or ended at or after `time`.
+    func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm]
+
+    /// The flock's key for signing links. The first proposal becomes the key.
+    func linkKey(proposing key: String) async throws(StoreError) -> String
+
+    /// Adds a mute, or replaces the one with the same scope, and writes an audit row. Deletes expired mutes.
     /// - Returns: false if there are too many mutes.
-    func mute(_ mute: Mute) async throws(StoreError) -> Bool
+    func mute(_ mute: Mute, by name: String) async throws(StoreError) -> Bool
 
     /// - Returns: false if there is no such mute.
-    func unmute(_ scope: Mute.Scope) async throws(StoreError) -> Bool
+    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool
 
     /// All mutes, including expired ones, ordered by end time with open-ended mutes last.
     func mutes() async throws(StoreError) -> [Mute]
+}
+
+/// Stores the faults of watched series: each time that a limit was broken or such a series fell silent
+/// (docs/develop/decisions/0042).
+///
+/// A fault is stored without an end. It ends with the first stored reading after its start that shows it to be over.
+package protocol FaultStore: Sendable {
+    /// Adds faults. One with a known id replaces it if its score is higher, and is then new again.
+    func note(faults: [AnomalyEpisode]) async throws(StoreError)
+
+    /// Up to `query.limit` matching faults that began in the query's range, latest start first.
+    func faults(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode]
+
+    /// Up to `limit` faults that no alarm has taken yet, highest score first.
+    func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode]
+
+    /// Records that alarms have taken these faults. Each call also deletes a batch of expired ones.
+    func markTaken(_ faults: [AnomalyEpisode], at time: Instant) async throws(StoreError)
 }
 
 /// Stores the alarm limits that operators set.
@@ -70,6 +95,8 @@ package enum AlertRetention {
     package static let alertsKept: Int64 = 30 * 86_400_000_000
     /// How long a delivery is kept after it is created and after its alert has ended, in microseconds.
     package static let deliveriesKept: Int64 = 7 * 86_400_000_000
+    /// How long a numbered delivery is kept after a later one is created, in microseconds.
+    package static let supersededKept: Int64 = 3_600_000_000
     /// Maximum number of expired rows of each kind that one call deletes.
     package static let forgottenMax = 1_000
 }

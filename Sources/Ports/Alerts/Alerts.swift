@@ -4,11 +4,11 @@ package import Telemetry
 package struct Alert: Hashable, Sendable {
     /// Whether the alert is sent. Raw values are stored: never renumber.
     package enum Fate: UInt8, Sendable, CaseIterable {
-        /// Sent to every target.
+        /// Sent to every target whose rules admit it.
         case told = 0
-        /// Stored but not sent, because a mute was in force when it began.
+        /// Not sent, because a mute or a shelving has covered it so far.
         case muted = 1
-        /// Excluded by the filter, at least for now: becomes `told` once it has lasted long enough.
+        /// Excluded by the filter, at least for now: becomes `told` once the filter accepts it.
         case unwanted = 2
     }
 
@@ -49,82 +49,14 @@ package struct Alert: Hashable, Sendable {
     package var id: AlertID { episode.id }
 }
 
-/// One message to one target. Its id is the same across nodes and retries, so receivers can deduplicate.
-package struct AlertDelivery: Hashable, Sendable {
-    /// Raw values are in the store: never renumber.
-    package enum Event: UInt8, Sendable, CaseIterable {
-        case start = 0
-        case end = 1
-        /// The priority rose: the start is sent again under a different delivery id.
-        case medium = 2
-        case high = 3
-        /// The end of a recurring alarm, which may have ended before at a lower priority.
-        case endOfMedium = 4
-        case endOfHigh = 5
-
-        package var isEnd: Bool { self == .end || self == .endOfMedium || self == .endOfHigh }
-        package var name: String { isEnd ? "end" : "start" }
-    }
-
-    /// Raw values are in the store: never renumber.
-    package enum State: UInt8, Sendable, CaseIterable {
-        case pending = 0
-        case delivered = 1
-        case givenUp = 2
-    }
-
-    package struct Key: Hashable, Comparable, Sendable {
-        package let alert: AlertID
-        package let event: Event
-        /// `AlertTarget.id`.
-        package let target: String
-
-        package init(alert: AlertID, event: Event, target: String) {
-            self.alert = alert
-            self.event = event
-            self.target = target
-        }
-
-        package static func < (lhs: Key, rhs: Key) -> Bool {
-            (lhs.alert, lhs.event.rawValue, lhs.target) < (rhs.alert, rhs.event.rawValue, rhs.target)
-        }
-
-        /// The delivery id sent to the receiver.
-        package var deliveryID: String {
-            switch event {
-            case .start, .end: "\(alert)/\(event.name)"
-            case .medium, .endOfMedium: "\(alert)/medium/\(event.name)"
-            case .high, .endOfHigh: "\(alert)/high/\(event.name)"
-            }
-        }
-    }
-
-    package let key: Key
-    package let body: [UInt8]
-    package let created: Instant
-    package var state = State.pending
-    package var attempts = 0
-    /// The earliest time of the next attempt.
-    package var next: Instant
-
-    package init(
-        key: Key, body: [UInt8], created: Instant, state: State = .pending, attempts: Int = 0, next: Instant
-    ) {
-        self.key = key
-        self.body = body
-        self.created = created
-        self.state = state
-        self.attempts = attempts
-        self.next = next
-    }
-}
-
 /// Alerts and their deliveries, stored in one transaction.
 package struct AlertChange: Hashable, Sendable {
     package var alerts: [Alert] = []
     package var deliveries: [AlertDelivery] = []
     /// Previously stored deliveries. If one is missing, its device was deleted and it must not be reinserted.
     package var known: Set<AlertDelivery.Key> = []
+    /// The faults that are part of an alarm once this change is stored. They go to `FaultStore.markTaken`.
+    package var taken: [AnomalyEpisode] = []
 
     package init(
         alerts: [Alert] = [], deliveries: [AlertDelivery] = [], known: Set<AlertDelivery.Key> = []
@@ -135,7 +67,7 @@ package struct AlertChange: Hashable, Sendable {
     }
 }
 
-/// Suppresses notifications for alerts that begin on the matching series while it is in force.
+/// Holds back the alerts of the matching series while it is in force.
 package struct Mute: Hashable, Sendable {
     /// The series to mute; all of them if both fields are nil. Each scope has at most one mute.
     package struct Scope: Hashable, Sendable {
@@ -148,7 +80,13 @@ package struct Mute: Hashable, Sendable {
         }
 
         package func covers(_ series: Series) -> Bool {
-            (device.map { $0 == series.device } ?? true) && (metric.map { $0 == series.metric } ?? true)
+            (device.map { $0 == series.device } ?? true)
+                && (metric.map { $0 == series.metric || $0 == series.metric.family } ?? true)
+        }
+
+        /// The text of the `/audit` entry for a mute of this scope, or for its end.
+        package func told(by name: String, _ what: String) -> String {
+            "\(name): \(metric.map { "alarms of \($0)" } ?? "all alarms") \(what)"
         }
     }
 
@@ -171,6 +109,28 @@ package struct Mute: Hashable, Sendable {
 
     package func isInForce(at time: Instant) -> Bool { until.map { time < $0 } ?? true }
 
+    /// The mute that holds an episode back for the longest time. A silent device is muted only if all its metrics are.
+    package static func holding(_ episode: AnomalyEpisode, among mutes: [Mute], at time: Instant) -> Mute? {
+        func longest(where covers: (Scope) -> Bool) -> Mute? {
+            mutes.filter { $0.isInForce(at: time) && covers($0.scope) }.max(by: endsEarlier)
+        }
+        func endsEarlier(_ one: Mute, _ other: Mute) -> Bool {
+            one.until ?? .distantFuture < other.until ?? .distantFuture
+        }
+        guard !mutes.isEmpty else { return nil }
+        if episode.kind == .fleet, episode.what == .silence { return longest { $0 == Scope() } }
+        let metrics = episode.metrics ?? [episode.series.metric]
+        let each = metrics.compactMap { metric in
+            longest { $0.covers(Series(device: episode.series.device, metric: metric)) }
+        }
+        return each.count == metrics.count ? each.min(by: endsEarlier) : nil
+    }
+
+    package func told(by name: String) -> String {
+        let end = until.map { "for \(SpanText(microseconds: $0.microseconds(since: since)))" } ?? "until further notice"
+        return scope.told(by: name, "are muted \(end)\(reason.isEmpty ? "" : ": \(reason)")")
+    }
+
     /// Formats a duration for `length(_:)`, in the largest unit that divides it evenly.
     package static func text(_ microseconds: Int64) -> String {
         let seconds = microseconds / 1_000_000
@@ -188,43 +148,4 @@ package struct Mute: Hashable, Sendable {
         else { return nil }
         return count * unit * 1_000_000
     }
-}
-
-/// An alert receiver. Omits the URL, which may contain a secret.
-package struct AlertTarget: Hashable, Sendable {
-    /// A fingerprint of the URL, identical on every node.
-    package let id: String
-    /// For logs: scheme, host and port.
-    package let label: String
-    /// The name by which rules select the receiver.
-    package let name: String
-    /// The pause between two messages that the receiver's service asks for, in microseconds.
-    package let spacing: Int64
-    /// Whether the receiver drops an alert that is not repeated.
-    package let forgets: Bool
-
-    package init(id: String, label: String, name: String = "", spacing: Int64 = 0, forgets: Bool = false) {
-        self.id = id
-        self.label = label
-        self.name = name
-        self.spacing = spacing
-        self.forgets = forgets
-    }
-}
-
-/// The outcome of one webhook request.
-package enum PostAnswer: Hashable, Sendable {
-    /// - Parameter retryAfter: the value of the `Retry-After` header, in microseconds.
-    case answered(status: Int, retryAfter: Int64?)
-    case unanswered(reason: String)
-    /// A final refusal in a protocol other than HTTP.
-    case refused(reason: String)
-}
-
-/// Makes one delivery attempt and returns the outcome. Never throws or exceeds its own timeout.
-package protocol AlertPoster: Sendable {
-    var targets: [AlertTarget] { get }
-    func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer
-    /// Cancels requests in flight.
-    func close() async
 }

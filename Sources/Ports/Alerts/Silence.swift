@@ -56,8 +56,11 @@ package struct OfflineReport: Hashable, Sendable {
     package let time: Instant
     /// The receive time of the device's last reading, which the owner must score first.
     package let after: Instant?
+    /// The one metric whose value has expired while the device goes on; nil for the whole device.
+    package let metric: Metric?
 
-    package init(device: DeviceID, cause: Silence.Cause, time: Instant, after: Instant?) {
+    package init(device: DeviceID, cause: Silence.Cause, time: Instant, after: Instant?, metric: Metric? = nil) {
+        self.metric = metric
         self.device = device
         self.cause = cause
         self.time = time

@@ -17,6 +17,11 @@ package struct DeviceNames: Hashable, Sendable {
     package var isEmpty: Bool { name == nil && place == nil && labels.isEmpty && metrics.isEmpty }
     package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
 
+    fileprivate var fields: [(NameField, String?)] {
+        [(.name, name), (.place, place)] + labels.map { (.label($0.key), $0.value) }
+            + metrics.flatMap { [(.metricName($0.key), $0.value.name), (.unit($0.key), $0.value.unit)] }
+    }
+
     /// - Returns: the field's former text.
     fileprivate mutating func set(_ field: NameField, to text: String?) -> String? {
         var text = text
@@ -47,6 +52,15 @@ package struct NameCatalogue: Hashable, Sendable {
     /// The names of the episode's device. A fleet incident has none, even if a real device is called `*`.
     package func of(_ episode: AnomalyEpisode) -> DeviceNames {
         episode.kind == .fleet ? DeviceNames() : self[episode.series.device]
+    }
+
+    package var places: [DeviceID: Place] { devices.compactMapValues { $0.place.map(Place.init) } }
+
+    /// The entries from which `applying` makes this catalogue again, in no order.
+    package var entries: [NameEntry] {
+        devices.flatMap { device, names in
+            names.fields.compactMap { field, text in text.map { NameEntry(device, field, $0) } }
+        }
     }
 
     package func applying(_ entries: [NameEntry], reaching stamp: NameStamp) -> NameCatalogue {

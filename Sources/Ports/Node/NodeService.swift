@@ -28,7 +28,8 @@ package protocol NodeService: ModelService, OperatorService, NameService {
     /// - Parameter device: selects one device; nil selects all.
     func rejectedDevices(_ device: DeviceID?, limit: Int) async -> RejectedDevices
 
-    /// A strictly increasing receipt timestamp, also used for readings that have no time of their own.
+    /// A receipt timestamp, also used for readings that have no time of their own. It increases strictly, unless the
+    /// clock is set back.
     func receiptTime() -> Instant
 
     /// Passes reports to the devices' owners.
@@ -94,12 +95,13 @@ package protocol NodeService: ModelService, OperatorService, NameService {
     /// - Returns: false if no node knows the device.
     func relearn(_ device: DeviceID, _ metric: Metric?, by name: String) async throws(StoreError) -> Bool
 
-    /// Mutes new alerts in `scope` for `length` microseconds, or until unmuted. Replaces a mute with the same scope.
+    /// Mutes alerts in `scope` for `length` microseconds, or until unmuted. Replaces a mute with the same scope.
     /// - Returns: nil if there are too many mutes.
-    func mute(_ scope: Mute.Scope, for length: Int64?, reason: String) async throws(StoreError) -> Mute?
+    func mute(_ scope: Mute.Scope, for length: Int64?, reason: String, by name: String) async throws(StoreError)
+        -> Mute?
 
     /// - Returns: false if there is no such mute.
-    func unmute(_ scope: Mute.Scope) async throws(StoreError) -> Bool
+    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool
 
     /// The mutes in force, ordered by end time with open-ended mutes last.
     func mutes() async throws(StoreError) -> [Mute]
@@ -138,45 +140,6 @@ package enum AcceptError: Error, Hashable, Sendable {
     case unfit(String)
     /// The disk failed; the node needs an operator.
     case logFailed(String)
-}
-
-/// Neighbouring anomalies of one series, reported as one event.
-package struct AnomalyEpisode: Hashable, Sendable {
-    package enum Kind: String, Sendable { case anomaly, silence, fleet }
-
-    package let id: AlertID
-    package let kind: Kind
-    package let series: Series
-    package let start: Instant
-    package let peak: Instant
-    /// Nil while the episode is ongoing.
-    package let end: Instant?
-    package let score: Double
-    package let value: Double
-    package let reason: String
-    package let model: ModelID
-    /// For a silence, all of the device's metrics known to the store; otherwise empty.
-    package var types: [Metric] = []
-    /// More than one reading is known to be anomalous.
-    package var hasSeveralReadings = false
-    /// The alarm that covers this episode. `OperatorService.linked` adds it.
-    package var alarm: AlertID?
-
-    package init(
-        id: AlertID, kind: Kind, series: Series, start: Instant, peak: Instant, end: Instant?, score: Double,
-        value: Double, reason: String, model: ModelID
-    ) {
-        self.id = id
-        self.kind = kind
-        self.series = series
-        self.start = start
-        self.peak = peak
-        self.end = end
-        self.score = score
-        self.value = value
-        self.reason = reason
-        self.model = model
-    }
 }
 
 /// The data behind `GET /cluster`. Field names and meanings follow the API contract.

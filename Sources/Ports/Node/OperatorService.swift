@@ -5,8 +5,13 @@ package protocol OperatorService: Sendable {
     /// What the detector takes as usual during `from..<to`; empty while that is unknown.
     func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan]
 
-    /// Adds `usualAtPeak` and `members` to the first alarms, as far as the store answers.
+    /// Adds `usualAtPeak` and `members` to the first alarms and `deliveries` to all, as far as the store answers.
     func detailed(_ alarms: [Alarm]) async -> [Alarm]
+
+    func receivers() async throws(StoreError) -> [ReceiverStatus]
+
+    /// What the link in a message stands for; nil unless this flock has signed it.
+    func link(_ token: String) async throws(StoreError) -> SeenLink?
 
     /// Adds `alarm` to the episodes that belong to one, as far as the store answers.
     func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode]

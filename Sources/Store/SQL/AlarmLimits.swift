@@ -4,14 +4,15 @@ import Telemetry
 /// The table `limits`.
 extension SQLStore {
     package func limits() async throws(StoreError) -> [AlarmLimit] {
-        let sql =
-            "SELECT id, metric, devices, low, high, hysteresis, patience, priority FROM limits ORDER BY id LIMIT $1"
+        let sql = """
+            SELECT id, metric, devices, low, high, hysteresis, patience, priority, place FROM limits ORDER BY id LIMIT $1
+            """
         return try await read("reading limits") { connection in
             try connection.select(sql, [.limit(AlarmLimit.countMax)]) { row in
                 guard let metric = Metric(row.text(1)) else { return nil }
                 return AlarmLimit(
                     id: row.text(0), metric: metric, devices: GlobPattern(escaped: row.text(2)),
-                    low: row.doubleIfAny(3),
+                    place: row.textIfAny(8), low: row.doubleIfAny(3),
                     high: row.doubleIfAny(4), hysteresis: row.doubleIfAny(5), patience: row.int64(6),
                     priority: row.enumeration(7) ?? .medium)
             }
@@ -24,16 +25,16 @@ extension SQLStore {
             guard others < Int64(AlarmLimit.countMax) else { return false }
             try connection.run(
                 """
-                INSERT INTO limits (id, metric, devices, low, high, hysteresis, patience, priority)
-                VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
+                INSERT INTO limits (id, metric, devices, low, high, hysteresis, patience, priority, place)
+                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)
                 ON CONFLICT (id) DO UPDATE SET metric = excluded.metric, devices = excluded.devices,
                     low = excluded.low, high = excluded.high, hysteresis = excluded.hysteresis,
-                    patience = excluded.patience, priority = excluded.priority
+                    patience = excluded.patience, priority = excluded.priority, place = excluded.place
                 """,
                 [
                     .text(limit.id), .text(limit.metric.text), .text(limit.devices.text), .double(limit.low),
                     .double(limit.high), .double(limit.hysteresis), .int64(limit.patience),
-                    .int64(Int64(limit.priority.rawValue)),
+                    .int64(Int64(limit.priority.rawValue)), .text(limit.place),
                 ])
             try connection.audit(.limit, job: AuditRow.operatorJob, limit.told(by: name), nil)
             return true

@@ -63,6 +63,21 @@ extension SQLStore {
         }
     }
 
+    package func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm] {
+        try await read("reading what is acknowledged") { connection in
+            let isHandled = "(seen_at IS NOT NULL OR shelved_until IS NOT NULL)"
+            let handled = connection.dialect.any(
+                of: [
+                    ("alerts_open", "ended IS NULL AND \(isHandled)"),
+                    ("alerts_by_end", "ended >= $1 AND \(isHandled)"),
+                ],
+                in: "alerts")
+            return try connection.select(
+                "SELECT \(AlarmTable.columns) FROM alerts WHERE \(handled) ORDER BY priority DESC, id LIMIT $2",
+                [.time(time), .limit(limit)], AlarmTable.row)
+        }
+    }
+
     package func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving] {
         try await read("reading what is shelved") { connection in
             let sql = """
@@ -123,13 +138,13 @@ private enum AlarmTable {
     static func row(_ row: some SQLRow) -> Alarm? {
         guard let alert = AlertTable.row(row) else { return nil }
         var alarm = Alarm(
-            alert, shelved: remark(row, at: 22, by: 27), shelvedUntil: row.timeIfAny(23), rev: row.int64(24))
-        if let by = row.textIfAny(18), let at = row.timeIfAny(19), !row.isNull(21),
-            let priority: AlarmPriority = row.enumeration(21)
+            alert, shelved: remark(row, at: 23, by: 28), shelvedUntil: row.timeIfAny(24), rev: row.int64(25))
+        if let by = row.textIfAny(19), let at = row.timeIfAny(20), !row.isNull(22),
+            let priority: AlarmPriority = row.enumeration(22)
         {
             alarm.acknowledgement = Alarm.Acknowledgement(
-                by: by, at: at, note: row.text(20), priority: priority, value: row.double(25),
-                acceptedThrough: row.timeIfAny(26))
+                by: by, at: at, note: row.text(21), priority: priority, value: row.double(26),
+                acceptedThrough: row.timeIfAny(27))
         }
         return alarm
     }

@@ -3,7 +3,7 @@ import Telemetry
 
 /// The table `mutes`. An empty device or metric name is a wildcard.
 extension SQLStore {
-    package func mute(_ mute: Mute) async throws(StoreError) -> Bool {
+    package func mute(_ mute: Mute, by name: String) async throws(StoreError) -> Bool {
         try await write("muting") { connection in
             try connection.run("DELETE FROM mutes WHERE until <= $1", [.time(mute.since)])
             guard try connection.int64("SELECT count(*) FROM mutes") ?? 0 < Int64(Mute.countMax) else { return false }
@@ -13,13 +13,18 @@ extension SQLStore {
                 ON CONFLICT (device, metric) DO UPDATE SET
                     since = excluded.since, until = excluded.until, reason = excluded.reason
                 """, mute.scope.sqlKey + [.time(mute.since), .time(mute.until), .text(mute.reason)])
+            try connection.audit(.mute, job: AuditRow.operatorJob, of: mute.scope.device, mute.told(by: name), nil)
             return true
         }
     }
 
-    package func unmute(_ scope: Mute.Scope) async throws(StoreError) -> Bool {
+    package func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
         try await write("lifting a mute") { connection in
-            try connection.run("DELETE FROM mutes WHERE device = $1 AND metric = $2", scope.sqlKey) > 0
+            let sql = "DELETE FROM mutes WHERE device = $1 AND metric = $2"
+            guard try connection.run(sql, scope.sqlKey) > 0 else { return false }
+            let reason = scope.told(by: name, "are no longer muted")
+            try connection.audit(.unmute, job: AuditRow.operatorJob, of: scope.device, reason, nil)
+            return true
         }
     }
 

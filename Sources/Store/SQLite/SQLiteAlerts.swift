@@ -6,7 +6,7 @@ enum SQLiteAlerts {
     /// `Alert.joined` in SQL, with NULLs ignored in maxima. It checks tombstones, so that a node unaware of a device's
     /// deletion does not recreate its alarms.
     static let upsert = """
-        INSERT INTO alerts (\(AlertTable.columns)) SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
+        INSERT INTO alerts (\(AlertTable.columns)) SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
         WHERE ?2 = 'fleet' OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
@@ -17,6 +17,8 @@ enum SQLiteAlerts {
             \(AlertTable.peak),
             devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
             priority = max(alerts.priority, excluded.priority),
+            limit_since = coalesce(
+                max(alerts.limit_since, excluded.limit_since), alerts.limit_since, excluded.limit_since),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                 THEN excluded.fate ELSE alerts.fate END,
             rev = alerts.rev + (excluded.priority > alerts.priority OR excluded.devices > alerts.devices)
@@ -27,8 +29,9 @@ enum SQLiteAlerts {
             SELECT id FROM alerts INDEXED BY alerts_by_end WHERE ended < ? ORDER BY ended LIMIT ?)
         """
 
-    /// Deletes a device's alerts and their deliveries.
+    /// Deletes a device's faults, its alerts and their deliveries.
     static let forgetDevice = [
+        "DELETE FROM faults WHERE device = ?",
         "DELETE FROM deliveries WHERE alert IN (SELECT id FROM alerts WHERE device = ? AND kind <> 'fleet')",
         "DELETE FROM alerts WHERE device = ? AND kind <> 'fleet'",
     ]
@@ -54,5 +57,6 @@ enum SQLiteAlerts {
         try statement.bind(Int64(alert.fate.rawValue), 16)
         try statement.bind(Int64(alert.times), 17)
         try statement.bind(Int64(alert.priority.rawValue), 18)
+        try statement.bind(orNull: episode.limitSince?.microseconds, 19)
     }
 }

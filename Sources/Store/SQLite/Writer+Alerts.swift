@@ -20,6 +20,7 @@ extension Writer {
                     try insert.run()
                     if sqlite3_changes(connection.pointer) > 0 {
                         fresh.insert(delivery.key)
+                        try SQLiteDeliveries.forgetSuperseded(by: delivery, connection)
                         continue
                     }
                 }
@@ -48,12 +49,13 @@ extension Writer {
 /// The table `deliveries`.
 enum SQLiteDeliveries {
     static let insert = """
-        INSERT OR IGNORE INTO deliveries (alert, event, target, body, created, state, attempts, next)
-        VALUES (?, ?, ?, ?, ?, ?, ?, ?)
+        INSERT OR IGNORE INTO deliveries (state, attempts, next, alert, event, target, tried, trouble, body, created,
+            priority, value, of_limit)
+        VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
         """
     static let update = """
-        UPDATE deliveries SET state = ?, attempts = ?, next = ?
-        WHERE alert = ? AND event = ? AND target = ? AND state = 0 AND attempts <= ?2
+        UPDATE deliveries SET state = ?1, attempts = ?2, next = ?3, tried = ?7, trouble = ?8
+        WHERE alert = ?4 AND event = ?5 AND target = ?6 AND state = 0 AND attempts <= ?2
         """
     static let forget = """
         DELETE FROM deliveries WHERE (alert, event, target) IN (
@@ -63,15 +65,26 @@ enum SQLiteDeliveries {
             ORDER BY created LIMIT ?2)
         """
 
+    static func forgetSuperseded(by delivery: AlertDelivery, _ connection: SQLiteConnection) throws(StoreError) {
+        guard delivery.key.event.number != nil else { return }
+        let delete = try connection.statement(
+            """
+            DELETE FROM deliveries WHERE alert = ? AND target = ? AND +created < ? AND state <> 0
+                AND event >= \(AlertDelivery.Event.firstNumbered.rawValue)
+            """)
+        try delete.bind(delivery.key.alert.text, 1)
+        try delete.bind(delivery.key.target, 2)
+        try delete.bind(delivery.created.advanced(byMicroseconds: -AlertRetention.supersededKept).microseconds, 3)
+        try delete.run()
+    }
+
     static func bind(_ delivery: AlertDelivery, _ insert: PreparedStatement) throws(StoreError) {
-        try insert.bind(delivery.key.alert.text, 1)
-        try insert.bind(Int64(delivery.key.event.rawValue), 2)
-        try insert.bind(delivery.key.target, 3)
-        try insert.bind(delivery.body, 4)
-        try insert.bind(delivery.created.microseconds, 5)
-        try insert.bind(Int64(delivery.state.rawValue), 6)
-        try insert.bind(Int64(delivery.attempts), 7)
-        try insert.bind(delivery.next.microseconds, 8)
+        try bindChange(delivery, insert)
+        try insert.bind(delivery.body, 9)
+        try insert.bind(delivery.created.microseconds, 10)
+        try insert.bind(orNull: delivery.priority.map { Int64($0.rawValue) }, 11)
+        try insert.bind(Int64(delivery.isOfLimit ? 1 : 0), 13)
+        if let value = delivery.value { try insert.bind(value, 12) } else { try insert.bind(orNull: Int64?.none, 12) }
     }
 
     static func bindChange(_ delivery: AlertDelivery, _ update: PreparedStatement) throws(StoreError) {
@@ -81,5 +94,7 @@ enum SQLiteDeliveries {
         try update.bind(delivery.key.alert.text, 4)
         try update.bind(Int64(delivery.key.event.rawValue), 5)
         try update.bind(delivery.key.target, 6)
+        try update.bind(orNull: delivery.tried?.microseconds, 7)
+        try update.bind(delivery.trouble, 8)
     }
 }

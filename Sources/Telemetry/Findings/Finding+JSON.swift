@@ -33,6 +33,7 @@ extension JSONWriter {
         flag("rate", finding.isRate)
         flag("of_series", finding.isOfSeries)
         flag("deleted", finding.isDeleted)
+        flag("unwatched", finding.isUnwatched)
         member("text", text)
         endObject()
     }

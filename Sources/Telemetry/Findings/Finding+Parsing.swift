@@ -28,13 +28,16 @@ extension Finding {
             (group.back, group.total, text) = (back, total, rest)
         }
         rest = text
+        let worst = rest.cut(atLast: ReasonText.worstMark).flatMap(ofNumber).flatMap { $0.kind == .limit ? $0 : nil }
+        if worst != nil { text = rest }
+        rest = text
         if rest.takeLast(" more"), var tail = rest.cut(atLast: " and "), let more = tail.count(), tail.isEmpty {
             (group.more, text) = (more, rest)
         }
         while let name = text.cut(atLast: ", ") { group.named.append(DeviceID(unchecked: name.string)) }
         group.named.append(DeviceID(unchecked: text.string))
         group.named.reverse()
-        return with(isSilence ? .groupSilence : .groupAnomaly) { ($0.group, $0.usual) = (group, []) }
+        return (worst ?? self).with(isSilence ? .groupSilence : .groupAnomaly) { ($0.group, $0.usual) = (group, []) }
     }
 
     func ofSilence(_ whole: ReasonScanner) -> Finding? {

@@ -36,6 +36,7 @@ extension Finding {
     /// Says what is wrong: `9.5 °C, above the limit of 8 °C`. It has no statistics, no limit's ID and no time of day.
     package func text(about subject: Subject) -> String {
         words(subject, Measure(self, subject)) + (isDeleted ? "; its readings were deleted" : "")
+            + (isUnwatched ? "; its limit was removed" : "")
     }
 
     private func words(_ subject: Subject, _ measure: Measure) -> String {
@@ -74,7 +75,7 @@ extension Finding {
         case .silence: return silenceWords
         case .offline: return "\(silenceWords); it is reported offline"
         case .expired: return "\(silenceWords); its last value has expired"
-        case .groupSilence, .groupAnomaly: return groupWords(subject)
+        case .groupSilence, .groupAnomaly: return groupWords(subject, measure)
         case .other: return phrase ?? Self.words(for: subject.what, measure)
         }
     }
@@ -94,13 +95,14 @@ extension Finding {
         return "\(words); it usually reports \(rhythm)"
     }
 
-    private func groupWords(_ subject: Subject) -> String {
+    private func groupWords(_ subject: Subject, _ measure: Measure) -> String {
         let verb = kind == .groupSilence ? "fell silent" : "showed unusual values"
         guard let group else { return "several devices \(verb) together" }
         func count(_ number: Int) -> String { PlainNumber.count(Double(number)) }
         var words = "\(PlainNumber.counted(Double(group.count), "device")) \(verb) together: "
         words += group.named.map(subject.deviceName).joined(separator: ", ")
         if group.more > 0 { words += " and \(count(group.more)) more" }
+        if bound != nil { words += "; the worst is \(limitWords(measure))" }
         guard let back = group.back, let total = group.total else { return words }
         return "\(words); \(count(back)) of \(count(total)) \(back == 1 ? "is" : "are") back"
     }

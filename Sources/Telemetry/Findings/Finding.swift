@@ -41,7 +41,7 @@ package struct Finding: Hashable, Sendable {
         case expired
         /// The devices of `group` fell silent together.
         case groupSilence = "group_silence"
-        /// The devices of `group` became anomalous together.
+        /// The devices of `group` became anomalous together. With `bound`, the worst of them broke that limit.
         case groupAnomaly = "group_anomaly"
         /// An unknown reason. `phrase` has its words if they are fit to show.
         case other
@@ -90,11 +90,14 @@ package struct Finding: Hashable, Sendable {
     package var isOfSeries = false
     /// The alarm ended because its readings were deleted.
     package var isDeleted = false
+    /// The alarm ended because its limit was removed.
+    package var isUnwatched = false
 
     package init(_ reason: String) {
         var text = ReasonScanner(reason)
         isRate = text.take(ReasonText.ratePrefix)
         while text.takeLast(ReasonText.deletedSuffix) { isDeleted = true }
+        while text.takeLast(ReasonText.unwatchedSuffix) { isUnwatched = true }
         text.dropReadingCount()
         let whole = text
         if text.cut(atLast: ReasonText.usualMark) != nil { usual = ReasonText.usual(in: whole.string) }

@@ -9,6 +9,10 @@ package enum ReasonText {
     package static let lastingPrefix = "not back where it was before the alarm"
     /// Precedes `lastingPrefix` while the series is far out, in case the alert sender missed the worst reading.
     package static let stillFarPrefix = "far outside and "
+    /// Ends the reason of a series' silence that ended because no limit covers the series any more.
+    package static let unwatchedSuffix = "; its limit is removed"
+    /// In the reason of an incident, comes before that of its worst broken limit.
+    package static let worstMark = "; the worst: "
     /// Ends the reason of an alarm that ended because its series was deleted.
     package static let deletedSuffix = "; its readings are deleted"
     /// The reason of one series whose value has expired while its device goes on.

@@ -60,6 +60,7 @@ enum NodeAssembly {
         var node = Node.Settings(
             name: settings.name, httpAddress: "\(http)", gossipAddress: "\(neighbourhood.address)",
             version: version, inactiveAfter: settings.inactiveAfter)
+        node.dataDirectory = settings.dataDirectory
         node.acceptAfter = settings.acceptAfter
         node.wallClock = LocalClock(settings.timeZone)
         node.limits.backlogReadingsMax = backlogReadingsMax

@@ -13,7 +13,7 @@ enum WebhookAssembly {
         let urls = try Self.urls(settings)
         let names = Set(urls.map(\.target.name))
         var sending = AlertSending(filter: filter(settings), poster: try poster(urls, settings, version: version))
-        sending.rules = settings.webhookRules.compactMap { AlertRule($0.description, receivers: names) }
+        sending.rules = settings.webhookRules.map { AlertRule($0.description, receivers: names) ?? $0 }
         sending.publicURL = settings.publicURL
         return sending
     }

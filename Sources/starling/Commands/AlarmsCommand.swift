@@ -9,7 +9,8 @@ struct AlarmsCommand: AsyncParsableCommand {
         commandName: "alarms",
         abstract: "Lists, acknowledges and shelves alarms.",
         discussion: """
-            Alarms are sorted unacknowledged first, then by priority, then oldest first. Any node can answer.
+            Alarms are sorted unacknowledged first, then by priority, then oldest first. An unseen alarm is one that \
+            ended before anybody acknowledged it. DELIVERY says whether it has reached the receivers. Any node can answer.
 
             \(ClientAccess.help)
 
@@ -48,7 +49,7 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     @OptionGroup var filter: NameOptions
 
-    @Option(help: .init("Mark this alarm as seen.", valueName: "alarm"))
+    @Option(help: .init("Mark this alarm as seen, which stops its reminders.", valueName: "alarm"))
     var acknowledge: String?
 
     @Option(help: .init("Undo --acknowledge.", valueName: "alarm"))
@@ -213,43 +214,5 @@ struct AlarmLoadText: Decodable {
         let header = ["DEVICE", "TYPE", "ALARMS", "TIMES"]
         let list: ShownText = noisy.isEmpty ? "" : "\n\n\(TextTable.text(header, noisy))"
         return "\(TextTable.text(rows: rows))\(list)"
-    }
-}
-
-/// One alarm, formatted for the terminal.
-struct AlarmText: Decodable {
-    struct Acknowledgement: Decodable {
-        let by: String
-    }
-
-    let id: String
-    let priority: String
-    let state: String
-    let device_id: String
-    let type: String
-    let device_name: String?
-    let place: String?
-    let type_name: String?
-    let unit: String?
-    let devices: Int
-    let start: String
-    let times: Int
-    let reason: String
-    let acknowledged: Acknowledgement?
-    let shelved_until: String?
-    let shelved: Acknowledgement?
-
-    static func table(_ alarms: [AlarmText]) -> ShownText {
-        let header = ["STATE", "PRIORITY", "DEVICE", "TYPE", "SINCE", "REASON", "ID"]
-        return TextTable.text(header, alarms.map(\.cells))
-    }
-
-    private var cells: [String] {
-        let seen = state == "acknowledged" ? acknowledged.map { " by \($0.by)" } : nil
-        let author = shelved.map { " by \($0.by)" } ?? ""
-        let detail = shelved_until.map { " until \($0)\(author)" } ?? seen ?? ""
-        let device = devices > 1 ? "\(devices) devices" : (device_name ?? device_id) + (place.map { ", \($0)" } ?? "")
-        let type = (type_name ?? type) + (unit.map { " (\($0))" } ?? "")
-        return [state + detail, priority, device, type, start, reason + (times > 1 ? " (\(times) times)" : ""), id]
     }
 }

@@ -8,10 +8,12 @@ import Telemetry
 struct LimitsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "limits",
-        abstract: "Lists, sets and removes fixed alarm limits for a reading type.",
+        abstract: "Lists, sets and removes fixed alarm limits.",
         discussion: """
             A value that stays outside a limit for the time given with --for raises an alarm, which lasts until the \
-            value is back inside. Limits need no learning period. Any node can answer.
+            value is back inside by the hysteresis. So does a series with a limit that stops reporting. Limits need no \
+            learning period. By default, only alarms of high priority are repeated until somebody has seen them. The \
+            command warns of a limit that covers no series. Any node can answer.
 
             \(ClientAccess.help)
 
@@ -19,7 +21,9 @@ struct LimitsCommand: AsyncParsableCommand {
               starling limits
               starling limits --set cold-room --type temperature --devices "fridge-*" \\
                 --high 8 --for 10m --priority high
-              starling limits --set leak --type leak --high 0.5 --for 0s
+              starling limits --set leak --type leak --high 0.5 --for 0s \\
+                --priority high
+              starling limits --set warm --type "temp*" --place Cellar --high 12
               starling limits --remove cold-room
             """)
 
@@ -32,12 +36,15 @@ struct LimitsCommand: AsyncParsableCommand {
     @Option(help: .init("Remove the limit with this name.", valueName: "name"))
     var remove: String?
 
-    @Option(help: .init("The type of the readings.", valueName: "type"))
+    @Option(help: .init("The type of the readings, or its family; * matches any text.", valueName: "type"))
     var type: String?
 
     @Option(
         help: .init("Devices the limit applies to; * matches any text, \\* a star. (default: *)", valueName: "pattern"))
     var devices: String?
+
+    @Option(help: .init("Apply the limit only to devices in this place or below it.", valueName: "place"))
+    var place: String?
 
     @Option(parsing: .unconditional, help: .init("Lowest allowed value.", valueName: "value"))
     var low: Double?
@@ -66,6 +73,7 @@ struct LimitsCommand: AsyncParsableCommand {
         JSONWriter.object { json in
             json.member("type", type)
             json.member("devices", devices)
+            json.member("place", place)
             json.member("low", low)
             json.member("high", high)
             json.member("hysteresis", hysteresis)
@@ -100,14 +108,16 @@ struct LimitsCommand: AsyncParsableCommand {
         if let set {
             let (status, body) = try await NodeClient.put("/limits/\(set)", to: url, json: limit)
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
-            if json { return StandardOutput.put(exactly: body) }
-            return StandardOutput.put(LimitText.table([try NodeClient.decode(LimitText.self, body, from: url)]))
+            let stored = try NodeClient.decode(LimitText.self, body, from: url)
+            if json { StandardOutput.put(exactly: body) } else { StandardOutput.put(LimitText.table([stored])) }
+            return stored.warn()
         }
         let (status, body) = try await NodeClient.get("/limits", from: url)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         if json { return StandardOutput.put(exactly: body) }
         let limits = try NodeClient.decode([LimitText].self, body, from: url)
         StandardOutput.put(limits.isEmpty ? "No limit is set." : LimitText.table(limits))
+        for limit in limits { limit.warn() }
     }
 }
 
@@ -120,15 +130,24 @@ struct LimitText: Decodable {
     let high: Double?
     let `for`: String
     let priority: String
+    let place: String?
+    /// Nodes of older releases do not count the series.
+    let covers: Int?
+    let warning: String?
+
+    func warn() {
+        if let warning { StandardError.put("Warning: \(id): \(warning).") }
+    }
 
     static func table(_ limits: [LimitText]) -> ShownText {
-        let header = ["NAME", "TYPE", "DEVICES", "LOW", "HIGH", "FOR", "PRIORITY"]
+        let header = ["NAME", "TYPE", "DEVICES", "LOW", "HIGH", "FOR", "PRIORITY", "PLACE", "SERIES"]
         return TextTable.text(
             header,
             limits.map { limit in
                 [
                     limit.id, limit.type, limit.devices, limit.low.map(AlarmLimit.short) ?? "",
-                    limit.high.map(AlarmLimit.short) ?? "", limit.for, limit.priority,
+                    limit.high.map(AlarmLimit.short) ?? "", limit.for, limit.priority, limit.place ?? "",
+                    limit.covers.map(String.init) ?? "",
                 ]
             })
     }

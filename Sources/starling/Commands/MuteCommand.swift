@@ -7,9 +7,10 @@ import Telemetry
 struct MuteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "mute",
-        abstract: "Suppresses webhooks for new alerts on some devices or types.",
+        abstract: "Holds back the messages about some devices or types.",
         discussion: """
-            Readings of muted devices and types are still scored, stored and shown. Any node can answer.
+            Readings of muted devices and types are still scored, stored and shown. An alarm that is still active when \
+            the mute ends is sent then. Any node can answer.
 
             \(ClientAccess.help)
 
@@ -27,7 +28,7 @@ struct MuteCommand: AsyncParsableCommand {
     @Option(help: .init("Mute only this device.", valueName: "id"))
     var device: String?
 
-    @Option(help: .init("Mute only this reading type.", valueName: "type"))
+    @Option(help: .init("Mute only this reading type, or this family.", valueName: "type"))
     var type: String?
 
     @Flag(help: "Mute all devices and types.")
@@ -79,6 +80,10 @@ struct MuteCommand: AsyncParsableCommand {
         }
         let answer = try await NodeClient.post("/mute", to: url, json: body)
         try check(answer.status, answer.body, expected: 200)
+        if [device, type].contains(where: { $0?.contains("*") == true }) {
+            StandardError.put(
+                "Warning: a mute takes no patterns, so this * stands for itself. Mute each name by itself.")
+        }
         if json { return StandardOutput.put(exactly: answer.body) }
         StandardOutput.put("Muted: \(try NodeClient.decode(MuteText.self, answer.body, from: url).text)")
     }

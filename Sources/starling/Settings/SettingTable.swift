@@ -38,7 +38,7 @@ package struct SettingTable: Sendable {
         help: "How long the lease lasts without renewal, 100ms to 24h. Replacing a dead leader takes about this long.")
     package let dataDirectory = Setting(
         "data-dir", \.dataDirectory, .folder,
-        help: "Folder that holds the ingest log.")
+        help: "Folder that holds the ingest log, and a copy of the limits and names.")
     package let logLimit = Setting(
         "log-limit", \.logLimitBytes, .logLimit,
         help: "Maximum size of the ingest log on disk, at least 16MiB. The node answers 503 when the log is full.")
@@ -95,7 +95,10 @@ package struct SettingTable: Sendable {
         help: "Publish a problem sensor for each device to Home Assistant, if its preset is in use: `on` or `off`.")
     package let timeZone = Setting(
         "time-zone", \.timeZone, .timeZone, defaultNote: "the machine's time zone",
-        help: "Time zone of the devices' daily and weekly cycles, such as `Europe/Berlin`. Use the same on all nodes.")
+        help: """
+            Time zone of the devices' daily and weekly cycles, of rules and of messages, such as `Europe/Berlin`. \
+            Use the same on all nodes.
+            """)
     package let acceptAfter = Setting(
         "accept-after", \.acceptAfter, .durationOrNever,
         help: "Accept a steady low-priority alarm as the new normal after this time, or `never`.")
@@ -103,8 +106,9 @@ package struct SettingTable: Sendable {
         "webhook", \.webhooks, .list(SettingValues.webhooks), isSecret: true,
         help: """
             Receivers of alerts, each with an optional `NAME=` in front: `https://…`, `alertmanager+http://…`, \
-            `ntfy+https://…`, `slack+https://…`, `discord+https://…`, `telegram:TOKEN@CHAT`, `pagerduty:KEY` or \
-            `mailto:…`. Use the same on all nodes.
+            `ntfy+https://…`, `slack+https://…`, `discord+https://…`, `teams+https://…`, `telegram:TOKEN@CHAT`, \
+            `twilio:SID:TOKEN@+TO?from=+FROM`, `sms+https://…{text}`, `pagerduty:KEY` or `mailto:…`. Use the same on \
+            all nodes.
             """)
     package let webhookSecret = Setting(
         "webhook-secret", \.webhookSecret, .secret, isSecret: true,
@@ -130,8 +134,9 @@ package struct SettingTable: Sendable {
     package let webhookRules = Setting(
         "webhook-rules", \.webhookRules, .list(SettingValues.rules),
         help: """
-            Which alarms go to which receiver, such as `night: only high` or `phone: only place Barn`. A receiver gets \
-            the alarms that all its rules admit.
+            Which alarms go to which receiver, and when: `night: only high`, `phone: only place Barn`, \
+            `mon-fri 18:00-07:00: nothing`, `phone: repeat 30m`, `boss: unseen for 15m`. A receiver gets the alarms \
+            that all its rules admit.
             """)
     package let smtp = Setting(
         "smtp", \.smtp, .mailServer, isSecret: true,
@@ -141,7 +146,7 @@ package struct SettingTable: Sendable {
             """)
     package let publicURL = Setting(
         "public-url", \.publicURL, .publicURL,
-        help: "Address at which people open the dashboard. With it, alerts link to the page that shows their alarm.")
+        help: "Address at which people open the dashboard. With it, alerts have links that show and acknowledge them.")
     package let clusterKey = Setting(
         "cluster-key", \.clusterKeys, .list(SettingValues.clusterKeys), isSecret: true,
         help: """

@@ -10,7 +10,7 @@ extension SettingValues {
 
     /// Parses a comma-separated list. Commas within a URL must be percent-encoded.
     package static func webhooks(_ text: String) throws(ValueError) -> [Secret] {
-        let entries = items(of: text)
+        let entries = ReceiverAddress.entries(in: text)
         for entry in entries {
             do { _ = try ReceiverAddress(entry) } catch { throw ValueError(expected: error.expected) }
         }
@@ -23,11 +23,14 @@ extension SettingValues {
         let entries = items(of: text)
         guard entries.count <= rulesMax else { throw ValueError(expected: "at most \(rulesMax) rules") }
         return try entries.map { entry throws(ValueError) in
-            guard let rule = AlertRule(entry) else {
+            // A receiver may be named like a weekday.
+            guard let rule = AlertRule(entry) ?? AlertRule(entry, receivers: [String(entry.prefix { $0 != ":" })])
+            else {
                 throw ValueError(
                     expected: """
                         a rule in place of '\(entry)', such as 'night: only high', 'only low|medium', \
-                        'phone: only place Barn|Yard', 'only type temp*' or 'phone: 18:00-07:00: nothing'
+                        'phone: only place Barn|Yard', 'only type temp*', 'phone: mon-fri 18:00-07:00: nothing', \
+                        'phone: repeat 30m' or 'boss: unseen for 15m'
                         """)
             }
             return rule

@@ -55,7 +55,13 @@ enum SettingsCheck {
             }
         }
         let names = addresses.map(\.name)
-        if let unknown = settings.webhookRules.compactMap(\.receiver).first(where: { !names.contains($0) }) {
+        let rules = settings.webhookRules.map { AlertRule($0.description, receivers: Set(names)) ?? $0 }
+        if let (one, other) = AlertRule.contradiction(in: rules) {
+            throw SettingsError(
+                "\(source(\.webhookRules, given)): '\(one)' contradicts '\(other)', because a receiver gets only what "
+                    + "all its rules admit. Remove one, or join choices with |, as in 'only low|high'")
+        }
+        if let unknown = rules.compactMap(\.receiver).first(where: { !names.contains($0) }) {
             throw SettingsError(
                 "\(source(\.webhookRules, given)): no receiver is called '\(unknown)'; --webhook has "
                     + "\(names.joined(separator: ", ")). To name one, write \(unknown)=ADDRESS there")

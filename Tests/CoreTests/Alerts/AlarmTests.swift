@@ -12,12 +12,15 @@ import Testing
         bench.give(.heard([AlertBench.episode("fan", 0, 1)]))
         bench.wait(3)
         #expect(bench.deliverAll() == ["fan/t/1795359600000000/start", "fan/t/1795359600000000/end"])
+        var told: [String] = []
         for start in stride(from: 8.0, to: 80, by: 8) {
             bench.wait(8)
             bench.give(.heard([AlertBench.episode("fan", start)]))
             bench.give(.heard([AlertBench.episode("fan", start, start + 1)]))
-            #expect(bench.deliverAll() == [])
+            told += bench.deliverAll()
         }
+        // The receiver had heard of the end, and so hears of the return. The stutter stays that one message.
+        #expect(told == ["fan/t/1795359600000000/again-1/start"])
         bench.wait(3)
         let alert = try #require(Self.change(bench))
         #expect(alert.id == "fan/t/1795359600000000" && alert.times == 10)
@@ -26,6 +29,7 @@ import Testing
         #expect(bench.core.knownCount == 1)
         // An episode an hour later is a new alarm.
         bench.wait(3_700)
+        #expect(bench.deliverAll() == ["fan/t/1795359600000000/again-2/end"])
         bench.give(.heard([AlertBench.episode("fan", 3_790)]))
         bench.wait(3)
         #expect(bench.deliverAll() == ["fan/t/1795363390000000/start"])
@@ -39,17 +43,17 @@ import Testing
         #expect(bench.deliverAll().count == 2)
         bench.give(.heard([AlertBench.episode("d", 5, score: 0.6)]))
         bench.wait(3)
-        #expect(bench.deliverAll() == [])
+        #expect(bench.deliverAll() == ["d/t/1795359600000000/again-1/start"])
         bench.give(.heard([AlertBench.episode("d", 5, score: 0.95)]))
         bench.wait(3)
-        #expect(bench.deliverAll() == ["d/t/1795359605000000/start"])
+        #expect(bench.deliverAll() == ["d/t/1795359600000000/again-2/end", "d/t/1795359605000000/start"])
         bench.give(.heard([AlertBench.episode("d", 5, 9, score: 0.95)]))
         #expect(bench.deliverAll() == ["d/t/1795359605000000/end"])
         // Later episodes belong to the more severe alarm.
         bench.give(.heard([AlertBench.episode("d", 12, score: 0.9)]))
         bench.wait(3)
         #expect(Self.change(bench)?.id == "d/t/1795359605000000")
-        #expect(bench.deliverAll() == [])
+        #expect(bench.deliverAll() == ["d/t/1795359605000000/again-1/start"])
     }
 
     @Test func alarmsAreStoredEvenWithoutTargets() throws {
@@ -70,12 +74,17 @@ import Testing
         alert.times = 4
         var bench = AlertBench()
         bench.give(.sending(true))
-        bench.answerLook { $0.alerts = [alert] }
+        let later = bench.time.advanced(byMicroseconds: 1)
+        let end = AlertDelivery(
+            key: AlertDelivery.Key(alert: alert.id, event: .end, target: AlertBench.target.id), body: [],
+            created: later,
+            state: .delivered, next: later)
+        bench.answerLook { [start = bench.start(of: alert)] in ($0.alerts, $0.told) = ([alert], [start, end]) }
         bench.give(.heard([AlertBench.episode("d", 20)]))
         bench.wait(3)
         let next = try #require(Self.change(bench))
         #expect(next.id == alert.id && next.times == 5 && next.episode.end == nil)
-        #expect(bench.deliverAll() == [])
+        #expect(bench.deliverAll() == ["d/t/1795359600000000/again-1/start"])
     }
 
     // MARK: Joining views

@@ -87,6 +87,12 @@ struct AlertBench {
         return ids
     }
 
+    /// The record of a start that an earlier sender has delivered.
+    func start(of alert: Alert, to target: String = target.id) -> AlertDelivery {
+        let key = AlertDelivery.Key(alert: alert.id, event: .start, target: target)
+        return AlertDelivery(key: key, body: [], created: time, state: .delivered, next: time)
+    }
+
     // MARK: Episodes
 
     static func episode(

@@ -226,6 +226,7 @@ struct AlertWorld {
         look.activeDevices = Self.devices
         look.alerts = alarms.values.map(\.alert).filter { $0.episode.end.map { $0 >= request.alertsFrom } ?? true }
         look.deliveries = deliveries.values.filter { $0.state == .pending }.sorted { $0.key < $1.key }
+        look.told = deliveries.values.sorted { $0.key < $1.key }
         look.episodes = stored(from: request.from, to: request.to)
         for followed in request.followed + look.unknownIncidents {
             let (query, cause) = (followed.query, followed.cause)
@@ -272,7 +273,7 @@ struct AlertWorld {
         for delivery in change.deliveries {
             if let known = deliveries[delivery.key] {
                 if known.state == .pending, delivery.attempts > 0 || delivery.state != .pending {
-                    deliveries[delivery.key]?.state = delivery.state
+                    deliveries[delivery.key] = delivery
                 }
             } else if !change.known.contains(delivery.key) {
                 deliveries[delivery.key] = delivery

@@ -15,7 +15,7 @@ import Testing
     ) -> AlertBench {
         AlertBench.sender { settings in
             settings.targets = targets
-            settings.rules = rules.compactMap(AlertRule.init)
+            settings.rules = rules.compactMap { AlertRule($0) }
             settings.clock = LocalClock(first: offsetHours * 3_600_000_000)
             settings.limits.goneAfter = 30 * 86_400_000_000
             #expect(settings.rules.count == rules.count)
@@ -84,10 +84,9 @@ import Testing
         var bench = Self.sender("phone: nothing")
         let episodes = [AlertBench.episode("heard", -60), AlertBench.episode("unheard", -60, metric: "u")]
         bench.wait(30)
-        bench.answerLook { look in
-            look.alerts = episodes.map { Alert($0, fate: .told) }
-            look.audience = [episodes[0].id: ["p"]]
-        }
+        let alerts = episodes.map { Alert($0, fate: .told) }
+        let told = [bench.start(of: alerts[0], to: "p")] + alerts.map { bench.start(of: $0, to: "l") }
+        bench.answerLook { ($0.alerts, $0.told) = (alerts, told) }
         bench.give(.heard([AlertBench.episode("heard", -60, 0), AlertBench.episode("unheard", -60, 0, metric: "u")]))
         #expect(Self.told(Self.run(&bench, for: 60)) == ["l heard end", "l unheard end", "p heard end"])
     }

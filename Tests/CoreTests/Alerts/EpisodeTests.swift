@@ -103,7 +103,8 @@ import Testing
                 AlertBench.episode("d", 5, kind: .silence),
             ]))
         bench.wait(3)
-        #expect(bench.deliverAll().filter { $0.hasSuffix("/start") }.count == 3)
+        let starts = bench.deliverAll().filter { $0.hasSuffix("/start") }
+        #expect(starts.count == 4 && starts.contains("d/t/1795359600000000/again-1/start"))
     }
 
     /// The store has the episode's true start.
@@ -223,8 +224,7 @@ import Testing
         #expect(bench.deliverAll() == ["d/t/1795359665000000/start"])
     }
 
-    /// The live feed may miss the normal reading between the two episodes, but the store has it.
-    @Test func whatBeginsAfterAMuteIsToldThoughTheMutedAlarmSeemsToGoOn() {
+    @Test func whatOutlastsAMuteIsToldWhenThatEnds() {
         var bench = AlertBench.sender()
         let mute = Mute(
             scope: Mute.Scope(), since: bench.time, until: bench.time.advanced(byMicroseconds: 10_000_000), reason: "")
@@ -234,13 +234,10 @@ import Testing
         for _ in 0..<60 {
             bench.wait(1)
             told += bench.deliverAll()
-            bench.answerLook { look in
-                look.mutes = [mute]
-                guard look.request.isFull, look.request.to > AlertBench.episode("d", 50).start else { return }
-                look.episodes = [AlertBench.episode("d", 3, 5), AlertBench.episode("d", 20)]
-            }
+            bench.answerLook { $0.mutes = [mute] }
+            #expect(told.isEmpty == mute.isInForce(at: bench.time))
         }
-        #expect(told == ["d/t/1795359620000000/start"])
+        #expect(told == ["d/t/1795359603000000/start"])
     }
 
     /// Mutes are polled at an interval shorter than an episode's hold-back time.

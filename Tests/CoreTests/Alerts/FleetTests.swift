@@ -182,7 +182,7 @@ import Testing
         bench.answerLook()
         bench.give(.heard([AlertBench.episode("e", 10)]))
         bench.wait(3)
-        #expect(bench.deliverAll() == ["e/t/1795359610000000/start"])
+        #expect(bench.deliverAll() == ["e/t/1795359610000000/start", "fleet/t/anomaly/1795359600000000/start"])
     }
 
     @Test func withoutTargetsIncidentsAreWrittenDown() {
@@ -222,8 +222,8 @@ import Testing
         var bench = AlertBench(seed: 9)
         bench.give(.sending(true))
         let isPresent = start > -900
-        bench.answerLook {
-            $0.alerts = row.map { [$0] } ?? []
+        bench.answerLook { [told = row.map { [bench.start(of: $0)] }] in
+            ($0.alerts, $0.told) = (row.map { [$0] } ?? [], told ?? [])
             if isPresent { $0.episodes = members }
         }
         bench.wait(90)
@@ -250,8 +250,8 @@ import Testing
         var bench = AlertBench(seed: 9)
         bench.give(.sending(true))
         let first = isPartial ? -100.0 : -3_599
-        bench.answerLook { [time = bench.time] in
-            $0.alerts = row.map { [$0] } ?? []
+        bench.answerLook { [time = bench.time, told = row.map { [bench.start(of: $0)] }] in
+            ($0.alerts, $0.told) = (row.map { [$0] } ?? [], told ?? [])
             $0.cutAt = isPartial ? time.advanced(byMicroseconds: -100_000_000) : nil
             $0.episodes = (0..<6).map { AlertBench.episode("d\($0)", first + Double($0) / 10) }
             $0.episodes += (0..<6).map { AlertBench.episode("e\($0)", first + Double($0) / 10, first + 2) }

@@ -63,17 +63,12 @@ import Testing
         #expect(bench.answerPosts().map(\.key.event) == [.end])
     }
 
-    @Test func aRefusalIsFinal() {
+    @Test(arguments: [400, 401, 403, 404, 410]) func aRefusalIsRetried(status: Int) {
         var bench = Self.posted()
-        #expect(bench.answerPosts(.answered(status: 410, retryAfter: nil)).count == 1)
-        #expect(bench.records.isEmpty)
+        let refused = bench.answerPosts(.answered(status: status, retryAfter: nil, words: "no"))
         bench.wait(1.1)
-        #expect(bench.records.first?.change.deliveries.map(\.state) == [.givenUp])
-        let gaveUp = bench.notes.compactMap { if case .gaveUp(_, let reason) = $0 { reason } else { nil } }
-        #expect(gaveUp == ["answered 410: it does not want this alert"])
-        bench.recordAll()
-        bench.wait(86_400)
-        #expect(bench.posts.isEmpty)
+        #expect(bench.records.first?.change.deliveries.map(\.trouble) == ["answered \(status): no"])
+        #expect(bench.deliverAll() == refused.map(\.key.deliveryID) && refused.count == 1)
     }
 
     /// Each retry delay lies between the minimum and a cap that doubles. Every attempt sends the same body.
@@ -114,15 +109,16 @@ import Testing
                 $0.limits.attemptsMax = attempts
                 $0.limits.givenUpAfter = age
             }
+            bench.give(.heard([AlertBench.episode("d", 0, 1)]))
             var sent = 0
-            for _ in 0..<2_000 {
+            for _ in 0..<4_000 {
                 bench.recordAll()
-                sent += bench.answerPosts(.answered(status: 500, retryAfter: nil)).count
+                sent += bench.answerPosts(.answered(status: 500, retryAfter: nil)).count { $0.key.event == .start }
                 bench.wait(0.25)
                 bench.answerLook()
             }
-            let gaveUp = bench.notes.filter { if case .gaveUp = $0 { true } else { false } }
-            #expect(gaveUp.count == 1 && bench.core.pendingCount == 0)
+            let gaveUp = bench.notes.compactMap { if case .gaveUp(let key, _) = $0 { key.event } else { nil } }
+            #expect(gaveUp == [.start, .end] && bench.core.pendingCount == 0)
             #expect(sent <= attempts && sent > 2)
         }
     }
@@ -215,7 +211,7 @@ import Testing
             bench.give(.sending(true))
             let start = isFollowed ? -7_200.0 : -60
             let row = Alert(AlertBench.episode("d", start), fate: .told)
-            bench.answerLook { $0.alerts = [row] }
+            bench.answerLook { [told = bench.start(of: row)] in ($0.alerts, $0.told) = ([row], [told]) }
             bench.wait(31)
             #expect(bench.looks.last?.followed.map(\.alert) == (isFollowed ? [row.id] : []))
             let over = AlertBench.episode("d", start, 10)
@@ -230,7 +226,7 @@ import Testing
         var bench = AlertBench()
         bench.give(.sending(true))
         let row = Alert(AlertBench.episode("d", -3_600), fate: .told)
-        bench.answerLook { $0.alerts = [row] }
+        bench.answerLook { [told = bench.start(of: row)] in ($0.alerts, $0.told) = ([row], [told]) }
         bench.wait(31)
         bench.answerLook { $0.followed = [row.id: []] }
         #expect(bench.deliverAll() == [])

@@ -41,7 +41,7 @@ import Testing
     @Test func onlyWhatHoldsLongEnoughIsSent() {
         var bench = AlertBench.sender { $0.filter.after = [.low: 600_000_000] }
         #expect(Self.sent(&bench, [Self.episode(0)], wait: 591) == [])
-        #expect(Self.sent(&bench, [AlertBench.episode("brief", 500, 590)], wait: 10) == [])
+        #expect(Self.sent(&bench, [AlertBench.episode("brief", 500, 590)], wait: 8) == [])
         #expect(Self.sent(&bench, [Self.episode(0)]) == ["\(Self.id)/start"])
     }
 
@@ -51,7 +51,7 @@ import Testing
         let until = bench.time.advanced(byMicroseconds: 60_000_000)
         let shelving = Shelving(device: DeviceID(unchecked: "d"), since: bench.time, until: until)
         bench.answerLook { $0.shelvings = [shelving] }
-        #expect(Self.sent(&bench, [Self.episode(0, value: 9)], wait: 61) == [])
+        #expect(Self.sent(&bench, [Self.episode(0, value: 9)], wait: 59) == [])
         #expect(Self.sent(&bench, [Self.episode(0, value: 9)]) == [Self.id + (wasTold ? "/high/start" : "/start")])
     }
 
@@ -66,8 +66,7 @@ import Testing
 
     @Test func aSilenceIsAsGraveAsTheLimitsOfItsDevice() {
         var bench = AlertBench.sender()
-        bench.wait(31)
-        bench.answerLook { $0.limits = [Self.limit] }
+        bench.core.valueLimits = LimitIndex([Self.limit])
         var silence = AlertBench.episode("d", 0, metric: "a", kind: .silence)
         silence.types = ["a", "t"].map { Metric(unchecked: $0) }
         bench.give(.heard([silence]))

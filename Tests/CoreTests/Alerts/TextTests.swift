@@ -56,8 +56,8 @@ import Testing
     @Test(
         arguments: [
             (200, nil, .delivered), (202, nil, .delivered), (204, 5, .delivered),
-            (400, nil, .givenUp(reason: "answered 400: it does not want this alert")),
-            (410, nil, .givenUp(reason: "answered 410: it does not want this alert")),
+            (400, nil, .again(reason: "answered 400", after: nil)),
+            (410, nil, .again(reason: "answered 410", after: nil)),
             (408, nil, .again(reason: "answered 408", after: nil)),
             (429, 7, .again(reason: "answered 429", after: 7)),
             (503, 7, .again(reason: "answered 503", after: 7)),
@@ -85,13 +85,13 @@ import Testing
             start: bench.time, peak: bench.time.advanced(byMicroseconds: 1),
             end: bench.time.advanced(byMicroseconds: 2_000_000), score: 0.75, value: 1e300, reason: "line\nend\t",
             model: .none)
-        for event in AlertDelivery.Event.allCases {
+        for event in (0..<8).compactMap(AlertDelivery.Event.init(stored:)) {
             let body = AlertBody.bytes(of: Alert(tricky, fate: .told), event, flock: "f", node: "n")
             let object = try #require(try JSONSerialization.jsonObject(with: Data(body)) as? [String: Any])
             #expect(
                 Set(object.keys) == [
                     "id", "event", "kind", "device_id", "type", "start", "peak", "end", "score", "value", "reason",
-                    "model", "priority", "flock", "node",
+                    "model", "priority", "flock", "node", "finding",
                 ])
             #expect(object["id"] as? String == tricky.id.text)
             #expect(object["event"] as? String == event.name)

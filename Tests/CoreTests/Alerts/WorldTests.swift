@@ -37,7 +37,8 @@ import Testing
         let messages = world.received.compactMap { Message($0.id, $0.body) }
         #expect(messages.count == world.received.count, "seed \(seed)")
         for message in messages {
-            #expect(message.id == "\(message.object["id"] ?? "?")/\(message.object["event"] ?? "?")", "seed \(seed)")
+            let id = message.id.replacing(/\/again-\d+/, with: "")
+            #expect(id == "\(message.object["id"] ?? "?")/\(message.object["event"] ?? "?")", "seed \(seed)")
             #expect(world.truths.contains { message.tells(of: $0.episode) }, "seed \(seed): \(message.object)")
         }
         // If an end is reported late, the open alert absorbs the following episodes of its series.

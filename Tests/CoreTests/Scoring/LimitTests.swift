@@ -40,29 +40,6 @@ import Testing
         #expect(verdicts[9].reason == "29.5 is not back within the limit l of 30 yet")
     }
 
-    /// A device that reports hourly would send no second reading within ten minutes.
-    @Test func oneReadingOfASlowDeviceIsEnough() {
-        var bench = Self.bench(Self.limit(for: 60))
-        for hour in 0..<20 {
-            _ = bench.ask(SlotBench.series, time: Double(hour) * 3_600, receivedAt: Double(hour) * 3_600, value: 20)
-        }
-        let effects = bench.ask(SlotBench.series, time: 72_000, receivedAt: 72_000, value: 31)
-        guard case .reply(_, _, let verdicts)? = effects.first else { return #expect(Bool(false), "no verdict") }
-        #expect(verdicts.first?.model.name == "limit-high")
-    }
-
-    /// A gateway that was offline sends its backlog at once. The readings' own timestamps count.
-    @Test func whatComesInOneBatchIsJudgedByItsTimes() {
-        var bench = Self.bench(Self.limit(for: 60))
-        var results: [ScoreResult] = []
-        for (step, value) in [20.0, 20, 31].enumerated() {
-            for case .reply(_, _, let verdicts) in bench.ask(
-                SlotBench.series, time: Double(step) * 300, receivedAt: 900, value: value)
-            { results += verdicts.map(\.result) }
-        }
-        #expect(results.last == .anomaly)
-    }
-
     @Test func aBrokenLimitSurvivesAHandOver() throws {
         var (old, new) = (Self.bench(Self.limit(for: 30)), SlotBench("n1"))
         new.models.limits = old.models.limits

@@ -37,7 +37,8 @@ struct SeriesPastTests {
             let verdicts = imported.send(minutes, at: level) { _ in 0 }
             #expect(verdicts.map(\.score) == wanted.map(\.score) && verdicts.allSatisfy(\.isLate))
         }
-        #expect(imported.state.detector == live.state.detector && imported.state.rhythm == Rhythm())
+        #expect(imported.state.detector == live.state.detector)
+        #expect(imported.state.rhythm.usualInterval == live.state.rhythm.usualInterval)
         let today = imported.send(5..<10, at: 24)[0]
         #expect(today.result == .anomaly && !today.isLate)
     }

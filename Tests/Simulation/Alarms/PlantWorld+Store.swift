@@ -30,7 +30,7 @@ extension PlantWorld {
         var look = AlertPoll(request)
         guard request.isFull else { return look }
         look.activeDevices = devicesCount
-        look.limits = limits
+        look.told = Array(deliveries.values).sorted { $0.key < $1.key }
         look.deliveries = deliveries.values.filter { $0.state == .pending }.sorted { $0.key < $1.key }
         if fault != .alarmsNotRead {
             look.alerts = alarms.values.map(\.alert).filter { $0.episode.end ?? .distantFuture >= request.alertsFrom }

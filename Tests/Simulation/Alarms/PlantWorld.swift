@@ -173,6 +173,7 @@ package struct PlantWorld {
     private mutating func start(_ index: Int) {
         let settings = AlertSettings(targets: [AlertTarget(id: "t", label: "t")], node: "n\(index)")
         senders[index] = Sender(core: AlertCore(settings: settings, seed: random.next()))
+        senders[index].core?.valueLimits = LimitIndex(limits)
         send(true, index)
     }
 

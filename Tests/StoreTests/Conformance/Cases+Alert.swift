@@ -154,7 +154,7 @@ extension ConformanceCase {
             let found = try await store.alerts(endedSince: Make.time(Int64(since)), limit: 100)
             #expect(found.map(\.episode.series.device.text).joined() == expected, "\(since)")
         }
-        #expect(try await store.alerts(endedSince: .distantPast, limit: 2) == [alerts[4], alerts[3]])
+        #expect(try await store.alerts(endedSince: .distantPast, limit: 3) == [alerts[4], alerts[3], alerts[0]])
         #expect(try await store.alerts(endedSince: .distantPast, limit: 0) == [])
         #expect(try await store.alerts(endedSince: .distantFuture, limit: 9) == [alerts[3], alerts[0]])
     }
@@ -224,7 +224,7 @@ extension ConformanceCase {
         let (mine, yours) = (try await first, try await second)
         #expect(mine.isDisjoint(with: yours) && mine.count + yours.count == 50)
         let mute = Mute(scope: Mute.Scope(), since: Make.time(0), until: nil, reason: "r")
-        #expect(try await one.mute(mute))
+        #expect(try await one.mute(mute, by: "anna"))
         #expect(try await other.mutes() == [mute])
         await one.close()
         await other.close()
@@ -274,22 +274,22 @@ extension ConformanceCase {
             mute("d", nil, until: 10), mute(nil, "t", until: 20), mute("d", "t", until: 30), mute(nil, nil, until: nil),
             mute("e", nil, until: nil),
         ]
-        for one in all.reversed() { #expect(try await store.mute(one)) }
+        for one in all.reversed() { #expect(try await store.mute(one, by: "anna")) }
         #expect(try await store.mutes() == all)
         let longer = mute("d", nil, until: 40, since: 5)
-        #expect(try await store.mute(longer))
+        #expect(try await store.mute(longer, by: "anna"))
         #expect(try await store.mutes() == [all[1], all[2], longer, all[3], all[4]])
-        #expect(try await store.unmute(longer.scope))
-        #expect(try await !store.unmute(longer.scope))
-        #expect(try await store.unmute(Mute.Scope()))
+        #expect(try await store.unmute(longer.scope, by: "anna"))
+        #expect(try await !store.unmute(longer.scope, by: "anna"))
+        #expect(try await store.unmute(Mute.Scope(), by: "anna"))
         #expect(try await store.mutes() == [all[1], all[2], all[4]])
     }
 
     private static func oldMutes(_ store: any Store) async throws {
-        #expect(try await store.mute(mute("a", nil, until: 10)))
-        #expect(try await store.mute(mute("b", nil, until: 11)))
+        #expect(try await store.mute(mute("a", nil, until: 10), by: "anna"))
+        #expect(try await store.mute(mute("b", nil, until: 11), by: "anna"))
         #expect(try await store.mutes().count == 2)
-        #expect(try await store.mute(mute("c", nil, until: 50, since: 10)))
+        #expect(try await store.mute(mute("c", nil, until: 50, since: 10), by: "anna"))
         #expect(try await store.mutes().map(\.scope.device?.text) == ["b", "c"])
     }
 }

@@ -96,9 +96,9 @@ extension ConformanceCase {
         let mutes = alike.map { name in
             Mute(scope: Mute.Scope(device: DeviceID(unchecked: name)), since: Make.time(0), until: nil, reason: name)
         }
-        for mute in mutes { #expect(try await store.mute(mute)) }
+        for mute in mutes { #expect(try await store.mute(mute, by: "anna")) }
         #expect(Set(try await store.mutes().map(\.scope)) == Set(mutes.map(\.scope)))
-        #expect(try await store.unmute(mutes[0].scope))
+        #expect(try await store.unmute(mutes[0].scope, by: "anna"))
         #expect(Set(try await store.mutes().map(\.scope)) == Set(mutes.dropFirst().map(\.scope)))
     }
 }

@@ -52,6 +52,7 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
         identity + keepers + commits + aside + writers + ledgers + deletions + latestRows + histories + anomalies
         + devices
         + models + naming
-        + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + mutes + names
+        + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + reach + mutes
+        + names
         + mqtt
 }

@@ -75,6 +75,7 @@ interface Finding {
   rate?: boolean;
   of_series?: boolean;
   deleted?: boolean;
+  unwatched?: boolean;
   text?: string;
 }
 

@@ -15,9 +15,9 @@ enum PostgresAlerts {
                 [
                     DeletionLock.keepOut, upsert(alerts.values.sorted { $0.id < $1.id }),
                     PostgresDeliveries.insert(deliveries.filter { !change.known.contains($0.key) }),
-                    PostgresDeliveries.update(deliveries),
+                    PostgresDeliveries.update(deliveries), PostgresDeliveries.forgetSuperseded(by: deliveries),
                 ] + forgetOld)
-            return Set(try answers[2].decoded(AlertTable.deliveryKey))
+            return Set(try answers[2].decoded(DeliveryTable.key))
         }
     }
 
@@ -29,10 +29,12 @@ enum PostgresAlerts {
             INSERT INTO alerts (\(AlertTable.columns))
             SELECT given.id, given.kind, given.cause, given.device, given.metric, given.start, given.through, given.peak,
                 CASE WHEN given.over THEN given.ended END, given.score, given.value, given.reason, given.model,
-                given.model_version, given.devices, given.fate, given.times, given.priority
-            FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19) AS given (
+                given.model_version, given.devices, given.fate, given.times, given.priority,
+                CASE WHEN given.has_limit THEN given.limit_since END
+            FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
+                $20, $21) AS given (
                 id, kind, cause, device, metric, start, through, peak, over, ended, score, value, reason, model,
-                model_version, devices, fate, times, priority)
+                model_version, devices, fate, times, priority, has_limit, limit_since)
             WHERE given.kind = 'fleet' OR NOT EXISTS (
                 SELECT FROM tombstones WHERE tombstones.device = given.device AND tombstones.time >= given.through)
             ORDER BY given.id
@@ -45,6 +47,7 @@ enum PostgresAlerts {
                 \(AlertTable.peak),
                 devices = greatest(alerts.devices, excluded.devices), times = greatest(alerts.times, excluded.times),
                 priority = greatest(alerts.priority, excluded.priority),
+                limit_since = greatest(alerts.limit_since, excluded.limit_since),
                 fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                     THEN excluded.fate ELSE alerts.fate END,
                 rev = alerts.rev
@@ -61,6 +64,7 @@ enum PostgresAlerts {
                 .texts(episodes.map(\.model.name)), .int64s(episodes.map { Int64($0.model.version) }),
                 .int64s(alerts.map { Int64($0.devices) }), .int16s(alerts.map { Int16($0.fate.rawValue) }),
                 .int64s(alerts.map { Int64($0.times) }), .int16s(alerts.map { Int16($0.priority.rawValue) }),
+                .bools(episodes.map { $0.limitSince != nil }), .times(episodes.map { $0.limitSince ?? .epoch }),
             ])
     }
 
@@ -88,11 +92,12 @@ enum PostgresAlerts {
             """)
     }
 
-    /// Deletes the devices' alerts and their deliveries.
+    /// Deletes the devices' faults, their alerts and their deliveries.
     static func forget(_ devices: [DeviceID]) -> [Link.Statement] {
         let names = [Parameter.texts(devices.map(\.text))]
         let condition = "device = ANY ($1) AND kind <> 'fleet'"
         return [
+            .init("DELETE FROM faults WHERE device = ANY ($1)", names),
             .init("DELETE FROM deliveries WHERE alert IN (SELECT id FROM alerts WHERE \(condition))", names),
             .init("DELETE FROM alerts WHERE \(condition)", names),
         ]

@@ -3,6 +3,8 @@ import Telemetry
 
 /// The table `deliveries`.
 enum PostgresDeliveries {
+    private static let givenColumns = "alert, event, target, state, attempts, next, was_tried, tried, trouble"
+
     private static func keys(of deliveries: [AlertDelivery]) -> [Parameter] {
         [
             .texts(deliveries.map(\.key.alert.text)), .int16s(deliveries.map { Int16($0.key.event.rawValue) }),
@@ -13,7 +15,8 @@ enum PostgresDeliveries {
     private static func changes(of deliveries: [AlertDelivery]) -> [Parameter] {
         [
             .int16s(deliveries.map { Int16($0.state.rawValue) }), .int64s(deliveries.map { Int64($0.attempts) }),
-            .times(deliveries.map(\.next)),
+            .times(deliveries.map(\.next)), .bools(deliveries.map { $0.tried != nil }),
+            .times(deliveries.map { $0.tried ?? .epoch }), .texts(deliveries.map(\.trouble)),
         ]
     }
 
@@ -21,22 +24,46 @@ enum PostgresDeliveries {
     static func insert(_ deliveries: [AlertDelivery]) -> Link.Statement {
         .init(
             """
-            INSERT INTO deliveries (alert, event, target, state, attempts, next, body, created)
-            SELECT * FROM unnest($1, $2, $3, $4, $5, $6, $7, $8)
+            INSERT INTO deliveries (alert, event, target, state, attempts, next, tried, trouble, body, created,
+                priority, value, of_limit)
+            SELECT alert, event, target, state, attempts, next, CASE WHEN was_tried THEN tried END, trouble, body,
+                created, nullif(priority, -1), nullif(value, 'NaN'), of_limit
+            FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14) AS given (
+                \(givenColumns), body, created, priority, value, of_limit)
             ON CONFLICT DO NOTHING RETURNING alert, event, target
             """,
             keys(of: deliveries) + changes(of: deliveries) + [
                 .byteStrings(deliveries.map(\.body)), .times(deliveries.map(\.created)),
+                .int16s(deliveries.map { $0.priority.map { Int16($0.rawValue) } ?? -1 }),
+                .doubles(deliveries.map { $0.value ?? .nan }), .int16s(deliveries.map { $0.isOfLimit ? 1 : 0 }),
+            ])
+    }
+
+    static func forgetSuperseded(by deliveries: [AlertDelivery]) -> Link.Statement {
+        let numbered = deliveries.filter { $0.key.event.number != nil }
+        return .init(
+            """
+            DELETE FROM deliveries WHERE ctid = ANY (ARRAY (
+                SELECT deliveries.ctid FROM unnest($1, $2, $3) AS given (alert, target, before)
+                JOIN deliveries ON deliveries.alert = given.alert AND deliveries.target = given.target
+                WHERE created < before AND state <> 0 AND event >= \(AlertDelivery.Event.firstNumbered.rawValue)
+                FOR UPDATE OF deliveries SKIP LOCKED))
+            """,
+            [
+                .texts(numbered.map(\.key.alert.text)), .texts(numbered.map(\.key.target)),
+                .times(numbered.map { $0.created.advanced(byMicroseconds: -AlertRetention.supersededKept) }),
             ])
     }
 
     static func update(_ deliveries: [AlertDelivery]) -> Link.Statement {
         .init(
             """
-            UPDATE deliveries SET state = given.state, attempts = given.attempts, next = given.next
+            UPDATE deliveries SET state = given.state, attempts = given.attempts, next = given.next,
+                tried = CASE WHEN given.was_tried THEN given.tried END, trouble = given.trouble
             FROM (
-                SELECT deliveries.alert, deliveries.event, deliveries.target, given.state, given.attempts, given.next
-                FROM unnest($1, $2, $3, $4, $5, $6) AS given (alert, event, target, state, attempts, next)
+                SELECT deliveries.alert, deliveries.event, deliveries.target, given.state, given.attempts, given.next,
+                    given.was_tried, given.tried, given.trouble
+                FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) AS given (\(givenColumns))
                 JOIN deliveries ON deliveries.alert = given.alert AND deliveries.event = given.event
                     AND deliveries.target = given.target
                 WHERE deliveries.state = 0 AND deliveries.attempts <= given.attempts

@@ -10,6 +10,7 @@ enum PostgresMigrations {
         "devices", "series", "reading_counts", "deleted_series", "model_ids", "readings", "outlines", "latest",
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
+        "faults", "link_key",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -275,6 +276,6 @@ enum PostgresMigrations {
             )
             """
         ),
-        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition,
+        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLDialect.postgres.faultTables,
     ]
 }

@@ -9,6 +9,8 @@ struct Outgoing: Hashable, Sendable {
     /// Whether the delivery has been stored.
     var isRecorded: Bool
     var isInFlight = false
+
+    var priority: AlarmPriority { delivery.priority ?? .low }
 }
 
 /// The delivery state of one target.
@@ -32,8 +34,9 @@ struct Unwritten: Hashable, Sendable {
     var deliveries: [AlertDelivery.Key: AlertDelivery] = [:]
     /// The `deliveries` whose earlier state is already stored.
     var known: Set<AlertDelivery.Key> = []
+    var taken: [AlertID: AnomalyEpisode] = [:]
 
-    var isEmpty: Bool { alerts.isEmpty && deliveries.isEmpty }
+    var isEmpty: Bool { alerts.isEmpty && deliveries.isEmpty && taken.isEmpty }
 
     /// Whether a delivery is waiting to be stored before its first attempt.
     var isUrgent: Bool { deliveries.values.contains { $0.state == .pending && $0.attempts == 0 } }
@@ -51,10 +54,12 @@ struct Unwritten: Hashable, Sendable {
                 if known.remove(key) != nil { change.known.insert(key) }
             }
         }
+        // A fault counts as taken only once its alarm is stored.
+        if alerts.isEmpty { change.taken = exchange(&taken, with: [:]).values.sorted { $0.id < $1.id } }
         return change
     }
 
-    /// Requeues a failed write without overwriting newer changes.
+    /// Requeues a failed write without overwriting newer changes. The next poll brings its faults again.
     mutating func putBack(_ change: AlertChange) {
         for alert in change.alerts where alerts[alert.id] == nil { alerts[alert.id] = alert }
         for delivery in change.deliveries where deliveries[delivery.key] == nil {

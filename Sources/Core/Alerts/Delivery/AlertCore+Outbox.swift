@@ -52,19 +52,36 @@ extension AlertCore {
     // MARK: Sending
 
     mutating func push(_ delivery: AlertDelivery, _ step: inout Step) {
-        guard outbox[delivery.key] == nil, through[delivery.key] == nil else { return }
+        remember(delivery)
         unwritten.deliveries[delivery.key] = delivery
         outbox[delivery.key] = Outgoing(delivery: delivery, due: step.moment, isRecorded: false)
+        // A rise to high priority must not wait for the long back-off of the message before it.
+        if delivery.priority == .high, let first = conversations[delivery.key.alert]?[delivery.key.target]?.firstPending
+        {
+            outbox[first.key]?.due = step.moment
+        }
         limitOutbox(&step)
+    }
+
+    mutating func remember(_ delivery: AlertDelivery, isStored: Bool = false) {
+        conversations[delivery.key.alert, default: [:]][delivery.key.target, default: Conversation()]
+            .merge(delivery, isStored: isStored)
     }
 
     /// Resumes a delivery left by a previous sender or an earlier process run.
     mutating func restore(_ delivery: AlertDelivery, _ step: inout Step) {
         let key = delivery.key
-        guard delivery.state == .pending, outbox[key] == nil, through[key] == nil, unwritten.deliveries[key] == nil,
+        guard outbox[key] == nil, unwritten.deliveries[key] == nil,
             settings.targets.contains(where: { $0.id == key.target })
         else { return }
-        let wait = min(max(0, delivery.next.microseconds(since: step.time)), limits.retryAfterMax)
+        remember(delivery)
+        // A poll may still show a delivery as pending that this node has just finished.
+        guard
+            conversations[key.alert]?[key.target]?.messages.contains(where: { $0.key == key && $0.state == .pending })
+                == true
+        else { return }
+        // The receiver's settings may have been mended since the last attempt.
+        let wait = min(max(0, delivery.next.microseconds(since: step.time)), limits.lookAgain)
         outbox[key] = Outgoing(
             delivery: delivery, due: step.moment.advanced(byMicroseconds: wait), isRecorded: true)
         limitOutbox(&step)
@@ -72,18 +89,16 @@ extension AlertCore {
 
     private mutating func limitOutbox(_ step: inout Step) {
         guard outbox.count > limits.outboxMax else { return }
-        let order = outbox.values.filter { !$0.isInFlight }.sorted { Self.isBefore($0, $1) }
+        let order = outbox.values.filter { !$0.isInFlight }.sorted {
+            ($0.priority, $0.delivery.created, $0.delivery.key) < ($1.priority, $1.delivery.created, $1.delivery.key)
+        }
         for outgoing in order.prefix(max(1, limits.outboxMax / 20)) {
             giveUp(outgoing.delivery, "more than \(limits.outboxMax) wait to be delivered", &step)
         }
     }
 
-    private static func isBefore(_ one: Outgoing, _ other: Outgoing) -> Bool {
-        (one.delivery.created, one.delivery.key) < (other.delivery.created, other.delivery.key)
-    }
-
     mutating func post(_ step: inout Step) {
-        guard !outbox.isEmpty || !audience.isEmpty else { return }
+        guard !outbox.isEmpty || !conversations.isEmpty else { return }
         for target in settings.targets {
             var lane = lanes[target.id] ?? Lane()
             defer { lanes[target.id] = lane }
@@ -94,8 +109,7 @@ extension AlertCore {
             }
             let room = (lane.isWell && target.spacing == 0 ? limits.postsMax : 1) - lane.inFlight
             guard room > 0, !lane.isRepeating else { continue }
-            let due = outbox.values.filter { mayGo($0, to: target.id, step) }
-            for outgoing in due.sorted(by: Self.isBefore).prefix(room) {
+            for outgoing in due(to: target.id, step).prefix(room) {
                 outbox[outgoing.delivery.key]?.isInFlight = true
                 lane.inFlight += 1
                 step.effects.append(.post(outgoing.delivery))
@@ -103,19 +117,24 @@ extension AlertCore {
         }
     }
 
-    private func mayGo(_ outgoing: Outgoing, to target: String, _ step: Step) -> Bool {
-        let key = outgoing.delivery.key
-        guard key.target == target, !outgoing.isInFlight, outgoing.due <= step.moment,
-            outgoing.isRecorded || isStoreAway
-        else { return false }
-        // The start first, then the others in the order in which they were made.
-        return key.event == .start
-            || AlertDelivery.Event.allCases.allSatisfy { event in
-                let other = outbox[AlertDelivery.Key(alert: key.alert, event: event, target: key.target)]?.delivery
-                guard let other, event != key.event else { return true }
-                if event == .start || other.created < outgoing.delivery.created { return false }
-                return other.created > outgoing.delivery.created || event.isEnd || !key.event.isEnd
-            }
+    /// The messages that may go now, the most urgent first: active alarms by priority, then ended ones, each oldest first.
+    /// An alarm's messages go in their order, and are all as urgent as its last one.
+    private func due(to target: String, _ step: Step) -> [Outgoing] {
+        let ranked = outbox.values.compactMap { outgoing -> (outgoing: Outgoing, rank: Int)? in
+            let key = outgoing.delivery.key
+            guard key.target == target, !outgoing.isInFlight, outgoing.due <= step.moment,
+                outgoing.isRecorded || isStoreAway
+            else { return nil }
+            let conversation = conversations[key.alert]?[target]
+            guard conversation?.firstPending?.key ?? key == key else { return nil }
+            let last = conversation?.lastWord ?? outgoing.delivery
+            let priority = Int((last.priority ?? .low).rawValue)
+            return (outgoing, last.key.event.isEnd ? AlarmPriority.allCases.count - priority : -priority)
+        }
+        return ranked.sorted {
+            ($0.rank, $0.outgoing.delivery.created, $0.outgoing.delivery.key)
+                < ($1.rank, $1.outgoing.delivery.created, $1.outgoing.delivery.key)
+        }.map(\.outgoing)
     }
 
     mutating func note(_ answer: PostAnswer, to key: AlertDelivery.Key, _ step: inout Step) {
@@ -129,20 +148,26 @@ extension AlertCore {
         lane.inFlight = max(0, lane.inFlight - 1)
         outgoing.isInFlight = false
         outgoing.delivery.attempts += 1
+        outgoing.delivery.tried = step.time
         outbox[key] = outgoing
         switch PostVerdict(answer) {
         case .delivered:
+            if !lane.isWell { hurry(key.target, step) }
             lane.isWell = true
+            outgoing.delivery.trouble = ""
             step.effects.append(.note(.delivered(key)))
             settle(outgoing.delivery, as: .delivered, step)
-        case .givenUp(let reason):
-            lane.isWell = true
-            giveUp(outgoing.delivery, reason, &step)
         case .again(let reason, _):
             lane.isWell = false
+            outgoing.delivery.trouble = reason
             retry(outgoing, reason, &step)
         }
         lanes[key.target] = lane
+    }
+
+    /// A receiver that works again need not wait for the back-off of its other messages.
+    private mutating func hurry(_ target: String, _ step: Step) {
+        for key in outbox.keys.filter({ $0.target == target }) { outbox[key]?.due = step.moment }
     }
 
     /// Keeps all requests from a target for its spacing, or for as long as its answer asks.
@@ -151,7 +176,7 @@ extension AlertCore {
         var wait: Int64 = 0
         if case .again(_, let after?) = PostVerdict(answer) {
             wait = min(max(0, after), limits.retryAfterMax)
-        } else if case .answered(status: 429, _) = answer {
+        } else if case .answered(status: 429, _, _) = answer {
             wait = min(limits.throttledMax, limits.backOffMin << Int64(min(lane.throttled, 30)))
             lane.throttled += 1
         } else {
@@ -170,7 +195,8 @@ extension AlertCore {
         guard step.time.microseconds(since: delivery.created) < limits.givenUpAfter else {
             return giveUp(delivery, "\(reason); it is too old", &step)
         }
-        let wait = backOff(after: delivery.attempts)
+        let last = conversations[delivery.key.alert]?[delivery.key.target]?.lastWord
+        let wait = backOff(after: delivery.attempts, isUrgent: outgoing.priority == .high || last?.priority == .high)
         var next = outgoing
         next.due = step.moment.advanced(byMicroseconds: wait)
         next.delivery.next = step.time.advanced(byMicroseconds: wait)
@@ -181,27 +207,27 @@ extension AlertCore {
     }
 
     /// Exponential back-off with full jitter, so that deliveries that failed together do not retry together.
-    private mutating func backOff(after attempts: Int) -> Int64 {
-        let longest = min(limits.backOffMax, limits.backOffMin << Int64(min(max(0, attempts - 1), 30)))
+    private mutating func backOff(after attempts: Int, isUrgent: Bool) -> Int64 {
+        let cap = isUrgent ? min(limits.urgentBackOffMax, limits.backOffMax) : limits.backOffMax
+        let longest = min(cap, limits.backOffMin << Int64(min(max(0, attempts - 1), 30)))
         return max(limits.backOffFloor, Int64(random.drawUnit() * Double(longest)))
     }
 
     private mutating func giveUp(_ delivery: AlertDelivery, _ reason: String, _ step: inout Step) {
         step.effects.append(.note(.gaveUp(delivery.key, reason: reason)))
+        var delivery = delivery
+        delivery.trouble = reason
         settle(delivery, as: .givenUp, step)
     }
 
     private mutating func settle(_ delivery: AlertDelivery, as state: AlertDelivery.State, _ step: Step) {
         var settled = delivery
         settled.state = state
+        settled.next = conversations[delivery.key.alert]?[delivery.key.target]?.next(at: step.time) ?? step.time
+        remember(settled)
         if outbox[delivery.key]?.isRecorded == true { unwritten.known.insert(delivery.key) }
         outbox[delivery.key] = nil
         unwritten.deliveries[delivery.key] = settled
-        through[delivery.key] = step.moment
-        if through.count > 2 * limits.outboxMax {
-            let line = through.values.sorted()[limits.outboxMax]
-            through = through.filter { $0.value > line }
-        }
         // Outcomes pile up in a store outage. Drop the oldest; a later sender may resend those deliveries.
         if unwritten.deliveries.count > 2 * limits.outboxMax {
             let ended = unwritten.deliveries.values.filter { $0.state != .pending }

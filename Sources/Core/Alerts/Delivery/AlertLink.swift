@@ -11,7 +11,7 @@ enum AlertLink {
         let episode = alert.episode
         guard episode.kind != .fleet else { return base + (isEnded ? "/#/anomalies" : "/#/") }
         var query: [String] = []
-        if alert.what != .silence, alert.what != .together {
+        if alert.what != .silence || episode.isSilenceOfSeries, alert.what != .together {
             query.append("type=" + encoded(episode.series.metric.text))
         }
         if isEnded, let end = episode.end {

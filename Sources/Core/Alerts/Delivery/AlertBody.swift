@@ -9,8 +9,10 @@ package enum AlertBody {
     /// - Parameter event: the alert event to report.
     /// - Parameter members: the devices of a fleet incident.
     /// - Parameter publicURL: the dashboard's address, for a link to the alert.
+    /// - Parameter isAccepted: an operator has accepted the alarm as normal.
     package static func bytes(
-        of alert: Alert, _ event: AlertDelivery.Event, flock: String, node: String,
+        of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion? = nil,
+        isAccepted: Bool = false, flock: String, node: String,
         names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], publicURL: String? = nil
     ) -> [UInt8] {
         let episode = alert.episode
@@ -41,7 +43,18 @@ package enum AlertBody {
             json.member("url", publicURL.map { AlertLink.text(of: alert, isEnded: event.isEnd, under: $0) })
             json.member("flock", flock)
             json.member("node", node)
+            json.writeFinding(of: episode, names: names)
+            json.member("occasion", occasion?.rawValue)
+            guard isAccepted, event.isEnd else { return }
+            json.key("accepted")
+            json.value(true)
         }
+    }
+
+    /// Adds the link that acknowledges the alarm. It is a secret, so the stored body lacks it.
+    package static func adding(link: String, to body: [UInt8]) -> [UInt8] {
+        guard body.last == UInt8(ascii: "}") else { return body }
+        return body.dropLast() + ",".utf8 + JSONWriter.object { $0.member("acknowledge_url", link) }.dropFirst()
     }
 
     private static func list(_ key: StaticString, _ texts: [String], in json: inout JSONWriter) {

@@ -8,5 +8,7 @@ package struct Place: Hashable, Sendable {
     }
 
     /// Whether `text` is this place or lies below it.
-    package func contains(_ text: String?) -> Bool { Place(text ?? "").levels.starts(with: levels) }
+    package func contains(_ text: String?) -> Bool { contains(Place(text ?? "")) }
+
+    package func contains(_ other: Place) -> Bool { other.levels.starts(with: levels) }
 }

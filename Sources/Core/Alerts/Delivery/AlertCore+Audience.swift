@@ -1,0 +1,183 @@
+package import Ports
+import Telemetry
+
+/// Keeps what each target has heard in line with the alarms' states, and repeats alerts to the targets that would
+/// forget them. `DeliveryPlan` decides what a target is owed.
+extension AlertCore {
+    /// Queues the messages that the targets are owed about an alarm.
+    /// - Parameter isNews: The sender has just learned of the alarm, or of its return.
+    mutating func follow(_ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, _ step: inout Step) {
+        guard entry.fate == .told, hasTargets else { return }
+        let line = AlertLine(entry.episode)
+        let others = (lines[line] ?? []).filter { $0.episode.id != entry.episode.id }
+        var plan = plan(for: alarm(of: entry, beside: others), step)
+        (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
+        // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".
+        // Any other held episode may continue this one.
+        let isReplaced = others.contains { entry.isReplaced(by: $0, limits) }
+        let mayGoOn = others.contains { $0.fate == .held }
+        for (target, delay) in tellStarts(plan, of: entry.written(.told), &step) {
+            if isReplaced || (entry.alert.hasBeenOver(for: delay, at: step.time) && (delay == 0 || !mayGoOn)) {
+                tellEnd(of: entry.written(.told), to: target, &step)
+            } else if let end = entry.episode.end {
+                closing.insert(line)
+                closingAt = min(closingAt, end.advanced(byMicroseconds: delay))
+            }
+        }
+    }
+
+    mutating func follow(incident alert: Alert, isNews: Bool = false, _ step: inout Step) {
+        guard alert.fate == .told, hasTargets else { return }
+        var plan = plan(for: alarm(of: alert), step)
+        plan.members = fleets[alert.id].flatMap { $0.devices.isEmpty ? nil : $0.devices }
+        (plan.isNews, plan.hasRisen) = (isNews, true)
+        guard plan.members != nil || fleets[alert.id]?.isWhole != false else { return }
+        for (target, _) in tellStarts(plan, of: alert, &step) { tellEnd(of: alert, to: target, &step) }
+    }
+
+    private func plan(for alarm: Alarm, _ step: Step) -> DeliveryPlan {
+        var plan = DeliveryPlan(
+            alarm, conversations: conversations[alarm.id] ?? [:], settings: settings, names: names, at: step.time)
+        plan.isMuted = isMuted(alarm.alert.episode, at: step.time) || alarm.isShelved(at: step.time)
+        return plan
+    }
+
+    private func alarm(of alert: Alert) -> Alarm {
+        var alarm = handled[alert.id] ?? Alarm(alert)
+        alarm.alert = alert
+        return alarm
+    }
+
+    /// The alarm with its present fault. An operator acts on the listed alarm, which may be a twin row or an incident.
+    private func alarm(of entry: AlertEntry, beside others: [AlertEntry]) -> Alarm {
+        var own = alarm(of: entry.presentAlert)
+        if !handled.isEmpty, own.acknowledgement == nil, !entry.isOver {
+            let twin = others.first { handled[$0.episode.id] != nil && $0.isListed(with: entry) }?.alert
+            let incident = fleets.values.first {
+                !$0.isOver && $0.alert.cause == .silence && $0.alert.includes(entry.episode)
+            }
+            own.acknowledgement = (twin ?? incident?.alert).flatMap { handled[$0.id]?.acknowledgement }
+        }
+        // The operator saw the worst reading of all. A milder present one is no move.
+        if let seen = own.acknowledgement, let value = seen.value, !entry.episode.hasMoved(from: value) {
+            own.acknowledgement = Alarm.Acknowledgement(
+                by: seen.by, at: seen.at, note: seen.note, priority: seen.priority,
+                acceptedThrough: seen.acceptedThrough)
+        }
+        return own
+    }
+
+    /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.
+    /// - Returns: The targets that are owed the alarm's end, each with its off-delay.
+    private mutating func tellStarts(_ plan: DeliveryPlan, of stored: Alert, _ step: inout Step) -> [(
+        AlertTarget, Int64
+    )] {
+        var ends: [(AlertTarget, Int64)] = []
+        for target in settings.targets {
+            let conversation = conversations[stored.id]?[target.id] ?? Conversation()
+            switch plan.owed(to: target) {
+            case .start(let occasion):
+                // A message that was dropped for lack of room would only push out another.
+                guard conversation.messages.last?.state != .givenUp || outbox.count < limits.outboxMax / 2 else {
+                    continue
+                }
+                let rise: AlertDelivery.Event = stored.priority == .high ? .high : .medium
+                let event = conversation.event(
+                    preferring: occasion == .graver || isRise(stored, in: conversation) ? rise : .start)
+                write(stored)
+                queue(plan.alarm.alert, event, on: occasion, to: target, &step)
+                if stored.episode.end != nil { ends.append((target, plan.endDelay(in: conversation))) }
+            case .end(let delay): ends.append((target, delay))
+            case .nothing, .held, .muted: break
+            }
+        }
+        return ends
+    }
+
+    private func isRise(_ alert: Alert, in conversation: Conversation) -> Bool {
+        conversation.lastWord?.priority.map { $0 < alert.priority } ?? false
+    }
+
+    private mutating func tellEnd(of alert: Alert, to target: AlertTarget, _ step: inout Step) {
+        let isPlain = alert.times == 1 || alert.priority == .low
+        let named: AlertDelivery.Event = isPlain ? .end : alert.priority == .high ? .endOfHigh : .endOfMedium
+        write(alert)
+        queue(alert, conversations[alert.id]?[target.id]?.event(preferring: named) ?? named, on: nil, to: target, &step)
+    }
+
+    private mutating func queue(
+        _ alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?, to target: AlertTarget,
+        _ step: inout Step
+    ) {
+        var delivery = AlertDelivery(
+            key: AlertDelivery.Key(alert: alert.id, event: event, target: target.id),
+            body: body(of: alert, event, on: occasion),
+            created: conversations[alert.id]?[target.id]?.next(at: step.time) ?? step.time, next: step.time)
+        (delivery.priority, delivery.value) = (alert.priority, alert.episode.value.isFinite ? alert.episode.value : nil)
+        delivery.isOfLimit = alert.what == .limit
+        if step.told.insert(AlertDelivery.Key(alert: alert.id, event: event, target: "")).inserted {
+            step.effects.append(.note(.told(alert, event)))
+        }
+        push(delivery, &step)
+    }
+
+    private func body(of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?) -> [UInt8] {
+        AlertBody.bytes(
+            of: alert, event, on: occasion, isAccepted: alarm(of: alert).isAccepted, flock: settings.flock,
+            node: settings.node, names: names, members: fleets[alert.id]?.devices ?? [], publicURL: settings.publicURL)
+    }
+
+    /// Looks at all active alarms, because rules, mutes and reminders change with time alone. With many alarms it does
+    /// so less often.
+    mutating func review(_ step: inout Step) {
+        guard hasTargets, step.moment >= reviewAt else { return }
+        reviewAt = step.moment.advanced(
+            byMicroseconds: max(limits.reviewEvery, Int64(entriesCount) * limits.reviewPerEntry))
+        for line in lines.filter({ $0.value.contains { !$0.isOver } }).keys.sorted() {
+            for (index, var entry) in (lines[line] ?? []).enumerated() where !entry.isOver {
+                if admit(&entry, &step) { lines[line]?[index] = entry }
+                follow(entry, &step)
+            }
+        }
+        for id in fleets.filter({ !$0.value.isOver && $0.value.tellAt == nil }).keys.sorted() {
+            guard var fleet = fleets[id] else { continue }
+            if fleet.alert.fate != .told, fate(of: fleet, step) == .told {
+                fleet.alert.fate = .told
+                fleets[id] = fleet
+                write(fleet.alert)
+            }
+            follow(incident: fleet.alert, &step)
+        }
+    }
+
+    /// Posts the present state of the target's next alarms as one JSON array. A repetition is neither stored nor
+    /// retried, because the next one replaces it. The lane must be idle, or a repetition could overtake an end.
+    mutating func postRepetition(to target: AlertTarget, in lane: inout Lane, _ step: inout Step) {
+        let alerts = lines.values.joined().filter { $0.fate == .told }.map(\.presentAlert) + fleets.values.map(\.alert)
+        let due = alerts.sorted { $0.id < $1.id }.compactMap { alert -> (alert: Alert, isEnded: Bool)? in
+            guard let last = conversations[alert.id]?[target.id]?.lastWord, last.state == .delivered,
+                lane.repeatedThrough.map({ $0 < alert.id }) ?? true
+            else { return nil }
+            guard last.key.event.isEnd else { return (alert, false) }
+            let sinceEnd = step.time.microseconds(since: last.created)
+            return alert.episode.end != nil && sinceEnd < limits.endsRepeatedFor ? (alert, true) : nil
+        }
+        let part = due.prefix(limits.repeatedMax)
+        lane.repeatedThrough = part.count < due.count ? part.last?.alert.id : nil
+        let pause = lane.repeatedThrough == nil ? limits.repeatEvery : limits.repeatPartsEvery
+        lane.repeatAt = step.moment.advanced(byMicroseconds: pause)
+        guard !part.isEmpty else { return }
+        let bodies = part.map { body(of: $0.alert, $0.isEnded ? .end : .start, on: nil) }
+        let list = Array("[".utf8) + bodies.joined(separator: ",".utf8) + "]".utf8
+        lane.isRepeating = true
+        step.effects.append(
+            .post(AlertDelivery(key: .repetition(to: target.id), body: list, created: step.time, next: step.time)))
+    }
+}
+
+extension AlertDelivery.Key {
+    /// No alert has this id, because the id of an alert always contains a slash.
+    package static func repetition(to target: String) -> Self {
+        Self(alert: "repetition", event: .start, target: target)
+    }
+}

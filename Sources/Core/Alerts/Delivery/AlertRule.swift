@@ -1,0 +1,123 @@
+import Ports
+import Telemetry
+
+/// Says which alarms a receiver gets and when: `[RECEIVER:] [HOURS:] CONDITION` (docs/use/receivers.md).
+///
+/// A receiver gets an alarm if all of its rules that are in force admit it.
+package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
+    enum Condition: Hashable, Sendable {
+        case priorities(Set<AlarmPriority>)
+        case places([Place])
+        case types([GlobPattern])
+        case devices([GlobPattern])
+        /// Admits an alarm once it has been unacknowledged for this many microseconds.
+        case unseen(Int64)
+        /// Repeats unacknowledged alarms at this interval, or never.
+        case repeats(Int64?)
+    }
+
+    /// The name of the receiver; nil for all receivers.
+    package let receiver: String?
+    let hours: WeekHours
+    let condition: Condition
+    package let description: String
+
+    /// - Parameter receivers: The receivers' names. One such as `sun` is then not read as a day.
+    /// - Returns: nil if the text is not a rule.
+    package init?(_ text: String, receivers: Set<String> = []) {
+        var words = text.split(whereSeparator: \.isWhitespace)[...]
+        description = words.joined(separator: " ")
+        var (receiver, hours): (String?, WeekHours?)
+        while Self.condition(words) == nil, let end = words.prefix(2).firstIndex(where: { $0.hasSuffix(":") }) {
+            let prefix = words[..<end] + [words[end].dropLast()]
+            words = words[(end + 1)...]
+            let name = prefix.joined(separator: " ")
+            if receiver != nil || !receivers.contains(name), let span = WeekHours(Array(prefix)) {
+                guard hours == nil else { return nil }
+                hours = span
+            } else {
+                guard receiver == nil, prefix.count == 1, !name.isEmpty, !name.contains(":") else { return nil }
+                receiver = name
+            }
+        }
+        guard let condition = Self.condition(words) else { return nil }
+        (self.receiver, self.hours, self.condition) = (receiver, hours ?? .always, condition)
+    }
+
+    private static func condition(_ words: ArraySlice<Substring>) -> Condition? {
+        if words == ["nothing"] { return .priorities([]) }
+        if words == ["repeat", "never"] { return .repeats(nil) }
+        if let length = words.last.flatMap({ Mute.length(String($0)) }) {
+            if words.dropLast() == ["repeat"] { return .repeats(length) }
+            if words.dropLast() == ["unseen", "for"] { return .unseen(length) }
+        }
+        guard words.first == "only", let subject = words.dropFirst().first else { return nil }
+        let hasSubject = ["place", "type", "device"].contains(subject)
+        let choices = words.dropFirst(hasSubject ? 2 : 1).joined(separator: " ")
+            .split(separator: "|", omittingEmptySubsequences: false)
+            .map { $0.split(separator: " ").joined(separator: " ") }
+        guard !choices.contains("") else { return nil }
+        switch subject {
+        case "place": return .places(choices.map(Place.init))
+        case "type": return .types(choices.map { GlobPattern($0) })
+        case "device": return .devices(choices.map { GlobPattern($0) })
+        default:
+            let priorities = choices.compactMap { name in AlarmPriority.allCases.first { $0.name == name } }
+            return priorities.count == choices.count ? .priorities(Set(priorities)) : nil
+        }
+    }
+
+    /// Where the names or a silent device's types are unknown, an extra message is better than a missed one.
+    /// - Parameter device: The alert's device, or one member of an incident; nil if those are unknown.
+    func admits(_ alert: Alert, of device: DeviceID?, names: NameCatalogue) -> Bool {
+        switch condition {
+        case .priorities(let priorities): return priorities.contains(alert.priority)
+        case .places(let places):
+            guard let device, names.stamp != nil else { return true }
+            return places.contains { $0.contains(names[device].place) }
+        case .devices(let patterns):
+            return device.map { device in patterns.contains { $0.matches(device.text) } } ?? true
+        case .types(let patterns):
+            guard let all = alert.episode.metrics, alert.episode.kind != .fleet || alert.cause != .silence else {
+                return true
+            }
+            return patterns.contains { pattern in all.contains(where: pattern.covers) }
+        case .unseen, .repeats: return true
+        }
+    }
+
+    /// Of two rules that set the same time, the one that names a receiver counts, and then the one with hours.
+    var rank: Int { (receiver == nil ? 0 : 2) + (hours == .always ? 0 : 1) }
+
+    /// Whether the rule only delays the first message.
+    var isWait: Bool { if case .unseen = condition { true } else { false } }
+
+    // MARK: Contradictions
+
+    /// The first two rules that cannot both be meant.
+    package static func contradiction(in rules: [AlertRule]) -> (AlertRule, AlertRule)? {
+        for (index, rule) in rules.enumerated() {
+            if let other = rules[(index + 1)...].first(where: rule.contradicts) { return (rule, other) }
+        }
+        return nil
+    }
+
+    /// A rule for all receivers at night may leave nothing to one that takes only low alarms. That is no mistake.
+    private func contradicts(_ other: AlertRule) -> Bool {
+        let isForBoth = receiver == nil || other.receiver == nil
+        guard receiver == other.receiver ? hours.overlaps(other.hours) : isForBoth && hours == other.hours else {
+            return false
+        }
+        switch (condition, other.condition) {
+        case (.repeats, .repeats), (.unseen, .unseen): return rank == other.rank && condition != other.condition
+        case (.priorities([]), _), (_, .priorities([])):
+            return receiver == other.receiver && hours == other.hours && condition != other.condition
+        case (.priorities(let own), .priorities(let others)): return own.isDisjoint(with: others)
+        case (.places(let own), .places(let others)):
+            return !own.contains { one in others.contains { $0.contains(one) || one.contains($0) } }
+        case (.types(let own), .types(let others)), (.devices(let own), .devices(let others)):
+            return !own.contains { one in others.contains(where: one.overlaps) }
+        default: return false
+        }
+    }
+}

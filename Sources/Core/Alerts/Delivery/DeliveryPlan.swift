@@ -1,0 +1,230 @@
+package import Ports
+package import Telemetry
+
+/// Compares an alarm's state with what a receiver has heard of it (docs/develop/decisions/0041).
+///
+/// The sender acts on the result, and every node explains it. So the page cannot give another reason than the true one.
+package struct DeliveryPlan {
+    /// Why a start is sent.
+    package enum Occasion: String, Sendable { case first, returned, graver, worse, reminder }
+
+    enum Owed: Hashable {
+        case nothing
+        case start(Occasion)
+        /// The end is due when the alarm has been over for this many microseconds.
+        case end(after: Int64)
+        case held(by: AlertRule)
+        case muted
+    }
+
+    let settings: AlertSettings
+    let names: NameCatalogue
+    let time: Instant
+    let alarm: Alarm
+    /// The messages about the alarm, by target.
+    let conversations: [String: Conversation]
+    /// The devices of an incident; nil if they are unknown.
+    package var members: Set<DeviceID>?
+    var isMuted = false
+    /// Whether the sender has just learned of the fault, which is then told even if it is over.
+    var isNews = false
+    var hasRisen = false
+
+    package init(
+        _ alarm: Alarm, conversations: [String: Conversation], settings: AlertSettings, names: NameCatalogue,
+        at time: Instant
+    ) {
+        (self.alarm, self.conversations, self.settings, self.names, self.time) = (
+            alarm, conversations, settings, names, time
+        )
+    }
+
+    private var alert: Alert { alarm.alert }
+    private var limits: AlertLimits { settings.limits }
+    private var isUnseen: Bool { alarm.acknowledgement(at: time) == nil && !alarm.isShelved(at: time) }
+
+    func owed(to target: AlertTarget) -> Owed {
+        let conversation = conversations[target.id] ?? Conversation()
+        let start = conversation.lastWord.flatMap { $0.key.event.isEnd ? nil : $0 }
+        if !alarm.isOver || isNews {
+            if let start {
+                if let occasion = change(since: start) {
+                    if !isMuted { return .start(occasion) }
+                    if !alarm.isOver { return .muted }
+                } else if !isMuted, isReminderDue(for: target, after: start), obstacle(to: target)?.isWait != false {
+                    return .start(.reminder)
+                }
+            } else if isMuted {
+                return .muted
+            } else {
+                return obstacle(to: target).map(Owed.held) ?? .start(conversation.lastWord == nil ? .first : .returned)
+            }
+        }
+        guard alarm.isOver, start != nil else { return .nothing }
+        return .end(after: endDelay(in: conversation))
+    }
+
+    private func age(of message: AlertDelivery) -> UInt64 {
+        time.microseconds(since: message.tried ?? message.created).magnitude
+    }
+
+    /// How the alarm has become worse than the message says.
+    private func change(since message: AlertDelivery) -> Occasion? {
+        let isFresh = age(of: message) < limits.riseIsNewsAfter
+        // Nearly every far value is low at first and medium two minutes later.
+        if alert.priority > message.priority ?? alert.priority,
+            alert.priority == .high || alert.what != .far || (hasRisen && !isFresh)
+        {
+            return .graver
+        }
+        if alert.what == .limit, !message.isOfLimit, alert.priority == message.priority, !alarm.isOver {
+            return .graver
+        }
+        guard let told = message.value, told != alert.episode.value, !alarm.isOver else { return nil }
+        let wasSeen = alarm.acknowledgement != nil
+        let times =
+            wasSeen
+            ? limits.worseTimesSeen : isFresh && alert.what != .limit ? limits.worseTimesFresh : limits.worseTimes
+        return isUnseen && alert.episode.isWorse(than: told, times: times) ? .worse : nil
+    }
+
+    private func isReminderDue(for target: AlertTarget, after message: AlertDelivery) -> Bool {
+        guard !alarm.isOver, message.state == .delivered else { return false }
+        var every = target.isRead && alert.priority == .high ? limits.remindEvery : nil
+        var rank = -1
+        for rule in rulesInForce(for: target) where rule.rank > rank {
+            if case .repeats(let interval) = rule.condition { (every, rank) = (interval, rule.rank) }
+        }
+        return every.map { age(of: message) >= $0 && isUnseen } ?? false
+    }
+
+    /// An alarm that keeps returning must stay away for longer before a receiver is told of its end again.
+    func endDelay(in conversation: Conversation) -> Int64 {
+        let ends = conversation.messages.count { $0.key.event.isEnd && $0.state != .givenUp }
+        return max(
+            alert.offDelay,
+            ends >= limits.flappingEnds ? limits.flappingEndsAfter : ends > 0 ? limits.returnedEndsAfter : 0)
+    }
+
+    // MARK: Rules
+
+    private func rulesInForce(for target: AlertTarget, at time: Instant? = nil) -> [AlertRule] {
+        guard !settings.rules.isEmpty else { return [] }
+        let minute = WeekHours.minute(of: time ?? self.time, on: settings.clock)
+        return settings.rules(of: target).filter { $0.hours.contains(minute) }
+    }
+
+    /// The rule that holds the alarm back from a receiver. An incident is admitted if one of its devices is.
+    private func obstacle(to target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
+        let rules = rulesInForce(for: target, at: time)
+        guard !rules.isEmpty else { return nil }
+        let known = alert.episode.kind == .fleet ? members?.sorted() : [alert.episode.series.device]
+        let devices: [DeviceID?] = known?.map { $0 } ?? [nil]
+        var found: AlertRule?
+        for device in devices {
+            found = rules.first { !$0.admits(alert, of: device, names: names) }
+            if found == nil { break }
+        }
+        if let found { return found }
+        let waits = rules.filter(\.isWait)
+        guard let rule = waits.max(by: { $0.rank < $1.rank }), case .unseen(let wait) = rule.condition else {
+            return nil
+        }
+        let waited = (time ?? self.time).microseconds(since: unseenSince)
+        return isUnseen && !alarm.isOver && (waited >= wait || waited < -Alert.aheadMax) ? nil : rule
+    }
+
+    /// When the first receiver was told of the alarm at its present priority, since it last returned. If none is told,
+    /// it is when the fault was noticed.
+    private var unseenSince: Instant {
+        let messages = conversations.values.flatMap(\.messages)
+        let lastEnd = messages.filter(\.key.event.isEnd).map(\.created).max()
+        // A receiver that was not told of that end gets no message at the return.
+        if let lastEnd,
+            conversations.values.contains(where: {
+                $0.messages.last { $0.created <= lastEnd }?.key.event.isEnd == false
+            })
+        {
+            return max(lastEnd, alert.through)
+        }
+        let told = messages.filter {
+            !$0.key.event.isEnd && $0.priority ?? alert.priority >= alert.priority
+                && $0.created > lastEnd ?? .distantPast
+        }
+        if let first = told.map(\.created).min() { return first }
+        let isAboutToBeTold = settings.targets.contains { target in
+            guard !settings.rules(of: target).contains(where: \.isWait), case .start = owed(to: target) else {
+                return false
+            }
+            return true
+        }
+        if isAboutToBeTold { return time }
+        let start = lastEnd == nil ? alert.episode.start : alert.through
+        return alert.cause == .silence ? max(start, alert.episode.peak) : start
+    }
+
+    /// The first time within a week at which the rules admit the alarm as it is.
+    private func release(for target: AlertTarget) -> Instant? {
+        let minute = WeekHours.minute(of: time, on: settings.clock)
+        let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))
+        var times: Set<Instant> = []
+        for rule in settings.rules(of: target) {
+            if case .unseen(let wait) = rule.condition { times.insert(unseenSince.advanced(byMicroseconds: wait)) }
+            for end in rule.hours == .always ? [] : rule.hours.ends {
+                let ahead = (end - minute + WeekHours.minutesPerWeek) % WeekHours.minutesPerWeek
+                let guess = whole.advanced(byMicroseconds: Int64(ahead) * 60_000_000)
+                times.insert(
+                    guess.advanced(byMicroseconds: settings.clock.offset(at: time) - settings.clock.offset(at: guess)))
+            }
+        }
+        return times.sorted().first { $0 > time && obstacle(to: target, at: $0) == nil }
+    }
+
+    // MARK: Explaining
+
+    /// Where the alarm stands with each receiver.
+    package func statuses(mutes: [Mute]) -> [DeliveryStatus] {
+        let mute = Mute.holding(alert.episode, among: mutes, at: time)
+        var plan = self
+        plan.isMuted = mute != nil || alarm.isShelved(at: time)
+        return settings.targets.map { plan.status(for: $0, mute) }
+    }
+
+    private func status(for target: AlertTarget, _ mute: Mute?) -> DeliveryStatus {
+        let (name, conversation) = (target.name, conversations[target.id] ?? Conversation())
+        if let pending = conversation.firstPending {
+            return pending.trouble.isEmpty
+                ? DeliveryStatus(name, .waiting) : DeliveryStatus(name, .failing, at: pending.tried, pending.trouble)
+        }
+        if let last = conversation.messages.last, last.state == .givenUp {
+            return DeliveryStatus(name, .failing, at: last.tried, "given up: \(last.trouble)")
+        }
+        if alert.fate == .unwanted, let filter = filterHolding {
+            return DeliveryStatus(name, .held, "by the setting \(filter)")
+        }
+        switch owed(to: target) {
+        case .muted:
+            return DeliveryStatus(
+                name, .muted, at: mute.map(\.until) ?? alarm.shelvedUntil, mute?.reason ?? "under repair")
+        case .held(let rule): return DeliveryStatus(name, .held, at: release(for: target), "by the rule \"\(rule)\"")
+        case .start(let occasion) where occasion != .reminder: return DeliveryStatus(name, .waiting)
+        case .end(let delay) where alarm.end(at: time) != nil:
+            return DeliveryStatus(
+                name, .waiting, at: alert.episode.end?.advanced(byMicroseconds: delay), "its end, unless it comes back")
+        case .start, .end, .nothing: break
+        }
+        if let last = conversation.lastWord {
+            return DeliveryStatus(name, .sent, at: last.tried ?? last.created, last.key.event.isEnd ? "its end" : "")
+        }
+        if alert.fate == .muted { return DeliveryStatus(name, .muted) }
+        let rule = obstacle(to: target, at: alert.through).map { "by the rule \"\($0)\" " }
+        return DeliveryStatus(
+            name, .held, rule.map { $0 + "until it was over" } ?? "it was over before it could be sent here")
+    }
+
+    /// The setting that keeps the alarm from all receivers.
+    private var filterHolding: String? {
+        if let refusal = settings.filter.refusal(of: alert.episode, names: names) { return refusal }
+        return settings.filter.hasLasted(alert, at: time) ? nil : "--webhook-after"
+    }
+}

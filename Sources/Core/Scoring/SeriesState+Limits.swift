@@ -1,0 +1,203 @@
+import Detection
+import Ports
+import Telemetry
+
+/// What an owner notes about a watched series between its readings. It is neither stored nor handed over.
+struct Vigil: Hashable, Sendable {
+    struct Receipt: Hashable, Sendable {
+        let receivedAt: Instant
+        let moment: Moment
+    }
+
+    /// A run of late readings, which is checked apart from the present ones.
+    struct Late: Hashable, Sendable {
+        var limits = LimitWatch()
+        var time: Instant
+        var value: Double
+        var moment: Moment
+    }
+
+    /// How long the newest value had held when it arrived, in microseconds.
+    var heldFor: Int64 = 0
+    /// The reason of the series' own silence, once that is reported.
+    var silence: String?
+    var late: Late?
+    /// The first late reading that may come from a node whose clock is behind.
+    var behind: Receipt?
+    /// The newest time before a clock went back. Stored readings up to then say nothing about the present.
+    var timeBeforeStep: Instant?
+}
+
+/// Checks readings against the limits of their series, and runs each limit's `for` (docs/develop/decisions/0042).
+extension SeriesState {
+    struct Watched {
+        var faults: [AnomalyEpisode] = []
+        /// When a `for` runs out unless another reading comes.
+        var due: Moment?
+    }
+
+    /// The time for which the rest of a backlog is awaited before its last value counts as held, in microseconds.
+    static let backlogGrace: Int64 = 5_000_000
+
+    mutating func keepVigil(_ change: (inout Vigil) -> Void) {
+        var next = vigil ?? Vigil()
+        change(&next)
+        vigil = next == Vigil() ? nil : next
+    }
+
+    private var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
+
+    func verdict(on value: Double, at time: Instant, breaking limit: AlarmLimit, isLate: Bool) -> Verdict {
+        Verdict(
+            result: .anomaly, score: limit.score(value), model: limit.model, isLate: isLate,
+            reason: detector.addingUsual(to: limit.reason(value), at: time))
+    }
+
+    /// The model of a limit whose alarm may be active. An owner that crashed may have raised one that its state lacks.
+    func limitToEnd(of series: Series, _ index: LimitIndex) -> ModelID? {
+        if AlarmLimit.priority(of: verdict.model) != nil { return verdict.model }
+        return isAwaited ? index.limits(of: series).first?.model : nil
+    }
+
+    /// Checks the reading that becomes the newest. Call it before the state takes that reading.
+    mutating func check(
+        _ reading: Arrival, of series: Series, _ index: LimitIndex, _ watched: inout Watched, _ now: Moment
+    ) -> LimitWatch.Broken? {
+        if vigil != nil { keepVigil { ($0.heldFor, $0.silence, $0.behind) = (0, nil, nil) } }
+        let known = index.limits(of: series)
+        guard !known.isEmpty || limits.isBreached else { return nil }
+        let before = limits
+        var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
+        // History raises no alarm, so what it broke is news with the first live reading.
+        if verdict.isLate { broken?.isNew = true }
+        guard !reading.isHistory else { return broken }
+        if let time, !verdict.isLate, before.isBreached,
+            let fault = fault(holding: value, from: time, until: reading.time, in: series, before, known),
+            broken.map({ $0.limit.priority < AlarmLimit.priority(of: fault.model) ?? .low }) ?? true
+        {
+            watched.faults.append(fault)
+        }
+        guard let due = limits.nextDue(known) else { return broken }
+        let heldFor = age(of: reading)
+        if heldFor > 0 { keepVigil { $0.heldFor = heldFor } }
+        watched.due = now.advanced(byMicroseconds: Self.wait(due.microseconds(since: reading.time), heldFor: heldFor))
+        return broken
+    }
+
+    /// The fault of a value whose `for` ran out before the next reading, where no timer saw it, as in a backlog.
+    private func fault(
+        holding value: Double, from time: Instant, until next: Instant, in series: Series, _ watch: LimitWatch,
+        _ known: [AlarmLimit]
+    ) -> AnomalyEpisode? {
+        var watch = watch
+        let until = max(time, next.advanced(byMicroseconds: -1))
+        guard let broken = watch.take(value, at: time, until: until, known, usual: usual), broken.isNew else {
+            return nil
+        }
+        let verdict = verdict(on: value, at: time, breaking: broken.limit, isLate: false)
+        return AnomalyEpisode(broken, in: series, value, at: time, verdict)
+    }
+
+    /// How long ago the reading was taken. A device that always lags by as much has a slow clock.
+    private func age(of reading: Arrival) -> Int64 {
+        guard let time else { return max(0, reading.lag) }
+        let step = reading.time.microseconds(since: time)
+        let pause = reading.receivedAt.microseconds(since: lastHeard)
+        return max(0, step / 2 > pause ? reading.lag : min(reading.lag, max(0, pause) - step))
+    }
+
+    /// The time from a reading's arrival until its `for` runs out.
+    /// - Parameter left: What was left of the `for` at the time of the reading.
+    private static func wait(_ left: Int64, heldFor: Int64) -> Int64 {
+        let left = min(max(0, left), AlarmLimit.patienceMax)
+        return max(left - heldFor, min(left, backlogGrace))
+    }
+
+    /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.
+    /// - Returns: The verdict, if the reading is part of a fault.
+    mutating func check(
+        late reading: Arrival, of series: Series, _ index: LimitIndex, _ watched: inout Watched, _ now: Moment
+    ) -> Verdict? {
+        // What the newest reading lagged by too is the error of a clock.
+        let age = reading.lag - min(max(0, reading.lag), max(0, lastHeard.microseconds(since: time ?? lastHeard)))
+        guard !reading.isHistory || (age <= ReadingBatch.bufferedAgeMax && isLive(at: reading.receivedAt)),
+            case let known = index.limits(of: series), !known.isEmpty
+        else { return nil }
+        let last = vigil?.late.flatMap { now.microseconds(since: $0.moment) < SeriesPast.overAfter ? $0 : nil }
+        var watch = last?.limits ?? LimitWatch()
+        // The value of a regular series has held for its interval, even if the next reading came in time.
+        let until = reading.time.advanced(byMicroseconds: rhythm.isRegular ? rhythm.interval : 0)
+        let broken = watch.take(reading.value, at: reading.time, until: until, known, usual: usual)
+        let late =
+            watch.isBreached ? Vigil.Late(limits: watch, time: reading.time, value: reading.value, moment: now) : nil
+        keepVigil { $0.late = late }
+        guard let broken else {
+            if let last, last.time < reading.time,
+                let fault = fault(
+                    holding: last.value, from: last.time, until: reading.time, in: series, last.limits, known)
+            {
+                watched.faults.append(fault)
+            }
+            return nil
+        }
+        let verdict = verdict(on: reading.value, at: reading.time, breaking: broken.limit, isLate: true)
+        if broken.isNew {
+            watched.faults.append(AnomalyEpisode(broken, in: series, reading.value, at: reading.time, verdict))
+        }
+        return verdict
+    }
+
+    /// The time of the last reading of a late run that is over and left a `for` running. Only the store knows how long
+    /// its value held.
+    func openLateBreach(_ now: Moment) -> Instant? {
+        guard let late = vigil?.late, !rhythm.isRegular, now.microseconds(since: late.moment) >= SeriesPast.overAfter
+        else { return nil }
+        return late.time
+    }
+
+    /// Ends a late run, whose last value held until the next stored reading.
+    mutating func closeLateBreach(at next: Instant, in series: Series, _ known: [AlarmLimit]) -> Watched {
+        guard let late = vigil?.late else { return Watched() }
+        keepVigil { $0.late = nil }
+        let fault = fault(holding: late.value, from: late.time, until: next, in: series, late.limits, known)
+        return Watched(faults: fault.map { [$0] } ?? [])
+    }
+
+    /// Checks the newest value while no reading comes. A broken limit then replaces that reading's verdict.
+    /// - Parameter wall: The wall clock, which tells how long a state from another owner has been waiting.
+    mutating func hold(_ known: [AlarmLimit], in series: Series, _ now: Moment, at wall: Instant) -> Watched {
+        guard let time, !verdict.isLate, !known.isEmpty else { return Watched() }
+        let waited = max(0, now.microseconds(since: heardAt))
+        let heldFor = isAwaited ? max(0, max(0, wall.microseconds(since: lastHeard)) - waited) : vigil?.heldFor ?? 0
+        let until = time.advanced(byMicroseconds: waited).advanced(
+            byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
+        let before = limits
+        var watched = Watched()
+        if let broken = limits.take(value, at: time, until: until, known, usual: usual), broken.isNew {
+            amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))
+            watched.faults = [AnomalyEpisode(broken, in: series, value, at: time, verdict)]
+        }
+        if limits != before { isChanged = true }
+        watched.due = limits.nextDue(known).map {
+            heardAt.advanced(byMicroseconds: Self.wait($0.microseconds(since: time), heldFor: heldFor))
+        }
+        return watched
+    }
+}
+
+extension AnomalyEpisode {
+    /// The fault of a broken limit. It starts with the reading during which the `for` ran out.
+    init(_ broken: LimitWatch.Broken, in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {
+        self.init(
+            id: .anomaly(of: series, from: time), kind: .anomaly, series: series, start: time, peak: time, end: nil,
+            score: verdict.score, value: value, reason: verdict.reason ?? "", model: verdict.model)
+        limitSince = broken.since
+    }
+
+    /// The fault of a series that is silent while its device goes on.
+    init(silenceOf series: Series, value: Double, from start: Instant, noticed: Instant, reason: String) {
+        self.init(
+            id: AlertID.silence(of: series, from: start).with("series"), kind: .silence, series: series, start: start,
+            peak: max(start, noticed), end: nil, score: 0.5, value: value, reason: reason, model: .none)
+    }
+}

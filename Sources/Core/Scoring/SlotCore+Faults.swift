@@ -1,0 +1,193 @@
+package import Detection
+package import Ports
+package import Telemetry
+
+/// What an owner has to pass on about its watched series.
+package struct FaultNews: Hashable, Sendable {
+    /// New faults, for the store.
+    package var faults: [AnomalyEpisode] = []
+    /// Rows for the live feed: the faults that last without readings. Each is repeated, so that a new sender learns it.
+    package var rows: [LiveReading] = []
+    /// Watched series that are quiet, each with the time after which the store may have readings that missed this owner.
+    package var quiet: [Series: Instant] = [:]
+
+    package var isEmpty: Bool { faults.isEmpty && rows.isEmpty && quiet.isEmpty }
+}
+
+/// A slot's faults that wait for `takeFaults`, and its timers.
+struct FaultWatch: Hashable, Sendable {
+    var news = FaultNews()
+    /// When a timer may run out next.
+    var dueAt = Moment(microseconds: .min)
+    /// When the last round was made, which also repeats rows and counts the time without readings.
+    var roundAt: Moment?
+
+    mutating func take(_ watched: SeriesState.Watched) {
+        if let due = watched.due { dueAt = min(dueAt, due) }
+        // The readings of a fault that finds no room are still marked, and alarms also come from those.
+        news.faults += watched.faults.prefix(max(0, SlotCore.faultsMax - news.faults.count))
+    }
+}
+
+/// Finds the faults that no reading shows: a `for` that runs out, and a watched series that falls silent.
+extension SlotCore {
+    /// Maximum number of faults that wait in one slot.
+    static let faultsMax = 10_000
+    /// The time between two rounds, in microseconds.
+    package static let roundEvery: Int64 = 20_000_000
+    /// The time without readings is stored in steps of this many microseconds.
+    private static let unheardStep: Int64 = 600_000_000
+    /// The shortest time between two checks of a slot's timers, in microseconds.
+    private static let checkEvery: Int64 = 500_000
+
+    /// Whether faults wait for `takeFaults`.
+    package var hasFaults: Bool { !faults.news.faults.isEmpty }
+
+    /// Makes the next `takeFaults` check all values again, as after a change of the limits.
+    package mutating func checkLimitsAgain() { faults.dueAt = Moment(microseconds: .min) }
+
+    /// Call this on every tick, after `takeSilences`. It is usually free.
+    package mutating func takeFaults(_ now: Moment, noticed: Instant, limits: LimitIndex) -> FaultNews {
+        // After a start or a stall, the readings that would stop a timer may still be on their way.
+        let listens = now.microseconds(since: watch.since) >= SeriesState.backlogGrace
+        if holder == .me, faults.dueAt <= now, listens, var open = takeOpen() {
+            let sinceRound = faults.roundAt.map { now.microseconds(since: max($0, watch.since)) }
+            let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
+            if round { faults.roundAt = now }
+            faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)
+            var silent: Set<DeviceID> = []
+            for name in Array(open.series.keys) {
+                let known = limits.limits(of: name)
+                if round { Self.countUnheard(&open.series[name], min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
+                guard !known.isEmpty || open.series[name]?.vigil?.silence != nil else { continue }
+                check(name, known, in: &open, isRound: round, now, noticed)
+                if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
+            }
+            faults.news.rows += silent.flatMap(open.silentRows)
+            faults.news.rows.sort { $0.series < $1.series }
+            faults.dueAt = max(faults.dueAt, now.advanced(byMicroseconds: Self.checkEvery))
+            state = .open(open)
+        }
+        return exchange(&faults.news, with: FaultNews())
+    }
+
+    private static func countUnheard(_ state: inout SeriesState?, _ listened: Int64, _ now: Moment) {
+        guard let (heardAt, old, limit) = state.map({ ($0.heardAt, $0.rhythm.unheardFor, $0.silentAfter) }),
+            now.microseconds(since: heardAt) >= roundEvery, old < limit
+        else { return }
+        let new = min(limit, old + listened)
+        state?.rhythm.unheardFor = new
+        if new / unheardStep > old / unheardStep { state?.isChanged = true }
+    }
+
+    private mutating func check(
+        _ name: Series, _ known: [AlarmLimit], in open: inout Open, isRound: Bool, _ now: Moment, _ noticed: Instant
+    ) {
+        if known.isEmpty, open.series[name]?.vigil?.silence != ReasonText.seriesExpired {
+            open.series[name]?.keepVigil { $0.silence = nil }
+            return
+        }
+        guard let watched = open.series[name]?.hold(known, in: name, now, at: noticed),
+            let state = open.series[name], let time = state.time
+        else { return }
+        faults.take(watched)
+        let isQuiet = now.microseconds(since: state.heardAt) >= SeriesState.backlogGrace
+        if isRound, isQuiet { faults.news.quiet[name] = state.missedAfter(now, at: noticed) }
+        if isRound, let late = state.openLateBreach(now) { faults.news.quiet[name] = late }
+        if let reason = state.vigil?.silence {
+            if !watched.faults.isEmpty, !state.isSilenceNoticed {
+                faults.news.rows.append(state.row(of: name, at: time, silentBecause: nil))
+            }
+            if isRound { faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason)) }
+            return
+        }
+        // The row of a silent device would tell the feed that the device is back.
+        guard !state.isSilenceNoticed else { return }
+        let isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate
+        if !watched.faults.isEmpty || (isRound && isQuiet && isBroken),
+            !state.isAwaited || open.hearing(of: name.device)?.mayBeSilent(at: noticed) != true
+        {
+            faults.news.rows.append(state.row(of: name, at: time, silentBecause: nil))
+        }
+        guard state.rhythm.isKnown || !state.verdict.isLate else { return }
+        let due = watch.silentAt(
+            heardAt: state.heardAt, silentAfter: state.silentAfter, unheardFor: state.rhythm.unheardFor)
+        guard due < now else { return faults.dueAt = min(faults.dueAt, due) }
+        // Until the device has gone on without the series, it may be silent as a whole.
+        guard let device = open.hearing(of: name.device),
+            device.silentAfter == nil || device.instant.microseconds(since: state.lastHeard) > state.silentAfter
+                || device.moment.microseconds(since: state.heardAt) > state.silentAfter
+        else { return faults.dueAt = now }
+        let reason = ReasonText.seriesSilence(usualInterval: state.rhythm.isKnown ? state.rhythm.usualInterval : 0)
+        beginSilence(of: name, because: reason, in: &open, noticed)
+    }
+
+    mutating func beginSilence(of name: Series, because reason: String, in open: inout Open, _ noticed: Instant) {
+        guard let state = open.series[name], let time = state.time, state.vigil?.silence == nil else { return }
+        open.series[name]?.keepVigil { $0.silence = reason }
+        faults.news.faults.append(
+            AnomalyEpisode(silenceOf: name, value: state.value, from: time, noticed: noticed, reason: reason))
+        faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason))
+    }
+
+    /// Scores stored readings that are newer than a series' state. No owner was reached for them, or the one that was
+    /// died before it saved the state. The first of them also ends a late reading's hold.
+    /// - Parameter after: The time that `FaultNews.quiet` gave.
+    /// - Returns: The silences that ended.
+    package mutating func catchUp(
+        _ name: Series, after: Instant, _ points: [HistoryPoint], now: Moment, at wall: Instant,
+        models: inout ModelRegistry
+    ) -> [SilenceEnd] {
+        guard holder == .me, var open = takeOpen() else { return [] }
+        defer { state = .open(open) }
+        if open.series[name]?.openLateBreach(now) == after, let next = points.first(where: { $0.time > after }),
+            let watched = open.series[name]?.closeLateBreach(at: next.time, in: name, models.limits.limits(of: name))
+        {
+            faults.take(watched)
+        }
+        guard let time = open.series[name]?.time, time <= after else { return [] }
+        var ended: [SilenceEnd] = []
+        let missedAfter = max(after, open.series[name]?.missedAfter(now, at: wall) ?? after)
+        // Another owner can have scored only readings from before this one took the state, and only until it hears the
+        // series. Any other later reading with a verdict dates from before the clock went back.
+        let takenAgo = open.series[name].flatMap { $0.isAwaited ? now.microseconds(since: $0.heardAt) : nil }
+        let scoredUntil = takenAgo.map { wall.advanced(byMicroseconds: Alert.aheadMax - max(0, $0)) } ?? .distantPast
+        for point in points where point.time > missedAfter && (point.time <= scoredUntil || point.result == .unscored) {
+            open.series[name]?.isAwaited = true
+            let isHistory = wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax
+            let arrival = SeriesState.Arrival(
+                time: point.time, value: point.value, receivedAt: point.time, isHistory: isHistory)
+            _ = judge(Reading(series: name, time: point.time, value: point.value), arrival, &open, &models, &ended, now)
+        }
+        guard let state = open.series[name], let newest = state.time, newest > time else { return ended }
+        open.series[name]?.isAwaited = true
+        // A value whose `for` has not been looked at yet must not end its alarm.
+        guard !state.verdict.isLate, state.verdict.result == .anomaly || !state.limits.isBreached else { return ended }
+        faults.news.rows.append(state.row(of: name, at: newest, silentBecause: nil))
+        return ended
+    }
+}
+
+extension SlotCore.Open {
+    /// The rows that say that a device is silent as a whole.
+    fileprivate func silentRows(of device: DeviceID) -> [LiveReading] {
+        (metrics[device] ?? []).compactMap { metric in
+            guard let state = series[Series(device: device, metric: metric)], let time = state.time else { return nil }
+            let row = LatestMetric(
+                metric: metric, value: state.value, verdict: state.verdict, time: time, isSilent: true)
+            return LiveReading(device: device, metric: row)
+        }
+    }
+}
+
+extension SeriesState {
+    fileprivate func row(of series: Series, at time: Instant, silentBecause reason: String?) -> LiveReading {
+        let shown = Verdict(
+            result: verdict.result, score: verdict.score, model: verdict.model, isLate: false,
+            reason: reason ?? verdict.reason)
+        return LiveReading(
+            device: series.device,
+            metric: LatestMetric(
+                metric: series.metric, value: value, verdict: shown, time: time, isSilent: reason != nil))
+    }
+}

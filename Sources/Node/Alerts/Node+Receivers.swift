@@ -1,0 +1,57 @@
+import Core
+import Platform
+package import Ports
+import Synchronization
+import Telemetry
+
+/// Shows where alarms stand with the receivers, and signs the links in messages. Any node does so from the store.
+extension Node {
+    package func receivers() async throws(StoreError) -> [ReceiverStatus] {
+        let alerting = alertSettings
+        let oldest = clock.instant.advanced(byMicroseconds: -alerting.limits.givenUpAfter)
+        var found: [ReceiverStatus] = []
+        for target in alerting.targets {
+            let queue = try await store.queue(of: target.id, after: oldest)
+            found.append(ReceiverStatus(target, queue: queue, rules: alerting.rules(of: target).map(\.description)))
+        }
+        return found
+    }
+
+    func withDeliveries(_ alarms: [Alarm]) async throws(StoreError) -> [Alarm] {
+        let alerting = alertSettings
+        guard !alerting.targets.isEmpty, !alarms.isEmpty else { return alarms }
+        let told = Dictionary(
+            grouping: try await store.deliveries(of: alarms.flatMap { [$0.id] + $0.twins }), by: \.key.alert)
+        let (mutes, names, now) = (try await store.mutes(), names, clock.instant)
+        let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
+        return alarms.map { alarm in
+            var alarm = alarm
+            let messages = ([alarm.id] + alarm.twins).flatMap { told[$0] ?? [] }
+            guard !messages.isEmpty || alarm.alert.episode.end ?? now > forgotten else { return alarm }
+            let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues { Conversation($0) }
+            var plan = DeliveryPlan(alarm, conversations: conversations, settings: alerting, names: names, at: now)
+            plan.members = alarm.members.map(Set.init)
+            alarm.deliveries = plan.statuses(mutes: mutes)
+            return alarm
+        }
+    }
+
+    // MARK: Links
+
+    func link(for delivery: AlertDelivery) -> String? {
+        guard !delivery.key.event.isEnd, let base = telling.publicURL, let priority = delivery.priority,
+            let key = watching.withLock({ $0.copy.linkKey })
+        else { return nil }
+        return base + "/seen/" + LinkToken(delivery.key, priority).text(signedWith: key)
+    }
+
+    package func link(_ token: String) async throws(StoreError) -> SeenLink? {
+        guard let key = watching.withLock({ $0.copy.linkKey }) else {
+            throw StoreError(.unavailable, "the key for links is not read yet")
+        }
+        return LinkToken(token, signedWith: key).map { token in
+            let target = telling.poster.targets.first { $0.id.hasPrefix(token.target) }
+            return SeenLink(alarm: token.alarm, priority: token.priority, receiver: target?.name ?? "a message")
+        }
+    }
+}

@@ -1,0 +1,78 @@
+import Core
+import Detection
+import Distributed
+import Logging
+import Platform
+import Ports
+import Telemetry
+
+/// The faults that wait for the store, and the quiet series that wait to be compared with it.
+struct FaultLog {
+    /// Maximum number of buffered faults. The readings of further ones are still marked, and raise alarms that way.
+    static let faultsMax = 20_000
+    /// Maximum number of faults per store call, and of series that wait to be compared.
+    static let toldMax = 500
+    static let quietMax = 20_000
+    /// How many series are compared at a time, and with how many readings each.
+    static let comparedMax = 4
+    static let pointsMax = 1_000
+
+    var faults: [AnomalyEpisode] = []
+    var isWriting = false
+    /// Each series waits once, in the order of `queue`.
+    var quiet: [Series: Instant] = [:]
+    var queue: ArraySlice<Series> = []
+
+    mutating func note(_ new: [AnomalyEpisode]) { faults += new.prefix(max(0, Self.faultsMax - faults.count)) }
+}
+
+/// Passes on the faults that the slots find.
+extension Scoring {
+    func use(_ limits: LimitIndex) {
+        models.limits = limits
+        for index in slots.indices { slots[index].checkLimitsAgain() }
+    }
+
+    func noticeFaults(in index: Int) {
+        let news = slots[index].takeFaults(
+            clock.moment, noticed: clock.instant, limits: listens ? models.limits : LimitIndex())
+        guard !news.isEmpty else { return }
+        if !news.faults.isEmpty { noteChange(in: index) }
+        faults.note(news.faults)
+        for (series, after) in news.quiet where faults.quiet.count < FaultLog.quietMax {
+            if faults.quiet.updateValue(after, forKey: series) == nil { faults.queue.append(series) }
+        }
+        guard feed.isWatched(clock.moment) else { return }
+        for row in news.rows { feed.note(standing: row) }
+    }
+
+    /// Writes buffered faults to the store. Those that it does not take are retried.
+    func tellFaults() async {
+        guard !faults.faults.isEmpty, !faults.isWriting, store.isReachable else { return }
+        faults.isWriting = true
+        defer { faults.isWriting = false }
+        let part = Array(faults.faults.prefix(FaultLog.toldMax))
+        guard (try? await store.note(faults: part)) != nil else { return }
+        faults.faults.removeFirst(part.count)
+    }
+
+    /// Compares a few quiet series with the store, and scores the readings that their states have missed.
+    func catchUp() async {
+        for _ in 0..<FaultLog.comparedMax where store.isReachable {
+            guard let series = faults.queue.popFirst(), let after = faults.quiet.removeValue(forKey: series) else {
+                return
+            }
+            let from = after.advanced(byMicroseconds: 1)
+            guard from < clock.instant,
+                let points = try? await store.history(
+                    of: series, from: from, to: clock.instant, after: nil, limit: FaultLog.pointsMax), !points.isEmpty
+            else { continue }
+            let index = Int(Slot(of: series.device).number)
+            let ended = slots[index].catchUp(
+                series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
+            noteChange(in: index)
+            for end in ended { hearAgain(end) }
+            noticeFaults(in: index)
+        }
+    }
+}

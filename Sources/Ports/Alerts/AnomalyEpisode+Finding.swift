@@ -1,0 +1,88 @@
+package import Telemetry
+
+/// What an episode's worst reading says, as data and in words.
+extension AnomalyEpisode {
+    package var finding: Finding { Finding(reason) }
+
+    /// Whether one series is silent while its device goes on.
+    package var isSilenceOfSeries: Bool { kind == .silence && ReasonText.isOfSeries(reason) }
+
+    /// Whether this is a fault of a watched series: a broken limit, or the silence of that series.
+    package var isWatchedFault: Bool { kind == .anomaly ? AlarmLimit.priority(of: model) != nil : isSilenceOfSeries }
+
+    /// Since when the limit is broken. Without the owner's record, it is the earliest time at which that is certain.
+    package var limitBrokenSince: Instant? { what == .limit ? limitSince ?? peak : nil }
+
+    /// The metrics concerned; nil for a silent device whose metrics are unknown.
+    package var metrics: [Metric]? {
+        guard kind == .silence, !isSilenceOfSeries else { return [series.metric] }
+        return types.isEmpty ? nil : [series.metric] + types
+    }
+
+    /// The side on which a limit is broken.
+    package var limitSide: Finding.Side? { kind == .anomaly && isWatchedFault ? finding.side : nil }
+
+    /// Whether one episode is above a limit and the other below one. They are then two faults.
+    package func isOnOtherSide(of other: AnomalyEpisode) -> Bool {
+        guard isWatchedFault, other.isWatchedFault, let side = limitSide, let others = other.limitSide else {
+            return false
+        }
+        return side != others
+    }
+
+    package func words(names: NameCatalogue, usualNow: ClosedRange<Double>? = nil) -> String {
+        let own = names.of(self)
+        return finding.text(
+            about: Finding.Subject(
+                metric: series.metric, value: value, unit: own.metrics[series.metric]?.unit, what: what,
+                usualNow: usualNow, metricName: { own.metrics[$0]?.name ?? $0.text },
+                deviceName: { names[$0].name ?? $0.text }, metricUnit: { own.metrics[$0]?.unit }))
+    }
+
+    // MARK: Getting worse
+
+    /// In a series without a usual range, this share of the limit's bound stands for the range's width.
+    private static let boundShare = 0.25
+
+    /// The range that the value has left, and the change that counts as a move. Nil where the value says nothing:
+    /// that of a counter is a total, but its usual range describes the rate.
+    private var measure: (range: ClosedRange<Double>, step: Double)? {
+        guard kind != .silence else { return nil }
+        let finding = finding
+        let width = finding.usual.first.map { $0.upperBound - $0.lowerBound } ?? 0
+        if let bound = finding.bound, bound.isFinite {
+            return (bound...bound, width > 0 ? width : Self.boundShare * max(1, abs(bound)))
+        }
+        guard let usual = finding.usual.first, width > 0, !finding.isRate else { return nil }
+        return (usual, width)
+    }
+
+    /// Whether the value differs from an earlier one by more than the width of the usual range.
+    package func hasMoved(from earlier: Double) -> Bool {
+        value != earlier && measure.map { abs(value - earlier) > $0.step } == true
+    }
+
+    /// Whether the value breaks a limit that an earlier one kept.
+    package func hasCrossedLimit(since earlier: Double) -> Bool {
+        guard value != earlier, let side = limitSide, let bound = finding.bound else { return false }
+        return side == .above ? earlier <= bound && value > bound : earlier >= bound && value < bound
+    }
+
+    /// Whether the value has moved, and is now so many times as far outside as an earlier one.
+    package func isWorse(than earlier: Double, times: Double) -> Bool {
+        guard value != earlier, let (range, step) = measure else { return false }
+        func distance(_ value: Double) -> Double { max(0, value - range.upperBound, range.lowerBound - value) }
+        return abs(value - earlier) > step && distance(value) > step && distance(value) >= times * distance(earlier)
+    }
+}
+
+extension JSONWriter {
+    /// Writes the members `finding` and, for a broken limit, `limit_since`.
+    package mutating func writeFinding(
+        of episode: AnomalyEpisode, names: NameCatalogue, usualNow: ClosedRange<Double>? = nil
+    ) {
+        key("finding")
+        write(episode.finding, text: episode.words(names: names, usualNow: usualNow))
+        member("limit_since", episode.limitBrokenSince?.description)
+    }
+}
