@@ -1,0 +1,197 @@
+import Core
+import Ports
+import Telemetry
+
+/// A store in memory that follows the SQL of the real ones, and the queries that the alerting role makes of it.
+struct OracleStore {
+    struct Row {
+        let time: Instant
+        let value: Double
+        let verdict: Verdict
+    }
+
+    /// Each series' readings in the order of their times.
+    private(set) var readings: [Series: [Row]] = [:]
+    private(set) var latest: [Series: LatestRow] = [:]
+    private var silences: [Silence] = []
+    private var faults: [(episode: AnomalyEpisode, isTaken: Bool)] = []
+    var alarms: [AlertID: Alarm] = [:]
+    private(set) var deliveries: [AlertDelivery] = []
+    var mutes: [Mute] = []
+
+    // MARK: Writing
+
+    mutating func add(_ row: Row, to series: Series) {
+        let place = readings[series]?.lastIndex { $0.time <= row.time }.map { $0 + 1 } ?? 0
+        readings[series, default: []].insert(row, at: place)
+    }
+
+    /// - Returns: The rows of unknown series.
+    mutating func flush(_ rows: [LatestRow]) -> [LatestRow] {
+        for row in rows where readings[row.series] != nil && latest[row.series]?.age.isNewer(than: row.age) != true {
+            latest[row.series] = row
+        }
+        return rows.filter { readings[$0.series] == nil }
+    }
+
+    /// - Returns: The silences of unknown series.
+    mutating func note(_ begun: [Silence], ended: [SilenceEnd]) -> [Silence] {
+        for one in begun where readings[one.series] != nil {
+            silences.removeAll { $0.series == one.series && $0.start == one.start && $0.end == $0.start }
+            if !silences.contains(where: { $0.series == one.series && $0.start == one.start }) { silences.append(one) }
+        }
+        for end in ended.sorted(by: { $0.end < $1.end }) {
+            for (index, old) in silences.enumerated()
+            where old.series == end.series && old.start == end.start && old.end == nil {
+                silences[index] = Silence(
+                    series: old.series, start: old.start, noticed: old.noticed, end: end.end, value: old.value,
+                    usualInterval: old.usualInterval, cause: old.cause)
+            }
+        }
+        return begun.filter { readings[$0.series] == nil }
+    }
+
+    mutating func note(faults new: [AnomalyEpisode]) {
+        for fault in new {
+            if let index = faults.firstIndex(where: { $0.episode.id == fault.id }) {
+                if fault.score > faults[index].episode.score { faults[index] = (fault, false) }
+            } else {
+                faults.append((fault, false))
+            }
+        }
+    }
+
+    mutating func markTaken(_ taken: [AnomalyEpisode]) {
+        for one in taken {
+            for index in faults.indices where faults[index].episode.id == one.id {
+                if faults[index].episode.score <= one.score { faults[index].isTaken = true }
+            }
+        }
+    }
+
+    mutating func record(_ change: AlertChange) -> Set<AlertDelivery.Key> {
+        for var alert in change.alerts {
+            alert.episode.types = []
+            alert.episode.hasSeveralReadings = false
+            var alarm = alarms[alert.id] ?? Alarm(alert)
+            alarm.alert = alarm.alert.joined(with: alert)
+            alarms[alert.id] = alarm
+        }
+        var fresh: Set<AlertDelivery.Key> = []
+        for new in change.deliveries {
+            if let index = deliveries.lastIndex(where: { $0.key == new.key }) {
+                var old = deliveries[index]
+                guard old.state == .pending, old.attempts <= new.attempts else { continue }
+                (old.state, old.attempts, old.next) = (new.state, new.attempts, new.next)
+                (old.tried, old.trouble) = (new.tried, new.trouble)
+                deliveries[index] = old
+            } else if !change.known.contains(new.key) {
+                fresh.insert(new.key)
+                deliveries.append(new)
+                guard new.key.event.number != nil else { continue }
+                let old = new.created.advanced(byMicroseconds: -AlertRetention.supersededKept)
+                deliveries.removeAll {
+                    $0.created < old && $0.state != .pending && $0.key.event.number != nil
+                        && $0.key.alert == new.key.alert && $0.key.target == new.key.target
+                }
+            }
+        }
+        return fresh
+    }
+
+    // MARK: Reading
+
+    func history(of series: Series, from: Instant, to: Instant) -> [HistoryPoint] {
+        rows(of: series, from: from).prefix { $0.time < to }.map {
+            HistoryPoint(time: $0.time, value: $0.value, score: $0.verdict.score, result: $0.verdict.result)
+        }
+    }
+
+    private func rows(of series: Series, from: Instant) -> ArraySlice<Row> {
+        let rows = readings[series] ?? []
+        return rows[(rows.lastIndex { $0.time < from }.map { $0 + 1 } ?? 0)...]
+    }
+
+    func look(_ request: AlertPoll.Request, _ settings: AlertSettings, at now: Instant) -> AlertPoll {
+        var look = AlertPoll(request)
+        look.mutes = mutes
+        look.faults = faults.filter { !$0.isTaken }.map { withEnd($0.episode) }
+        let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
+        look.handled = alarms.values.filter { $0.acknowledgement != nil && $0.alert.episode.end ?? since >= since }
+            .sorted { $0.id < $1.id }
+        guard request.isFull else { return look }
+        look.alerts = alarms.values.map(\.alert).filter { $0.episode.end ?? .distantFuture >= request.alertsFrom }
+            .sorted { $0.id < $1.id }
+        let ids = Set(look.alerts.map(\.id) + request.unsettled)
+        look.told = deliveries.filter { ids.contains($0.key.alert) }
+        let oldest = now.advanced(byMicroseconds: -settings.limits.givenUpAfter)
+        look.deliveries = deliveries.filter { one in
+            one.state == .pending && one.created > oldest && settings.targets.contains { $0.id == one.key.target }
+        }
+        var query = AnomalyQuery(from: request.from, to: request.to, limit: .max)
+        query.lateFrom = now.advanced(byMicroseconds: -ReadingBatch.historyAge)
+        look.episodes = episodes(of: .anomaly, query, at: now) + episodes(of: .silence, query, at: now).map(typed)
+        for one in request.followed + look.unknownIncidents {
+            look.followed[one.alert] = episodes(of: one.cause, one.query, at: now)
+        }
+        return look
+    }
+
+    func typed(_ episode: AnomalyEpisode) -> AnomalyEpisode {
+        guard episode.metrics == nil else { return episode }
+        var typed = episode
+        typed.types = readings.keys.filter { $0.device == episode.series.device }.map(\.metric).sorted()
+        return typed
+    }
+
+    private func episodes(of kind: AnomalyEpisode.Kind, _ query: AnomalyQuery, at now: Instant) -> [AnomalyEpisode] {
+        func covers(_ series: Series) -> Bool {
+            query.device ?? series.device == series.device && query.metric ?? series.metric == series.metric
+        }
+        let found =
+            kind == .silence
+            ? silences.filter { covers($0.series) && $0.start < query.to && $0.end ?? .distantFuture >= query.from }
+                .map { Self.episode(of: $0, at: now) }
+            : readings.keys.filter(covers).sorted().flatMap { AnomalyEpisode.episodes(of: anomalies(of: $0, query)) }
+        let begun = faults.lazy.map(\.episode).filter { $0.start >= query.from && $0.start < query.to }
+        return found + begun.filter { $0.kind == kind && covers($0.series) }.map(withEnd)
+    }
+
+    /// Mirrors the node's `AnomalyEpisode(_:at:)`.
+    private static func episode(of silence: Silence, at now: Instant) -> AnomalyEpisode {
+        let timeout = SilenceTimeout.of(usualInterval: silence.usualInterval)
+        let length = (silence.end ?? now).microseconds(since: silence.start)
+        return AnomalyEpisode(
+            id: .silence(of: silence.series, from: silence.start), kind: .silence, series: silence.series,
+            start: silence.start, peak: max(silence.start, min(silence.noticed, silence.end ?? .distantFuture)),
+            end: silence.end, score: min(1, max(0.5, Double(length) / Double(2 * timeout))), value: silence.value,
+            reason: "nothing heard", model: .none)
+    }
+
+    private func anomalies(of series: Series, _ query: AnomalyQuery) -> [AnomalyRow] {
+        var (found, normal) = ([AnomalyRow](), Instant?.none)
+        for row in rows(of: series, from: query.from).reversed() {
+            let verdict = row.verdict
+            if verdict.result == .normal { normal = row.time }
+            guard verdict.result == .anomaly, row.time < query.to,
+                query.device != nil || row.time >= query.lateFrom || !verdict.isLate
+            else { continue }
+            found.append(
+                AnomalyRow(
+                    series: series, time: row.time, value: row.value, score: verdict.score, model: verdict.model,
+                    normalAfter: normal, reason: verdict.reason))
+        }
+        return found
+    }
+
+    private func withEnd(_ fault: AnomalyEpisode) -> AnomalyEpisode {
+        let end = rows(of: fault.series, from: fault.start.advanced(byMicroseconds: 1)).first {
+            fault.kind == .silence || $0.verdict.result == .normal || $0.verdict.result == .learning
+        }
+        var ended = AnomalyEpisode(
+            id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak, end: end?.time,
+            score: fault.score, value: fault.value, reason: fault.reason, model: fault.model)
+        ended.limitSince = fault.limitSince
+        return ended
+    }
+}

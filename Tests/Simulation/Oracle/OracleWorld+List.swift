@@ -1,0 +1,175 @@
+import Core
+import Detection
+import Ports
+import Telemetry
+
+/// Checks the alarm list, and what it says about each receiver.
+extension OracleWorld {
+    func expect(_ isSo: Bool, _ finding: StaticString, _ detail: @autoclosure () -> String) {
+        if !isSo { findings.append("\(finding): at \(now) s, \(detail())") }
+    }
+
+    func seconds(_ time: Instant?) -> String {
+        time.map { "\($0.microseconds(since: weather.origin) / 1_000_000)" } ?? ""
+    }
+
+    func words(_ episode: AnomalyEpisode) -> String {
+        let since = episode.limitSince.map { " since \(seconds($0))" } ?? ""
+        return
+            "\(episode.id) \(seconds(episode.start))..\(seconds(episode.end)) \(episode.value) \(episode.model)\(since)"
+    }
+
+    func words(_ duty: OracleTruth.Duty) -> String {
+        let series = plant.probes[duty.probe].series
+        return "\(series.device)/\(series.metric) \(duty.kind) \(duty.priority) in \(duty.span), known in \(duty.known)"
+    }
+
+    func checkList(_ listed: [Alarm]) {
+        guard weather.storeSettled(from: now - Self.idleTick, for: Self.idleTick) == now else { return }
+        let settings = settings
+        for alarm in listed { checkStatuses(of: alarm, settings) }
+        guard now - wellSince >= Self.bound else { return }
+        for (number, duty) in truth.duties.enumerated() where !duty.isWorse && now >= duty.known.lowerBound + Self.bound
+        {
+            let pair = OracleNotes.Pair(receiver: -1, number: number)
+            if duty.known.contains(now) || notes.met.insert(pair).inserted { checkIsListed(duty, listed) }
+        }
+        for alarm in listed where alarm.alert.episode.kind != .fleet { checkIsJustified(alarm) }
+    }
+
+    private func checkIsListed(_ duty: OracleTruth.Duty, _ listed: [Alarm]) {
+        let probe = plant.probes[duty.probe]
+        let own = listed.filter { alarm in
+            let episode = alarm.alert.episode
+            guard alarm.alert.priority >= duty.priority else { return false }
+            guard duty.kind == .silence else {
+                return episode.series == probe.series && alarm.alert.what == .limit
+                    && (episode.value < 0) == (duty.kind == .below)
+            }
+            return alarm.alert.cause == .silence
+                && (episode.kind == .fleet || episode.series.device == probe.series.device)
+        }
+        var what: String { words(duty) }
+        guard duty.known.contains(now) else {
+            let (from, to) = (stamp(of: duty.span.lowerBound, probe), stamp(of: duty.span.upperBound, probe))
+            let isCovered = own.contains { alarm in
+                // After a step of the clock, only the order of events tells which faults an alarm covers.
+                guard weather.clockSteps.allSatisfy({ $0 > max(now, duty.span.upperBound) }) else {
+                    return !alarm.isOver
+                        || ([alarm.id] + alarm.twins).contains { notes.turnedAt[$0]?.at ?? 0 >= duty.span.lowerBound }
+                }
+                return alarm.alert.episode.start < to && alarm.alert.episode.end ?? .distantFuture > from
+            }
+            return expect(isCovered, "a fault is in no alarm", what)
+        }
+        let open = own.filter { !$0.isOver }
+        expect(!open.isEmpty, "a fault lasts, and has no active alarm", what)
+        let lasting = truth.breaches.filter { $0.probe == duty.probe && $0.span.overlaps(duty.span) }
+        guard duty.kind != .silence, !open.isEmpty, !lasting.contains(where: \.isBlurred) else { return }
+        let starts = lasting.map { stamp(of: $0.span.lowerBound, probe) }
+        let shown = open.compactMap(\.alert.episode.limitBrokenSince)
+        // After a clock was set back, an earlier fault of the same alarm may have the latest time, which counts.
+        let passed = truth.breaches.filter { $0.probe == duty.probe && $0.span.lowerBound < duty.span.lowerBound }
+            .map { stamp(of: $0.span.lowerBound, probe) }
+            .filter { $0 > stamp(of: duty.span.lowerBound, probe) }
+        expect(
+            shown.contains(where: (starts + passed).contains), "an alarm has the wrong limit_since",
+            "\(shown.map(seconds)), \(what)")
+    }
+
+    /// An alarm needs a fault, and ends when that is over.
+    private func checkIsJustified(_ alarm: Alarm) {
+        let episode = alarm.alert.episode
+        guard let index = plant.probes.firstIndex(where: { $0.series == episode.series }) else { return }
+        let probe = plant.probes[index]
+        let breaches = truth.breaches.filter { $0.probe == index && $0.span.lowerBound <= now }
+        if episode.kind == .anomaly, let priority = AlarmLimit.priority(of: episode.model) {
+            let isDue = breaches.contains {
+                $0.limit.priority >= priority && ($0.isBlurred || $0.span.count >= $0.patience)
+            }
+            expect(isDue, "a brief excursion is an alarm", words(episode))
+        }
+        // The owner's last word counts for a minute.
+        let settled = now - Self.bound - 60
+        guard !alarm.isOver, wellSince <= settled else { return }
+        if episode.kind == .silence {
+            let recent = probe.samples.count {
+                (settled - 2 * probe.interval...(now)).contains($0.arrival) && $0.arrival == $0.at
+            }
+            expect(
+                probe.interval == 0 || recent < (now - settled) / probe.interval + 2,
+                "a series reports, and its silence lasts", words(episode))
+        } else if models.model(for: probe.series.metric) == nil, !mayLinger(alarm, probe) {
+            let isBroken = breaches.contains { $0.overAt > settled && (episode.value < 0) == ($0.kind == .below) }
+            // A swing ends the alarm once the other side's `for` has run out.
+            let isSwinging = breaches.contains { $0.overAt > settled && $0.span.lowerBound + $0.patience > settled }
+            expect(isBroken || isSwinging, "an alarm is active without a fault", words(episode))
+        }
+    }
+
+    /// Whether an alarm may outlast its fault, because the store does not show the end.
+    private func mayLinger(_ alarm: Alarm, _ probe: OraclePlant.Probe) -> Bool {
+        guard let last = probe.samples.last(where: { $0.arrival <= now }) else { return false }
+        let newest = store.readings[probe.series]?.last
+        // A clock that was set back meets the stored readings of its own future, and their faults.
+        let isMet = probe.samples.contains {
+            $0.arrival < now - 1_800 && wall.microseconds(since: stamp(of: $0.at, probe)).magnitude <= Alert.aheadMax
+        }
+        if isMet { return true }
+        // Only the live feed tells of an end whose reading is stored unscored, or before the start.
+        let isHidden = newest?.verdict.result == .unscored || newest?.time != stamp(of: last.at, probe)
+        let gaps = weather.spans(of: .feedDrops, .senderDown, .twoSenders, .ownerDown, .ownerCutOff, .handOver)
+        let raisedAt = notes.turnedAt[alarm.id]?.at ?? 0
+        return isHidden && (notes.restartedAt >= raisedAt || gaps.contains { $0.upperBound >= raisedAt })
+    }
+
+    /// Mirrors `Node.withDeliveries`.
+    private func statuses(of alarm: Alarm, _ settings: AlertSettings) -> [DeliveryStatus] {
+        let ids = [alarm.id] + alarm.twins
+        let messages = store.deliveries.filter { ids.contains($0.key.alert) }
+        let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues { Conversation($0) }
+        let plan = DeliveryPlan(
+            alarm, conversations: conversations, settings: settings, names: NameCatalogue(), at: wall)
+        return plan.statuses(mutes: store.mutes).map { status in
+            switch (fault, status.state) {
+            case (.failingShownAsSent, .failing), (.heldShownAsSent, .held), (.heldShownAsSent, .muted):
+                DeliveryStatus(status.receiver, .sent)
+            default: status
+            }
+        }
+    }
+
+    /// "Sent" must mean that the receiver knows the alarm's state, and any other reason must be the true one.
+    private func checkStatuses(of alarm: Alarm, _ settings: AlertSettings) {
+        let ids = [alarm.id] + alarm.twins
+        for status in statuses(of: alarm, settings) {
+            guard let receiver = receivers.first(where: { $0.role.rawValue == status.receiver }),
+                !notes.forgotten.contains(where: { $0.target == status.receiver && ids.contains($0.alert) })
+            else { continue }
+            let last = receiver.log.last { ids.contains($0.key.alert) }
+            let isTrue: Bool
+            switch status.state {
+            case .sent where !alarm.isOver:
+                let priority = alarm.alert.what == .far ? .low : alarm.alert.priority
+                isTrue = ids.contains {
+                    receiver.lastWords[$0].map { !$0.key.event.isEnd && $0.priority >= priority } == true
+                }
+            // Joined with an alarm from before the clock went back, one in its off-delay is listed as ended.
+            case .sent where !alarm.twins.isEmpty && alarm.alert.episode.end ?? wall > wall: isTrue = last != nil
+            // The store may be a step behind the sender.
+            case .sent:
+                isTrue =
+                    last.map { $0.key.event.isEnd || alarm.end(at: wall) == nil || $0.at >= now - Self.step } ?? false
+            case .failing: isTrue = now < receiver.validFrom || receiver.wellSince(now) != nil
+            case .held:
+                isTrue =
+                    alarm.isOver || receiver.role == .duty || receiver.role == .boss || alarm.alert.fate == .unwanted
+            case .muted: isTrue = alarm.isOver || store.mutes.contains { $0.scope.covers(alarm.alert.episode.series) }
+            case .waiting: isTrue = true
+            }
+            expect(
+                isTrue, "an alarm says what is not so",
+                "\(status.state) to \(receiver.role), \(words(alarm.alert.episode))")
+        }
+    }
+}

@@ -1,0 +1,213 @@
+import Detection
+import Ports
+import Telemetry
+
+/// What the checks remember. Times are true seconds.
+struct OracleNotes {
+    struct Pair: Hashable {
+        let receiver: Int
+        let number: Int
+    }
+
+    var acknowledged: [(episode: AnomalyEpisode, at: Int)] = []
+    /// When the senders last restarted with other receivers.
+    var restartedAt = 0
+    /// The messages that a sender posted during an outage of the store, and took with it when it crashed.
+    var forgotten: Set<AlertDelivery.Key> = []
+    /// When a mute, a rule or a wrong address last kept a probe's alarms from a receiver: all, and the high ones.
+    var heldAt: [Pair: (any: Int, high: Int)] = [:]
+    /// The duties that a receiver has heard of.
+    var met: Set<Pair> = []
+    /// When the store last saw each alarm begin, return or end.
+    var turnedAt: [AlertID: (at: Int, through: Instant, isOver: Bool)] = [:]
+    /// When each message that was never posted was stored.
+    var unposted: [AlertDelivery.Key: Int] = [:]
+}
+
+/// Checks what the receivers hear.
+extension OracleWorld {
+    /// The seconds in which a fault is an alarm and is told, once the flock works. They span a poll and an idle tick.
+    static let bound = 70
+
+    var wellSince: Int { max(weather.wellSince(now), notes.restartedAt) }
+
+    /// When a message that is owed since `time` must have arrived. A receiver that failed adds the longest back-off.
+    private func deadline(from time: Int, _ receiver: OracleReceiver, isUrgent: Bool) -> Int {
+        max(time, wellSince, receiver.wellSince(now).map { $0 + (isUrgent ? 60 : 900) } ?? 0) + Self.bound
+    }
+
+    func checkReceivers() {
+        noteObstacles()
+        for index in receivers.indices {
+            for (number, duty) in truth.duties.enumerated() where duty.known.lowerBound <= now {
+                check(duty, OracleNotes.Pair(receiver: index, number: number))
+            }
+            if !isStoreAway { checkLastWords(of: receivers[index]) }
+        }
+    }
+
+    private func noteObstacles() {
+        let hour = wall.microseconds / Self.micro(3_600) % 24
+        for (index, receiver) in receivers.enumerated() {
+            let isNight = receiver.role == .duty && (hour >= 22 || hour < 6)
+            for (number, probe) in plant.probes.enumerated() {
+                let isBarred = now < receiver.validFrom || store.mutes.contains { $0.scope.covers(probe.series) }
+                guard isBarred || isNight else { continue }
+                // The obstacle may last until the next check.
+                let pair = OracleNotes.Pair(receiver: index, number: number)
+                notes.heldAt[pair] = (now + 30, isBarred ? now + 30 : notes.heldAt[pair]?.high ?? .min)
+            }
+        }
+    }
+
+    private func isAbout(_ id: AlertID, _ probe: Int, isSilence: Bool) -> Bool {
+        let parts = id.text.utf8.split(separator: UInt8(ascii: "/"))
+        let series = plant.probes[probe].series
+        guard parts[2].elementsEqual("silence".utf8) == isSilence else { return false }
+        if parts[0].elementsEqual("fleet".utf8) { return true }
+        return parts[0].elementsEqual(series.device.text.utf8)
+            && (isSilence || parts[1].elementsEqual(series.metric.text.utf8))
+    }
+
+    private func tells(_ message: OracleReceiver.Message, of duty: OracleTruth.Duty) -> Bool {
+        guard !message.key.event.isEnd, message.priority >= duty.priority else { return false }
+        let isOnSide = duty.kind == .silence || (message.value < 0) == (duty.kind == .below)
+        return isOnSide && isAbout(message.key.alert, duty.probe, isSilence: duty.kind == .silence)
+    }
+
+    private func check(_ duty: OracleTruth.Duty, _ pair: OracleNotes.Pair) {
+        let isLasting = duty.known.contains(now)
+        guard isLasting || !(duty.isWorse || notes.met.contains(pair)) else { return }
+        let (receiver, series) = (receivers[pair.receiver], plant.probes[duty.probe].series)
+        let held = notes.heldAt[OracleNotes.Pair(receiver: pair.receiver, number: duty.probe)]
+        let heldAt = (duty.priority == .high ? held?.high : held?.any) ?? .min
+        let seen = notes.acknowledged.filter { $0.episode.series.device == series.device || $0.episode.kind == .fleet }
+        var due = deadline(from: max(duty.known.lowerBound, heldAt), receiver, isUrgent: duty.priority == .high)
+        if receiver.role == .boss {
+            // The others get their time again when the priority rises.
+            let rises = truth.breaches.filter { $0.probe == duty.probe && $0.limit.priority > duty.priority }
+                .map { max($0.span.lowerBound + $0.patience, $0.samples.first?.arrival ?? 0) }.filter { $0 <= now }
+            due = rises.reduce(due) { max($0, $1 + Self.bound) } + OracleReceiver.bossWaits
+        }
+        guard now >= due, receiver.role != .boss || seen.isEmpty else { return }
+        let about = { self.isAbout($0, duty.probe, isSilence: duty.kind == .silence) }
+        if notes.forgotten.contains(where: { $0.target == receiver.role.rawValue && about($0.alert) }) { return }
+        var what: String { "\(receiver.role) about \(words(duty))" }
+        guard isLasting else {
+            notes.met.insert(pair)
+            // A fault that was over before anything admitted it is not told any more.
+            guard heldAt < duty.span.lowerBound - Self.idleTick, receiver.role != .boss else { return }
+            return expect(hasHeard(receiver, of: duty), "a fault was never told", what)
+        }
+        let standing = receiver.lastWords.values.filter { tells($0, of: duty) }
+        expect(!standing.isEmpty, "a fault lasts, and the last word does not say so", what)
+        if duty.isWorse, !seen.contains(where: { $0.episode.value >= OraclePlant.extreme }) {
+            let isTold = receiver.log.contains { $0.value >= OraclePlant.extreme && tells($0, of: duty) }
+            expect(isTold, "a fault got much worse, and that was not told", what)
+        }
+        guard seen.isEmpty, let every = receiver.role.repeats(duty.priority), let last = standing.map(\.at).max() else {
+            return
+        }
+        // A step of the clock may start the wait again.
+        var from = weather.clockSteps.filter { $0 <= now }.reduce(last, max)
+        // The wait begins when the sender learns that the message was taken.
+        if let lost = receiver.failures.first(where: { $0.span.contains(last) }) {
+            from = max(from, receiver.wellSince(now) ?? lost.span.upperBound) + (duty.priority == .high ? 60 : 900)
+        }
+        if weather.wellSince(last + Self.step) >= last { from = max(from, wellSince + Self.bound) }
+        expect(
+            now < deadline(from: from + every, receiver, isUrgent: duty.priority == .high),
+            "an unseen alarm is not repeated", what)
+    }
+
+    /// Whether a start was the last word about an alarm at some time since the fault began.
+    private func hasHeard(_ receiver: OracleReceiver, of duty: OracleTruth.Duty) -> Bool {
+        receiver.log.indices.contains { index in
+            let message = receiver.log[index]
+            guard tells(message, of: duty) else { return false }
+            let end = receiver.log[index...].first { $0.key.alert == message.key.alert && $0.key.event.isEnd }
+            return end?.at ?? .max >= duty.span.lowerBound
+        }
+    }
+
+    /// An alarm that is over must not stay a receiver's last word.
+    private func checkLastWords(of receiver: OracleReceiver) {
+        let stale = receiver.lastWords.filter { id, message in
+            guard !message.key.event.isEnd, notes.turnedAt[id]?.isOver != false else { return false }
+            let offDelay = Int((store.alarms[id]?.alert.offDelay ?? 0) / 1_000_000)
+            let ends = store.deliveries.count {
+                $0.key.event.isEnd && $0.key.alert == id && $0.key.target == message.key.target
+            }
+            let over = max(notes.turnedAt[id]?.at ?? message.at, weather.clockSteps.last { $0 <= now } ?? 0)
+            let due = over + max(offDelay, ends >= 3 ? 600 : 60)
+            return now >= deadline(from: due, receiver, isUrgent: false)
+                && !notes.forgotten.contains { $0.alert == id && $0.target == message.key.target }
+        }
+        guard let id = stale.keys.min() else { return }
+        expect(false, "an alarm is over, and the last word does not say so", "\(receiver.role) about \(id)")
+    }
+
+    // MARK: Single messages
+
+    func noteRecorded(_ change: AlertChange, fresh: Set<AlertDelivery.Key>, by sender: Int) {
+        for alert in change.alerts.compactMap({ store.alarms[$0.id]?.alert }) {
+            let isOver = alert.episode.end != nil
+            tell("row \(sender): \(words(alert.episode)), \(seconds(alert.through)) \(alert.priority) \(alert.fate)")
+            if let known = notes.turnedAt[alert.id], known.through == alert.through, known.isOver == isOver { continue }
+            notes.turnedAt[alert.id] = (now, alert.through, isOver)
+        }
+        for delivery in change.deliveries where fresh.contains(delivery.key) {
+            if !senders[sender].unrecorded.contains(delivery.key) { notes.unposted[delivery.key] = now }
+            guard delivery.occasion == "reminder", now - wellSince > Self.bound,
+                let seen = store.alarms[delivery.key.alert]?.acknowledgement(at: wall)
+            else { continue }
+            let isFresh = wall.microseconds(since: seen.at).magnitude <= Self.micro(Self.idleTick)
+            expect(isFresh, "an acknowledged alarm is repeated", delivery.key.deliveryID)
+        }
+    }
+
+    /// No message goes before the first one about an active high alarm, unless it is of a high alarm too.
+    func checkOrder(of delivery: AlertDelivery) {
+        let key = delivery.key
+        notes.unposted[key] = nil
+        guard now - wellSince > Self.bound, store.alarms[key.alert]?.alert.priority != .high else { return }
+        let passed = notes.unposted.filter { other, storedAt in
+            storedAt < now && other.target == key.target && other.event == .start
+                && store.alarms[other.alert]?.isOver == false
+                && store.deliveries.contains { $0.key == other && $0.priority == .high }
+        }
+        expect(passed.isEmpty, "a high alarm waits behind a lower one", key.deliveryID)
+    }
+
+    func checkMessage(to index: Int) {
+        let receiver = receivers[index]
+        guard let message = receiver.log.last else { return }
+        var what: String { "\(receiver.role) got \(message.key.deliveryID)" }
+        if message.occasion == "reminder" {
+            expect(receiver.role.repeats(message.priority) != nil, "an alarm is repeated without a rule", what)
+        }
+        // A sender that lacks readings may rightly take a pause in a stutter for its end.
+        guard wellSince == 0, message.key.event.isEnd,
+            let probe = plant.probes.indices.first(where: { isAbout(message.key.alert, $0, isSilence: false) }),
+            models.model(for: plant.probes[probe].series.metric) == nil
+        else { return }
+        if case .agent = plant.probes[probe].route { return }
+        let ends = receiver.log.count { $0.key.event.isEnd && isAbout($0.key.alert, probe, isSilence: false) }
+        expect(ends <= recoveries(of: probe), "a stutter is more than one message", what)
+    }
+
+    /// How often a series has stayed without a fault for the off-delay, or has swung to the other side.
+    private func recoveries(of probe: Int) -> Int {
+        let all = truth.breaches.filter { $0.probe == probe && $0.span.count >= $0.patience }
+        let ends = all.filter { breach in
+            let (end, sure) = (breach.span.upperBound, breach.span.upperBound + 60 - 2 * Self.step)
+            return end <= now
+                && (all.contains {
+                    $0.kind != breach.kind && $0.span.contains(sure)
+                        || $0.kind != breach.kind && (end...sure).contains($0.span.lowerBound)
+                }
+                    || !all.contains { $0.span.upperBound > end && $0.span.lowerBound + $0.patience < sure })
+        }
+        return Set(ends.map(\.span.upperBound)).count
+    }
+}

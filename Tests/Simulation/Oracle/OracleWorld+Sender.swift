@@ -1,0 +1,140 @@
+import Core
+import Ports
+import Telemetry
+
+/// A node in its alerting role.
+struct OracleSender {
+    var core: AlertCore?
+    var feed = LiveEpisodes()
+    /// The rows of the live feed that it has not polled yet, and the answers on their way to it.
+    var rows: [(row: LiveReading, at: Int)] = []
+    var answers: [(event: AlertCore.Event, at: Int)] = []
+    var tickAt = 0
+    /// The messages that it has posted, and that the store has not recorded as delivered.
+    var unrecorded: Set<AlertDelivery.Key> = []
+}
+
+/// Mirrors the live feed and the driver `Alerts`.
+extension OracleWorld {
+    /// An idle sender gets a tick only this often, in seconds, which keeps a seed cheap.
+    static let idleTick = 20
+
+    var settings: AlertSettings {
+        var settings = AlertSettings(targets: receivers.compactMap { $0.target(at: now) }, node: "node")
+        settings.rules = receivers.compactMap(\.rule)
+        return settings
+    }
+
+    func startSender(_ index: Int) {
+        if senders[index].core == nil {
+            senders[index] = OracleSender(core: AlertCore(settings: settings, seed: random.next()))
+            senders[index].core?.valueLimits = limits
+        }
+        (senders[index].feed, senders[index].rows) = (LiveEpisodes(), [])
+        give(.sending(true), to: index)
+    }
+
+    func crashSender(_ index: Int) {
+        notes.forgotten.formUnion(
+            senders[index].unrecorded.filter { key in !store.deliveries.contains { $0.key == key } })
+        senders[index] = OracleSender()
+    }
+
+    /// New settings take a restart.
+    func restartSenders() {
+        for index in senders.indices {
+            let wasSender = senders[index].core?.isSender == true
+            crashSender(index)
+            if wasSender { startSender(index) }
+        }
+        notes.restartedAt = now
+    }
+
+    func publish(_ row: LiveReading) {
+        for index in senders.indices where senders[index].core?.isSender == true {
+            if !weather.has(.feedDrops, at: now) || random.oneIn(2) { senders[index].rows.append((row, now)) }
+        }
+    }
+
+    func tickSender(_ index: Int) {
+        guard senders[index].core != nil else { return }
+        while let place = senders[index].answers.firstIndex(where: { $0.at <= now }) {
+            give(senders[index].answers.remove(at: place).event, to: index)
+        }
+        if !senders[index].rows.isEmpty { pollFeed(index) }
+        if now >= senders[index].tickAt { give(.tick, to: index) }
+    }
+
+    private func pollFeed(_ index: Int) {
+        let newest = now - (weather.has(.feedLags, at: now) ? OracleWeather.lag : 0)
+        let rows = senders[index].rows.prefix { $0.at <= newest }.map(\.row)
+        senders[index].rows.removeFirst(rows.count)
+        let news = senders[index].feed.take(rows, at: wall)
+        let episodes = news.map { episode in
+            !isStoreAway && episode.kind == .silence && senders[index].core?.isNew(episode) == true
+                ? store.typed(episode) : episode
+        }
+        for episode in episodes { tell("feed \(index): \(words(episode))") }
+        if !episodes.isEmpty { give(.heard(episodes), to: index) }
+    }
+
+    func give(_ event: AlertCore.Event, to index: Int) {
+        var (events, isBusy) = ([event][...], false)
+        let (moment, wall) = (moment, wall)
+        while let event = events.popFirst() {
+            for effect in senders[index].core?.handle(event, now: moment, at: wall) ?? [] {
+                if case .look = effect {} else { isBusy = true }
+                guard let (answer, delay) = perform(effect, index) else { continue }
+                if delay == 0 { events.append(answer) } else { senders[index].answers.append((answer, now + delay)) }
+            }
+        }
+        let isHolding = senders[index].core?.heldUntil != nil
+        let hasPending = senders[index].core?.pendingCount ?? 0 > 0
+        senders[index].tickAt = now + (isBusy || isHolding ? Self.step : hasPending ? 3 * Self.step : Self.idleTick)
+    }
+
+    /// - Returns: The answer, and after how many seconds the sender gets it.
+    private func perform(_ effect: AlertCore.Effect, _ index: Int) -> (AlertCore.Event, Int)? {
+        let delay = weather.has(.storeLags, at: now) ? Self.step : 0
+        switch effect {
+        case .look(let request):
+            guard !isStoreAway, !losesReply(), let settings = senders[index].core?.settings else {
+                return (.lookFailed(activeDevices: 3), delay)
+            }
+            var look = store.look(request, settings, at: wall)
+            look.activeDevices = 3
+            return (.looked(look), delay)
+        case .record(let number, let change):
+            guard !isStoreAway else { return (.recordFailed(number), delay) }
+            let fresh = store.record(change)
+            noteRecorded(change, fresh: fresh, by: index)
+            guard !losesReply() else { return (.recordFailed(number), delay) }
+            store.markTaken(change.taken)
+            return (.recorded(number, fresh: fresh), delay)
+        case .post(let delivery):
+            let (answer, delay) = post(delivery, by: index)
+            return (.posted(delivery.key, answer), delay)
+        case .note: return nil
+        }
+    }
+
+    private func post(_ delivery: AlertDelivery, by sender: Int) -> (PostAnswer, Int) {
+        let taken = PostAnswer.answered(status: 200, retryAfter: nil)
+        if fault == .returnNotTold, delivery.occasion == "returned" { return (taken, 0) }
+        if fault == .worseNotTold, delivery.occasion == "worse" { return (taken, 0) }
+        guard let index = receivers.firstIndex(where: { delivery.key.target.hasSuffix($0.role.rawValue) }) else {
+            return (taken, 0)
+        }
+        checkOrder(of: delivery)
+        senders[sender].unrecorded.insert(delivery.key)
+        let count = receivers[index].log.count
+        let (answer, delay) = receivers[index].take(delivery, at: now)
+        let isNew = receivers[index].log.count > count
+        var content: String { "\(delivery.occasion ?? "") \(delivery.priority ?? .low) \(delivery.value ?? 0)" }
+        var outcome: String { isNew ? "taken" : "\(answer)" }
+        tell("post \(sender): \(delivery.key.target) \(delivery.key.deliveryID) \(content) \(outcome)")
+        if isNew { checkMessage(to: index) }
+        if fault == .refusalFinal, case .answered(401...404, _, _) = answer { return (taken, 0) }
+        return (answer, delay)
+    }
+}

@@ -1,0 +1,48 @@
+import ArgumentParser
+import Simulation
+
+/// Runs the oracle for alarms on the production cores.
+struct OracleCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "oracle",
+        abstract: "Looks for a seed in which a fault reaches no one, and its alarm does not say why.",
+        discussion: """
+            Each seed is 80 minutes of a plant on a virtual clock. Limits are broken and probes die, while nodes, \
+            store, clock and receivers fail. What the readings alone show is compared with the alarm list and with \
+            what each receiver heard. Exit code 1 if any seed failed.
+
+            Examples:
+              starling-bench oracle --seeds 1..10000
+              starling-bench oracle --fault noTimer
+              starling-bench oracle --seeds 7..7 --story
+            """)
+
+    @Option(help: .init("The seeds to run.", valueName: "first..last"))
+    var seeds = "1..200"
+
+    @Option(help: .init("Plant a mistake: the seeds should find it.", valueName: "name"))
+    var fault: OracleWorld.Fault?
+
+    @Flag(help: "Print each reading, alarm and message.")
+    var story = false
+
+    func run() throws {
+        var (done, failed, faults, alarms, messages) = (0, 0, 0, 0, 0)
+        for seed in try SeedRange.parse(seeds) {
+            let world = OracleWorld(seed: seed, fault: fault, isTelling: story)
+            for line in world.story { print(line) }
+            done += 1
+            faults += world.dutiesCount
+            alarms += world.alarmsCount
+            messages += world.messagesCount
+            guard let finding = world.findings.first else { continue }
+            failed += 1
+            if failed <= Simulate.toldMax { print("seed \(seed): \(finding)") }
+        }
+        let counts = #""faults": \#(faults), "alarms": \#(alarms), "messages": \#(messages)"#
+        print(#"{"seeds": \#(done), "failed": \#(failed), \#(counts)}"#)
+        if failed > 0 { throw ExitCode.failure }
+    }
+}
+
+extension OracleWorld.Fault: ExpressibleByArgument {}
