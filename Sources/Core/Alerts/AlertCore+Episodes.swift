@@ -96,7 +96,9 @@ extension AlertCore {
             peakOf: episode.score >= old.episode.score ? episode : nil, end: episode.end)
         // A worse value may score lower, while the `for` of a more urgent limit starts anew.
         let isWorse = episode.isWatchedFault && episode.isWorse(than: (entry.present ?? old.episode).value, times: 1)
-        if episode.peak >= old.through, isWorse || entry.present.map({ episode.score > $0.score }) == true {
+        // After a clock went back, a new worst reading seems to be older than the alarm's return.
+        let isPresent = episode.peak >= old.through || (episode.end == nil && episode.score > old.episode.score)
+        if isPresent, isWorse || entry.present.map({ episode.score > $0.score }) == true {
             entry.present = episode
         }
         if isEarlier {

@@ -108,6 +108,10 @@ package struct LiveEpisodes: Hashable, Sendable {
             grown = AnomalyEpisode(live: reading, start: metric.time)
         } else if metric.verdict.score > episode.score {
             grown = AnomalyEpisode(live: reading, start: episode.start)
+        } else if metric.verdict.model != episode.model, episode.isWatchedFault {
+            // A less urgent limit gives a worse value a lower score.
+            let later = AnomalyEpisode(live: reading, start: episode.start)
+            if later.isWatchedFault, later.isWorse(than: episode.value, times: 1) { grown = later }
         }
         grown.hasSeveralReadings = true
         return grown

@@ -100,7 +100,7 @@ function ofDevice(finding, alarm) {
     case "offline": return `${silence(finding, alarm)}; it is reported offline`;
     case "expired": return `${silence(finding, alarm)}; its last value has expired`;
     case "group_silence": return group(finding, "fell silent");
-    case "group_anomaly": return group(finding, "showed unusual values", finding.bound === undefined ? "" : `; the worst is ${limit(finding, measure)}`);
+    case "group_anomaly": return group(finding, "showed unusual values", finding.bound === undefined ? "" : `; the worst is ${limit(finding, measureOf(alarm))}`);
     default: return null;
   }
 }

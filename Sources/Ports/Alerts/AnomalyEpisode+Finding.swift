@@ -70,7 +70,10 @@ extension AnomalyEpisode {
 
     /// Whether the value has moved, and is now so many times as far outside as an earlier one.
     package func isWorse(than earlier: Double, times: Double) -> Bool {
-        guard value != earlier, let (range, step) = measure else { return false }
+        guard value != earlier, let (range, width) = measure else { return false }
+        // Earlier faults may have made the usual range far wider than a limit allows.
+        let isBound = range.lowerBound == range.upperBound
+        let step = isBound ? min(width, Self.boundShare * max(1, abs(range.lowerBound))) : width
         func distance(_ value: Double) -> Double { max(0, value - range.upperBound, range.lowerBound - value) }
         return abs(value - earlier) > step && distance(value) > step && distance(value) >= times * distance(earlier)
     }
