@@ -78,7 +78,7 @@ def every_form_tells_start_and_end(program: str, folder: str) -> str:
         texts["mail"] = [mail.get_content() for mail in boxes.mails]
     link = f"{PUBLIC_URL}/#/device/tank%5F3?type=temperature"
     for name, (start, end) in texts.items():
-        acknowledging = [set(re.findall(re.escape(PUBLIC_URL) + r"\S+", text)) - {link} for text in (start, end)]
+        acknowledging = [set(re.findall(re.escape(PUBLIC_URL) + r"/seen/\S+", text)) for text in (start, end)]
         expect(f"the links that acknowledge in {name}", [len(links) for links in acknowledging], [1, 0])
         if name in by_sms:
             expect(f"the start in {name}", start.split("\n")[0], "Urgent alarm: " + SENTENCE.replace("°", ""))
