@@ -11,6 +11,8 @@ package struct LiveEpisodes: Hashable, Sendable {
     private var open: [Series: AnomalyEpisode] = [:]
     private var silences: [DeviceID: AnomalyEpisode] = [:]
     private var seriesSilences: [Series: AnomalyEpisode] = [:]
+    /// The known silences of devices that the last batch repeated. They are no news, but confirm the alarms.
+    package private(set) var lasting: [AnomalyEpisode] = []
 
     package init() {}
 
@@ -69,7 +71,7 @@ package struct LiveEpisodes: Hashable, Sendable {
             case .learning, .unscored: continue
             }
         }
-        for device in repeated { silent[device] = silences[device] }
+        lasting = repeated.sorted().compactMap { silent[$0] == nil ? silences[$0] : nil }
         Self.forgetOldest(of: &open)
         Self.forgetOldest(of: &silences)
         Self.forgetOldest(of: &seriesSilences)

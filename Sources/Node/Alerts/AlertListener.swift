@@ -16,7 +16,7 @@ final class AlertListener: LiveSink {
 
     func take(_ batch: LiveBatch) -> Bool {
         guard isWanted.load(ordering: .relaxed) else { return false }
-        let episodes = batch.anomalies.filter { $0.kind != .fleet }
+        let episodes = batch.anomalies.filter { $0.kind != .fleet } + batch.lasting
         if !episodes.isEmpty { input.yield(episodes) }
         return true
     }

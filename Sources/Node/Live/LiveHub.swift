@@ -20,10 +20,12 @@ final class LiveHub: Sendable {
 
     /// Delivers a batch to all subscribers and removes those that unsubscribe. Call it serially to keep batches in
     /// order.
-    func publish(readings: [LiveReading], anomalies: [AnomalyEpisode], at now: Instant) {
+    func publish(readings: [LiveReading], anomalies: [AnomalyEpisode], lasting: [AnomalyEpisode], at now: Instant) {
         let (sinks, batch) = state.withLock { state in
             state.last = max(now, state.last.advanced(byMicroseconds: 1))
-            return (state.sinks, LiveBatch(time: state.last, readings: readings, anomalies: anomalies))
+            return (
+                state.sinks, LiveBatch(time: state.last, readings: readings, anomalies: anomalies, lasting: lasting)
+            )
         }
         let gone = Set(sinks.filter { !$0.take(batch) }.map(ObjectIdentifier.init))
         guard !gone.isEmpty else { return }

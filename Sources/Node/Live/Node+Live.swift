@@ -43,8 +43,8 @@ extension Node {
                 defer { news = [] }
                 return news
             }
-            live.publish(
-                readings: Self.newest(of: readings), anomalies: episodes.take(readings, at: now) + incidents, at: now)
+            let news = episodes.take(readings, at: now) + incidents
+            live.publish(readings: Self.newest(of: readings), anomalies: news, lasting: episodes.lasting, at: now)
         }
     }
 

@@ -11,11 +11,14 @@ package struct LiveBatch: Hashable, Sendable {
     package let readings: [LiveReading]
     /// Episodes that began, changed or ended.
     package let anomalies: [AnomalyEpisode]
+    /// Silences that an owner has repeated unchanged.
+    package let lasting: [AnomalyEpisode]
 
-    package init(time: Instant, readings: [LiveReading], anomalies: [AnomalyEpisode]) {
+    package init(time: Instant, readings: [LiveReading], anomalies: [AnomalyEpisode], lasting: [AnomalyEpisode] = []) {
         self.time = time
         self.readings = readings
         self.anomalies = anomalies
+        self.lasting = lasting
     }
 }
 

@@ -69,7 +69,7 @@ extension OracleWorld {
         let newest = now - (weather.has(.feedLags, at: now) ? OracleWeather.lag : 0)
         let rows = senders[index].rows.prefix { $0.at <= newest }.map(\.row)
         senders[index].rows.removeFirst(rows.count)
-        let news = senders[index].feed.take(rows, at: wall)
+        let news = senders[index].feed.take(rows, at: wall) + senders[index].feed.lasting
         let episodes = news.map { episode in
             !isStoreAway && episode.kind == .silence && senders[index].core?.isNew(episode) == true
                 ? store.typed(episode) : episode
