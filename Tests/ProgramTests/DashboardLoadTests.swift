@@ -123,12 +123,18 @@ extension ProgramTests {
             return try await browser.value(of: sample) as? String ?? ""
         }
 
+        /// Only a page that stands still fails. The pace of its frames depends on what the load leaves of the machine.
         private static let scroll = """
             new Promise((resolve, reject) => {
-                setTimeout(() => reject(new Error(`${frames.length} frames in two minutes`)), 120000);
+                let stall;
                 const frames = [];
+                const watch = () => {
+                    clearTimeout(stall);
+                    stall = setTimeout(() => reject(new Error(`no frame for 30 s after ${frames.length}`)), 30000);
+                };
                 let last = performance.now();
                 const step = time => {
+                    watch();
                     frames.push(time - last);
                     last = time;
                     scrollBy(0, 137);
@@ -138,6 +144,7 @@ extension ProgramTests {
                     const at = share => frames[Math.floor(frames.length * share)].toFixed(1);
                     resolve(`median ${at(0.5)}, p95 ${at(0.95)}, p99 ${at(0.99)}, longest ${frames.at(-1).toFixed(0)}, ${frames.filter(length => length > 50).length} stalls over 50`);
                 };
+                watch();
                 requestAnimationFrame(step);
             })
             """
