@@ -15,6 +15,8 @@ package struct LatestRow: Hashable, Sendable {
     /// Whether the series reported since the last flush, which marks its device as active and unhides it. False for a
     /// row that only changed owners.
     package let isHeard: Bool
+    /// Set after a clock went back: the row then also replaces a later one, up to this time.
+    package var replacesThrough: Instant?
 
     package init(
         series: Series, time: Instant, value: Double, verdict: Verdict, lastHeard: Instant, usualInterval: Int64,

@@ -42,6 +42,12 @@ extension Writer {
             }
             for (id, index) in known.sorted(by: <) {
                 let row = rows[index]
+                if let through = row.replacesThrough {
+                    let clear = try connection.statement("DELETE FROM latest WHERE series = ? AND time <= ?")
+                    try clear.bind(id, 1)
+                    try clear.bind(through.microseconds, 2)
+                    try clear.run()
+                }
                 try SQLiteLatest.bind(row, id: id, model: try directory.number(of: row.verdict.model), upsert)
                 let result = sqlite3_step(upsert.pointer)
                 let error = result == SQLITE_DONE ? nil : StoreError.sqlite(result, on: connection.pointer)

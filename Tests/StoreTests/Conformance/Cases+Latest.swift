@@ -6,6 +6,7 @@ extension ConformanceCase {
     static let latestRows: [ConformanceCase] = [
         .init("a latest row is replaced by none that is older", newestWins),
         .init("a latest row dated ahead gives way to the next one heard", aheadGivesWay),
+        .init("a latest row from before the clock went back gives way when told to", replacedAfterStep),
         .init("latest rows of unknown series are left out", unknownLatest),
         .init("latest rows come by slot, whole", bySlot),
         .init("a flush moves last_heard by the store's clock", heard),
@@ -44,6 +45,18 @@ extension ConformanceCase {
             try await store.flush(latest: [row])
             #expect(try await store.latest(in: [Slot(of: series.device)]).map(\.value) == [step.expected])
         }
+    }
+
+    private static func replacedAfterStep(_ store: any ReadingStore) async throws {
+        let series = ["a", "b", "c"].map { Make.series("d", $0) }
+        try await store.append(series.map { Make.reading($0, 1) })
+        try await store.flush(latest: series.map { Make.latest($0, 100, 1) })
+        var rows = series.map { Make.latest($0, 5, 2) }
+        rows[1].replacesThrough = Make.time(100)
+        rows[2].replacesThrough = Make.time(99)
+        try await store.flush(latest: rows.reversed())
+        let stored = try await store.latest(in: [Slot(of: series[0].device)]).sorted { $0.series < $1.series }
+        #expect(stored.map(\.value) == [1, 2, 1])
     }
 
     private static func unknownLatest(_ store: any ReadingStore) async throws {

@@ -45,6 +45,7 @@ enum PostgresLatest {
         return Array(newest.values)
     }
 
+    /// - Parameter rows: Sorted by id, which lets `width_bucket` find the place of one.
     private static func upsert(_ rows: [(id: Int64, row: LatestRow)], _ models: [ModelID: Int32]) -> Link.Statement {
         .init(
             """
@@ -55,6 +56,7 @@ enum PostgresLatest {
                 late = excluded.late, model = excluded.model, last_heard = excluded.last_heard,
                 usual_interval = excluded.usual_interval, state = excluded.state
             WHERE CASE WHEN excluded.time < latest.time THEN \(givesWay("latest", to: "excluded"))
+                    OR latest.time <= ($11::timestamptz[])[width_bucket(latest.series, $1::bigint[])]
                 WHEN excluded.time > latest.time THEN NOT (\(givesWay("excluded", to: "latest"))) ELSE true END
             """,
             [
@@ -62,7 +64,7 @@ enum PostgresLatest {
                 .doubles(rows.map(\.row.verdict.score)), .int16s(rows.map { Int16($0.row.verdict.result.rawValue) }),
                 .bools(rows.map(\.row.verdict.isLate)), .int32s(rows.map { models[$0.row.verdict.model] ?? 0 }),
                 .times(rows.map(\.row.lastHeard)), .int64s(rows.map(\.row.usualInterval)),
-                .byteStrings(rows.map(\.row.state)),
+                .byteStrings(rows.map(\.row.state)), .times(rows.map { $0.row.replacesThrough ?? $0.row.time }),
             ])
     }
 
