@@ -27,19 +27,20 @@ struct OracleCommand: ParsableCommand {
     var story = false
 
     func run() throws {
-        var (done, failed, faults, alarms, messages) = (0, 0, 0, 0, 0)
+        var (done, failed, faults, excused, alarms, messages) = (0, 0, 0, 0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
             let world = OracleWorld(seed: seed, fault: fault, isTelling: story)
             for line in world.story { print(line) }
             done += 1
             faults += world.dutiesCount
+            excused += world.excusedCount
             alarms += world.alarmsCount
             messages += world.messagesCount
             guard let finding = world.findings.first else { continue }
             failed += 1
             if failed <= Simulate.toldMax { print("seed \(seed): \(finding)") }
         }
-        let counts = #""faults": \#(faults), "alarms": \#(alarms), "messages": \#(messages)"#
+        let counts = #""faults": \#(faults), "excused": \#(excused), "alarms": \#(alarms), "messages": \#(messages)"#
         print(#"{"seeds": \#(done), "failed": \#(failed), \#(counts)}"#)
         if failed > 0 { throw ExitCode.failure }
     }

@@ -41,7 +41,11 @@ extension AlertCore {
         guard !old.endsInFuture(step.time) || new.endsInFuture(step.time) || old.episode.id == new.episode.id else {
             return false
         }
-        return old.isContinued(by: new, limits)
+        guard old.isContinued(by: new, limits) else { return false }
+        // A lasting fault must not vanish in an ended alarm, unless another sender has seen the end of that very fault.
+        var joined = old
+        joined.take(new, step.moment)
+        return !joined.isOver || new.isOver || (new.standing == nil && old.isSame(new.episode))
     }
 
     /// Sends the ends whose off-delay is over.
@@ -86,7 +90,9 @@ extension AlertCore {
 
     /// Adopts a worse reading that the live feed missed and the store shows in a finished part of an alarm.
     mutating func takeLatePeak(of episode: AnomalyEpisode, in line: AlertLine, _ step: inout Step) {
-        guard episode.kind == .anomaly, let end = episode.end else { return }
+        // The readings of a clock that went back come to lie in alarms that they are no part of.
+        guard episode.kind == .anomaly, let end = episode.end, end.microseconds(since: step.time) <= ReadingAge.aheadMin
+        else { return }
         for (index, var entry) in (lines[line] ?? []).enumerated() where episode.score > entry.episode.score {
             guard entry.isSame(episode), end <= entry.episode.end ?? entry.alert.through else { continue }
             entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)

@@ -33,7 +33,8 @@ extension AlertCore {
             follow(entries[index], &step)
             return begin(episode, in: line, source, isWorse: true, &step)
         }
-        for index in open { grow(&entries[index], by: episode, in: line, mayRename: !isKnown, &step) }
+        let mayRename = !isKnown && !entries.contains { $0.isOver && $0.episode.id == episode.id }
+        for index in open { grow(&entries[index], by: episode, in: line, mayRename: mayRename, &step) }
         lines[line] = entries
     }
 
@@ -87,12 +88,20 @@ extension AlertCore {
         entry.missingSince = nil
         if entry.isPast(episode) { return }
         let old = entry.alert
+        if episode.isWatchedFault, entry.fate == .held, episode.differs(from: old.episode, limits) {
+            entry.hasVaried = true
+        }
         if episode.types.count > old.episode.types.count { entry.episode.types = episode.types }
         entry.hasSeveralReadings = entry.hasSeveralReadings || episode.hasSeveralReadings
         // Until the episode is reported, prefer the store's id, which has the true start.
         let isEarlier = mayRename && entry.fate == .held && episode.start < old.episode.start
+        // A fault in unscored readings has no end in the store, and becomes part of the alarm that follows it.
+        let isMissed =
+            mayRename && entry.fate.written != nil && episode.limitSince != nil && old.through <= step.time
+            && episode.start < old.episode.start
+            && old.episode.start.microseconds(since: episode.start) < limits.sameWithin
         entry.episode = entry.episode.with(
-            id: isEarlier ? episode.id : nil, start: isEarlier ? episode.start : nil,
+            id: isEarlier ? episode.id : nil, start: isEarlier || isMissed ? episode.start : nil,
             peakOf: episode.score >= old.episode.score ? episode : nil, end: episode.end)
         // A worse value may score lower, while the `for` of a more urgent limit starts anew.
         let isWorse = episode.isWatchedFault && episode.isWorse(than: (entry.present ?? old.episode).value, times: 1)
@@ -114,7 +123,7 @@ extension AlertCore {
         }
         rate(&entry, &step)
         let isGraver = entry.episode.score > old.episode.score || entry.alert.priority > old.priority
-        let isChanged = isGraver || entry.isOver || entry.episode.limitSince != old.episode.limitSince
+        let isChanged = isGraver || isMissed || entry.isOver || entry.episode.limitSince != old.episode.limitSince
         if isChanged, let fate = entry.fate.written { write(entry.written(fate)) }
         guard entry.isOver else { return }
         entry.standing = nil

@@ -1,5 +1,5 @@
-import Ports
-import Telemetry
+package import Ports
+package import Telemetry
 
 /// Handles the faults of watched series (docs/develop/decisions/0042).
 ///
@@ -59,7 +59,8 @@ extension AlertCore {
 
     /// Ends an older fault on the other side of the limits. The store shows no end if its readings are unscored.
     private mutating func endOtherSide(of episode: AnomalyEpisode, among entries: [AlertEntry], _ step: inout Step) {
-        for entry in entries where !entry.isOver && entry.episode.isOnOtherSide(of: episode) && !stands(entry, step) {
+        for entry in entries
+        where !entry.isOver && entry.episode.isOnOtherSide(of: episode) && !stands(entry, at: step.moment) {
             let through = entry.alert.through
             guard step.time.microseconds(since: through) > limits.standsFor else { continue }
             let end = max(episode.start, episode.peak, through.advanced(byMicroseconds: 1))
@@ -69,12 +70,26 @@ extension AlertCore {
 
     mutating func hearStored(_ episode: AnomalyEpisode, _ source: EpisodeSource = .store, _ step: inout Step) {
         let line = AlertLine(episode)
+        var episode = episode
+        // Readings from before the clock went back end no present fault, and repeat none before their time.
+        if episode.isWatchedFault {
+            let (soon, far) = (ReadingAge.aheadMin, Alert.aheadMax)
+            let start = episode.start.microseconds(since: step.time)
+            let end = (episode.end ?? episode.start).microseconds(since: step.time)
+            if start > soon ? start <= far : end > soon && end <= far, isNew(episode) { return }
+            if start <= soon, end > soon, !isDisowned(episode, step) {
+                episode = episode.with(end: nil)
+            }
+            doubtLastWords(about: episode)
+        }
         if let end = episode.end,
-            lines[line]?.contains(where: { (stands($0, step) || outlasts($0, end)) && $0.isSame(episode) }) == true
+            lines[line]?.contains(where: {
+                (stands($0, at: step.moment) || $0.isSeen(after: end)) && $0.isSame(episode)
+            }) == true
         {
             takeLatePeak(of: episode, in: line, &step)
             // A later fault of the owner's does not make an earlier one last.
-            if lines[line]?.contains(where: { $0.isOver && $0.isSame(episode) }) == false {
+            if lines[line]?.contains(where: { ($0.isOver || $0.isPast(episode)) && $0.isSame(episode) }) == false {
                 hear(episode.with(end: nil), source, &step)
             }
         } else {
@@ -89,10 +104,31 @@ extension AlertCore {
         }
     }
 
+    /// Whether the episode's alarm has waited in vain for an owner to confirm it.
+    private func isDisowned(_ episode: AnomalyEpisode, _ step: Step) -> Bool {
+        lines[AlertLine(episode)]?.contains {
+            !$0.isOver && $0.isSame(episode)
+                && step.moment.microseconds(since: $0.standing?.at ?? $0.knownSince) >= 2 * limits.standsFor
+        } == true
+    }
+
+    /// The sender before may have told of this end, and of more, while it could not store its messages.
+    private mutating func doubtLastWords(about episode: AnomalyEpisode) {
+        guard let end = episode.end, end < sendingSince else { return }
+        for entry in lines[AlertLine(episode)] ?? []
+        where entry.isSame(episode) && !entry.isPast(episode)
+            && sendingSince.microseconds(since: end) >= entry.alert.offDelay
+        {
+            for (target, conversation) in conversations[entry.episode.id] ?? [:] where conversation.isInherited {
+                conversations[entry.episode.id]?[target]?.mayHaveEnded = true
+            }
+        }
+    }
+
     /// Ends the silences of series that no limit covers any more, once their owners have stopped repeating them.
     mutating func endUnwatched(_ step: inout Step) {
         for line in lines.keys.filter({ $0.isOfSeries && valueLimits.limits(of: $0.series).isEmpty }).sorted() {
-            for entry in lines[line] ?? [] where !entry.isOver && !stands(entry, step) {
+            for entry in lines[line] ?? [] where !entry.isOver && !stands(entry, at: step.moment) {
                 let episode = entry.episode
                 guard episode.finding.kind == .silence else { continue }
                 let end = max(step.time, entry.alert.through.advanced(byMicroseconds: 1))
@@ -101,22 +137,24 @@ extension AlertCore {
         }
     }
 
-    private func stands(_ entry: AlertEntry, _ step: Step) -> Bool {
-        !entry.isOver && entry.standing.map { step.moment.microseconds(since: $0.at) < limits.standsFor } == true
+    private func stands(_ entry: AlertEntry, at now: Moment) -> Bool {
+        !entry.isOver && entry.standing.map { now.microseconds(since: $0.at) < limits.standsFor } == true
     }
 
-    /// Whether a broken limit cannot have ended at `time`, although its owner repeats nothing while the series is silent.
-    /// The owner has seen it later, or a stored reading of that time dates from before the clock went back.
-    private func outlasts(_ entry: AlertEntry, _ time: Instant) -> Bool {
-        guard !entry.isOver, let standing = entry.standing, entry.episode.kind == .anomaly else { return false }
-        if standing.start > time { return true }
-        let series = entry.episode.series
-        return lines.contains { line, entries in
-            line.kind == .silence && (line.isOfSeries ? line.series == series : line.series.device == series.device)
-                && entries.contains {
-                    let start = $0.standing?.start ?? $0.alert.through
-                    return !$0.isOver && standing.start <= start && start < time
-                }
+    /// The ends of alarms that no owner confirms and a live row contradicts. The store does not show them if the reading is
+    /// unscored, or lies before the alarm because the clock went back.
+    package func ends(shownBy rows: [LiveReading], now: Moment) -> [AnomalyEpisode] {
+        guard entriesCount > 0 else { return [] }
+        return rows.flatMap { row in
+            AlertLine.ended(by: row).flatMap { lines[$0] ?? [] }.compactMap { entry -> AnomalyEpisode? in
+                let (through, time) = (entry.alert.through, row.metric.time)
+                guard !entry.isOver, !stands(entry, at: now),
+                    entry.episode.isWatchedFault || isWatched(device: entry.episode),
+                    time > through
+                        || (entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin)
+                else { return nil }
+                return entry.episode.with(start: through, end: max(time, through.advanced(byMicroseconds: 1)))
+            }
         }
     }
 

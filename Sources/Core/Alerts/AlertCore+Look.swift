@@ -60,7 +60,8 @@ extension AlertCore {
             follow(id, episodes, look, &step)
         }
         let cut = look.cut(limits.cutMargin)
-        for episode in look.episodes.sorted(by: Self.isBefore) {
+        for episode in look.episodes.sorted(by: Self.isBefore)
+        where episode.start < look.request.to || episode.end == nil {
             let isCut = episode.kind == .anomaly && episode.start < cut
             hearStored(episode, isCut ? .storeCut : .store, &step)
         }
@@ -138,7 +139,8 @@ extension AlertCore {
     /// Whether a target's last message about the alert is a start.
     private func isAwaitingEnd(_ alert: Alert) -> Bool {
         alert.episode.end != nil
-            && conversations[alert.id]?.values.contains { $0.lastWord?.key.event.isEnd == false } == true
+            && conversations[alert.id]?.values.contains { $0.lastWord(ofAlarmOver: true)?.key.event.isEnd == false }
+                == true
     }
 
     private mutating func awaitEnd(of alert: Alert) {

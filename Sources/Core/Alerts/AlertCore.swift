@@ -64,6 +64,7 @@ package struct AlertCore: Hashable, Sendable {
     /// The value limits, which give a silence its priority. The driver keeps them current too.
     package var valueLimits = LimitIndex()
     package internal(set) var isSender = false
+    var sendingSince = Instant.distantPast
     var random: SeededGenerator
 
     // Known episodes and incidents
@@ -174,6 +175,7 @@ package struct AlertCore: Hashable, Sendable {
     private mutating func send(_ isSender: Bool, _ step: inout Step) {
         guard isSender != self.isSender else { return }
         self.isSender = isSender
+        sendingSince = step.time
         lines = [:]
         entriesCount = 0
         held = []

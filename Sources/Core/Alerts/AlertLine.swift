@@ -14,6 +14,18 @@ struct AlertLine: Hashable, Comparable, Sendable {
         isOfSeries = episode.isSilenceOfSeries
     }
 
+    private init(_ series: Series, _ kind: AnomalyEpisode.Kind, isOfSeries: Bool = false) {
+        (self.series, self.kind, self.isOfSeries) = (series, kind, isOfSeries)
+    }
+
+    /// The lines of a series whose episodes cannot outlast this row.
+    static func ended(by row: LiveReading) -> [AlertLine] {
+        let series = row.series
+        let silences =
+            row.metric.isSilent ? [] : [AlertLine(series, .silence), AlertLine(series, .silence, isOfSeries: true)]
+        return row.metric.verdict.result == .normal ? silences + [AlertLine(series, .anomaly)] : silences
+    }
+
     var group: AlertGroup { AlertGroup(metric: series.metric, kind: kind) }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
@@ -59,6 +71,7 @@ struct AlertEntry: Hashable, Sendable {
     /// The alert as it is stored, except for its fate.
     var alert: Alert
     var fate: Fate
+    let knownSince: Moment
     /// When the episode was last seen.
     var touched: Moment
     /// When the episode was first unexpectedly missing from the store.
@@ -71,6 +84,8 @@ struct AlertEntry: Hashable, Sendable {
     var isWorse = false
     /// The worst reading of the latest occurrence, if an earlier one was worse.
     var present: AnomalyEpisode?
+    /// Whether the fault was heard with values so far apart that each could have been a message of its own.
+    var hasVaried = false
     /// When the live feed last showed the fault of a watched series to last, and with which start.
     var standing: Standing?
     /// Whether the latest occurrence has more than one anomalous reading.
@@ -80,6 +95,7 @@ struct AlertEntry: Hashable, Sendable {
         self.alert = alert
         self.fate = fate
         self.touched = touched
+        knownSince = touched
         hasSeveralReadings = alert.episode.hasSeveralReadings
     }
 
@@ -95,6 +111,9 @@ struct AlertEntry: Hashable, Sendable {
     func endsInFuture(_ now: Instant) -> Bool {
         episode.end.map { max($0, alert.through).microseconds(since: now) > Alert.aheadMax } == true
     }
+
+    /// Whether the owner has seen this broken limit later than `time`.
+    func isSeen(after time: Instant) -> Bool { !isOver && episode.kind == .anomaly && standing?.start ?? time > time }
 
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.
     func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }
@@ -115,7 +134,7 @@ struct AlertEntry: Hashable, Sendable {
 
     /// Whether this entry already covers `other` from start to end.
     func knowsAll(of other: AnomalyEpisode) -> Bool {
-        guard let end = episode.end, !isVoid else { return false }
+        guard let end = episode.end, !isVoid, !episode.isOnOtherSide(of: other) else { return false }
         return episode.id == other.id || episode.start == other.start
             || (alert.through == other.start && end > other.start)
     }
@@ -167,6 +186,12 @@ struct GroupedEpisode: Hashable, Sendable {
 }
 
 extension AnomalyEpisode {
+    /// Whether a receiver that has heard one of two faults would be told of the other as worse.
+    func differs(from other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
+        model != other.model || isWorse(than: other.value, times: limits.worseTimes)
+            || other.isWorse(than: value, times: limits.worseTimes)
+    }
+
     /// A copy with the given fields replaced.
     func with(id: AlertID? = nil, start: Instant? = nil, peakOf other: AnomalyEpisode? = nil, end: Instant?) -> Self {
         let peak = other ?? self

@@ -11,7 +11,7 @@ package struct LiveEpisodes: Hashable, Sendable {
     private var open: [Series: AnomalyEpisode] = [:]
     private var silences: [DeviceID: AnomalyEpisode] = [:]
     private var seriesSilences: [Series: AnomalyEpisode] = [:]
-    /// The known silences of devices that the last batch repeated. They are no news, but confirm the alarms.
+    /// The known silences of devices that the last batch repeated, and the limits that their last values break. They are no news, but confirm the alarms.
     package private(set) var lasting: [AnomalyEpisode] = []
 
     package init() {}
@@ -23,9 +23,11 @@ package struct LiveEpisodes: Hashable, Sendable {
         var silent: [DeviceID: AnomalyEpisode] = [:]
         var ended: [AnomalyEpisode] = []
         var repeated: Set<DeviceID> = []
+        var broken: [AnomalyEpisode] = []
         for reading in readings {
             let (series, device) = (reading.series, reading.device)
             guard !takeSilence(ofSeries: reading, at: now, &ended) else { continue }
+            if let episode = takeLimit(ofSilent: reading) { broken.append(episode) }
             // All of a device's metrics fall silent together, each with its own row.
             if reading.metric.isSilent, let begun = silent[device] {
                 silences[device] = begun.joined(by: reading)
@@ -72,6 +74,7 @@ package struct LiveEpisodes: Hashable, Sendable {
             }
         }
         lasting = repeated.sorted().compactMap { silent[$0] == nil ? silences[$0] : nil }
+        lasting += broken.filter { open[$0.series] == $0 }
         Self.forgetOldest(of: &open)
         Self.forgetOldest(of: &silences)
         Self.forgetOldest(of: &seriesSilences)
@@ -100,6 +103,19 @@ package struct LiveEpisodes: Hashable, Sendable {
         seriesSilences[row.series] = silence
         news.append(silence)
         return true
+    }
+
+    /// The limit that a silent device's last value breaks.
+    private mutating func takeLimit(ofSilent row: LiveReading) -> AnomalyEpisode? {
+        let verdict = row.metric.verdict
+        guard row.metric.isSilent, verdict.result == .anomaly, !verdict.isLate,
+            AlarmLimit.priority(of: verdict.model) != nil,
+            !Silence.Cause.allCases.contains(where: { $0.reason != nil && $0.reason == verdict.reason })
+        else { return nil }
+        let shown = AnomalyEpisode(live: row, start: row.metric.time)
+        let known = open[row.series].flatMap { $0.isWatchedFault && !$0.isOnOtherSide(of: shown) ? $0 : nil }
+        open[row.series] = known ?? shown
+        return known ?? shown
     }
 
     private func grown(_ episode: AnomalyEpisode?, by reading: LiveReading) -> AnomalyEpisode {

@@ -17,6 +17,10 @@ struct LimitWatch: Hashable, Sendable {
     /// Maximum breaches tracked per series. The most severe are kept.
     static let countMax = 8
 
+    init() {}
+
+    private init(breaches: [Breach]) { self.breaches = breaches }
+
     var isBreached: Bool { !breaches.isEmpty }
 
     /// A limit that has been broken for longer than its `for`.
@@ -68,6 +72,60 @@ struct LimitWatch: Hashable, Sendable {
     /// Follows a step of the clock, in microseconds.
     mutating func shift(by step: Int64) {
         for index in breaches.indices { breaches[index].since = breaches[index].since.advanced(byMicroseconds: step) }
+    }
+}
+
+/// Compares the breaches that an owner has seen with those in stored readings.
+extension LimitWatch {
+    /// A breach by its limit and its start.
+    struct Run: Hashable, Sendable {
+        let limit: String
+        let since: Instant
+    }
+
+    var runs: [Run] { breaches.map { Run(limit: $0.limit, since: $0.since) } }
+
+    /// The earliest start of a breach whose `for` still runs.
+    var waitingSince: Instant? { breaches.lazy.filter { !$0.isTold }.map(\.since).min() }
+
+    func begun(by time: Instant) -> LimitWatch { LimitWatch(breaches: breaches.filter { $0.since <= time }) }
+
+    /// Takes the start of each breach that also lasts in `other`, if that is earlier.
+    /// - Parameter seenThrough: The time of the last reading that `other` has checked.
+    /// - Returns: The breaches of `other` that last here.
+    mutating func adopt(from other: LimitWatch, seenThrough: Instant) -> [Run] {
+        breaches.indices.compactMap { index in
+            let own = breaches[index]
+            guard own.since <= seenThrough,
+                let same = other.breaches.first(where: { $0.limit == own.limit && $0.isAbove == own.isAbove })
+            else { return nil }
+            breaches[index].since = min(own.since, same.since)
+            return Run(limit: own.limit, since: same.since)
+        }
+    }
+
+    /// Lets the `for` of each breach that had begun by a time, and also lasts in `other`, be over at `time`.
+    /// - Returns: The breaches of `other` that last here.
+    mutating func runOut(continuing other: LimitWatch, _ limits: [AlarmLimit], begunBy: Instant, at time: Instant)
+        -> [Run]
+    {
+        var moved = other
+        for (index, breach) in other.breaches.enumerated() {
+            let patience = limits.first { $0.id == breach.limit }?.patience ?? 0
+            moved.breaches[index].since = time.advanced(byMicroseconds: -patience)
+        }
+        let lasting = adopt(from: moved, seenThrough: begunBy).map(\.limit)
+        return other.runs.filter { lasting.contains($0.limit) }
+    }
+
+    func adding(_ marks: [Run]) -> LimitWatch {
+        LimitWatch(
+            breaches: Array((breaches + marks.map { Breach(limit: $0.limit, since: $0.since) }).prefix(Self.countMax)))
+    }
+
+    mutating func remove(_ limits: [String]) -> [Run] {
+        defer { breaches.removeAll { limits.contains($0.limit) } }
+        return runs.filter { limits.contains($0.limit) }
     }
 }
 

@@ -1,4 +1,6 @@
 import Detection
+package import Ports
+package import Telemetry
 
 /// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches, and the
 /// device's panel if the series carries a validated one.
@@ -17,7 +19,7 @@ extension SeriesState {
     var encoded: [UInt8] {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
-        let limits = limits.encoded()
+        let limits = markedLimits.encoded()
         if !limits.isEmpty {
             rest = [Self.limitsMark, UInt8(limits.count & 0xFF), UInt8(limits.count >> 8)] + limits + rest
         }
@@ -30,9 +32,26 @@ extension SeriesState {
         return [Self.restMark, UInt8(count & 0xFF), UInt8(count >> 8)] + detector + rest
     }
 
+    /// The row for the store. The state then counts as written.
+    mutating func takeRow(of series: Series) -> LatestRow {
+        defer { (isChanged, isHeard) = (false, false) }
+        return row(of: series)
+    }
+
+    /// - Precondition: has a reading.
+    package func row(of series: Series) -> LatestRow {
+        var row = LatestRow(
+            series: series, time: time ?? .epoch, value: value, verdict: verdict, lastHeard: lastHeard,
+            usualInterval: rhythm.usualInterval, state: encoded, isHeard: isHeard)
+        if let vigil, vigil.hasStepped, let before = vigil.timeBeforeStep, before > row.time {
+            row.replacesThrough = before
+        }
+        return row
+    }
+
     /// An upper bound of the count of `encoded`.
     var encodedCountMax: Int {
-        3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + limits.encoded().count
+        3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + markedLimits.encoded().count
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
     }
 

@@ -21,13 +21,23 @@ extension SeriesState {
     /// Moves the state's times before a late reading if a clock went back: the owner's, or that of the node which
     /// received the reading.
     /// - Returns: Whether the reading is now the newest.
-    mutating func followClock(back reading: Arrival, _ now: Moment) -> Bool {
+    mutating func followClock(back reading: Arrival, isWatched: Bool, _ now: Moment) -> Bool {
         guard let old = time, isAfterClockStep(reading) || keepsPace(reading, behind: old, now) else { return false }
         let new = reading.time.advanced(byMicroseconds: -max(1, now.microseconds(since: heardAt)))
+        let open = vigil?.rechecks.last.flatMap { $0.isBeforeStep ? nil : $0 }
+        keepVigil { $0.rechecks.removeAll { !$0.isBeforeStep } }
+        // An earlier step has left older readings after this state's.
+        if isWatched, isAwaited || open?.missedThrough != nil, vigil?.timeBeforeStep ?? old <= old {
+            suspect(beforeStepFrom: open?.from ?? old, open?.limits ?? limits, firstSeen: reading.time)
+        }
+        if isWatched, isAwaited {
+            let from = reading.time.advanced(byMicroseconds: -Self.firstLookBack)
+            suspect(from: from, LimitWatch(), through: reading.time, isMissed: true)
+        }
         limits.shift(by: new.microseconds(since: old))
         (time, lastHeard, isAwaited) = (new, new, true)
         let before = max(old, vigil?.timeBeforeStep ?? old)
-        keepVigil { ($0.timeBeforeStep, $0.behind) = (before, nil) }
+        keepVigil { ($0.timeBeforeStep, $0.hasStepped, $0.behind) = (before, true, nil) }
         return true
     }
 
@@ -38,13 +48,26 @@ extension SeriesState {
             && lastHeard.microseconds(since: now) > ReadingAge.lateMin
     }
 
-    /// The time after which a stored reading is one that this owner has missed. The store may have older readings with
-    /// later times: from before the clock went back, also in the span that it has since jumped over.
-    func missedAfter(_ now: Moment, at wall: Instant) -> Instant {
-        let newest = max(time ?? .distantPast, vigil?.timeBeforeStep ?? .distantPast)
-        guard !isAwaited, let time else { return newest }
-        let jump = wall.microseconds(since: lastHeard.advanced(byMicroseconds: now.microseconds(since: heardAt)))
-        return jump > ReadingAge.lateMin ? max(newest, time.advanced(byMicroseconds: jump)) : newest
+    /// Whether the clock has gone back behind readings that this state has seen.
+    func isBeforeStep(at wall: Instant) -> Bool {
+        max(min(time ?? wall, lastHeard), vigil?.timeBeforeStep ?? wall).microseconds(since: wall) > ReadingAge.lateMin
+    }
+
+    /// Notes what the owner's clock shows of a step while no reading comes.
+    mutating func watchClock(_ now: Moment, at wall: Instant) {
+        guard isBeforeStep(at: wall) else {
+            if isAwaited, vigil?.precededStep != true { keepVigil { $0.precededStep = true } }
+            return
+        }
+        let old = vigil
+        if time ?? wall > wall, vigil?.searchFloor == nil {
+            // If the state came here after the step, so may the readings that the owner before has missed.
+            let before = isAwaited && vigil?.precededStep != true ? Self.firstLookBack : 0
+            let floor = wall.advanced(byMicroseconds: -before - now.microseconds(since: heardAt))
+            keepVigil { $0.searchFloor = floor }
+        }
+        if vigil?.timeBeforeStep != nil { keepVigil { $0.hasStepped = true } }
+        if vigil != old { isChanged = true }
     }
 
     /// Takes what a stored state knows and this one lacks, because it began while the store was away.
@@ -54,7 +77,37 @@ extension SeriesState {
             (rhythm, isChanged) = (stored.rhythm, true)
             rhythm.unheardFor = unheardFor
         }
-        if let time, let later = stored.time, later > time { keepVigil { $0.timeBeforeStep = later } }
+        guard let time, let other = stored.time else { return }
+        // Old readings that are newer than a live series' latest are no history.
+        let isLive = verdict.isLate && other < time && stored.isLive(at: lastHeard)
+        if isLive {
+            amend(
+                Verdict(
+                    result: verdict.result, score: verdict.score, model: verdict.model, isLate: false,
+                    reason: verdict.reason))
+        }
+        let later = max(other, stored.vigil?.timeBeforeStep ?? other)
+        if later > time { keepVigil { $0.timeBeforeStep = later } }
+        // Only a watched series has a span to recheck, or a breach.
+        guard let first = vigil?.rechecks.last?.firstSeen ?? (isLive && limits.isBreached ? time : nil),
+            !stored.verdict.isLate
+        else { return }
+        let open = stored.vigil?.rechecks.last
+        if other > time {
+            if later == other {
+                suspect(beforeStepFrom: open?.from ?? other, open?.limits ?? stored.limits, firstSeen: first)
+            }
+        } else {
+            suspect(from: open?.from ?? other, open?.limits ?? stored.limits, through: time, isMissed: true)
+        }
+    }
+
+    /// Whether the clock jumped ahead in the pause before a reading, while the rhythm could still be misled by that.
+    func hasClockJumped(before reading: Arrival, _ now: Moment) -> Bool {
+        guard !rhythm.isKnown, time != nil, let wall = reading.arrivedAt else { return false }
+        let expected = lastHeard.advanced(byMicroseconds: now.microseconds(since: heardAt))
+        return wall.microseconds(since: reading.receivedAt).magnitude <= Self.freshFor
+            && reading.receivedAt.microseconds(since: expected) > ReadingBatch.historyAge
     }
 
     /// A node that replays its log sends old readings too, but far faster than they were received.

@@ -2,7 +2,7 @@ import Detection
 import Ports
 import Telemetry
 
-/// What an owner notes about a watched series between its readings. It is neither stored nor handed over.
+/// What an owner notes about a watched series between its readings. Only `markedLimits` is stored and handed over.
 struct Vigil: Hashable, Sendable {
     struct Receipt: Hashable, Sendable {
         let receivedAt: Instant
@@ -26,6 +26,16 @@ struct Vigil: Hashable, Sendable {
     var behind: Receipt?
     /// The newest time before a clock went back. Stored readings up to then say nothing about the present.
     var timeBeforeStep: Instant?
+    /// Whether the owner's own clock has shown that time to be of the future. The state then replaces a stored one.
+    var hasStepped = false
+    /// Whether a state from another owner has been here while the clock was not behind it.
+    var precededStep = false
+    /// Where the search for readings begins that came after the clock went behind the newest one.
+    var searchFloor: Instant?
+    /// Whether the newest reading was found in the store, which may have it without a verdict.
+    var isFound = false
+    /// The spans that wait to be compared with the store, the present one last.
+    var rechecks: [Recheck] = []
 }
 
 /// Checks readings against the limits of their series, and runs each limit's `for` (docs/develop/decisions/0042).
@@ -45,7 +55,7 @@ extension SeriesState {
         vigil = next == Vigil() ? nil : next
     }
 
-    private var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
+    var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
 
     func verdict(on value: Double, at time: Instant, breaking limit: AlarmLimit, isLate: Bool) -> Verdict {
         Verdict(
@@ -63,8 +73,14 @@ extension SeriesState {
     mutating func check(
         _ reading: Arrival, of series: Series, _ index: LimitIndex, _ watched: inout Watched, _ now: Moment
     ) -> LimitWatch.Broken? {
-        if vigil != nil { keepVigil { ($0.heldFor, $0.silence, $0.behind) = (0, nil, nil) } }
+        if vigil != nil {
+            keepVigil {
+                ($0.heldFor, $0.silence, $0.behind) = (0, nil, nil)
+                ($0.precededStep, $0.searchFloor, $0.isFound) = (false, nil, false)
+            }
+        }
         let known = index.limits(of: series)
+        if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
         guard !known.isEmpty || limits.isBreached else { return nil }
         let before = limits
         var broken = limits.take(reading.value, at: reading.time, until: reading.time, known, usual: usual)
@@ -85,7 +101,7 @@ extension SeriesState {
     }
 
     /// The fault of a value whose `for` ran out before the next reading, where no timer saw it, as in a backlog.
-    private func fault(
+    func fault(
         holding value: Double, from time: Instant, until next: Instant, in series: Series, _ watch: LimitWatch,
         _ known: [AlarmLimit]
     ) -> AnomalyEpisode? {
@@ -131,6 +147,7 @@ extension SeriesState {
         let late =
             watch.isBreached ? Vigil.Late(limits: watch, time: reading.time, value: reading.value, moment: now) : nil
         keepVigil { $0.late = late }
+        if late != nil { suspect(late: reading, known) }
         guard let broken else {
             if let last, last.time < reading.time,
                 let fault = fault(
@@ -147,28 +164,13 @@ extension SeriesState {
         return verdict
     }
 
-    /// The time of the last reading of a late run that is over and left a `for` running. Only the store knows how long
-    /// its value held.
-    func openLateBreach(_ now: Moment) -> Instant? {
-        guard let late = vigil?.late, !rhythm.isRegular, now.microseconds(since: late.moment) >= SeriesPast.overAfter
-        else { return nil }
-        return late.time
-    }
-
-    /// Ends a late run, whose last value held until the next stored reading.
-    mutating func closeLateBreach(at next: Instant, in series: Series, _ known: [AlarmLimit]) -> Watched {
-        guard let late = vigil?.late else { return Watched() }
-        keepVigil { $0.late = nil }
-        let fault = fault(holding: late.value, from: late.time, until: next, in: series, late.limits, known)
-        return Watched(faults: fault.map { [$0] } ?? [])
-    }
-
     /// Checks the newest value while no reading comes. A broken limit then replaces that reading's verdict.
     /// - Parameter wall: The wall clock, which tells how long a state from another owner has been waiting.
     mutating func hold(_ known: [AlarmLimit], in series: Series, _ now: Moment, at wall: Instant) -> Watched {
         guard let time, !verdict.isLate, !known.isEmpty else { return Watched() }
         let waited = max(0, now.microseconds(since: heardAt))
-        let heldFor = isAwaited ? max(0, max(0, wall.microseconds(since: lastHeard)) - waited) : vigil?.heldFor ?? 0
+        let heldFor = isAwaited ? max(0, heldElsewhere(at: wall) - waited) : vigil?.heldFor ?? 0
+        watchClock(now, at: wall)
         let until = time.advanced(byMicroseconds: waited).advanced(
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
         let before = limits
@@ -182,6 +184,12 @@ extension SeriesState {
             heardAt.advanced(byMicroseconds: Self.wait($0.microseconds(since: time), heldFor: heldFor))
         }
         return watched
+    }
+
+    /// How long ago another owner got the newest value. If the clock has since gone back, any `for` may have run out.
+    private func heldElsewhere(at wall: Instant) -> Int64 {
+        let age = wall.microseconds(since: lastHeard)
+        return age < -ReadingAge.lateMin ? 2 * AlarmLimit.patienceMax : max(0, age)
     }
 }
 

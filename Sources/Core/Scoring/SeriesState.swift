@@ -42,6 +42,7 @@ package struct SeriesState: Hashable, Sendable {
         detector = known.detector ?? DetectorState()
         limits = known.limits
         panel = known.panel
+        takeMarks()
     }
 
     /// Creates a state received from another owner.
@@ -58,6 +59,7 @@ package struct SeriesState: Hashable, Sendable {
         self.limits = limits
         self.panel = panel
         self.isHeard = isHeard
+        takeMarks()
     }
 
     /// A reading as it reaches its owner.
@@ -106,7 +108,9 @@ package struct SeriesState: Hashable, Sendable {
         }
         let isFirst = time == nil
         var isLate = age.map { !ReadingAge(time: reading.time, heard: reading.receivedAt).isNewer(than: $0) } ?? false
-        if isLate, followClock(back: reading, now) { isLate = false }
+        if isLate, followClock(back: reading, isWatched: !models.limits.limits(of: series).isEmpty, now) {
+            isLate = false
+        }
         var reading = reading
         var watched = Watched()
         if isLate {
@@ -181,7 +185,7 @@ package struct SeriesState: Hashable, Sendable {
     private mutating func hear(_ reading: Arrival, _ now: Moment) {
         guard isHeard(by: reading) else { return }
         // The pauses before and after history are not the device's own.
-        let wasAwaited = isAwaited || reading.isHistory || verdict.isLate
+        let wasAwaited = isAwaited || reading.isHistory || verdict.isLate || hasClockJumped(before: reading, now)
         isSilenceNoticed = false
         isAwaited = false
         isHeard = true
@@ -275,17 +279,4 @@ package struct SeriesState: Hashable, Sendable {
 
     /// The silence timeout in microseconds.
     package var silentAfter: Int64 { rhythm.silentAfter }
-
-    /// The row for the store. The state then counts as written.
-    mutating func takeRow(of series: Series) -> LatestRow {
-        defer { (isChanged, isHeard) = (false, false) }
-        return row(of: series)
-    }
-
-    /// - Precondition: has a reading.
-    package func row(of series: Series) -> LatestRow {
-        LatestRow(
-            series: series, time: time ?? .epoch, value: value, verdict: verdict, lastHeard: lastHeard,
-            usualInterval: rhythm.usualInterval, state: encoded, isHeard: isHeard)
-    }
 }

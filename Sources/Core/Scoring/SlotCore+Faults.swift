@@ -1,4 +1,4 @@
-package import Detection
+import Detection
 package import Ports
 package import Telemetry
 
@@ -8,7 +8,8 @@ package struct FaultNews: Hashable, Sendable {
     package var faults: [AnomalyEpisode] = []
     /// Rows for the live feed: the faults that last without readings. Each is repeated, so that a new sender learns it.
     package var rows: [LiveReading] = []
-    /// Watched series that are quiet, each with the time after which the store may have readings that missed this owner.
+    /// Watched series that are quiet or had a gap, each with the time after which the store may have readings that missed
+    /// this owner.
     package var quiet: [Series: Instant] = [:]
 
     package var isEmpty: Bool { faults.isEmpty && rows.isEmpty && quiet.isEmpty }
@@ -47,10 +48,11 @@ extension SlotCore {
     package mutating func checkLimitsAgain() { faults.dueAt = Moment(microseconds: .min) }
 
     /// Call this on every tick, after `takeSilences`. It is usually free.
-    package mutating func takeFaults(_ now: Moment, noticed: Instant, limits: LimitIndex) -> FaultNews {
+    /// - Parameter limits: nil on a node to which no device sends. It runs no timers.
+    package mutating func takeFaults(_ now: Moment, noticed: Instant, limits: LimitIndex?) -> FaultNews {
         // After a start or a stall, the readings that would stop a timer may still be on their way.
         let listens = now.microseconds(since: watch.since) >= SeriesState.backlogGrace
-        if holder == .me, faults.dueAt <= now, listens, var open = takeOpen() {
+        if holder == .me, faults.dueAt <= now, listens, let limits, var open = takeOpen() {
             let sinceRound = faults.roundAt.map { now.microseconds(since: max($0, watch.since)) }
             let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
             if round { faults.roundAt = now }
@@ -59,7 +61,7 @@ extension SlotCore {
             for name in Array(open.series.keys) {
                 let known = limits.limits(of: name)
                 if round { Self.countUnheard(&open.series[name], min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
-                guard !known.isEmpty || open.series[name]?.vigil?.silence != nil else { continue }
+                guard !known.isEmpty || open.series[name]?.vigil != nil else { continue }
                 check(name, known, in: &open, isRound: round, now, noticed)
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
@@ -84,7 +86,7 @@ extension SlotCore {
         _ name: Series, _ known: [AlarmLimit], in open: inout Open, isRound: Bool, _ now: Moment, _ noticed: Instant
     ) {
         if known.isEmpty, open.series[name]?.vigil?.silence != ReasonText.seriesExpired {
-            open.series[name]?.keepVigil { $0.silence = nil }
+            open.series[name]?.keepVigil { ($0.silence, $0.rechecks) = (nil, []) }
             return
         }
         guard let watched = open.series[name]?.hold(known, in: name, now, at: noticed),
@@ -92,23 +94,26 @@ extension SlotCore {
         else { return }
         faults.take(watched)
         let isQuiet = now.microseconds(since: state.heardAt) >= SeriesState.backlogGrace
-        if isRound, isQuiet { faults.news.quiet[name] = state.missedAfter(now, at: noticed) }
-        if isRound, let late = state.openLateBreach(now) { faults.news.quiet[name] = late }
+        if isRound, isQuiet { faults.news.quiet[name] = state.searchAfter(at: noticed) }
+        if isRound, let after = state.recheckAfter { faults.news.quiet[name] = after }
+        // The row of a silent device would tell the feed that the device is back.
+        let isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate
+        // The store cannot show that a fault is over if the clock went back, or if the reading is unscored.
+        let isBehind = state.vigil?.timeBeforeStep ?? time > time
+        let isHidden =
+            (isBehind || state.vigil?.isFound == true) && !state.verdict.isLate && !state.limits.isBreached
+            && state.vigil?.silence == nil
+        if !state.isSilenceNoticed, !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
+            !state.isAwaited || (isBroken && isBehind)
+                || open.hearing(of: name.device)?.mayBeSilent(at: noticed) != true
+        {
+            faults.news.rows.append(state.row(of: name, at: time, isSilent: false))
+        }
         if let reason = state.vigil?.silence {
-            if !watched.faults.isEmpty, !state.isSilenceNoticed {
-                faults.news.rows.append(state.row(of: name, at: time, silentBecause: nil))
-            }
             if isRound { faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason)) }
             return
         }
-        // The row of a silent device would tell the feed that the device is back.
         guard !state.isSilenceNoticed else { return }
-        let isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate
-        if !watched.faults.isEmpty || (isRound && isQuiet && isBroken),
-            !state.isAwaited || open.hearing(of: name.device)?.mayBeSilent(at: noticed) != true
-        {
-            faults.news.rows.append(state.row(of: name, at: time, silentBecause: nil))
-        }
         guard state.rhythm.isKnown || !state.verdict.isLate else { return }
         let due = watch.silentAt(
             heardAt: state.heardAt, silentAfter: state.silentAfter, unheardFor: state.rhythm.unheardFor)
@@ -129,65 +134,28 @@ extension SlotCore {
             AnomalyEpisode(silenceOf: name, value: state.value, from: time, noticed: noticed, reason: reason))
         faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason))
     }
-
-    /// Scores stored readings that are newer than a series' state. No owner was reached for them, or the one that was
-    /// died before it saved the state. The first of them also ends a late reading's hold.
-    /// - Parameter after: The time that `FaultNews.quiet` gave.
-    /// - Returns: The silences that ended.
-    package mutating func catchUp(
-        _ name: Series, after: Instant, _ points: [HistoryPoint], now: Moment, at wall: Instant,
-        models: inout ModelRegistry
-    ) -> [SilenceEnd] {
-        guard holder == .me, var open = takeOpen() else { return [] }
-        defer { state = .open(open) }
-        if open.series[name]?.openLateBreach(now) == after, let next = points.first(where: { $0.time > after }),
-            let watched = open.series[name]?.closeLateBreach(at: next.time, in: name, models.limits.limits(of: name))
-        {
-            faults.take(watched)
-        }
-        guard let time = open.series[name]?.time, time <= after else { return [] }
-        var ended: [SilenceEnd] = []
-        let missedAfter = max(after, open.series[name]?.missedAfter(now, at: wall) ?? after)
-        // Another owner can have scored only readings from before this one took the state, and only until it hears the
-        // series. Any other later reading with a verdict dates from before the clock went back.
-        let takenAgo = open.series[name].flatMap { $0.isAwaited ? now.microseconds(since: $0.heardAt) : nil }
-        let scoredUntil = takenAgo.map { wall.advanced(byMicroseconds: Alert.aheadMax - max(0, $0)) } ?? .distantPast
-        for point in points where point.time > missedAfter && (point.time <= scoredUntil || point.result == .unscored) {
-            open.series[name]?.isAwaited = true
-            let isHistory = wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax
-            let arrival = SeriesState.Arrival(
-                time: point.time, value: point.value, receivedAt: point.time, isHistory: isHistory)
-            _ = judge(Reading(series: name, time: point.time, value: point.value), arrival, &open, &models, &ended, now)
-        }
-        guard let state = open.series[name], let newest = state.time, newest > time else { return ended }
-        open.series[name]?.isAwaited = true
-        // A value whose `for` has not been looked at yet must not end its alarm.
-        guard !state.verdict.isLate, state.verdict.result == .anomaly || !state.limits.isBreached else { return ended }
-        faults.news.rows.append(state.row(of: name, at: newest, silentBecause: nil))
-        return ended
-    }
 }
 
 extension SlotCore.Open {
     /// The rows that say that a device is silent as a whole.
     fileprivate func silentRows(of device: DeviceID) -> [LiveReading] {
         (metrics[device] ?? []).compactMap { metric in
-            guard let state = series[Series(device: device, metric: metric)], let time = state.time else { return nil }
-            let row = LatestMetric(
-                metric: metric, value: state.value, verdict: state.verdict, time: time, isSilent: true)
-            return LiveReading(device: device, metric: row)
+            let name = Series(device: device, metric: metric)
+            return series[name].flatMap { state in state.time.map { state.row(of: name, at: $0, isSilent: true) } }
         }
     }
 }
 
 extension SeriesState {
-    fileprivate func row(of series: Series, at time: Instant, silentBecause reason: String?) -> LiveReading {
+    fileprivate func row(of series: Series, at time: Instant, silentBecause reason: String) -> LiveReading {
         let shown = Verdict(
-            result: verdict.result, score: verdict.score, model: verdict.model, isLate: false,
-            reason: reason ?? verdict.reason)
-        return LiveReading(
-            device: series.device,
-            metric: LatestMetric(
-                metric: series.metric, value: value, verdict: shown, time: time, isSilent: reason != nil))
+            result: verdict.result, score: verdict.score, model: verdict.model, isLate: false, reason: reason)
+        return row(of: series, at: time, isSilent: true, shown)
+    }
+
+    func row(of series: Series, at time: Instant, isSilent: Bool, _ shown: Verdict? = nil) -> LiveReading {
+        let row = LatestMetric(
+            metric: series.metric, value: value, verdict: shown ?? verdict, time: time, isSilent: isSilent)
+        return LiveReading(device: series.device, metric: row)
     }
 }

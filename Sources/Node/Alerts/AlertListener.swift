@@ -5,10 +5,10 @@ import Telemetry
 /// Subscribes to the live feed for as long as this node is the alert sender.
 final class AlertListener: LiveSink {
     private let isWanted = Atomic(true)
-    private let input: AsyncStream<[AnomalyEpisode]>.Continuation
+    private let input: AsyncStream<LiveBatch>.Continuation
 
     /// - Parameter input: a bounded buffer. Episodes that it drops are later found in the store.
-    init(_ input: AsyncStream<[AnomalyEpisode]>.Continuation) {
+    init(_ input: AsyncStream<LiveBatch>.Continuation) {
         self.input = input
     }
 
@@ -16,8 +16,7 @@ final class AlertListener: LiveSink {
 
     func take(_ batch: LiveBatch) -> Bool {
         guard isWanted.load(ordering: .relaxed) else { return false }
-        let episodes = batch.anomalies.filter { $0.kind != .fleet } + batch.lasting
-        if !episodes.isEmpty { input.yield(episodes) }
+        if !batch.readings.isEmpty || !batch.anomalies.isEmpty { input.yield(batch) }
         return true
     }
 }

@@ -32,7 +32,7 @@ actor Alerts {
 
     /// How often the core's timers and the ring are checked.
     static let tickPeriod = Duration.milliseconds(200)
-    /// Maximum number of buffered episode batches. Dropped episodes are later found in the store.
+    /// Maximum number of buffered batches of the live feed. Dropped episodes are later found in the store.
     static let heardMax = 64
 
     private let node: Surroundings
@@ -41,8 +41,8 @@ actor Alerts {
     private var core: AlertCore
     private let orders: AsyncStream<Order>
     private let ordersInput: AsyncStream<Order>.Continuation
-    private let heard: AsyncStream<[AnomalyEpisode]>
-    private let heardInput: AsyncStream<[AnomalyEpisode]>.Continuation
+    private let heard: AsyncStream<LiveBatch>
+    private let heardInput: AsyncStream<LiveBatch>.Continuation
     /// Maximum age of a delivery that is still sent, in microseconds.
     private let deliveriesSent: Int64
     /// The store's deletion count when tombstones were last read.
@@ -87,7 +87,12 @@ actor Alerts {
     }
 
     private func listen() async {
-        for await episodes in heard { step(.heard(await typed(episodes))) }
+        for await batch in heard {
+            let episodes = batch.anomalies.filter { $0.kind != .fleet } + batch.lasting
+            if !episodes.isEmpty { step(.heard(await typed(episodes))) }
+            let ends = core.ends(shownBy: batch.readings, now: node.clock.moment)
+            if !ends.isEmpty { step(.heard(ends)) }
+        }
     }
 
     /// Adds the device's metrics to new silences. Skipped while the store is unreachable.
@@ -200,7 +205,9 @@ actor Alerts {
             var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
             query.lateFrom = node.clock.instant.advanced(byMicroseconds: -ReadingBatch.historyAge)
             let anomalies = try await store.episodes(of: .anomaly, query, at: now)
-            look.episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, query, at: now).episodes)
+            // A device that fell silent before the clock went back has its silence in the future.
+            let ever = AnomalyQuery(from: request.from, to: .distantFuture, limit: rows)
+            look.episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, ever, at: now).episodes)
             look.cutAt = anomalies.cutAt
             for one in request.followed + look.unknownIncidents {
                 let answer = try await store.episodes(of: one.cause, one.query, at: now)

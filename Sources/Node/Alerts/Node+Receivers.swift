@@ -28,7 +28,9 @@ extension Node {
             var alarm = alarm
             let messages = ([alarm.id] + alarm.twins).flatMap { told[$0] ?? [] }
             guard !messages.isEmpty || alarm.alert.episode.end ?? now > forgotten else { return alarm }
-            let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues { Conversation($0) }
+            let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues {
+                Conversation(ofTwins: $0, at: now)
+            }
             var plan = DeliveryPlan(alarm, conversations: conversations, settings: alerting, names: names, at: now)
             plan.members = alarm.members.map(Set.init)
             alarm.deliveries = plan.statuses(mutes: mutes)

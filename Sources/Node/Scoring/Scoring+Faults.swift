@@ -13,9 +13,8 @@ struct FaultLog {
     /// Maximum number of faults per store call, and of series that wait to be compared.
     static let toldMax = 500
     static let quietMax = 20_000
-    /// How many series are compared at a time, and with how many readings each.
+    /// How many series are compared at a time.
     static let comparedMax = 4
-    static let pointsMax = 1_000
 
     var faults: [AnomalyEpisode] = []
     var isWriting = false
@@ -35,7 +34,7 @@ extension Scoring {
 
     func noticeFaults(in index: Int) {
         let news = slots[index].takeFaults(
-            clock.moment, noticed: clock.instant, limits: listens ? models.limits : LimitIndex())
+            clock.moment, noticed: clock.instant, limits: listens ? models.limits : nil)
         guard !news.isEmpty else { return }
         if !news.faults.isEmpty { noteChange(in: index) }
         faults.note(news.faults)
@@ -63,14 +62,14 @@ extension Scoring {
                 return
             }
             let from = after.advanced(byMicroseconds: 1)
-            guard from < clock.instant,
+            guard
                 let points = try? await store.history(
-                    of: series, from: from, to: clock.instant, after: nil, limit: FaultLog.pointsMax), !points.isEmpty
+                    of: series, from: from, to: .distantFuture, after: nil, limit: SlotCore.pointsMax)
             else { continue }
             let index = Int(Slot(of: series.device).number)
             let ended = slots[index].catchUp(
                 series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
-            noteChange(in: index)
+            if !points.isEmpty { noteChange(in: index) }
             for end in ended { hearAgain(end) }
             noticeFaults(in: index)
         }

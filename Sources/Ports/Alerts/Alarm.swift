@@ -116,13 +116,8 @@ package struct Alarm: Hashable, Sendable {
         return now < acknowledgement.at.advanced(byMicroseconds: length) ? acknowledgement : nil
     }
 
-    /// A value that is this many times as far outside as the acknowledged one is unseen, however wide its usual range.
-    private static let unseenTimes = 4.0
-
     private var hasGoneFurther: Bool {
-        guard !isAccepted, let seen = acknowledgement?.value else { return false }
-        return alert.episode.hasMoved(from: seen) || alert.episode.hasCrossedLimit(since: seen)
-            || alert.episode.isWorse(than: seen, times: Self.unseenTimes)
+        !isAccepted && acknowledgement?.value.map(alert.episode.hasGoneFurther) == true
     }
 
     package func isShelved(at now: Instant) -> Bool { shelvedUntil.map { now < $0 } ?? false }

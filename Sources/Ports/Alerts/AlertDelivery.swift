@@ -26,8 +26,9 @@ package struct AlertDelivery: Hashable, Sendable {
         }
 
         /// The numbered message that follows `last`. The numbers start over long after their rows are gone.
-        package init(after last: Event?, isEnd: Bool) {
-            self.init(Self.firstNumbered.rawValue + (last?.number ?? 0) % Self.numbersCount * 2 + (isEnd ? 1 : 0))
+        package init(after last: Event?, skipping: Int = 0, isEnd: Bool) {
+            let index = Int16((Int(last?.number ?? 0) + skipping) % Int(Self.numbersCount))
+            self.init(Self.firstNumbered.rawValue + index * 2 + (isEnd ? 1 : 0))
         }
 
         /// From 1; nil for the named events.

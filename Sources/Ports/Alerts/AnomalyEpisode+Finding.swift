@@ -68,6 +68,14 @@ extension AnomalyEpisode {
         return side == .above ? earlier <= bound && value > bound : earlier >= bound && value < bound
     }
 
+    /// A value that is this many times as far outside as the acknowledged one is unseen, however wide its usual range.
+    private static let unseenTimes = 4.0
+
+    /// Whether the acknowledgement of an earlier value does not cover this one.
+    package func hasGoneFurther(than seen: Double) -> Bool {
+        hasMoved(from: seen) || hasCrossedLimit(since: seen) || isWorse(than: seen, times: Self.unseenTimes)
+    }
+
     /// Whether the value has moved, and is now so many times as far outside as an earlier one.
     package func isWorse(than earlier: Double, times: Double) -> Bool {
         guard value != earlier, let (range, width) = measure else { return false }

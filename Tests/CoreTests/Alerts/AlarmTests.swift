@@ -84,7 +84,9 @@ import Testing
         bench.wait(3)
         let next = try #require(Self.change(bench))
         #expect(next.id == alert.id && next.times == 5 && next.episode.end == nil)
-        #expect(bench.deliverAll() == ["d/t/1795359600000000/again-1/start"])
+        // The sender before may have used the low numbers without storing them.
+        let numbers = bench.deliverAll().map { $0.wholeMatch(of: /d\/t\/1795359600000000\/again-(\d+)\/start/)?.1 }
+        #expect(numbers.map { $0.flatMap { Int($0) } ?? 0 > 100 } == [true])
     }
 
     // MARK: Joining views

@@ -28,7 +28,7 @@ struct OracleReceiver {
 
     struct Message {
         let key: AlertDelivery.Key
-        let at: Int
+        var at: Int
         let priority: AlarmPriority
         let value: Double
         let occasion: Substring?
@@ -92,6 +92,9 @@ struct OracleReceiver {
                 occasion: delivery.occasion)
             log.append(message)
             lastWords[delivery.key.alert] = message
+        } else if failure == nil, lastWords[delivery.key.alert]?.key == delivery.key {
+            // The last word is said again. The receiver drops it, and the wait for a reminder begins anew.
+            lastWords[delivery.key.alert]?.at = time
         }
         return switch failure {
         case nil: status(200)

@@ -28,7 +28,9 @@ struct OracleStore {
 
     /// - Returns: The rows of unknown series.
     mutating func flush(_ rows: [LatestRow]) -> [LatestRow] {
-        for row in rows where readings[row.series] != nil && latest[row.series]?.age.isNewer(than: row.age) != true {
+        for row in rows where readings[row.series] != nil {
+            let old = latest[row.series]
+            if let old, old.age.isNewer(than: row.age), old.time > row.replacesThrough ?? .distantPast { continue }
             latest[row.series] = row
         }
         return rows.filter { readings[$0.series] == nil }
@@ -101,8 +103,8 @@ struct OracleStore {
 
     // MARK: Reading
 
-    func history(of series: Series, from: Instant, to: Instant) -> [HistoryPoint] {
-        rows(of: series, from: from).prefix { $0.time < to }.map {
+    func history(of series: Series, from: Instant) -> [HistoryPoint] {
+        rows(of: series, from: from).prefix(SlotCore.pointsMax).map {
             HistoryPoint(time: $0.time, value: $0.value, score: $0.verdict.score, result: $0.verdict.result)
         }
     }
@@ -130,7 +132,8 @@ struct OracleStore {
         }
         var query = AnomalyQuery(from: request.from, to: request.to, limit: .max)
         query.lateFrom = now.advanced(byMicroseconds: -ReadingBatch.historyAge)
-        look.episodes = episodes(of: .anomaly, query, at: now) + episodes(of: .silence, query, at: now).map(typed)
+        let ever = AnomalyQuery(from: request.from, to: .distantFuture, limit: .max)
+        look.episodes = episodes(of: .anomaly, query, at: now) + episodes(of: .silence, ever, at: now).map(typed)
         for one in request.followed + look.unknownIncidents {
             look.followed[one.alert] = episodes(of: one.cause, one.query, at: now)
         }

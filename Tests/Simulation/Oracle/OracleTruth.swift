@@ -1,3 +1,4 @@
+import Core
 import Telemetry
 
 /// What was wrong in the plant, computed from the readings alone. No production code takes part.
@@ -34,10 +35,14 @@ struct OracleTruth {
 
     private(set) var breaches: [Breach] = []
     private(set) var duties: [Duty] = []
+    /// The number of breaches that are no duty because of `isMisplaced`.
+    private(set) var excusedCount = 0
     private let weather: OracleWeather
 
     /// The seconds that an owner takes to find in the store what it has missed.
     private static let catchUp = 40
+    /// The seconds that it takes to check those readings again, after other nodes have had time to store theirs.
+    private static let recheck = 60
 
     init(_ plant: OraclePlant, _ weather: OracleWeather) {
         self.weather = weather
@@ -47,7 +52,7 @@ struct OracleTruth {
                 for var breach in Self.breaches(of: limit, probe.samples, index) {
                     breach.isBlurred = isBlurred(breach, probe, losses)
                     breaches.append(breach)
-                    addDuties(of: breach, losses)
+                    addDuties(of: breach, probe, losses)
                 }
             }
             if probe.interval > 0 { addSilences(of: probe, index, plant) }
@@ -75,8 +80,8 @@ struct OracleTruth {
     /// The periods of a series' readings that no one owner has seen in their order.
     private func losses(of probe: OraclePlant.Probe) -> [Range<Int>] {
         var losses = weather.losses
-        // After a step of the clock, a new owner cannot tell whether the store has readings that its state lacks.
-        if probe.route == .unstamped, let step = weather.clockSteps.min() {
+        // After a step of the clock, a new owner cannot tell how long a value has held.
+        if let step = weather.clockSteps.min() {
             losses += weather.spans(of: .handOver).filter { $0.upperBound > step }
         }
         if case .agent(let pause, _, let isPresentFirst) = probe.route {
@@ -94,42 +99,39 @@ struct OracleTruth {
             || weather.clockSteps.contains { around.touches($0..<$0) }
     }
 
-    /// A loss cuts a breach into stretches, and each that outlasts the `for` is a duty. A stretch begins with the next
-    /// reading, or when the owner has had the time to find the last one in the store.
-    private mutating func addDuties(of breach: Breach, _ losses: [Range<Int>]) {
+    /// Every breach that outlasts its `for` is a duty. What the owner has missed, it has to find in the store.
+    private mutating func addDuties(of breach: Breach, _ probe: OraclePlant.Probe, _ losses: [Range<Int>]) {
         let span = breach.span
-        let cuts = losses.filter { $0.overlaps(span) }
-        let resumed = cuts.flatMap { loss in
-            [breach.samples.first { $0.at >= loss.upperBound }?.at].compactMap(\.self)
-                + [weather.storeSettled(from: loss.upperBound, for: Self.catchUp)].filter { stored in
-                    // After a step of the clock, the store cannot tell which of its readings came last.
-                    weather.clockSteps.allSatisfy { $0 > stored }
-                        && breach.samples.allSatisfy { $0.at > stored || $0.arrival == $0.at }
-                }
+        guard span.count > breach.patience else { return }
+        guard let first = breach.samples.first(where: { probe.route != .unstamped || !isMisplaced(at: $0.at) }),
+            span.upperBound - first.at > breach.patience
+        else { return excusedCount += 1 }
+        var due = max(first.at + breach.patience, first.arrival)
+        if let loss = losses.filter({ $0.touches(span.lowerBound..<due) }).map(\.upperBound).max() {
+            // A breach that is over shows only with the reading that ends it.
+            let isOver = breach.overAt < max(due, loss) + 2 * Self.recheck
+            due = weather.storeSettled(from: max(due, loss, isOver ? breach.overAt : 0), for: Self.recheck)
         }
-        var covered = Int.min
-        for begin in ([span.lowerBound] + resumed).sorted() where begin > covered {
-            let cut = losses.filter { $0.upperBound > begin }.map(\.lowerBound).min() ?? .max
-            guard min(cut, span.upperBound) - begin > breach.patience + (cuts.isEmpty ? 0 : 10) else { continue }
-            covered = cut
-            let arrival = breach.samples.last { $0.at <= begin }?.arrival ?? begin
-            // A new owner reads from the wall clock how long a value has held. If that went back, the `for` starts anew.
-            let anew = weather.spans(of: .handOver).map(\.lowerBound).filter {
-                (begin...begin + breach.patience).contains($0) && weather.wall($0) < weather.wall(begin)
-            }
-            let due = max((anew.max() ?? begin) + breach.patience, arrival)
-            guard anew.isEmpty || due + 10 < min(cut, span.upperBound) else { continue }
-            let known = due..<max(due, min(cut, breach.overAt))
-            let priority = breach.limit.priority
-            duties.append(Duty(probe: breach.probe, kind: breach.kind, priority: priority, span: span, known: known))
-            guard let worst = breach.samples.first(where: { $0.at >= due && $0.value >= OraclePlant.extreme }) else {
-                continue
-            }
-            let eased = breach.samples.first { $0.at > worst.at && $0.value < OraclePlant.extreme }?.arrival
-            let lasting = (worst.arrival..<(eased ?? OracleWorld.end)).clamped(to: known)
-            guard !lasting.isEmpty else { continue }
-            duties.append(
-                Duty(probe: breach.probe, kind: .above, priority: priority, span: span, known: lasting, isWorse: true))
+        let known = due..<max(due, breach.overAt)
+        let priority = breach.limit.priority
+        duties.append(Duty(probe: breach.probe, kind: breach.kind, priority: priority, span: span, known: known))
+        guard let worst = breach.samples.first(where: { $0.at >= due && $0.value >= OraclePlant.extreme }) else {
+            return
+        }
+        let eased = breach.samples.first { $0.at > worst.at && $0.value < OraclePlant.extreme }?.arrival
+        let lasting = (worst.arrival..<(eased ?? OracleWorld.end)).clamped(to: known)
+        guard !lasting.isEmpty else { return }
+        duties.append(
+            Duty(probe: breach.probe, kind: .above, priority: priority, span: span, known: lasting, isWorse: true))
+    }
+
+    /// Whether a reading gets the time of a clock that is behind, is lost to its owner, and cannot be looked for until
+    /// the clock is right again. It then lies among the store's old readings, and nothing marks it as new.
+    private func isMisplaced(at time: Int) -> Bool {
+        weather.losses.contains { loss in
+            let found = weather.storeSettled(from: loss.upperBound, for: Self.recheck + Self.catchUp)
+            return loss.contains(time) && weather.wall(time) < weather.trueTime(time)
+                && weather.wall(found) == weather.trueTime(found)
         }
     }
 
@@ -152,7 +154,12 @@ struct OracleTruth {
         if probe.route == .imported, let last = probe.samples.last {
             // Nothing but an import itself tells its rhythm, and one that ended over a day ago is of a retired device.
             let age = weather.wall(last.arrival).microseconds(since: weather.trueTime(last.at))
-            guard age < ReadingBatch.bufferedAgeMax, !weather.losses.contains(where: { $0.contains(last.arrival) })
+            // Readings of the last minutes are no history, and a new device may send such a burst at any pace.
+            let history = probe.samples.count {
+                weather.wall($0.arrival).microseconds(since: weather.trueTime($0.at)) > ReadingBatch.historyAge
+            }
+            guard history > Rhythm.pausesMin + 1, age < ReadingBatch.bufferedAgeMax,
+                !weather.losses.contains(where: { $0.contains(last.arrival) })
             else { return }
         }
         for (number, last) in probe.samples.enumerated() {

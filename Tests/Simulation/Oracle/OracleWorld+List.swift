@@ -127,7 +127,9 @@ extension OracleWorld {
     private func statuses(of alarm: Alarm, _ settings: AlertSettings) -> [DeliveryStatus] {
         let ids = [alarm.id] + alarm.twins
         let messages = store.deliveries.filter { ids.contains($0.key.alert) }
-        let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues { Conversation($0) }
+        let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues {
+            Conversation(ofTwins: $0, at: wall)
+        }
         let plan = DeliveryPlan(
             alarm, conversations: conversations, settings: settings, names: NameCatalogue(), at: wall)
         return plan.statuses(mutes: store.mutes).map { status in

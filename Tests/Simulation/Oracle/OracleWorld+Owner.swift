@@ -247,9 +247,8 @@ extension OracleWorld {
         owner?.quiet = [:]
         let (moment, wall) = (moment, wall)
         for (series, after) in quiet.sorted(by: { $0.key < $1.key }) {
-            let points = store.history(of: series, from: after.advanced(byMicroseconds: 1), to: wall)
-            guard !points.isEmpty else { continue }
-            tell("owner: catches up with \(points.count) readings of \(series)")
+            let points = store.history(of: series, from: after.advanced(byMicroseconds: 1))
+            if !points.isEmpty { tell("owner: compares \(points.count) stored readings of \(series)") }
             for end in owner?.slot.catchUp(series, after: after, points, now: moment, at: wall, models: &models) ?? [] {
                 hearAgain(end)
             }

@@ -12,7 +12,8 @@ struct OracleNotes {
     var acknowledged: [(episode: AnomalyEpisode, at: Int)] = []
     /// When the senders last restarted with other receivers.
     var restartedAt = 0
-    /// The messages that a sender posted during an outage of the store, and took with it when it crashed.
+    /// The messages that a sender posted during an outage of the store, and took with it when it crashed. Their alarms may
+    /// get no end.
     var forgotten: Set<AlertDelivery.Key> = []
     /// When a mute, a rule or a wrong address last kept a probe's alarms from a receiver: all, and the high ones.
     var heldAt: [Pair: (any: Int, high: Int)] = [:]
@@ -90,8 +91,6 @@ extension OracleWorld {
             due = rises.reduce(due) { max($0, $1 + Self.bound) } + OracleReceiver.bossWaits
         }
         guard now >= due, receiver.role != .boss || seen.isEmpty else { return }
-        let about = { self.isAbout($0, duty.probe, isSilence: duty.kind == .silence) }
-        if notes.forgotten.contains(where: { $0.target == receiver.role.rawValue && about($0.alert) }) { return }
         var what: String { "\(receiver.role) about \(words(duty))" }
         guard isLasting else {
             notes.met.insert(pair)

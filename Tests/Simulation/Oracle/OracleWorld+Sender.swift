@@ -76,11 +76,15 @@ extension OracleWorld {
         }
         for episode in episodes { tell("feed \(index): \(words(episode))") }
         if !episodes.isEmpty { give(.heard(episodes), to: index) }
+        let ends = senders[index].core?.ends(shownBy: rows, now: moment) ?? []
+        for episode in ends { tell("rows \(index): \(words(episode))") }
+        if !ends.isEmpty { give(.heard(ends), to: index) }
     }
 
     func give(_ event: AlertCore.Event, to index: Int) {
         var (events, isBusy) = ([event][...], false)
-        let (moment, wall) = (moment, wall)
+        // Within a step the second sender acts after the first, and the times of its messages say so.
+        let (moment, wall) = (moment, wall.advanced(byMicroseconds: Int64(index) * 1_000))
         while let event = events.popFirst() {
             for effect in senders[index].core?.handle(event, now: moment, at: wall) ?? [] {
                 if case .look = effect {} else { isBusy = true }

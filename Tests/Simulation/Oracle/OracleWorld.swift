@@ -43,6 +43,8 @@ package final class OracleWorld {
     package private(set) var story: [String] = []
     /// The number of faults that had to be alarms.
     package var dutiesCount: Int { truth.duties.count }
+    /// The number of faults that fall under the known limitation about wrong clocks (docs/use/alarms.md).
+    package var excusedCount: Int { truth.excusedCount }
     package var alarmsCount: Int { store.alarms.count }
     package var messagesCount: Int { receivers.reduce(0) { $0 + $1.log.count } }
 

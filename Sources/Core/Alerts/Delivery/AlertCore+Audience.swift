@@ -12,6 +12,10 @@ extension AlertCore {
         let others = (lines[line] ?? []).filter { $0.episode.id != entry.episode.id }
         var plan = plan(for: alarm(of: entry, beside: others), step)
         (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
+        // A sender that died in a store outage may have used the id of the start, for a milder value.
+        if entry.hasVaried, entry.episode.start < sendingSince, conversations[entry.episode.id] == nil {
+            conversations[entry.episode.id] = Dictionary(settings.targets.map { ($0.id, Conversation.doubtful) }) { $1 }
+        }
         // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".
         // Any other held episode may continue this one.
         let isReplaced = others.contains { entry.isReplaced(by: $0, limits) }
@@ -59,12 +63,22 @@ extension AlertCore {
             own.acknowledgement = (twin ?? incident?.alert).flatMap { handled[$0.id]?.acknowledgement }
         }
         // The operator saw the worst reading of all. A milder present one is no move.
-        if let seen = own.acknowledgement, let value = seen.value, !entry.episode.hasMoved(from: value) {
+        if let seen = own.acknowledgement, let value = seen.value, !entry.episode.hasGoneFurther(than: value),
+            !isWorseThanTold(entry)
+        {
             own.acknowledgement = Alarm.Acknowledgement(
                 by: seen.by, at: seen.at, note: seen.note, priority: seen.priority,
                 acceptedThrough: seen.acceptedThrough)
         }
         return own
+    }
+
+    /// Whether a worse value has a lower score than the alarm's, as under a less urgent limit, and is still news to a target.
+    private func isWorseThanTold(_ entry: AlertEntry) -> Bool {
+        guard let present = entry.present, present.isWorse(than: entry.episode.value, times: 1) else { return false }
+        return conversations[entry.episode.id]?.values.contains {
+            $0.lastWord?.value.map { present.isWorse(than: $0, times: limits.worseTimesSeen) } == true
+        } == true
     }
 
     /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.
@@ -82,8 +96,8 @@ extension AlertCore {
                     continue
                 }
                 let rise: AlertDelivery.Event = stored.priority == .high ? .high : .medium
-                let event = conversation.event(
-                    preferring: occasion == .graver || isRise(stored, in: conversation) ? rise : .start)
+                let named = occasion == .graver || isRise(stored, in: conversation) ? rise : .start
+                let event = event(preferring: named, of: stored, to: target)
                 write(stored)
                 queue(plan.alarm.alert, event, on: occasion, to: target, &step)
                 if stored.episode.end != nil { ends.append((target, plan.endDelay(in: conversation))) }
@@ -102,17 +116,28 @@ extension AlertCore {
         let isPlain = alert.times == 1 || alert.priority == .low
         let named: AlertDelivery.Event = isPlain ? .end : alert.priority == .high ? .endOfHigh : .endOfMedium
         write(alert)
-        queue(alert, conversations[alert.id]?[target.id]?.event(preferring: named) ?? named, on: nil, to: target, &step)
+        queue(alert, event(preferring: named, of: alert, to: target), on: nil, to: target, &step)
+    }
+
+    private mutating func event(preferring named: AlertDelivery.Event, of alert: Alert, to target: AlertTarget)
+        -> AlertDelivery.Event
+    {
+        let isRecurring = alert.times > 1
+        return conversations[alert.id, default: [:]][target.id, default: Conversation()]
+            .takeEvent(preferring: named, isRecurring: isRecurring, &random)
     }
 
     private mutating func queue(
         _ alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?, to target: AlertTarget,
         _ step: inout Step
     ) {
+        // The list may show the alarms of one line as one, and then needs their messages in order.
+        let ids = [alert.id] + (lines[AlertLine(alert.episode)] ?? []).map(\.episode.id)
+        let created = ids.compactMap { conversations[$0]?[target.id]?.next(at: step.time) }.max() ?? step.time
         var delivery = AlertDelivery(
             key: AlertDelivery.Key(alert: alert.id, event: event, target: target.id),
             body: body(of: alert, event, on: occasion),
-            created: conversations[alert.id]?[target.id]?.next(at: step.time) ?? step.time, next: step.time)
+            created: created, next: step.time)
         (delivery.priority, delivery.value) = (alert.priority, alert.episode.value.isFinite ? alert.episode.value : nil)
         delivery.isOfLimit = alert.what == .limit
         if step.told.insert(AlertDelivery.Key(alert: alert.id, event: event, target: "")).inserted {

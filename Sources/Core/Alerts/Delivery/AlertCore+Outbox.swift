@@ -6,7 +6,8 @@ extension AlertCore {
     // MARK: Storing
 
     mutating func write(_ alert: Alert) {
-        unwritten.alerts[alert.id] = alert
+        // The store joins the versions of a row, and one that waits may be the only one to end its latest recurrence.
+        unwritten.alerts[alert.id] = unwritten.alerts[alert.id]?.joined(with: alert) ?? alert
         // In a long store outage the oldest alerts are dropped, and later senders will not see them.
         if unwritten.alerts.count > limits.entriesMax {
             let order = unwritten.alerts.values.sorted { ($0.episode.start, $0.id) < ($1.episode.start, $1.id) }
@@ -28,6 +29,10 @@ extension AlertCore {
         recording = nil
         isStoreAway = false
         upkeepAt = step.moment.advanced(byMicroseconds: limits.upkeepEvery)
+        let own = Set(done.change.alerts.lazy.filter { [sendingSince] in $0.episode.start >= sendingSince }.map(\.id))
+        for key in fresh where key.event == .start && own.contains(key.alert) {
+            conversations[key.alert]?[key.target]?.isOwn = true
+        }
         for delivery in done.change.deliveries {
             guard let outgoing = outbox[delivery.key], !outgoing.isRecorded else { continue }
             outbox[delivery.key]?.isRecorded = true
@@ -54,7 +59,7 @@ extension AlertCore {
     mutating func push(_ delivery: AlertDelivery, _ step: inout Step) {
         remember(delivery)
         unwritten.deliveries[delivery.key] = delivery
-        outbox[delivery.key] = Outgoing(delivery: delivery, due: step.moment, isRecorded: false)
+        outbox[delivery.key] = Outgoing(delivery: delivery, due: step.moment, isRecorded: false, queuedAt: step.moment)
         // A rise to high priority must not wait for the long back-off of the message before it.
         if delivery.priority == .high, let first = conversations[delivery.key.alert]?[delivery.key.target]?.firstPending
         {
@@ -192,7 +197,9 @@ extension AlertCore {
         guard delivery.attempts < limits.attemptsMax else {
             return giveUp(delivery, "\(reason); \(delivery.attempts) attempts", &step)
         }
-        guard step.time.microseconds(since: delivery.created) < limits.givenUpAfter else {
+        // A clock that jumps ahead does not age a message.
+        let waited = outgoing.queuedAt.map { step.moment.microseconds(since: $0) } ?? .max
+        guard min(waited, step.time.microseconds(since: delivery.created)) < limits.givenUpAfter else {
             return giveUp(delivery, "\(reason); it is too old", &step)
         }
         let last = conversations[delivery.key.alert]?[delivery.key.target]?.lastWord

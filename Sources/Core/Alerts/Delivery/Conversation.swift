@@ -1,18 +1,51 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
 /// The messages about one alert to one target, without their bodies. They are in the order in which the receiver got
 /// or will get them.
 package struct Conversation: Hashable, Sendable {
     package private(set) var messages: [AlertDelivery] = []
 
+    /// Whether the alarm began under this sender, which stored its first message. No other has then sent any.
+    var isOwn = false
+    /// Whether this sender has added no message yet.
+    private(set) var isInherited = true
+    /// Whether the receiver may have heard an end that is not among the messages.
+    var mayHaveEnded = false
+    private var hasLeapt = false
+    private var mayBeBegun = false
+
+    private static let leaps = 100..<1_000
+
+    /// A conversation that another sender may have begun without storing it.
+    static var doubtful: Conversation {
+        var conversation = Conversation()
+        conversation.mayBeBegun = true
+        return conversation
+    }
+
     package init(_ messages: some Sequence<AlertDelivery> = [AlertDelivery]()) {
         for message in messages { merge(message) }
+    }
+
+    /// The messages about rows that are listed as one alarm. A row with messages from before the clock went back would seem
+    /// to have the last word, and is left out.
+    package init(ofTwins messages: [AlertDelivery], at now: Instant) {
+        let ahead = Set(
+            messages.filter { Self.place(of: $0).1.microseconds(since: now) > Alert.aheadMax }.map(\.key.alert))
+        let present = messages.filter { !ahead.contains($0.key.alert) }
+        self.init(present.isEmpty ? messages : present)
     }
 
     /// The message that the receiver will have heard last. Abandoned ones do not count.
     var lastWord: AlertDelivery? { messages.last { $0.state != .givenUp } }
     var firstPending: AlertDelivery? { messages.first { $0.state == .pending } }
+
+    /// The last word, unless two senders overlapped and the receiver may have heard last what contradicts the alarm's state.
+    func lastWord(ofAlarmOver isOver: Bool) -> AlertDelivery? {
+        let newest = messages.lazy.filter { $0.state != .givenUp }.max { $0.created < $1.created }
+        return lastWord?.key.event.isEnd == isOver && newest?.key.event.isEnd != isOver ? newest : lastWord
+    }
 
     /// A time that is later than those of all messages, even if the clock went back.
     func next(at time: Instant) -> Instant {
@@ -20,10 +53,19 @@ package struct Conversation: Hashable, Sendable {
     }
 
     /// The named event if it is unused, otherwise the next numbered one.
-    func event(preferring named: AlertDelivery.Event) -> AlertDelivery.Event {
-        guard messages.contains(where: { $0.key.event == named }) else { return named }
+    ///
+    /// Another sender may have died with messages that it could not store. A receiver would drop a new one that has the id
+    /// of such a message, so the numbers leap, and a named event is avoided wherever that sender may have used it and gone on.
+    mutating func takeEvent(preferring named: AlertDelivery.Event, isRecurring: Bool, _ random: inout SeededGenerator)
+        -> AlertDelivery.Event
+    {
+        let mayBeUsed = named.isEnd ? !isOwn && (isRecurring || hasLeapt) : mayBeBegun
+        (isInherited, mayHaveEnded) = (false, false)
+        guard mayBeUsed || messages.contains(where: { $0.key.event == named }) else { return named }
         let last = messages.filter { $0.key.event.number != nil }.max { $0.created < $1.created }
-        return AlertDelivery.Event(after: last?.key.event, isEnd: named.isEnd)
+        let leap = isOwn || hasLeapt ? 0 : Self.leaps.lowerBound + random.draw(below: Self.leaps.count)
+        hasLeapt = true
+        return AlertDelivery.Event(after: last?.key.event, skipping: leap, isEnd: named.isEnd)
     }
 
     /// Adds a message, or news of one. A finished message stays finished.

@@ -45,10 +45,10 @@ package struct DeliveryPlan {
 
     func owed(to target: AlertTarget) -> Owed {
         let conversation = conversations[target.id] ?? Conversation()
-        let start = conversation.lastWord.flatMap { $0.key.event.isEnd ? nil : $0 }
+        let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
         if !alarm.isOver || isNews {
             if let start {
-                if let occasion = change(since: start) {
+                if let occasion = change(since: start) ?? (conversation.mayHaveEnded ? .returned : nil) {
                     if !isMuted { return .start(occasion) }
                     if !alarm.isOver { return .muted }
                 } else if !isMuted, isReminderDue(for: target, after: start), obstacle(to: target)?.isWait != false {

@@ -9,6 +9,8 @@ struct Outgoing: Hashable, Sendable {
     /// Whether the delivery has been stored.
     var isRecorded: Bool
     var isInFlight = false
+    /// Nil if another sender queued it.
+    var queuedAt: Moment?
 
     var priority: AlarmPriority { delivery.priority ?? .low }
 }
@@ -61,7 +63,7 @@ struct Unwritten: Hashable, Sendable {
 
     /// Requeues a failed write without overwriting newer changes. The next poll brings its faults again.
     mutating func putBack(_ change: AlertChange) {
-        for alert in change.alerts where alerts[alert.id] == nil { alerts[alert.id] = alert }
+        for alert in change.alerts { alerts[alert.id] = alerts[alert.id].map(alert.joined) ?? alert }
         for delivery in change.deliveries where deliveries[delivery.key] == nil {
             deliveries[delivery.key] = delivery
         }

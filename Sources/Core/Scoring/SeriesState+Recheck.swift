@@ -1,0 +1,193 @@
+import Detection
+import Ports
+import Telemetry
+
+/// A span in which the store may have readings of a watched series that its owner did not see in their order.
+struct Recheck: Hashable, Sendable {
+    /// The time of the first stored reading to check, and the breaches at that time.
+    var from: Instant
+    var limits: LimitWatch
+    /// The time of the last reading before which others may be missing; `distantFuture` if the clock has since gone back.
+    var through: Instant
+    /// The first value of `through`; for a span before a step of the clock, the time of the first reading since.
+    let firstSeen: Instant
+    /// Readings up to this time were missed even if none is stored unscored: they came late, or went to another owner.
+    var missedThrough: Instant?
+    /// The newest reading that the store was seen to have, and when.
+    var stored: Vigil.Receipt?
+    /// The breaches that the owner has taken over, and reports itself.
+    var adopted: Set<LimitWatch.Run> = []
+
+    var isBeforeStep: Bool { through == .distantFuture }
+}
+
+/// Replays stored readings against the limits, so that a `for` also runs across what the owner has missed
+/// (docs/develop/decisions/0042).
+extension SeriesState {
+    /// A shorter step between two readings hides none, because a node tries the owner for longer. In microseconds.
+    private static let hidingStepMin: Int64 = 1_000_000
+    /// How far before a series' first reading the store is searched, in microseconds.
+    static let firstLookBack: Int64 = 900_000_000
+    /// Other nodes get this many microseconds to store their readings of a span.
+    private static let settleFor: Int64 = 30_000_000
+    /// Maximum number of spans that wait. Each step of the clock adds one.
+    private static let rechecksMax = 4
+
+    /// Notes the span before a live reading unless that came at the series' steady pace.
+    mutating func suspectGap(before reading: Arrival) {
+        guard let time else {
+            let from = reading.time.advanced(byMicroseconds: -Self.firstLookBack)
+            return suspect(from: from, LimitWatch(), through: reading.time, isMissed: isAwaited)
+        }
+        let step = reading.time.microseconds(since: time)
+        let isOnPace = step < Self.hidingStepMin || (rhythm.isRegular && step < rhythm.interval / 2 * 3)
+        guard isAwaited || !isOnPace else { return }
+        guard !verdict.isLate else {
+            return suspect(from: time.advanced(byMicroseconds: 1), LimitWatch(), through: reading.time, isMissed: false)
+        }
+        suspect(from: time, limits, through: reading.time, isMissed: isAwaited)
+    }
+
+    /// Notes the span around a late reading that breaks a limit. Only the store knows its neighbours.
+    mutating func suspect(late reading: Arrival, _ known: [AlarmLimit]) {
+        let patience = min(known.map(\.patience).max() ?? 0, ReadingBatch.bufferedAgeMax)
+        let isCovered = vigil?.rechecks.last.map { !$0.isBeforeStep && $0.from < reading.time } == true
+        let from = isCovered ? reading.time : reading.time.advanced(byMicroseconds: -patience)
+        suspect(from: from, limits.begun(by: from), through: time ?? reading.time, isMissed: true)
+    }
+
+    mutating func suspect(from: Instant, _ limits: LimitWatch, through: Instant, isMissed: Bool) {
+        keepVigil { vigil in
+            let open = vigil.rechecks.last?.isBeforeStep == false ? vigil.rechecks.popLast() : nil
+            var span = open ?? Recheck(from: from, limits: limits, through: through, firstSeen: through)
+            if from < span.from { (span.from, span.limits) = (from, limits) }
+            // A backlog may still be on its way to the store.
+            if isMissed, through <= span.through { span.stored = nil }
+            span.through = max(span.through, through)
+            if isMissed { span.missedThrough = span.through }
+            vigil.rechecks.append(span)
+        }
+    }
+
+    /// Notes the readings after `old`, a time from before the clock went back, which a crashed owner may have seen.
+    mutating func suspect(beforeStepFrom old: Instant, _ limits: LimitWatch, firstSeen: Instant) {
+        let span = Recheck(
+            from: old, limits: limits, through: .distantFuture, firstSeen: firstSeen, missedThrough: .distantFuture)
+        keepVigil { $0.rechecks = Array(([span] + $0.rechecks).suffix(Self.rechecksMax)) }
+    }
+
+    /// The time after which the store's readings are needed for `recheck`.
+    var recheckAfter: Instant? { vigil?.rechecks.first?.from.advanced(byMicroseconds: -1) }
+
+    /// Gives lasting breaches their true start.
+    /// - Parameters:
+    ///   - points: The stored readings after `recheckAfter`.
+    ///   - isCut: Whether the store has more.
+    /// - Returns: The faults that are over and that no owner may have seen.
+    mutating func recheck(
+        _ points: [HistoryPoint], isCut: Bool, in series: Series, _ known: [AlarmLimit], _ now: Moment
+    ) -> [AnomalyEpisode] {
+        guard var span = vigil?.rechecks.first, let time else { return [] }
+        let seen = span.isBeforeStep ? points[...] : points.prefix { $0.time <= time }
+        let isCut = isCut && seen.count == points.count
+        let newest = seen.last?.time ?? span.from
+        let waited = span.stored.map { now.microseconds(since: $0.moment) >= Self.settleFor } == true
+        let settled = isCut ? newest : waited ? span.stored?.receivedAt : nil
+        var replay = replay(seen, of: span, markAt: settled, in: series, known)
+        let hasMissed = span.missedThrough != nil || seen.contains { $0.result == .unscored }
+        let before = limits
+        if span.isBeforeStep, !isCut, let last = seen.last, last.time > time {
+            // Nothing tells how long the last value before the step has held, so its `for` counts as run out.
+            span.adopted.formUnion(limits.runOut(continuing: replay.last, known, begunBy: span.firstSeen, at: time))
+            let fault = fault(
+                holding: last.value, from: last.time, until: .distantFuture, in: series, replay.last, known)
+            replay.faults += fault.map { [$0] } ?? []
+        } else if hasMissed, !span.isBeforeStep {
+            span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest))
+        }
+        if limits != before { isChanged = true }
+        guard let settled else {
+            span.stored = span.stored ?? Vigil.Receipt(receivedAt: newest, moment: now)
+            keepVigil { $0.rechecks[0] = span }
+            return []
+        }
+        let reported = known.flatMap { limit in
+            span.adopted.filter { $0.limit == limit.id }.map { (model: limit.model, since: $0.since) }
+        }
+        let faults = replay.faults.filter { fault in
+            hasMissed && !reported.contains { $0.model == fault.model && $0.since == fault.limitSince }
+        }
+        let isDone = span.isBeforeStep ? !isCut : settled >= span.through
+        if span.missedThrough ?? .distantFuture <= settled { span.missedThrough = nil }
+        // A whole page may have one time.
+        span.from = isCut ? max(settled, span.from.advanced(byMicroseconds: 1)) : settled
+        (span.limits, span.stored) = (replay.atMark, isCut ? nil : Vigil.Receipt(receivedAt: newest, moment: now))
+        span.adopted = span.adopted.filter { replay.atMark.runs.contains($0) || replay.last.runs.contains($0) }
+        keepVigil { $0.rechecks.replaceSubrange(0...0, with: isDone ? [] : [span]) }
+        return faults
+    }
+
+    /// - Returns: The faults, and the breaches at `mark` and at the last reading.
+    private func replay(
+        _ points: ArraySlice<HistoryPoint>, of span: Recheck, markAt mark: Instant?, in series: Series,
+        _ known: [AlarmLimit]
+    ) -> (faults: [AnomalyEpisode], atMark: LimitWatch, last: LimitWatch) {
+        var (faults, atMark, watch) = ([AnomalyEpisode](), span.limits, span.limits)
+        var last: HistoryPoint?
+        let mingledUntil = span.isBeforeStep ? .distantPast : min(span.through, vigil?.timeBeforeStep ?? .distantPast)
+        for point in points {
+            // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
+            if last?.result == .unscored, point.result != .unscored, point.time < mingledUntil { continue }
+            if let last, watch.isBreached {
+                let held = fault(holding: last.value, from: last.time, until: point.time, in: series, watch, known)
+                faults += held.map { [$0] } ?? []
+                let until = max(last.time, point.time.advanced(byMicroseconds: -1))
+                _ = watch.take(last.value, at: last.time, until: until, known, usual: usual)
+            }
+            if let broken = watch.take(point.value, at: point.time, until: point.time, known, usual: usual),
+                broken.isNew
+            {
+                let verdict = verdict(on: point.value, at: point.time, breaking: broken.limit, isLate: false)
+                faults.append(AnomalyEpisode(broken, in: series, point.value, at: point.time, verdict))
+            }
+            if point.time <= mark ?? .distantPast { atMark = watch }
+            last = point
+        }
+        return (faults, atMark, watch)
+    }
+
+    // MARK: Encoding
+
+    /// These names cannot be ids of limits. Older releases drop their entries with the next reading.
+    private static let (gapMark, missedMark, stepMark, floorMark) = ("/gap", "/missed", "/step", "/floor")
+
+    /// The breaches, and with them the times that the next owner needs of the vigil.
+    var markedLimits: LimitWatch {
+        guard let vigil else { return limits }
+        var marks: [LimitWatch.Run] = []
+        if let span = vigil.rechecks.last, !span.isBeforeStep {
+            let from = min(span.from, span.limits.waitingSince ?? .distantFuture)
+            marks.append(LimitWatch.Run(limit: span.missedThrough == nil ? Self.gapMark : Self.missedMark, since: from))
+        }
+        if let before = vigil.timeBeforeStep, before > time ?? before {
+            marks.append(LimitWatch.Run(limit: Self.stepMark, since: before))
+        }
+        if let floor = vigil.searchFloor { marks.append(LimitWatch.Run(limit: Self.floorMark, since: floor)) }
+        return limits.adding(marks)
+    }
+
+    /// Moves the marks from a decoded `limits` into the vigil.
+    mutating func takeMarks() {
+        guard limits.isBreached, let time else { return }
+        for mark in limits.remove([Self.gapMark, Self.missedMark, Self.stepMark, Self.floorMark]) {
+            if mark.limit == Self.stepMark {
+                keepVigil { $0.timeBeforeStep = mark.since }
+            } else if mark.limit == Self.floorMark {
+                keepVigil { $0.searchFloor = mark.since }
+            } else {
+                let isMissed = mark.limit == Self.missedMark
+                suspect(from: mark.since, limits.begun(by: mark.since), through: time, isMissed: isMissed)
+            }
+        }
+    }
+}
