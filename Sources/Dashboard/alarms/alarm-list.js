@@ -13,6 +13,8 @@ const STEP = 50;
 /** Unseen high alarms are shown beyond a list's limit, up to this many. More rows would stall a phone. */
 const URGENT_MAX = 200;
 const TICK_MILLISECONDS = 1000;
+/** In a longer list than this, the rows far from the screen are not redrawn with every tick. */
+const SHORT_MAX = 30;
 /** After an action the row stays this long, so that its undo is at hand without a pointer too. */
 const LINGER_MILLISECONDS = 6000;
 
@@ -30,7 +32,8 @@ export class AlarmList {
   #extra = 0;
   #actedAt = -Infinity;
   #context;
-  #timer = setInterval(() => document.hidden || this.show(this.#alarms), TICK_MILLISECONDS);
+  #shownAt = -Infinity;
+  #timer = setInterval(() => document.hidden || performance.now() - this.#shownAt < TICK_MILLISECONDS / 2 || this.show(this.#alarms), TICK_MILLISECONDS);
 
   /** @param {{limit?: number} & Partial<AlarmContext>} options `limit` is the number of rows before "Show more" */
   constructor({ limit = STEP, now = Date.now, present = () => "" } = {}) {
@@ -50,6 +53,9 @@ export class AlarmList {
    */
   show(list, isAsked = false) {
     this.#alarms = list;
+    this.#shownAt = performance.now();
+    // Measuring after a change would force a layout.
+    const far = new Set(this.#rows.size > SHORT_MAX ? [...this.#rows.values()].filter((row) => row.isFar) : []);
     const wanted = this.#wanted(list);
     // A poll may bring an action's result before the action's own answer does.
     const isActing = [...this.#rows.values()].some((row) => row.isBusy);
@@ -60,7 +66,10 @@ export class AlarmList {
       this.#place([...this.shown, ...wanted.filter(({ id }) => !this.#rows.has(id))].slice(0, wanted.length + STEP));
     }
     const known = new Map((isWaiting ? [...alarms.list, ...list] : wanted).map((alarm) => [alarm.id, alarm]));
-    for (const [id, row] of this.#rows) row.show(known.get(id) ?? row.alarm, !known.has(id), isWaiting);
+    for (const [id, row] of this.#rows) {
+      const [alarm, isGone] = [known.get(id) ?? row.alarm, !known.has(id)];
+      if (!far.has(row) || !row.isFresh(alarm, isGone)) row.show(alarm, isGone, isWaiting);
+    }
     this.#showRest(isWaiting);
   }
 

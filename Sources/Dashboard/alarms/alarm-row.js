@@ -12,6 +12,9 @@ import { isActive, isGroup, isLimitLater, isOnMetric, isUnseen, linkOf, sinceOf,
 import { NAMELESS } from "./person.js";
 import { askRepair } from "./repair-dialog.js";
 
+/** The oldest that the times and values of a row far from the screen get. */
+const FRESH_MILLISECONDS = 30000;
+
 /** @type {Record<string, string>} */
 const LABELS = {
   acknowledge: "Seen",
@@ -73,6 +76,8 @@ export class AlarmRow {
   #buttons = [0, 1, 2].map(() => element("button.button.small", { type: "button", on: { click: (event) => this.#click(event) } }));
   #delivery = new DeliveryLine();
   #isBusy = false;
+  #isGone = false;
+  #shownAt = -Infinity;
   #context;
 
   /** @param {Alarm} alarm @param {AlarmContext} context */
@@ -94,6 +99,22 @@ export class AlarmRow {
     );
   }
 
+  /** Whether the row is more than one screen away from the window. */
+  get isFar() {
+    const { top, bottom } = this.element.getBoundingClientRect();
+    return bottom < -innerHeight || top > 2 * innerHeight;
+  }
+
+  /**
+   * Whether the row was drawn lately, and with the alarm in this state.
+   * @param {Alarm} given @param {boolean} isGone
+   */
+  isFresh(given, isGone) {
+    const [next, shown] = [newest(given), this.alarm];
+    const isSame = next.rev === shown.rev && next.state === shown.state && next.end === shown.end && isGone === this.#isGone;
+    return isSame && performance.now() - this.#shownAt < FRESH_MILLISECONDS;
+  }
+
   /**
    * @param {Alarm} given
    * @param {boolean} isGone whether the row only holds its place until the pointer has left
@@ -101,6 +122,7 @@ export class AlarmRow {
    */
   show(given, isGone, isStill) {
     const alarm = (this.alarm = newest(given));
+    [this.#isGone, this.#shownAt] = [isGone, performance.now()];
     const part = this.#part;
     const subject = subjectOf(alarm);
     const isOver = alarm.end !== null || (isGone && isActive(alarm));
