@@ -97,6 +97,7 @@ extension KeyEntry {
         let known = Scope.allCases.map(\.rawValue).joined(separator: ", ")
         // Search from the end, because device names such as MAC addresses may contain colons.
         guard let colon = separator(in: text) else {
+            guard !isStartOfEntry(text) else { throw Fault(reason: cutShort) }
             return KeyEntry(scopes: Set(Scope.allCases), secret: try secret(text))
         }
         let head = text[..<colon].split(separator: "@", maxSplits: 1, omittingEmptySubsequences: false)
@@ -119,8 +120,29 @@ extension KeyEntry {
             }
             devices = patterns.map { GlobPattern(String($0)) }
         }
-        return KeyEntry(
-            name: name, scopes: scopes, devices: devices, secret: try secret(text[text.index(after: colon)...]))
+        let key = text[text.index(after: colon)...]
+        let entry = KeyEntry(name: name, scopes: scopes, devices: devices, secret: try secret(key))
+        // A cut after a colon leaves a piece of the digest's mark, or of a pattern such as a MAC address.
+        let isPattern = !devices.isEmpty && (key.count <= 2 || key.contains("*") || key.contains("|"))
+        guard !entry.isGuessable || !(digestMark.hasPrefix(key) || isPattern) else { throw Fault(reason: cutShort) }
+        return entry
+    }
+
+    private static let cutShort =
+        "it ends before its key; paste the whole line that 'starling keys new' printed, and join scopes with +"
+
+    /// Whether a text without a colon is what an entry has before its key. Anyone could guess such a key.
+    private static func isStartOfEntry(_ text: Substring) -> Bool {
+        let head = text.prefix { $0 != "@" }
+        let list = trimmed(head.firstIndex(of: "=").map { head[$0...].dropFirst() } ?? head)
+        guard !list.isEmpty else {
+            // Base64 ends in = too.
+            let isBase64 = text.count >= plainBytesUsual && text.count.isMultiple(of: 4)
+            return text.hasSuffix("=") && !isBase64
+        }
+        let words = list.split(separator: "+", omittingEmptySubsequences: false)
+        return words.dropLast().allSatisfy { Scope(rawValue: String($0)) != nil }
+            && Scope.allCases.contains { $0.rawValue.hasPrefix(words.last ?? "") }
     }
 
     /// The name before the scopes, if there is one.

@@ -54,6 +54,24 @@ import Testing
         #expect(error?.description.contains(reason) == true, "\(error?.description ?? "none")")
     }
 
+    @Test(arguments: [
+        ("", "ingest"), ("night-shift=", "read+operate"), ("", "ingest@greenhouse-north-*|shed-1"),
+        ("gate=", "ingest@aa:bb:*|shed-1"), ("", "admin"),
+    ]) func aLineThatIsCutAfterItsNameIsNoKey(_ name: String, _ scopes: String) {
+        let line = "\(name)\(scopes):sha256:\(Self.digest)"
+        for length in max(1, name.count)..<line.count {
+            let cut = String(line.prefix(length))
+            #expect(throws: KeyEntryError.self, "\(cut)") { try KeyEntry.parseList(cut) }
+            #expect(KeyList(cut).entries == [], "\(cut)")
+        }
+        #expect(KeyList(line).entries.count == 1)
+    }
+
+    @Test(arguments: ["secret", "reader", "me@home", "a=b", "q83vEjRWeJCrze8SNFZ4kA==", "q83vEjRWeJCrze8SNFZ4kKs="])
+    func aKeyAloneStillHasAllScopes(_ key: String) throws {
+        #expect(try KeyEntry.parseList(key) == [KeyEntry(scopes: Set(Scope.allCases), secret: .plain(key))])
+    }
+
     @Test func noKeyIsEverPrinted() throws {
         let entries = try KeyEntry.parseList("ingest@a*:very-secret-indeed,read:very-secret-indeed")
         for entry in entries {
