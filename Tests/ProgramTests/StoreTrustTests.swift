@@ -10,9 +10,11 @@ extension ProgramTests {
         .enabled(if: TestAuthority.program != nil, .init(rawValue: TestAuthority.advice)))
     struct StoreTrustTests {
         /// The test supplies the system's CAs through OpenSSL's `SSL_CERT_FILE`.
-        @Test(arguments: ["", "&sslrootcert=system"]) func theCAsOfTheSystemVouchForTheServer(more: String) throws {
+        @Test(arguments: [
+            ("verify-full", true), ("verify-full&sslrootcert=system", true), ("verify-ca", true), ("verify-ca", false),
+        ]) func theCAsOfTheSystemVouchForTheServerOfThatName(mode: String, hasItsName: Bool) throws {
             let authority = try TestAuthority()
-            let identity = try authority.issue(for: "IP:127.0.0.1")
+            let identity = try authority.issue(for: hasItsName ? "IP:127.0.0.1" : "IP:127.0.0.9")
             let files = try TemporaryFolder("starling-pg-tls", in: "/tmp")
             let certificate = try files.write(
                 try String(contentsOfFile: identity.certificate, encoding: .utf8), to: "c")
@@ -23,8 +25,8 @@ extension ProgramTests {
                 try #require(PostgresPrograms.found),
                 settings: ["ssl": "on", "ssl_cert_file": certificate, "ssl_key_file": key])
             let address = server.address(try server.database()).replacing(
-                "sslmode=disable", with: "sslmode=verify-full" + more)
-            for (roots, isTrusted) in [(authority.certificate, true), ("", false)] {
+                "sslmode=disable", with: "sslmode=" + mode)
+            for (roots, isTrusted) in [(authority.certificate, hasItsName), ("", false)] {
                 let folder = try TemporaryFolder()
                 var place = try ProgramTests.place(in: folder)
                 place.store = address
@@ -34,7 +36,7 @@ extension ProgramTests {
                 func isSettled() throws -> Bool {
                     try isTrusted
                         ? node.get("/cluster").text.contains(#""reachable":true"#)
-                        : node.log.contains("certificate verify failed")
+                        : node.log.contains(roots.isEmpty ? "certificate verify failed" : "does not match host name")
                 }
                 while try !isSettled() {
                     try #require(!deadline.isPast, "\(node.log.suffix(2_000))")

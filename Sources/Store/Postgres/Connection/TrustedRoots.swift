@@ -20,13 +20,17 @@ enum TrustedRoots {
     static func complete(_ options: inout [String: String]) {
         let named = options["sslrootcert"] ?? variable("PGSSLROOTCERT")
         if named == system {
-            guard PQlibVersion() < firstLibraryWithSystem, let bundle else { return }
-            options["sslrootcert"] = bundle
-            // Public CAs issue certificates for any domain, so they prove nothing without a host name check.
-            options["sslmode"] = "verify-full"
+            if PQlibVersion() < firstLibraryWithSystem { trustSystem(&options) }
         } else if named == nil, ["verify-ca", "verify-full"].contains(options["sslmode"] ?? variable("PGSSLMODE")) {
-            options["sslrootcert"] = own ?? bundle
+            if let own { options["sslrootcert"] = own } else { trustSystem(&options) }
         }
+    }
+
+    /// Public CAs issue certificates for any domain, so they prove nothing without a host name check.
+    private static func trustSystem(_ options: inout [String: String]) {
+        guard let bundle else { return }
+        options["sslrootcert"] = bundle
+        options["sslmode"] = "verify-full"
     }
 
     private static var own: String? {
