@@ -24,8 +24,11 @@ extension SlotCore {
         let known = models.limits.limits(of: name)
         if open.series[name]?.recheckAfter == after {
             let isCut = points.count >= Self.pointsMax
+            let breaches = open.series[name]?.limits
             let found = open.series[name]?.recheck(points, isCut: isCut, in: name, known, now)
-            faults.take(SeriesState.Watched(faults: found ?? [], due: now))
+            // A due timer has the whole slot checked, which must not happen for each of its series.
+            let due = open.series[name]?.limits == breaches ? nil : now
+            faults.take(SeriesState.Watched(faults: found ?? [], due: due))
             if isCut { faults.news.quiet[name] = open.series[name]?.recheckAfter }
         }
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,

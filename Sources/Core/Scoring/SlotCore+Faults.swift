@@ -30,6 +30,16 @@ struct FaultWatch: Hashable, Sendable {
     }
 }
 
+/// The devices' activity during one check of a slot. Each costs a scan of the device's series, so it is kept.
+private struct Hearings {
+    private var known: [DeviceID: DeviceActivity] = [:]
+
+    mutating func of(_ device: DeviceID, in open: SlotCore.Open) -> DeviceActivity? {
+        if known[device] == nil { known[device] = open.hearing(of: device) }
+        return known[device]
+    }
+}
+
 /// Finds the faults that no reading shows: a `for` that runs out, and a watched series that falls silent.
 extension SlotCore {
     /// Maximum number of faults that wait in one slot.
@@ -58,11 +68,12 @@ extension SlotCore {
             if round { faults.roundAt = now }
             faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)
             var silent: Set<DeviceID> = []
+            var hearings = Hearings()
             for name in Array(open.series.keys) {
                 let known = limits.limits(of: name)
                 if round { Self.countUnheard(&open.series[name], min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
                 guard !known.isEmpty || open.series[name]?.vigil != nil else { continue }
-                check(name, known, in: &open, isRound: round, now, noticed)
+                check(name, known, in: &open, &hearings, isRound: round, now, noticed)
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
             faults.news.rows += silent.flatMap(open.silentRows)
@@ -83,7 +94,8 @@ extension SlotCore {
     }
 
     private mutating func check(
-        _ name: Series, _ known: [AlarmLimit], in open: inout Open, isRound: Bool, _ now: Moment, _ noticed: Instant
+        _ name: Series, _ known: [AlarmLimit], in open: inout Open, _ hearings: inout Hearings, isRound: Bool,
+        _ now: Moment, _ noticed: Instant
     ) {
         if known.isEmpty, open.series[name]?.vigil?.silence != ReasonText.seriesExpired {
             open.series[name]?.keepVigil { ($0.silence, $0.rechecks) = (nil, []) }
@@ -105,7 +117,7 @@ extension SlotCore {
             && state.vigil?.silence == nil
         if !state.isSilenceNoticed, !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
             !state.isAwaited || (isBroken && isBehind)
-                || open.hearing(of: name.device)?.mayBeSilent(at: noticed) != true
+                || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
         {
             faults.news.rows.append(state.row(of: name, at: time, isSilent: false))
         }
@@ -119,7 +131,7 @@ extension SlotCore {
             heardAt: state.heardAt, silentAfter: state.silentAfter, unheardFor: state.rhythm.unheardFor)
         guard due < now else { return faults.dueAt = min(faults.dueAt, due) }
         // Until the device has gone on without the series, it may be silent as a whole.
-        guard let device = open.hearing(of: name.device),
+        guard let device = hearings.of(name.device, in: open),
             device.silentAfter == nil || device.instant.microseconds(since: state.lastHeard) > state.silentAfter
                 || device.moment.microseconds(since: state.heardAt) > state.silentAfter
         else { return faults.dueAt = now }

@@ -24,10 +24,8 @@ extension SlotCore.Open {
     }
 
     private mutating func begin(_ device: DeviceID) {
-        guard let metrics = metrics[device], metrics.count >= DevicePanel.metricsMin, let first = metrics.min() else {
-            return
-        }
-        guard hasRoomToLearn else {
+        guard let metrics = metrics[device], metrics.count >= DevicePanel.metricsMin else { return }
+        guard hasRoomToLearn, let first = metrics.min() else {
             panelsWait = true
             return
         }
@@ -56,6 +54,7 @@ extension SlotCore.Open {
     mutating func indexPanels() {
         panels = [:]
         metrics = [:]
+        witnesses = [:]
         panelsWait = false
         for (name, state) in series {
             metrics[name.device, default: []].append(name.metric)

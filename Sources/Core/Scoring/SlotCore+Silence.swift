@@ -137,6 +137,7 @@ extension SlotCore.Open {
     }
 
     mutating func markSilent(_ device: DeviceID) {
+        witnesses[device] = nil
         for metric in metrics[device] ?? [] { series[Series(device: device, metric: metric)]?.isSilenceNoticed = true }
     }
 
@@ -154,21 +155,36 @@ extension SlotCore.Open {
     /// - Returns: The ends of silences that this owner reported, or that a previous owner may have reported.
     mutating func endSilence(of name: Series, by reading: SeriesState.Arrival, _ now: Moment) -> [SilenceEnd] {
         let known = series[name]
-        guard known?.isHeard(by: reading) ?? true, let heard = hearing(of: name.device) else { return [] }
+        guard known?.isHeard(by: reading) ?? !reading.isHistory else { return [] }
         let isAwaited = known?.isAwaited ?? false
-        let pause = reading.receivedAt.microseconds(since: heard.instant)
-        // Ignore the first reading of a series if it is an old one replayed from a log, or history.
-        guard known != nil || (pause > 0 && !reading.isHistory) else { return [] }
         var ended: [SilenceEnd] = []
-        if heard.isSilenceNoticed || pause > (isAwaited ? SeriesState.noticedMin : heard.silentAfter ?? .max) {
-            ended.append(SilenceEnd(series: heard.series, start: heard.time, end: max(reading.time, heard.time)))
-            if heard.isSilenceNoticed { markBack(name.device, now) }
+        if !isWitnessed(name.device, before: reading.receivedAt), let heard = hearing(of: name.device) {
+            let pause = reading.receivedAt.microseconds(since: heard.instant)
+            // The first reading of a series may be an old one replayed from a log.
+            let counts = known != nil || pause > 0
+            let longest = isAwaited ? SeriesState.noticedMin : heard.silentAfter ?? .max
+            if counts, heard.isSilenceNoticed || pause > longest {
+                ended.append(SilenceEnd(series: heard.series, start: heard.time, end: max(reading.time, heard.time)))
+                if heard.isSilenceNoticed { markBack(name.device, now) }
+            }
+            if counts || !heard.isSilenceNoticed, metrics[name.device]?.count ?? 0 > Self.scannedMax {
+                witnesses[name.device] = name
+            }
         }
         // Older releases reported silences per series, so end that one too.
         if isAwaited, let time = known?.time, ended.first?.series != name || ended.first?.start != time {
             ended.append(SilenceEnd(series: name, start: time, end: max(reading.time, time)))
         }
         return ended
+    }
+
+    /// A device with more metrics gets a witness. Without one, each of its readings would scan all its series.
+    private static let scannedMax = 16
+
+    /// Whether one series shows that the device was heard too shortly before `time` for any silence.
+    private func isWitnessed(_ device: DeviceID, before time: Instant) -> Bool {
+        guard let heard = witnesses[device].flatMap({ series[$0]?.lastHeard }) else { return false }
+        return time.microseconds(since: heard) <= SeriesState.noticedMin
     }
 
     /// Compares two states of each device. The newer one ends any silence that may have begun after the older one.

@@ -87,6 +87,8 @@ extension SlotCore {
         var panels: [DeviceID: Series] = [:]
         /// The metrics of each device, unordered.
         var metrics: [DeviceID: [Metric]] = [:]
+        /// For a device with many metrics that is not silent, a series that it sent lately.
+        var witnesses: [DeviceID: Series] = [:]
         /// Whether some devices wait for a panel because too many others are learning.
         var panelsWait = false
         /// When the store was last asked for the rows that the slot opened without; nil once they came.

@@ -12,6 +12,7 @@ struct FaultBench {
     var offset: Int64 = 1_800_000_000
     var faults: [AnomalyEpisode] = []
     var silences: [Silence] = []
+    var ends: [SilenceEnd] = []
     var quiet: [Series: Instant] = [:]
     /// In the order of their times.
     var stored: [HistoryPoint] = []
@@ -39,9 +40,9 @@ struct FaultBench {
             position: LogPosition(count))
         if isHistory { call.markAsHistory(0) }
         call.arrivedAt = time()
-        let verdict = SlotBench.verdicts(
-            slot.handle(.score(.init(count), call, call.parts[0]), now: moment, models: &models)
-        ).first
+        let effects = slot.handle(.score(.init(count), call, call.parts[0]), now: moment, models: &models)
+        for case .silenceEnded(let end) in effects { ends.append(end) }
+        let verdict = SlotBench.verdicts(effects).first
         store(value, ago: ago, verdict?.result ?? .unscored)
         return verdict
     }
