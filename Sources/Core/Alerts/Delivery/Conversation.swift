@@ -28,13 +28,15 @@ package struct Conversation: Hashable, Sendable {
         for message in messages { merge(message) }
     }
 
-    /// The messages about rows that are listed as one alarm. A row with messages from before the clock went back would seem
-    /// to have the last word, and is left out.
+    /// The messages about rows that are listed as one alarm. A row whose last message is from before the clock went back
+    /// would seem to have the last word, and is left out.
     package init(ofTwins messages: [AlertDelivery], at now: Instant) {
-        let ahead = Set(
-            messages.filter { Self.place(of: $0).1.microseconds(since: now) > Alert.aheadMax }.map(\.key.alert))
-        let present = messages.filter { !ahead.contains($0.key.alert) }
-        self.init(present.isEmpty ? messages : present)
+        let present = Dictionary(grouping: messages, by: \.key.alert).filter { _, row in
+            // The places of a row's later messages stay ahead too. Only `tried` is a reading of the clock.
+            guard let last = row.max(by: { Self.place(of: $0) < Self.place(of: $1) }) else { return false }
+            return last.state == .pending || (last.tried ?? last.created).microseconds(since: now) <= Alert.aheadMax
+        }
+        self.init(present.isEmpty ? messages : messages.filter { present[$0.key.alert] != nil })
     }
 
     /// The message that the receiver will have heard last. Abandoned ones do not count.
