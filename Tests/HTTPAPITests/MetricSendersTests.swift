@@ -98,6 +98,33 @@ extension TestClient {
         }
     }
 
+    private struct FullFlock: ReadingGate {
+        var checksDevices: Bool { false }
+        var noRoom: String { "finds no room" }
+        var waitSeconds: Int? { nil }
+        func refusal(of device: DeviceID, readings: Int) -> String? { nil }
+        func hasRoom(for series: Series) -> Bool { false }
+    }
+
+    @Test func seriesWithoutRoomCountTowardsTheLimitOfABody() {
+        let side = 0..<Int(Double(LineLimits.namesMax).squareRoot()) + 2
+        let labels = { (name: String) in side.map { Proto.message(1, Proto.text(1, name), Proto.text(2, "n\($0)")) } }
+        let (devices, sample) = (labels("instance"), Proto.sample(1))
+        var body: [UInt8] = []
+        for name in labels("__name__") {
+            for device in devices {
+                body += [0x0A, UInt8(name.count + device.count + sample.count)] + name + device + sample
+            }
+        }
+        let (packed, now) = (Proto.snappy(body), Instant(microseconds: 1_795_359_845_000_000))
+        let error = #expect(throws: MetricsFault.self) {
+            try packed.withUnsafeBytes {
+                try RemoteWriteParser(.first).parse($0, receivedAt: now, through: FullFlock()) { now }
+            }
+        }
+        #expect(error == .tooLarge)
+    }
+
     @Test func theSecondVersionIsReadAndCounted() async throws {
         let symbols = ["", "__name__", "level", "instance", "tank"].flatMap { Proto.text(4, $0) }
         let series = Proto.message(5, Proto.message(1, [1, 2, 3, 4]), Proto.sample(7), Proto.sample(8, age: -600))

@@ -15,6 +15,8 @@ struct SampleCollector {
     private let namedTags: [String]
     private let merges: MergeWatch?
     private var textBytes = 0
+    /// The series for which the flock has no room, as indices of device and metric. They count towards the body's limit.
+    private var roomless: Set<SIMD2<Int>> = []
 
     /// Labels can refer to shared text, so their total has a limit of its own.
     private static let textBytesMax = 4 * LineLimits.bodyBytesMax
@@ -35,7 +37,9 @@ struct SampleCollector {
         let tags = tags + sender.filter { namedTags.contains($0.key) }.map { SeriesTag(name: $0.key, value: $0.value) }
         try charge(bytes: sender.values.reduce(0) { $0 + $1.utf8.count })
         try charge(bytes: tags.reduce(device.utf8.count + family.utf8.count) { $0 + $1.value.utf8.count + 1 })
-        guard max(readings.series.count, readings.metrics.names.count) <= LineLimits.namesMax else { throw .tooLarge }
+        guard max(readings.series.count + roomless.count, readings.metrics.names.count) <= LineLimits.namesMax else {
+            throw .tooLarge
+        }
         let deviceIndex: Int
         switch readings.devices.index(of: device) {
         case .success(let index): deviceIndex = index
@@ -52,6 +56,7 @@ struct SampleCollector {
             return .bad(field: "device", reason: reason, name)
         }
         guard let number = readings.seriesNumber(device: deviceIndex, metric: metricIndex) else {
+            roomless.insert(SIMD2(deviceIndex, metricIndex))
             return .bad(field: "series", reason: readings.gate.noRoom, name)
         }
         if let (label, value) = sender.first,
