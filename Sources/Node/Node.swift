@@ -226,7 +226,7 @@ package final class Node: Service {
             group.addTask { await self.fills.run() }
             group.addTask { await self.storeLeaveNotices() }
             group.addTask {
-                if (try? await gracefulShutdown()) != nil { await self.stop() }
+                if await self.mustStop() { await self.stop() }
             }
             await ingest.run()
             group.cancelAll()
@@ -236,6 +236,17 @@ package final class Node: Service {
         await neighbourhood?.transport.close()
         await log.close()
         await store.close()
+        if let reason = flock?.failure.withLock({ $0 }) { throw NameConflict(description: reason) }
+    }
+
+    /// Waits for a shutdown, or for another process to have this node's name. Returns false if it is cancelled first.
+    private func mustStop() async -> Bool {
+        await withTaskGroup { group in
+            group.addTask { (try? await gracefulShutdown()) != nil }
+            if let flock { group.addTask { await flock.failures.contains { _ in true } } }
+            defer { group.cancelAll() }
+            return await group.next() ?? false
+        }
     }
 }
 

@@ -33,6 +33,8 @@ package actor Flock {
     private let clock: SystemClock
     let logger: Logger
     private var plane: ControlPlane?
+    /// The check that comes before `plane`, and what `plane` will start with.
+    private var entry: (check: NameCheck, flock: FlockID, seeds: [MemberAddress])?
     private nonisolated let state: Mutex<FlockView>
     /// Ring updates. Only the newest is buffered.
     package nonisolated let rings: AsyncStream<Ring>
@@ -45,6 +47,9 @@ package actor Flock {
     private var leaveWaiters: [CheckedContinuation<Void, Never>] = []
     /// Why this node must stop: another process has its name.
     package nonisolated let failure = Mutex<String?>(nil)
+    /// Yields when `failure` is set.
+    nonisolated let failures: AsyncStream<Void>
+    private let failuresInput: AsyncStream<Void>.Continuation
     /// What is preventing this node from joining, if anything.
     package nonisolated let obstacle = Mutex<String?>(nil)
 
@@ -68,6 +73,7 @@ package actor Flock {
         self.logger = logger
         state = Mutex(FlockView(me: Member(id: settings.me, revision: 0, status: .alive, metadata: settings.metadata)))
         (rings, ringsInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (failures, failuresInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
         (lookUps, lookUpsInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -77,7 +83,10 @@ package actor Flock {
     package func run(as id: FlockID) async {
         await withDiscardingTaskGroup { group in
             let seeds = await transport.resolve(settings.seeds)
-            start(id, seeds)
+            system.setFlock(id)
+            transport.watch(seeds)
+            entry = (NameCheck(me: settings.me, flock: id.high, seeds: seeds.shuffled(), now: clock.moment), id, seeds)
+            askForName()
             group.addTask { await self.tick() }
             group.addTask { await self.receive() }
             group.addTask { await self.lookUp() }
@@ -86,19 +95,30 @@ package actor Flock {
         end()
     }
 
+    private func askForName() {
+        if let letters = entry?.check.tick(clock.moment), !letters.isEmpty { transport.send(letters) }
+        enter()
+    }
+
+    private func enter() {
+        guard let (check, id, seeds) = entry, check.state != .asking else { return }
+        entry = nil
+        if case .taken(let other) = check.state { stayOut(for: other) } else { start(id, seeds) }
+    }
+
     private func start(_ id: FlockID, _ seeds: [MemberAddress]) {
         var random = SystemRandomNumberGenerator()
-        system.setFlock(id)
         plane = ControlPlane(
             MembershipCore(id: settings.me, flock: id.high, metadata: settings.metadata, seed: random.next()))
         logger.info(
             "gossip", metadata: ["me": "\(settings.me)", "flock": "\(id)", "seeds": "\(seeds.map(\.description))"])
-        transport.watch(seeds)
         step(.started(seeds: seeds, isToldToJoin: !settings.seeds.isEmpty))
     }
 
     private func tick() async {
         while (try? await Task.sleep(for: Self.tickPeriod)) != nil {
+            askForName()
+            guard plane != nil else { continue }
             for address in transport.takeUnopened() { step(.shutOut(by: address)) }
             step(.tick)
             forgetLeavers()
@@ -106,7 +126,11 @@ package actor Flock {
     }
 
     private func receive() async {
-        for await (message, address) in transport.messages { step(.received(message, from: address)) }
+        for await (message, address) in transport.messages {
+            step(.received(message, from: address))
+            entry?.check.receive(message, from: address, clock.moment)
+            enter()
+        }
     }
 
     private func lookUp() async {
@@ -132,10 +156,11 @@ package actor Flock {
         }
     }
 
-    private var isJoining: Bool { if case .joining = plane?.join { true } else { false } }
+    private var isJoining: Bool { if case .joining = plane?.join { true } else { entry != nil } }
 
     /// Announces that this node is leaving. Returns once that has spread, or immediately if there are no peers.
     package func leave() async {
+        entry = nil
         guard plane != nil, !hasLeft, !view.present.isEmpty, failure.withLock({ $0 }) == nil else { return }
         step(.leave)
         guard !hasLeft else { return }
@@ -148,6 +173,12 @@ package actor Flock {
         resumeLeaveWaiters()
         ringsInput.finish()
         lookUpsInput.finish()
+    }
+
+    func fail(_ reason: String) {
+        failure.withLock { $0 = reason }
+        resumeLeaveWaiters()
+        failuresInput.yield()
     }
 
     private func resumeLeaveWaiters() {
@@ -223,40 +254,6 @@ package actor Flock {
         } else {
             logger.warning("no seed answered; this node runs alone and keeps trying to join")
         }
-    }
-
-    private func nameObstacle(at address: MemberAddress) {
-        let text =
-            """
-            the seed \(address) has another cluster key; give all nodes the same --cluster-key (to rotate, first \
-            list the new key after the old one)
-            """
-        obstacle.withLock { $0 = text }
-        logger.error("\(text). This node will not become ready until it joins.", metadata: ["address": "\(address)"])
-    }
-
-    private func nameStranger(_ flock: UInt64, at address: MemberAddress) {
-        let theirs = String(flock, radix: 16)
-        let isSeed = !view.present.contains { $0.id.address == address }
-        let advice =
-            isSeed
-            ? "Do both nodes use the same --store? A node joins only the flock of its own store."
-            : "A node of another flock has this node's address in its --join."
-        logger.error(
-            "\(address) belongs to another flock (store \(theirs)…): this node will not join it. \(advice)",
-            metadata: ["address": "\(address)", "flock": "\(theirs)"])
-    }
-
-    /// Fails this node, because two processes with one name would take each other's slots.
-    private func giveWay(to other: MemberID) {
-        let advice =
-            other.address == settings.me.address
-            ? "This machine's clock went back. Start the node again."
-            : "Each node needs a name of its own: give this one another --name."
-        let text = "a newer process at \(other.address) is also named \(other.name). \(advice)"
-        failure.withLock { $0 = text }
-        resumeLeaveWaiters()
-        logger.critical("\(text)", metadata: ["incarnation": "\(other.incarnation)"])
     }
 }
 

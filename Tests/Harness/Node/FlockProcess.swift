@@ -39,7 +39,7 @@ package final class FlockProcess {
 
     package var running: [NodeProcess] { nodes.compactMap(\.self) }
 
-    private func address(_ index: Int) -> String { "\(places[index].network.address):\(places[index].gossipPort ?? 0)" }
+    package func address(_ index: Int) -> String { "\(places[index].network.address):\(places[index].gossipPort ?? 0)" }
 
     /// Changes a node's configuration for its next start.
     package func configure(_ index: Int, _ change: (inout NodeProcess.Place) throws -> Void) rethrows {
