@@ -108,6 +108,23 @@ import Testing
         #expect(deleted == 1)
     }
 
+    @Test func retentionGoesOnWhileThePrunerWaits() async throws {
+        var bench = try await Bench(3, of: 4, retention: 5_000_000)
+        for _ in 0..<3 { #expect(Self.waiting(try await bench.run(hearing: 3..<4)) != nil) }
+        let cutOffs = bench.store.content.withLock { $0.pruning.cutOffs }
+        #expect(cutOffs.map(\.microseconds) == [996_000_000, 997_000_000, 998_000_000])
+    }
+
+    @Test func aClockThatIsAYearAheadDropsNoMoreUnderAnyLeader() async throws {
+        var bench = try await Bench(0, of: 4, retention: 5_000_000)
+        for seconds: Int64 in [1, 31_536_000, 1] { _ = try await bench.run(hearing: 0..<4, after: seconds) }
+        let rules = PruneRules(period: 1_000_000, inactiveAfter: 10_000_000, deleteAfter: nil, retention: 5_000_000)
+        bench.pruner = Pruner(rules, bench.store, bench.flock, try await bench.store.elect("n1")) { true }
+        _ = try await bench.run(hearing: 0..<4)
+        let cutOffs = bench.store.content.withLock { $0.pruning.cutOffs }
+        #expect(cutOffs.map { $0.microseconds / 1_000_000 } == [996, 1_003, 1_004, 1_005])
+    }
+
     @Test func aReturningMemberLosesApproval() async throws {
         var bench = try await Bench(0, of: 4)
         let (here, gone) = (SetFlock.member(), SetFlock.member("n1", .dead))

@@ -29,6 +29,8 @@ package struct Pruner: Sendable {
     private var unbrokenSince: Int64 = .max
     /// When this leader's first run started.
     private var began: Instant?
+    /// The present run drops the readings before this time; nil keeps all.
+    private var cutOff: Instant?
     /// Where the next run resumes dropping readings.
     private var dropCursor: RetentionCursor?
 
@@ -74,6 +76,7 @@ package struct Pruner: Sendable {
         }
         let began = began ?? start.time
         self.began = began
+        cutOff = rules.retention.map { start.steadyTime.advanced(byMicroseconds: -$0) }
         let report = await flock.report()
         let returned = report.returned(of: start.approved)
         if !returned.isEmpty {
@@ -116,7 +119,7 @@ package struct Pruner: Sendable {
         if !isWatched { unbrokenSince = tick.total }
         var counts = PruneCounts()
         counts.held = census.isUnclear ? doomed.count : 0
-        let isActed = try await act(tick, census.isUnclear ? [] : doomed, at: start.time, &counts)
+        let isActed = try await act(tick, census.isUnclear ? [] : doomed, &counts)
         guard isActed else { return .stopped }
         return try await finish(counts)
     }
@@ -156,7 +159,7 @@ package struct Pruner: Sendable {
 
     /// - Returns: false if the lease ended partway through.
     private mutating func act(
-        _ tick: Tick, _ doomed: [SilentDevice], at now: Instant, _ counts: inout PruneCounts
+        _ tick: Tick, _ doomed: [SilentDevice], _ counts: inout PruneCounts
     ) async throws(StoreError) -> Bool {
         if let limit = try await store.tick(atMost: rules.totals(at: tick).hide) {
             let reason = "not heard for \(SpanText(microseconds: rules.inactiveAfter)) while the flock listened"
@@ -179,17 +182,16 @@ package struct Pruner: Sendable {
             counts.deleted += tombstones.count
             await flock.forget(tombstones)
         }
-        return try await drop(before: now, &counts)
+        return try await drop(&counts)
     }
 
-    private mutating func drop(before now: Instant, _ counts: inout PruneCounts) async throws(StoreError) -> Bool {
-        guard let retention = rules.retention else { return true }
-        let limit = now.advanced(byMicroseconds: -retention)
+    private mutating func drop(_ counts: inout PruneCounts) async throws(StoreError) -> Bool {
+        guard let cutOff else { return true }
         for _ in 0..<rules.dropsMax {
             guard await mayAct() else { return false }
             let part: RetentionPart
             do throws(StoreError) {
-                part = try await store.dropReadings(before: limit, after: dropCursor, token)
+                part = try await store.dropReadings(before: cutOff, after: dropCursor, token)
             } catch {
                 // A retention failure must not block device pruning. The next run retries from the start.
                 if case .fenced = error.code { throw error }
@@ -207,10 +209,13 @@ package struct Pruner: Sendable {
     // MARK: Ends
 
     /// Ends a blocked run. The time between the ticks before and after it will not count as silence.
+    /// Retention goes on, because the age of a reading does not depend on who is heard.
     private mutating func wait(_ waiting: Waiting) async throws(StoreError) -> Outcome {
         lives = nil
-        guard await mayAct() else { return .stopped }
-        try await store.endRun("waits: \(waiting.reason)", waiting: waiting, token)
+        var counts = PruneCounts()
+        guard try await drop(&counts), await mayAct() else { return .stopped }
+        let failure = counts.dropFailure == nil ? "" : "; \(counts)"
+        try await store.endRun("waits: \(waiting.reason)\(failure)", waiting: waiting, token)
         return .waited(waiting)
     }
 

@@ -38,11 +38,14 @@ package enum RunTurn: Hashable, Sendable {
 package struct RunStart: Hashable, Sendable {
     /// The start time, by the store's clock.
     package let time: Instant
+    /// The earlier of `time` and the store's `SteadyClock`.
+    package let steadyTime: Instant
     package let lastTick: Tick?
     package let approved: Approval?
 
-    package init(time: Instant, lastTick: Tick?, approved: Approval?) {
+    package init(time: Instant, steady: SteadyClock, lastTick: Tick?, approved: Approval?) {
         self.time = time
+        steadyTime = min(time, steady.time)
         self.lastTick = lastTick
         self.approved = approved
     }

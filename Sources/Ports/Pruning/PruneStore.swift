@@ -9,13 +9,14 @@ package import Telemetry
 /// - Throws: `.fenced` if the token is not the newest. Nothing was done, and the token must not be used again.
 ///
 /// `silentDevices`, `hide` and `delete` skip the devices that an operator keeps (`KeepStore`); `census` counts them.
+/// `delete`, and `silentDevices` for hidden and visible devices alike, also skip those with a shelved or unseen alarm.
 ///
 /// Times use the store's clock unless stated otherwise. Silence is never measured by that clock alone: see `Tick`.
 package protocol PruneStore: Sendable {
     /// Issues a token larger than all earlier ones. `holder` is the node's name, for display.
     func elect(_ holder: String) async throws(StoreError) -> FencingToken
 
-    /// Starts a run. At most one run starts per `period` microseconds across the cluster.
+    /// Starts a run and advances the `SteadyClock`. At most one run starts per `period` microseconds across the cluster.
     func beginRun(_ token: FencingToken, every period: Int64) async throws(StoreError) -> RunTurn
 
     /// The newest tick whose total is at most `total`; nil if there is none.

@@ -24,8 +24,14 @@ extension SQLStore {
             guard let now = clock.first else { throw StoreError(.unavailable, "the store did not report its time") }
             let job = try connection.job()
             if let wait = RunTurn.wait(since: job?.row.lastRun, now: now, period: period) { return .early(wait) }
-            try connection.run("UPDATE jobs SET last_run = $2 WHERE job = $1", [JobTable.key, .time(now)])
-            return .begun(RunStart(time: now, lastTick: job?.row.lastTick, approved: job?.approved.ifAny))
+            let last = job?.row.lastRun ?? now
+            var steady = job?.steady ?? SteadyClock(time: last)
+            steady.advance(from: last, to: now, period: period)
+            try connection.run(
+                "UPDATE jobs SET last_run = $2, steady = $3, steady_lead = $4, steady_since = $5 WHERE job = $1",
+                [JobTable.key, .time(now), .time(steady.time), .int64(steady.lead), .time(steady.since)])
+            return .begun(
+                RunStart(time: now, steady: steady, lastTick: job?.row.lastTick, approved: job?.approved.ifAny))
         }
     }
 
@@ -119,6 +125,17 @@ extension SQLStore {
 enum JobTable {
     static let job = "prune"
     fileprivate static let key = SQLValue.text(job)
+
+    /// The addition for the `SteadyClock`. Older releases ignore it.
+    static func steadyClock(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {
+        let time = dialect == .sqlite ? "INTEGER" : "timestamptz"
+        let script = """
+            ALTER TABLE jobs ADD COLUMN steady \(time);
+            ALTER TABLE jobs ADD COLUMN steady_lead bigint NOT NULL DEFAULT 0;
+            ALTER TABLE jobs ADD COLUMN steady_since \(time);
+            """
+        return ("jobs", "steady_since", script)
+    }
 }
 
 /// The job's row with its approvals. The lines hold the members in their stored order.
@@ -127,6 +144,7 @@ private struct StoredJob {
     let approved: Approval
     let waitingLines: String
     let approvedLines: String
+    let steady: SteadyClock?
 }
 
 extension SQLConnection {
@@ -141,7 +159,8 @@ extension SQLConnection {
         let sql = """
             SELECT token, holder, last_run, last_result, waiting, waiting_heard_through, waiting_members,
                 approved_heard_through, approved_members,
-                (SELECT through FROM ticks ORDER BY id DESC LIMIT 1), (SELECT total FROM ticks ORDER BY id DESC LIMIT 1)
+                (SELECT through FROM ticks ORDER BY id DESC LIMIT 1), (SELECT total FROM ticks ORDER BY id DESC LIMIT 1),
+                steady, steady_lead, steady_since
             FROM jobs WHERE job = $1 \(locking ? dialect.forUpdate : "")
             """
         return try select(sql, [JobTable.key]) { row -> StoredJob? in
@@ -153,7 +172,9 @@ extension SQLConnection {
                 lastResult: row.textIfAny(3),
                 waiting: row.textIfAny(4).map { Waiting(reason: $0, approval: approval(5)) },
                 lastTick: row.timeIfAny(9).map { Tick(through: $0, total: row.int64(10)) })
-            return StoredJob(row: job, approved: approval(7), waitingLines: row.text(6), approvedLines: row.text(8))
+            let steady = row.timeIfAny(11).map { SteadyClock(time: $0, lead: row.int64(12), since: row.time(13)) }
+            return StoredJob(
+                row: job, approved: approval(7), waitingLines: row.text(6), approvedLines: row.text(8), steady: steady)
         }.first
     }
 }

@@ -41,6 +41,9 @@ package struct VirtualPruneStore: Sendable {
     package var faults: Set<PlantedPruneFault> = []
     /// If set, dropping old readings fails with this error.
     package var dropFailure: StoreError?
+    /// The cut-off of each call that dropped readings.
+    package private(set) var cutOffs: [Instant] = []
+    private var steady: SteadyClock?
 
     package init(now: Instant) {
         virtualTime = now
@@ -78,9 +81,11 @@ package struct VirtualPruneStore: Sendable {
     package mutating func beginRun(_ token: FencingToken, every period: Int64) throws(StoreError) -> RunTurn {
         try check(token)
         if let wait = RunTurn.wait(since: lastRun, now: virtualTime, period: period) { return .early(wait) }
-        lastRun = virtualTime
+        var clock = steady ?? SteadyClock(time: virtualTime)
+        clock.advance(from: lastRun ?? virtualTime, to: virtualTime, period: period)
+        (lastRun, steady) = (virtualTime, clock)
         runs.append(virtualTime)
-        return .begun(RunStart(time: virtualTime, lastTick: ticks.last, approved: approved))
+        return .begun(RunStart(time: virtualTime, steady: clock, lastTick: ticks.last, approved: approved))
     }
 
     package func tick(atMost total: Int64) -> Tick? { ticks.last { $0.total <= total } }
@@ -147,11 +152,12 @@ package struct VirtualPruneStore: Sendable {
         return deleted
     }
 
-    package func dropReadings(
+    package mutating func dropReadings(
         before time: Instant, after cursor: RetentionCursor?, _ token: FencingToken
     ) throws(StoreError) -> RetentionPart {
         try check(token)
         if let dropFailure { throw dropFailure }
+        cutOffs.append(time)
         return RetentionPart(dropped: 0, next: nil)
     }
 

@@ -155,7 +155,7 @@ extension ConformanceCase {
         let hour: Int64 = 3_600_000_000
         let token = try await stores[0].elect("n0")
         let first = try #require(start(try await stores[0].beginRun(token, every: hour)))
-        #expect(first.lastTick == nil && first.approved == nil)
+        #expect(first.lastTick == nil && first.approved == nil && first.steadyTime == first.time)
         #expect(try await stores[1].job()?.lastRun == first.time)
         for store in stores {
             let token = try await store.elect("n1")
@@ -173,7 +173,7 @@ extension ConformanceCase {
         let newest = try await stores[1].elect("n2")
         for period in [0, -1, .min] as [Int64] {
             let again = try #require(start(try await stores[1].beginRun(newest, every: period)))
-            #expect(again.time > first.time)
+            #expect(again.time > first.time && again.steadyTime > first.time)
         }
         for store in stores { await store.close() }
     }

@@ -277,5 +277,6 @@ enum PostgresMigrations {
             """
         ),
         shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLDialect.postgres.faultTables,
+        JobTable.steadyClock(.postgres),
     ]
 }
