@@ -6,6 +6,17 @@ import Telemetry
 enum KeptDevices {
     static let kept = "devices.kept >= devices.last_heard"
     static let notKept = "(devices.kept IS NULL OR devices.kept < devices.last_heard)"
+
+    /// Whether the device has no alarm that was shelved or unseen when the pruner's last run began.
+    static func notSpared(_ dialect: SQLDialect) -> String {
+        let unseenFor = dialect == .sqlite ? "\(Alarm.unseenFor)" : "interval '\(Alarm.unseenFor / 1_000_000) seconds'"
+        return """
+            NOT EXISTS (
+                SELECT 1 FROM alerts, jobs WHERE alerts.device = devices.name AND alerts.kind <> 'fleet'
+                AND jobs.job = '\(JobTable.job)' AND (alerts.shelved_until > jobs.last_run
+                    OR alerts.ended > jobs.last_run - \(unseenFor) AND alerts.priority > coalesce(alerts.seen_priority, 0)))
+            """
+    }
 }
 
 extension SQLStore {

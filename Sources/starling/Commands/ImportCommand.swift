@@ -109,7 +109,6 @@ struct ImportCommand: AsyncParsableCommand {
         }
         try await ImportedUnits.set(units, at: server.base)
         StandardError.put(
-            "A device that never reports again is deleted with its history after the nodes' --delete-after (7 days by default)."
-        )
+            "If the nodes have --delete-after, a device that never reports again is deleted with its history.")
     }
 }

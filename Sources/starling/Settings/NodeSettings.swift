@@ -33,7 +33,7 @@ package struct NodeSettings: Hashable, Sendable {
     package var logLimitBytes: Int64 = 1 << 30
     package var inactiveAfter = Duration.seconds(60)
     /// Nil keeps every device.
-    package var deleteAfter: Duration? = .seconds(7 * 86_400)
+    package var deleteAfter: Duration?
     package var pruneEvery = Duration.seconds(60)
     /// Nil keeps every reading.
     package var retention: Duration?

@@ -39,7 +39,7 @@ import starling
                 "--name host", "--http 127.0.0.1:8080", "--gossip 127.0.0.1:7946", "--advertise 127.0.0.1:7946",
                 "--join none", "--store sqlite:./data/starling.db", "--lease file:./data/pruner.lease",
                 "--lease-ttl 3s",
-                "--data-dir ./data/host", "--log-limit 1GiB", "--inactive-after 1m", "--delete-after 7d",
+                "--data-dir ./data/host", "--log-limit 1GiB", "--inactive-after 1m", "--delete-after never",
                 "--prune-every 1m", "--retention never", "--train-every 1d", "--device-rate none", "--key-rate none",
                 "--series-max 200000",
                 "--device-tags device_id,dev_eui,entity_id,host,hostname,device,device_name,instance,sensor_id,id,name",

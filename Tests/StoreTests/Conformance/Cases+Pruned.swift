@@ -8,10 +8,38 @@ extension ConformanceCase {
         .init("the tombstone of a silent device lies between its silence and now", middle),
         .init("silent devices among a thousand are deleted whole", amongThousand),
         .init("a tombstone gets no older", tombstoneStays),
+        .init("a device with a shelved or unseen alarm is not deleted", sparedForAlarms),
     ]
 
     private static func all(_ store: any Store) async throws -> [SilentDevice] {
         try await store.silentDevices(heardThrough: .distantFuture, limit: 10_000)
+    }
+
+    private static func sparedForAlarms(_ store: any Store) async throws {
+        let token = try await store.elect("n0")
+        _ = try await store.beginRun(token, every: 0)
+        let now = try #require(try await store.job()?.lastRun)
+        func time(_ days: Int64) -> Instant { now.advanced(byMicroseconds: days * 86_400_000_000) }
+        let alarms: [(device: String, AlarmPriority, end: Instant?, AlarmAct.Kind?)] = [
+            ("shelved", .low, nil, .shelve(until: time(1))), ("unseen", .medium, time(-6), nil),
+            ("open", .high, nil, nil), ("seen", .high, time(-1), .acknowledge), ("low", .low, time(-1), nil),
+            ("old", .high, time(-8), nil), ("was-shelved", .low, nil, .shelve(until: time(-1))),
+        ]
+        let series = alarms.map { Make.series($0.device) }
+        try await store.append(series.map { Make.reading($0, 0) })
+        try await store.flush(latest: series.map { Make.latest($0, 0) })
+        let listed = try await all(store)
+        for (device, priority, end, act) in alarms {
+            let episode = AnomalyEpisode(
+                id: "\(device)", kind: .anomaly, series: Make.series(device), start: time(-9), peak: time(-9), end: end,
+                score: 1, value: 1, reason: "r", model: .none)
+            let alert = Alert(episode, cause: .anomaly, through: time(-9), devices: 1, fate: .told, priority: priority)
+            _ = try await store.record(AlertChange(alerts: [alert]))
+            if let act { _ = try await store.act(AlarmAct(act, by: "anna", at: time(-2)), on: alert.id) }
+        }
+        let due: Set = ["open", "seen", "low", "old", "was-shelved"]
+        #expect(try await Set(all(store).map(\.device.text)) == due)
+        #expect(try await Set(store.delete(listed, reason: "r", token).map(\.device.text)) == due)
     }
 
     private static func notDeleted(_ store: any Store) async throws {

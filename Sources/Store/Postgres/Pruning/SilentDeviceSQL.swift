@@ -42,7 +42,7 @@ enum SilentDeviceSQL {
     ) throws(Failure) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
-        let wanted = isHidden.map { " AND hidden = \($0)" } ?? ""
+        let wanted = isHidden.map { " AND hidden = \($0)" } ?? " AND \(KeptDevices.notSpared(.postgres))"
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(heard) <= $1\(wanted)
             AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
@@ -58,8 +58,10 @@ enum SilentDeviceSQL {
     ) throws(Failure) -> [(id: Int64, device: SilentDevice, now: Instant)] {
         var asked: [DeviceID: SilentDevice] = [:]
         for one in devices { asked[one.device] = one }
-        let page =
-            "SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE name = ANY ($1) AND \(KeptDevices.notKept)"
+        let page = """
+            SELECT id, name, hidden, \(heard) AS heard FROM devices
+            WHERE name = ANY ($1) AND \(KeptDevices.notKept) AND \(KeptDevices.notSpared(.postgres))
+            """
         let rows = try counted(page, [.texts(asked.keys.map(\.text))], link)
         return rows.indices.compactMap { row in
             let found = device(rows, row)
