@@ -20,6 +20,8 @@ struct LatestCache {
         var answer: LatestAnswer?
     }
 
+    /// The most devices that this node has contributed to an answer. The ring gives its peers about as many.
+    var partSize = 0
     private var entries: [(query: LatestQuery, entry: Entry)] = []
 
     /// The cached entry, without expired parts.

@@ -9,16 +9,22 @@ import Telemetry
 extension Node {
     /// Timeout for reading from the store in place of an unresponsive peer.
     static let fillPatience = Duration.milliseconds(300)
+    /// A busy peer needs longer than `peerTimeout` for a large part of the fleet: this much for each device, up to a limit.
+    private static let patiencePerDevice = Duration.microseconds(500)
+    private static let patienceMax = Duration.seconds(2)
 
     /// Queries all owners concurrently. Slots that none covers fall back to the store's `latest` rows.
     package func latest(_ query: LatestQuery) async -> LatestAnswer {
         let now = clock.moment
-        let known = latestCache.withLock { $0.entry(for: query, now: now) }
+        let (known, partSize) = latestCache.withLock { ($0.entry(for: query, now: now), $0.partSize) }
+        let needed = Self.patiencePerDevice * (query.device == nil ? min(partSize, query.limit ?? .max) : 1)
+        let patience = max(Self.peerTimeout, min(needed, Self.patienceMax))
         let peers = peers
-        async let others = peers.ask(peers.owners, within: Self.peerTimeout) { owner in
+        async let others = peers.ask(peers.owners, within: patience) { owner in
             try await peers.scoring(of: owner).wholeLatest(query, known: known.parts[owner]?.reply)
         }
         let own = try? await scoring.wholeLatest(query, known: known.parts[owner]?.reply)
+        if let own, !own.isUnchanged { latestCache.withLock { $0.partSize = max($0.partSize, own.devices.count) } }
         let answers = await others
         var replies = Dictionary(answers.given.map { ($0.owner, $0.answer) }) { first, _ in first }
         if let own { replies[owner] = own }
