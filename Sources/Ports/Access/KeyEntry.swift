@@ -123,7 +123,8 @@ extension KeyEntry {
         let key = text[text.index(after: colon)...]
         let entry = KeyEntry(name: name, scopes: scopes, devices: devices, secret: try secret(key))
         // A cut after a colon leaves a piece of the digest's mark, or of a pattern such as a MAC address.
-        let isPattern = !devices.isEmpty && (key.count <= 2 || key.contains("*") || key.contains("|"))
+        let isOctet = key.count <= 2 && key.allSatisfy(\.isHexDigit)
+        let isPattern = !devices.isEmpty && (isOctet || key.contains("*") || key.contains("|"))
         guard !entry.isGuessable || !(digestMark.hasPrefix(key) || isPattern) else { throw Fault(reason: cutShort) }
         return entry
     }

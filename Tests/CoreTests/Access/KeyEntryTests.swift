@@ -72,6 +72,10 @@ import Testing
         #expect(try KeyEntry.parseList(key) == [KeyEntry(scopes: Set(Scope.allCases), secret: .plain(key))])
     }
 
+    @Test func aShortKeyAfterPatternsIsStillAKey() throws {
+        #expect(try KeyEntry.parseList("ingest@press-*:x").map(\.secret) == [.plain("x")])
+    }
+
     @Test func noKeyIsEverPrinted() throws {
         let entries = try KeyEntry.parseList("ingest@a*:very-secret-indeed,read:very-secret-indeed")
         for entry in entries {
