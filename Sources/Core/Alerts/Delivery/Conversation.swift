@@ -28,15 +28,20 @@ package struct Conversation: Hashable, Sendable {
         for message in messages { merge(message) }
     }
 
-    /// The messages about rows that are listed as one alarm. A row whose last message is from before the clock went back
-    /// would seem to have the last word, and is left out.
+    /// The messages about rows that are listed as one alarm. A row with messages from before the clock went back would seem
+    /// to have the last word. It is left out unless it really has: its last message was the most recent to be tried.
     package init(ofTwins messages: [AlertDelivery], at now: Instant) {
-        let present = Dictionary(grouping: messages, by: \.key.alert).filter { _, row in
-            // The places of a row's later messages stay ahead too. Only `tried` is a reading of the clock.
-            guard let last = row.max(by: { Self.place(of: $0) < Self.place(of: $1) }) else { return false }
-            return last.state == .pending || (last.tried ?? last.created).microseconds(since: now) <= Alert.aheadMax
+        func isAhead(_ time: Instant) -> Bool { time.microseconds(since: now) > Alert.aheadMax }
+        func tried(_ message: AlertDelivery) -> Instant { message.tried ?? message.created }
+        var ahead = Set(messages.filter { isAhead(Self.place(of: $0).1) }.map(\.key.alert))
+        let lasts = Dictionary(grouping: messages, by: \.key.alert).values.compactMap { row in
+            row.max { Self.place(of: $0) < Self.place(of: $1) }
         }
-        self.init(present.isEmpty ? messages : messages.filter { present[$0.key.alert] != nil })
+        if let newest = lasts.filter({ !isAhead(tried($0)) }).max(by: { tried($0) < tried($1) }) {
+            ahead.remove(newest.key.alert)
+        }
+        let present = messages.filter { !ahead.contains($0.key.alert) }
+        self.init(present.isEmpty ? messages : present)
     }
 
     /// The message that the receiver will have heard last. Abandoned ones do not count.
