@@ -28,6 +28,9 @@ package struct GlobPattern: Hashable, Sendable {
         self.parts = parts
     }
 
+    /// Whether it matches only one name.
+    var isLiteral: Bool { parts.count == 1 }
+
     /// The text without its escapes.
     package var unescaped: String { parts.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "*") }
 

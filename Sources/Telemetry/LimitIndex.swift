@@ -6,8 +6,22 @@ package struct LimitIndex: Hashable, Sendable {
         let place: Place?
     }
 
-    private var named: [Metric: [Entry]] = [:]
-    private var patterned: [Entry] = []
+    private struct Group: Hashable, Sendable {
+        var named: [Metric: [Entry]] = [:]
+        var patterned: [Entry] = []
+
+        mutating func add(_ entry: Entry) {
+            if entry.limit.metric.text.utf8.contains(UInt8(ascii: "*")) {
+                patterned.append(entry)
+            } else {
+                named[entry.limit.metric, default: []].append(entry)
+            }
+        }
+    }
+
+    /// The limits of single devices are apart, so that they cost the other devices nothing.
+    private var ofDevice: [DeviceID: Group] = [:]
+    private var shared = Group()
     private var places: [DeviceID: Place] = [:]
 
     /// - Parameter places: The place of each device that has one. It is read only if a limit names a place.
@@ -15,16 +29,16 @@ package struct LimitIndex: Hashable, Sendable {
         for limit in limits {
             let text = limit.metric.text
             let entry = Entry(limit: limit, metrics: GlobPattern(escaped: text), place: limit.place.map(Place.init))
-            if text.utf8.contains(UInt8(ascii: "*")) {
-                patterned.append(entry)
+            if limit.devices.isLiteral {
+                ofDevice[DeviceID(unchecked: limit.devices.unescaped), default: Group()].add(entry)
             } else {
-                named[limit.metric, default: []].append(entry)
+                shared.add(entry)
             }
         }
         if limits.contains(where: { $0.place != nil }) { self.places = places() }
     }
 
-    package var isEmpty: Bool { named.isEmpty && patterned.isEmpty }
+    package var isEmpty: Bool { ofDevice.isEmpty && shared.named.isEmpty && shared.patterned.isEmpty }
 
     /// - Returns: The limits, highest priority first.
     package func limits(of series: Series) -> [AlarmLimit] {
@@ -36,12 +50,13 @@ package struct LimitIndex: Hashable, Sendable {
             found.append(entry.limit)
         }
         let family = series.metric.family
-        for entry in named[series.metric] ?? [] { consider(entry) }
-        for entry in family.flatMap({ named[$0] }) ?? [] { consider(entry) }
-        for entry in patterned
-        where entry.metrics.covers(series.metric) {
-            consider(entry)
+        func search(_ group: Group) {
+            for entry in group.named[series.metric] ?? [] { consider(entry) }
+            for entry in family.flatMap({ group.named[$0] }) ?? [] { consider(entry) }
+            for entry in group.patterned where entry.metrics.covers(series.metric) { consider(entry) }
         }
+        search(shared)
+        if let own = ofDevice[series.device] { search(own) }
         if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
         return found
     }
