@@ -33,6 +33,14 @@ import Testing
         #expect(!anew, "it is counted anew")
     }
 
+    @Test func holesOfOneDayShareATransaction() {
+        #expect(
+            OutlineMaker.gaps(in: 0..<400, between: (0..<400).filter { $0 % 6 != 0 }) == [
+                0..<139, 144..<283, 288..<397,
+            ])
+        #expect(OutlineMaker.gaps(in: 0..<400, between: Array(1..<200)) == [0..<1, 200..<344, 344..<400])
+    }
+
     @Test func whileOldReadingsComeItWaits() {
         var queue = OutlineQueue()
         queue.note([1: 20_000, 2: 20_000], late: [1], now: Self.at(10))

@@ -4,15 +4,18 @@ import Telemetry
 
 /// Computes outlines: on demand for a chart, and in advance for series with many readings.
 enum OutlineMaker {
-    /// The ranges of stretches that lack outlines, each small enough for one transaction.
+    /// The ranges of stretches that lack outlines, each small enough for one transaction. A range spans known
+    /// stretches between its holes, because a transaction costs more than computing those again.
     /// - Parameter known: The stretches that have outlines, in ascending order.
     static func gaps(in all: Range<Int64>, between known: [Int64]) -> [Range<Int64>] {
         var gaps: [Range<Int64>] = []
         var next = all.lowerBound
         for stretch in known + [all.upperBound] {
             while next < stretch {
-                let end = min(stretch, next + PostgresLimits.outlinedAtOnceMax)
-                gaps.append(next..<end)
+                let isNear = gaps.last.map { next < $0.lowerBound + PostgresLimits.outlinedAtOnceMax } ?? false
+                let start = isNear ? gaps.removeLast().lowerBound : next
+                let end = min(stretch, start + PostgresLimits.outlinedAtOnceMax)
+                gaps.append(start..<end)
                 next = end
             }
             next = max(next, stretch + 1)

@@ -13,14 +13,14 @@ extension PostgresStore {
             try query.plan(link)
         }
         guard let plan else { return nil }
-        var rows = plan.known
+        var rows = Dictionary(plan.known.map { ($0.stretch, $0) }) { $1 }
         for gap in plan.gaps {
             // One call per gap lets other charts interleave, and stops the work when the client disconnects.
             try Self.goOn()
             guard let made = try await made(gap, of: plan.id) else { return nil }
-            rows += made
+            for row in made { rows[row.stretch] = row }
         }
-        let all = rows
+        let all = Array(rows.values)
         return try await use(historian, "reading a chart", isRead: true) { link throws(Failure) in
             try query.points(of: plan, all, link)
         }
