@@ -25,7 +25,7 @@ x-careful: &careful
 services:
   proxy:
     <<: *careful
-    image: nginx:1.28-bookworm
+    image: nginx:1.30-trixie
     user: "101:101"
     entrypoint: [nginx, -g, "daemon off;"]
     # Keys travel in clear text. Give nginx a certificate before exposing it (docs/operate/security.md).
