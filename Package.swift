@@ -99,7 +99,7 @@ let pure: [Target] = [
     core("Simulation", ["Core"], path: "Tests/Simulation"),
 ]
 
-let platform = library("Platform", ["Telemetry", "CCrypto"])
+let platform = library("Platform", ["Telemetry", "CCrypto", "CKernel"])
 let formats = library("Formats", ["Detection", "CSimdjson", "CSnappy", "CZlib"])
 
 let drivers: [Target] = [
@@ -124,6 +124,7 @@ let systemLibraries: [Target] = [
     .target(
         name: "CSimdjson", path: "Sources/C/CSimdjson", cxxSettings: cxx, linkerSettings: [.linkedLibrary("simdjson")]),
     .systemLibrary(name: "CCrypto", path: "Sources/C/CCrypto", providers: [.apt(["libssl-dev"])]),
+    .systemLibrary(name: "CKernel", path: "Sources/C/CKernel"),
     .target(name: "CMemory", path: "Sources/C/CMemory"),
     .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
     .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),

@@ -1,6 +1,6 @@
-import Ports
+package import Ports
 import Synchronization
-import Telemetry
+package import Telemetry
 
 /// Enforces the rate limits of devices and keys, and the limit on the number of series.
 ///
@@ -27,6 +27,8 @@ package final class AdmissionControl: Sendable {
     private let keys: Locked<TokenBuckets>?
     private let roster: Locked<SeriesRoster>?
     private let seriesMax: Int
+    /// When a series was last refused, by `now`; nil once there was room again.
+    private let refusedAt = Mutex<UInt64?>(nil)
     /// Signals that the list of series should be reloaded from the store.
     private let wants: AsyncStream<Void>.Continuation
     let updatesWanted: AsyncStream<Void>
@@ -105,6 +107,7 @@ package final class AdmissionControl: Sendable {
             let hasRoom = roster.reserve()
             return (hasRoom ? .new : .none, !hasRoom || roster.wantsUpdate)
         }
+        if room == .none { refusedAt.withLock { $0 = Self.now } }
         if wantsUpdate { wants.yield() }
         return room
     }
@@ -136,6 +139,28 @@ package final class AdmissionControl: Sendable {
 
     func hash(of series: Series) -> UInt64 { roster?.value.withLock { $0.hash(of: series) } ?? 0 }
     var hasLimit: Bool { roster != nil }
+}
+
+extension AdmissionControl: TroubleSource {
+    /// For how long a refused series counts, in nanoseconds: 25 hours, enough for a device that reports daily.
+    private static let refusalKept: UInt64 = 90_000 * 1_000_000_000
+    private static let patience: Int64 = 10_000_000
+
+    package func troubles(at time: Instant) -> [Trouble] {
+        guard let refused = refusedAt.withLock({ $0 }) else { return [] }
+        guard roster?.value.withLock(\.isFull) == true, Self.now &- refused < Self.refusalKept else {
+            refusedAt.withLock { $0 = nil }
+            return []
+        }
+        // Only a reload shows the room that a deletion has made.
+        wants.yield()
+        return [
+            Trouble(
+                .series, .medium, after: Self.patience,
+                "The flock has reached its limit of \(seriesMax) series, so new devices and metrics are refused. "
+                    + "The System page lists them. Delete unused devices, or raise --series-max")
+        ]
+    }
 }
 
 /// Boxes a mutex so that it can be shared and optional.

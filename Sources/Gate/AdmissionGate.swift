@@ -31,6 +31,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     package private(set) var waitSeconds: Int?
     private var isForeign = false
     private var isFull = false
+    package private(set) var hasFutureTimes = false
 
     package init(_ admission: AdmissionControl, of caller: Caller, rating: Rating = .eachMessage) {
         self.rating = rating
@@ -95,6 +96,8 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     }
 
     package var noRoom: String { admission.noRoom }
+
+    package func noteFutureTime() { hasFutureTimes = true }
 
     /// Records the series as known once the node has accepted their readings.
     package func admit(_ series: [Series]) {

@@ -46,7 +46,7 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
         var last: DeviceID?
         repeat {
             let page = try await node.devices(after: last, limit: Self.devicesPage)
-            for row in page {
+            for row in page where !row.isRetired {
                 for metric in row.metrics {
                     hashes.insert(control.hash(of: Series(device: row.device, metric: metric)))
                 }

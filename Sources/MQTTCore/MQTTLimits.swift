@@ -2,6 +2,8 @@
 package enum MQTTLimits {
     package static let keepAliveSeconds: UInt16 = 20
     package static let sessionExpirySeconds: UInt32 = 86_400
+    /// An MQTT 5 broker drops the will if a reader resumes the session within this time, as after a restart.
+    package static let willDelaySeconds: UInt32 = 20
     /// Maximum number of unacknowledged messages that an MQTT 5 broker may send.
     package static let receiveMaximum: UInt16 = 1_000
     /// Maximum size of a payload. The decoder skips larger ones.

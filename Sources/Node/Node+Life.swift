@@ -59,9 +59,11 @@ extension Node {
         do {
             let flock = try await store.prepare()
             await loadModels(try await store.models())
+            try await noteIfReplaced(by: flock)
             try? await takeNames()
             try await takeLinkKey()
             await takeLimits()
+            await askStore()
             remember(flock)
             return flock
         } catch {
@@ -69,13 +71,25 @@ extension Node {
         }
     }
 
+    /// A store that has never had names gets those of this node's copy, because limits depend on their places.
+    private func noteIfReplaced(by flock: FlockID) async throws(StoreError) {
+        guard let old = neighbourhood?.file.flock, old != flock else { return }
+        logger.warning(
+            "the store has changed: this node will join the new store's flock at its next start",
+            metadata: ["before": "\(old)", "now": "\(flock)"])
+        noteLoss(
+            in: .store,
+            "The store of node \(settings.name) is empty or another one than before, so the earlier history is missing. "
+                + "Unless you meant this, stop the nodes and run 'starling restore' with a backup")
+        guard !names.entries.isEmpty, try await store.nameStamp().revision == 0 else { return }
+        let values = Dictionary(grouping: names.entries, by: \.device).mapValues { entries in
+            Dictionary(entries.map { ($0.field, $0.value) }) { first, _ in first }
+        }
+        _ = try await store.rename(NameChange(by: .person(copyAuthor), values))
+    }
+
     private func remember(_ flock: FlockID) {
         guard let file = neighbourhood?.file, file.flock != flock else { return }
-        if let old = file.flock {
-            logger.warning(
-                "the store has changed: this node will join the new store's flock at its next start",
-                metadata: ["before": "\(old)", "now": "\(flock)"])
-        }
         do { try file.remember(flock) } catch {
             logger.warning(
                 "cannot save the flock id, which this node needs to start while the store is down",

@@ -16,6 +16,7 @@ extension Node: NodeService {
 
     package var unreadiness: String? {
         if let failure = ingest.failure { return failure }
+        if ingest.isDiskFull { return "the disk of the data folder is full: make room on it" }
         if let failure = flock?.failure.withLock({ $0 }) { return failure }
         return state.withLock { state in
             switch state {

@@ -32,6 +32,9 @@ package final class Node: Service {
         package var acceptAfter: Duration?
         /// Where the node keeps its copy of the limits and the names; nil for nowhere.
         package var dataDirectory: String?
+        /// The file of an embedded store, and the name of the machine, whose disks and nodes belong together.
+        package var storeFile: String?
+        package var machine = "this machine"
 
         package init(
             name: String, httpAddress: String, gossipAddress: String, version: String, inactiveAfter: Duration
@@ -117,6 +120,7 @@ package final class Node: Service {
     let localCopy: LocalCopy?
     let rejected: Rejected
     let mqttBoard = MQTTBoard()
+    let care: CareBoard
     let farewells: LeaveNotices
     let state = Mutex(State.starting("starting"))
     /// The ring that the roles last adopted.
@@ -166,7 +170,7 @@ package final class Node: Service {
         }
         let ingest = Ingest(
             log: log, store: store, node: settings.name, limits: settings.limits, clock: clock, logger: logger,
-            scoring: peers.scoring)
+            reserveFile: settings.reserveFile, scoring: peers.scoring)
         self.settings = settings
         self.store = store
         self.scheduling = scheduling
@@ -193,8 +197,9 @@ package final class Node: Service {
         self.schedulers = schedulers
         let farewells = LeaveNotices()
         self.farewells = farewells
-        overview = system.start(Peers.Role.overview) { [mqttBoard] in
-            Overview(actorSystem: system, rejected: rejected, readers: mqttBoard) {
+        care = CareBoard(node: settings.name)
+        overview = system.start(Peers.Role.overview) { [mqttBoard, care] in
+            Overview(actorSystem: system, rejected: rejected, readers: mqttBoard, care: care) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count
                 return NodeStatus(
@@ -221,6 +226,7 @@ package final class Node: Service {
             group.addTask { await self.publishLive() }
             group.addTask { await self.runScheduler() }
             group.addTask { await self.runAlerts() }
+            group.addTask { await self.runCare() }
             group.addTask { await self.watchIncidents() }
             group.addTask { await self.watchNames() }
             group.addTask { await self.fills.run() }

@@ -1,3 +1,4 @@
+import CKernel
 import Glibc
 package import Telemetry
 
@@ -13,6 +14,13 @@ package struct SystemClock: Sendable {
 
     /// Wall-clock time, for receipt times and for display.
     package var instant: Instant { Instant(microseconds: Self.read(CLOCK_REALTIME)) }
+
+    /// Whether the kernel says that a time service keeps the wall clock right. False if it may not be asked.
+    package var isSynchronised: Bool {
+        var status = timex()
+        let state = adjtimex(&status)
+        return state >= 0 && state != TIME_ERROR
+    }
 
     private static func read(_ clock: clockid_t) -> Int64 {
         var time = timespec()

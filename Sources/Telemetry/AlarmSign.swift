@@ -17,4 +17,6 @@ package enum AlarmSign: String, Sendable, CaseIterable {
     case silence
     /// An operator-defined limit is breached.
     case limit
+    /// Starling itself is in trouble.
+    case system
 }

@@ -24,6 +24,11 @@ package struct LocalClock: Hashable, Sendable {
         self.changes = changes
     }
 
+    /// The local date: `2026-11-22`.
+    package func date(of time: Instant) -> String {
+        String(time.advanced(byMicroseconds: offset(at: time)).description.prefix { $0 != "T" })
+    }
+
     /// The UTC offset at a time, in microseconds.
     package func offset(at time: Instant) -> Int64 {
         guard let newest = changes.last else { return first }

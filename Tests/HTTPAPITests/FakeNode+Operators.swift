@@ -42,6 +42,9 @@ extension FakeNode {
 }
 
 extension FakeNode {
+    func health() async -> FlockHealth { now.health }
+    func isToBlameForFutureTimes() -> Bool { now.isClockBehind }
+
     func report(_ reports: [OfflineReport]) async -> Set<OfflineReport> {
         offline.continuation.yield(reports)
         return Set(reports)

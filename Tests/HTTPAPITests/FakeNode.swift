@@ -37,6 +37,8 @@ final class FakeNode: NodeService {
         var alarms: [Alarm] = []
         var alarmQueries: [AlarmQuery] = []
         var mutes: [Mute] = []
+        var health = FlockHealth([])
+        var isClockBehind = false
         var limits: [AlarmLimit] = []
         var mutesMax = 100
         var storeError: StoreError?

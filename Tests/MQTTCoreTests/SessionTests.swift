@@ -67,6 +67,34 @@ private struct Bench {
 }
 
 struct SessionTests {
+    private static let will = Publication("s/a", Array("off".utf8))
+
+    private func benchWithWill() -> Bench {
+        var (bench, login) = (Bench(), MQTTLogin(clientID: "c"))
+        login.will = Self.will
+        bench.session = MQTTSession(login: login, seed: 1)
+        return bench
+    }
+
+    @Test func aLeavingReaderLeavesItsWillInForce() {
+        var bench = benchWithWill()
+        bench.connect()
+        let will = "\u{5}\u{18}\0\0\0\u{14}\0\u{3}s/a\0\u{3}off".utf8
+        #expect(bench.sent[0].bytes(.v5).suffix(will.count).elementsEqual(will))
+        bench.wait(seconds: 1, isReader: false)
+        #expect(bench.sent.last?.bytes(.v5) == [0xE0, 1, 4])
+    }
+
+    @Test func aBrokerThatRefusesTheWillIsStillRead() {
+        var bench = benchWithWill()
+        bench.open()
+        bench.receive(Wire.connack(.v5, code: 0x87))
+        bench.handle(.opened(link: bench.link))
+        #expect(bench.sent.last == .connect(MQTTLogin(clientID: "c")))
+        bench.receive(Wire.connack(.v5))
+        #expect(bench.session.phase == .connected)
+    }
+
     @Test func acknowledgementsWaitForTheLog() {
         var bench = Bench()
         bench.connect()

@@ -56,7 +56,7 @@ struct VirtualBroker {
             sentCount -= 1
             return ([], inFlight.removeFirst().payload)
         case .pingreq: return (Wire.pingresp, nil)
-        case .disconnect: return (nil, nil)
+        case .disconnect, .disconnectWithWill: return (nil, nil)
         default: return ([], nil)
         }
     }

@@ -146,7 +146,7 @@ struct DiscoveryTests {
         let episode = AnomalyEpisode(
             id: "a", kind: .anomaly, series: Series(device: device, metric: Metric(unchecked: "t")), start: .epoch,
             peak: .epoch, end: nil, score: 1, value: 1, reason: "\"hot\"", model: .none)
-        #expect(changes([device]) == [#"{"n"#, "OFF"])
+        #expect(changes([device]) == [#"{"n"#, "OFF", "onl"])
         #expect(changes([device]) == [])
         #expect(changes([device], [Alarm(Alert(episode, fate: .told))]) == ["ON"])
         #expect(interpreter.discovery.topics == [], "Starling does not read its own sensors")

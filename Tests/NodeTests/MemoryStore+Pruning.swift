@@ -1,3 +1,4 @@
+import Platform
 import Ports
 import Simulation
 import Synchronization
@@ -47,6 +48,18 @@ extension MemoryStore {
         }
     }
 
+    func retire(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) async throws(StoreError) -> [DeviceID] {
+        try prune { store throws(StoreError) in
+            try store.retire(heardThrough: time, limit: limit, reason: reason, token)
+        }
+    }
+
+    func retiredDevices(limit: Int) async throws(StoreError) -> [DeviceID: Instant] {
+        try prune { $0.devices.filter(\.value.isRetired).mapValues(\.lastHeard) }
+    }
+
     func delete(
         _ devices: [SilentDevice], reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [Tombstone] {
@@ -85,4 +98,13 @@ extension MemoryStore {
 extension MemoryStore: KeepStore {
     func setKept(_ isKept: Bool, _ devices: [DeviceID], by name: String) async throws(StoreError) -> [DeviceID] { [] }
     func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID] { [] }
+}
+
+/// Its clock is the machine's, and it keeps no audit of limits.
+extension MemoryStore: CareStore {
+    func clocks() async throws(StoreError) -> StoreClocks {
+        try prune { _ in StoreClocks(time: SystemClock().instant, steady: nil) }
+    }
+
+    func removedLimits(among ids: [String]) async throws(StoreError) -> Set<String> { [] }
 }

@@ -48,7 +48,10 @@ struct StarlingBench: AsyncParsableCommand {
               starling-bench flock --seeds 1..10000
               starling-bench cluster --simulated --nodes 64
             """,
-        subcommands: [Simulate.self, AlarmsCommand.self, OracleCommand.self, FlockCommand.self, ClusterCommand.self])
+        subcommands: [
+            Simulate.self, AlarmsCommand.self, OracleCommand.self, TroublesCommand.self, FlockCommand.self,
+            ClusterCommand.self,
+        ])
 
     @Option(
         help: .init("Measure this family; may be given several times. (default: the quick ones)", valueName: "name"))

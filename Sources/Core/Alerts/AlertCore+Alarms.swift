@@ -34,7 +34,7 @@ extension AlertCore {
         case .told: break
         // The old alarm was suppressed, but the new episode should be sent.
         case .muted where !isMuted(new.episode, at: step.time): return false
-        case .unwanted where isWanted(new.episode) && settings.filter.after.isEmpty: return false
+        case .unwanted where isWanted(new.episode, at: step.time) && settings.filter.after.isEmpty: return false
         case .muted, .unwanted: break
         case .held, .member: return false
         }
@@ -80,7 +80,7 @@ extension AlertCore {
     mutating func admit(_ entry: inout AlertEntry, _ step: inout Step) -> Bool {
         // An alarm that ends is sent only if it has just lasted long enough.
         let mayBeDue = !entry.isOver || (entry.fate == .unwanted && !settings.filter.after.isEmpty)
-        guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, isWanted(entry.episode),
+        guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, isWanted(entry.episode, at: step.time),
             settings.filter.hasLasted(entry.alert, at: step.time), !isMuted(entry.episode, at: step.time)
         else { return false }
         entry.fate = .told

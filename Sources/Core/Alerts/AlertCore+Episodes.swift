@@ -4,7 +4,7 @@ import Telemetry
 /// Handles incoming episodes.
 extension AlertCore {
     mutating func hear(_ episode: AnomalyEpisode, _ source: EpisodeSource, _ step: inout Step) {
-        guard episode.kind != .fleet else { return }
+        guard episode.kind.isOfDevice else { return }
         let line = AlertLine(episode)
         takeLatePeak(of: episode, in: line, &step)
         var entries = lines[line] ?? []
@@ -56,7 +56,7 @@ extension AlertCore {
         // A flapping device already has an alarm and does not count towards incidents.
         let stutters = lines[line]?.contains { $0.fate.written != nil && $0.isClosing(at: episode.start) } == true
         let mayGroup = !stutters && !line.isOfSeries
-        if mayGroup, let incident = fleet(for: line, episode, isLive: source == .live) {
+        if mayGroup, let incident = fleet(for: line, episode, isLive: source == .live, at: step.time) {
             entry.fate = .member(incident)
             join(incident, entry, in: line, &step)
             step.effects.append(.note(.grouped))
@@ -168,7 +168,7 @@ extension AlertCore {
     }
 
     private mutating func release(_ entry: inout AlertEntry, _ step: inout Step) {
-        guard isWanted(entry.episode), settings.filter.hasLasted(entry.alert, at: step.time) else {
+        guard isWanted(entry.episode, at: step.time), settings.filter.hasLasted(entry.alert, at: step.time) else {
             entry.fate = .unwanted
             return write(entry.written(.unwanted))
         }
@@ -182,9 +182,9 @@ extension AlertCore {
         follow(entry, isNews: true, &step)
     }
 
-    /// Whether there are targets and the filter accepts the episode.
-    func isWanted(_ episode: AnomalyEpisode) -> Bool {
-        hasTargets && settings.filter.accepts(episode, names: names)
+    /// Whether there are targets, the filter accepts the episode, and no system alarm is told in its place.
+    func isWanted(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
+        hasTargets && settings.filter.accepts(episode, names: names) && !isExplained(episode, at: time)
     }
 
     // MARK: Eviction
@@ -195,7 +195,8 @@ extension AlertCore {
         keepEntries { !($0.isOver && $0.touched < line) }
         let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
         fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
-        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(outbox.keys.lazy.map(\.alert))
+        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(troubles.keys).union(
+            outbox.keys.lazy.map(\.alert))
         conversations = conversations.filter { known.contains($0.key) || unwritten.alerts[$0.key] != nil }
     }
 

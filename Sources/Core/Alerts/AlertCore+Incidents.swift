@@ -5,8 +5,8 @@ import Telemetry
 extension AlertCore {
     /// The incident that an episode belongs to; the latest if several match. A suppressed incident does not absorb
     /// episodes that should be sent, and an acknowledged one absorbs no limit that breaks later.
-    func fleet(for line: AlertLine, _ episode: AnomalyEpisode, isLive: Bool) -> AlertID? {
-        let (isWanted, start) = (isWanted(episode), episode.start)
+    func fleet(for line: AlertLine, _ episode: AnomalyEpisode, isLive: Bool, at time: Instant) -> AlertID? {
+        let (isWanted, start) = (isWanted(episode, at: time), episode.start)
         let covering = fleets.values.filter {
             guard $0.group == line.group, $0.covers(episode, limits) else { return false }
             if episode.isWatchedFault, !$0.spans(start), handled[$0.alert.id]?.acknowledgement != nil { return false }
@@ -183,7 +183,7 @@ extension AlertCore {
     }
 
     func fate(of fleet: FleetIncident, _ step: Step) -> Alert.Fate {
-        guard hasTargets, fleet.isWanted else { return .unwanted }
+        guard hasTargets, fleet.isWanted, !isExplained(fleet.alert.episode, at: step.time) else { return .unwanted }
         return isMuted(fleet.alert.episode, at: step.time) ? .muted : .told
     }
 }

@@ -72,6 +72,7 @@ extension AlertCore {
         }
         adoptMembers(&step)
         endAlarms(of: look.deleted, &step)
+        endAlarms(ofRetired: look.retired, &step)
         endUnwatched(&step)
         rateOpen(&step)
         forgetOver(step)
@@ -104,6 +105,7 @@ extension AlertCore {
     }
 
     private mutating func restore(_ alert: Alert, _ request: AlertPoll.Request, _ step: inout Step) {
+        if alert.cause == .system { return restore(system: alert, step) }
         if alert.episode.kind == .fleet {
             restore(incident: alert, request, step)
             if isAwaitingEnd(alert) { follow(incident: alert, &step) }
@@ -157,6 +159,19 @@ extension AlertCore {
             guard let time = times[line.series.device] else { continue }
             for entry in lines[line] ?? [] where !entry.isOver && entry.alert.through < time {
                 endDeleted(entry.episode, at: time, &step)
+            }
+        }
+    }
+
+    /// Ends the alarms that began before their devices' long silence. No reading will end them.
+    private mutating func endAlarms(ofRetired heard: [DeviceID: Instant], _ step: inout Step) {
+        guard !heard.isEmpty else { return }
+        for line in lines.keys.filter({ heard[$0.series.device] != nil }).sorted() {
+            let last = heard[line.series.device] ?? .distantPast
+            for entry in lines[line] ?? []
+            where !entry.isOver && entry.alert.through.microseconds(since: last) <= Alert.aheadMax {
+                let episode = entry.episode.with(end: max(step.time, entry.alert.through.advanced(byMicroseconds: 1)))
+                hear(episode.with(reason: episode.reason + ReasonText.retiredSuffix), .store, &step)
             }
         }
     }

@@ -30,6 +30,8 @@ package struct AlertCore: Hashable, Sendable {
         case sending(Bool)
         /// The live feed reported episodes that began, changed or ended.
         case heard([AnomalyEpisode])
+        /// How the nodes are. Send it every few seconds.
+        case examined(FlockHealth)
         case looked(AlertPoll)
         /// - Parameter activeDevices: the count according to the nodes.
         case lookFailed(activeDevices: Int)
@@ -74,6 +76,9 @@ package struct AlertCore: Hashable, Sendable {
     var groups: [AlertGroup: [GroupedEpisode]] = [:]
     var changedGroups: Set<AlertGroup> = []
     var fleets: [AlertID: FleetIncident] = [:]
+    var troubles: [AlertID: SystemAlarm] = [:]
+    /// The troubles that may explain silences.
+    var causes: [Alert] = []
     /// The series of each alert id in the last poll. Ids written by an older version may collide with new ones.
     var taken: [AlertID: Series] = [:]
     var mutes: [Mute] = []
@@ -149,6 +154,7 @@ package struct AlertCore: Hashable, Sendable {
         case .heard(let episodes):
             guard isSender else { break }
             for episode in episodes { hearLive(episode, &step) }
+        case .examined(let health): take(health, &step)
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
         case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)
@@ -183,6 +189,8 @@ package struct AlertCore: Hashable, Sendable {
         groups = [:]
         changedGroups = []
         fleets = [:]
+        (troubles, causes) = ([:], [])
+        for target in lanes.keys { lanes[target]?.failingSince = nil }
         taken = [:]
         hasRestored = false
         hasPolled = false

@@ -22,6 +22,7 @@ package struct AlertFilter: Hashable, Sendable {
 
     /// The setting that excludes the episode, if any.
     func refusal(of episode: AnomalyEpisode, names: NameCatalogue) -> String? {
+        guard episode.kind != .system else { return nil }
         // A node that could never read the places sends alerts for all of them.
         if !places.isEmpty, names.stamp != nil, !places.contains(where: { $0.contains(names.of(episode).place) }) {
             return "--webhook-places"

@@ -86,6 +86,8 @@ package struct AlertPoll: Hashable, Sendable {
     package var activeDevices = 0
     /// Deletions since the previous poll that may affect devices with open alarms.
     package var deleted: [Tombstone] = []
+    /// When the retired devices were last heard; empty if none was retired since the previous poll.
+    package var retired: [DeviceID: Instant] = [:]
 
     package init(_ request: Request) {
         self.request = request

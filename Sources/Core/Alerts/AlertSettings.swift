@@ -114,6 +114,15 @@ package struct AlertLimits: Hashable, Sendable {
     /// Maximum number of devices tracked per incident. Further ones are absorbed but not counted.
     package var fleetMembersMax = 10_000
 
+    // MARK: System alarms
+
+    /// How long a trouble must be absent until its alarm ends.
+    package var troubleEndsAfter: Int64 = 10_000_000
+    /// How often an alarm takes its trouble's newest words, whose figures change all the time.
+    package var troubleWordsEvery: Int64 = 600_000_000
+    /// How long a receiver must fail until that is an alarm.
+    package var receiverPatience: Int64 = 60_000_000
+
     // MARK: Memory
 
     /// Maximum number of tracked episodes. The oldest ended ones are evicted first, then the oldest open ones.

@@ -103,7 +103,7 @@ package struct IngestCore: Hashable, Sendable {
     // Scoring state: the entries in memory, the queue of each owner, and the calls in flight.
     var window = EntryWindow()
     var unscoredReadings = 0
-    var ring = Ring([])
+    package internal(set) var ring = Ring([])
     /// Whether a ring has arrived. The timeout for ownerless readings starts only then.
     var hasRing = false
     /// Chunks whose slots have no owner on the ring.

@@ -18,7 +18,8 @@ package import Telemetry
 /// 2. **No ring before joining.** A joining node reports no owners until its table matches another member's or
 ///    `ControlPlaneLimits.joinTimeout` expires. Its readings wait until then.
 /// 3. **Not ready with the wrong key.** A node that found no members keeps waiting while a seed uses a different
-///    cluster key. Alone, it would report an empty fleet.
+///    cluster key. Alone, it would report an empty fleet. So does a group of nodes that is no larger than the number of
+///    such seeds.
 /// 4. **Changes are batched.** Owners change at most once per tick.
 package struct ControlPlane: Hashable, Sendable {
     package let limits: ControlPlaneLimits
@@ -32,8 +33,8 @@ package struct ControlPlane: Hashable, Sendable {
     private var startedAt = Moment(microseconds: .min)
     /// The resolved `--join` addresses, excluding this node's own.
     private var seeds: [MemberAddress] = []
-    /// When a seed was last seen using a different cluster key.
-    private var shutOutAt: Moment?
+    /// When each seed was last seen using a different cluster key.
+    private var shutOutAt: [MemberAddress: Moment] = [:]
     /// Other clusters seen so far, so that each is reported once.
     private var strangers: Set<UInt64> = []
 
@@ -58,7 +59,7 @@ package struct ControlPlane: Hashable, Sendable {
         case .received(let message, let from):
             noteStranger(message, from: from, &effects)
             step(.received(message, from: from), now, &effects)
-            noteJoin(message, &effects)
+            noteJoin(message, now, &effects)
         case .metadataChanged(let metadata): step(.metadataChanged(metadata), now, &effects)
         case .leave: step(.leave, now, &effects)
         case .tick:
@@ -84,16 +85,22 @@ package struct ControlPlane: Hashable, Sendable {
     // MARK: Joining
 
     /// Completes the join when another member's digest matches ours, since this node then knows all its members.
-    private mutating func noteJoin(_ message: Message, _ effects: inout [Effect]) {
+    private mutating func noteJoin(_ message: Message, _ now: Moment, _ effects: inout [Effect]) {
         guard message.flock == membership.flock, message.sender.name != membership.me.name,
             message.digest == membership.digest, membership.presentCount > 1
         else { return }
+        let isAsking = now < startedAt.advanced(byMicroseconds: limits.keysAskedWithin)
+        guard (isAsking ? silentSeeds.count : shutOutCount(now)) < membership.presentCount else { return }
         endJoin(.joined, &effects)
+    }
+
+    private func shutOutCount(_ now: Moment) -> Int {
+        shutOutAt.values.count { now < $0.advanced(byMicroseconds: limits.shutOutMemory) }
     }
 
     private mutating func loseJoinPatience(_ now: Moment, _ effects: inout [Effect]) {
         guard case .joining(let until) = join, now >= until else { return }
-        if let shutOutAt, now < shutOutAt.advanced(byMicroseconds: limits.shutOutMemory) { return }
+        guard shutOutCount(now) == 0 else { return }
         endJoin(.alone, &effects)
     }
 
@@ -105,16 +112,18 @@ package struct ControlPlane: Hashable, Sendable {
         join = .joining(until: startedAt.advanced(byMicroseconds: patience))
     }
 
-    /// The seeds to check for a cluster key mismatch, while no member has answered yet.
+    /// The seeds to check for a cluster key mismatch, while this node joins: those that are no members.
     package var silentSeeds: [MemberAddress] {
-        guard case .joining = join, membership.presentCount == 1 else { return [] }
-        return seeds
+        guard case .joining = join else { return [] }
+        let known = Set(membership.members.map(\.id.address))
+        return seeds.filter { !known.contains($0) }
     }
 
     private mutating func shutOut(by address: MemberAddress, _ now: Moment, _ effects: inout [Effect]) {
         guard case .joining = join, seeds.contains(address) else { return }
-        if shutOutAt == nil { effects.append(.shutOut(by: address)) }
-        shutOutAt = now
+        if shutOutAt.isEmpty { effects.append(.shutOut(by: address)) }
+        shutOutAt = shutOutAt.filter { seeds.contains($0.key) }
+        shutOutAt[address] = now
     }
 
     private mutating func endJoin(_ state: Join, _ effects: inout [Effect]) {
@@ -220,6 +229,8 @@ package struct ControlPlaneLimits: Hashable, Sendable {
     /// How long a key mismatch is remembered. A probed seed repeats it every second, and a node that has this one as a
     /// seed every five (`MembershipLimits.seedProbeInterval`).
     package var shutOutMemory: Int64 = 12_000_000
+    /// How long members that are fewer than the silent seeds wait for those seeds to show their keys.
+    package var keysAskedWithin: Int64 = 2_500_000
     /// How often the seeds' names are resolved again.
     package var resolveInterval: Int64 = 30_000_000
     /// Maximum number of other clusters remembered, so that each is reported once.

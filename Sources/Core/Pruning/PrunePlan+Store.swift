@@ -19,10 +19,24 @@ extension PrunePlan {
         }
         var silent: [SilentDevice] = []
         if let until = job?.waiting?.approval.heardThrough {
-            silent = try await store.silentDevices(heardThrough: until, limit: limit)
+            // Without deletions, an approval changes nothing for the ghosts of earlier years.
+            silent = try await store.silentDevices(
+                heardThrough: until, grace: nil, isHidden: rules.deleteAfter == nil ? false : nil, limit: limit)
         }
         self.init(
             job: job, inactiveAfter: rules.inactiveAfter, deleteAfter: rules.deleteAfter, hide: hide, delete: delete,
             silent: silent)
+        retireAfter = rules.retireAfter
+        deleteSoon = try await Self.deleteSoon(rules, store, limit: limit)
+    }
+
+    package static func deleteSoon(
+        _ rules: PruneRules, _ store: any PruneStore, limit: Int
+    ) async throws(StoreError) -> [SilentDevice] {
+        guard rules.deleteAfter != nil, let tick = try await store.job()?.lastTick,
+            let total = rules.totals(at: tick).delete,
+            let until = try await store.tick(atMost: total + rules.warningLead)
+        else { return [] }
+        return try await store.silentDevices(heardThrough: until.through, limit: limit)
     }
 }

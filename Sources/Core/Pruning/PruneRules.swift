@@ -9,19 +9,21 @@ package import Telemetry
 package struct PruneRules: Hashable, Sendable {
     package let period: Int64
     package let inactiveAfter: Int64
+    /// Nil retires no device.
+    package let retireAfter: Int64?
     /// Nil keeps every device.
     package let deleteAfter: Int64?
     /// How long readings are kept, by their own timestamps; nil keeps every reading.
     package let retention: Int64?
 
-    /// A gap between ticks longer than two periods plus this counts as an outage.
-    package static let gapSlack: Int64 = 5_000_000
     /// Silences that begin within this multiple of `patience` count as simultaneous.
     package static let crowdWindows: Int64 = 2
     /// A backlog up to this age is always tolerated, however short the period.
     package static let backlogMin: Int64 = 2_000_000
 
-    package init(period: Int64, inactiveAfter: Int64, deleteAfter: Int64?, retention: Int64?) {
+    package init(period: Int64, inactiveAfter: Int64, retireAfter: Int64? = nil, deleteAfter: Int64?, retention: Int64?)
+    {
+        self.retireAfter = retireAfter.map { max(0, $0) }
         self.period = max(1, period)
         self.inactiveAfter = max(0, inactiveAfter)
         self.deleteAfter = deleteAfter.map { max(0, $0) }
@@ -37,12 +39,19 @@ package struct PruneRules: Hashable, Sendable {
         guard let last else { return Tick(through: through, total: 0) }
         let span = through.microseconds(since: last.through)
         guard span > 0 else { return nil }
-        let watched = isUnbroken && span <= 2 * period + Self.gapSlack ? span : 0
+        let watched = isUnbroken && span <= SteadyClock.longestGap(period: period) ? span : 0
         return Tick(through: through, total: last.total + watched)
     }
 
-    /// The shortest silence that hides or deletes a device.
-    package var patience: Int64 { min(inactiveAfter, deleteAfter ?? .max) }
+    /// The shortest silence that retires or deletes a device.
+    private var removeAfter: Int64 { min(retireAfter ?? .max, deleteAfter ?? .max) }
+
+    /// The shortest silence that hides, retires or deletes a device.
+    package var patience: Int64 { min(inactiveAfter, removeAfter) }
+
+    /// How long before a deletion its warning comes.
+    var warningLead: Int64 { min((deleteAfter ?? 0) / 2, Self.warningLeadMax) }
+    private static let warningLeadMax: Int64 = 86_400_000_000
 
     /// How long a leader listens after an interruption before deleting again. Gives live devices time to report, even
     /// if their interval exceeds `patience`.
@@ -54,8 +63,8 @@ package struct PruneRules: Hashable, Sendable {
     /// and a network outage is detected before a device that reports twice as often could be deleted.
     package var crowdAfter: Int64 { patience / 2 }
 
-    /// The most that a device's own rhythm delays hiding it or asking about it. Both must come well before deletion.
-    private var graceMax: Int64 { min((deleteAfter ?? .max) / 4, SilenceTimeout.longest) }
+    /// The most that a device's own rhythm delays hiding it or asking about it. Both must come well before its removal.
+    private var graceMax: Int64 { min(removeAfter / 4, SilenceTimeout.longest) }
 
     package func grace(at tick: Tick) -> HidingGrace { HidingGrace(through: tick.through, longest: graceMax) }
 
@@ -72,7 +81,8 @@ package struct PruneRules: Hashable, Sendable {
     package func totals(at tick: Tick) -> Totals {
         Totals(
             old: tick.total - crowdAfter - max(Self.crowdWindows * patience, 2 * period),
-            hide: tick.total - inactiveAfter,
+            hide: tick.total - min(inactiveAfter, retireAfter ?? .max),
+            retire: retireAfter.map { tick.total - max($0, patience + 2 * period) },
             delete: deleteAfter.map { tick.total - max($0, patience + 2 * period) })
     }
 
@@ -80,11 +90,12 @@ package struct PruneRules: Hashable, Sendable {
         /// Devices that last reported before this total do not count as recently silent.
         package let old: Int64
         package let hide: Int64
+        package let retire: Int64?
         /// Lags at least two runs behind the detection of a network outage, however short `deleteAfter` is.
         package let delete: Int64?
 
         /// Ticks below this total are not needed by this run or any later one.
-        package var oldest: Int64 { min(old, hide, delete ?? .max) }
+        package var oldest: Int64 { min(old, hide, retire ?? .max, delete ?? .max) }
     }
 
     /// The number of batches of expired readings that one run has time to drop.

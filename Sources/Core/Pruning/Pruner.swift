@@ -17,6 +17,7 @@ import Telemetry
 /// 5. Delete the candidates with no activity or new readings since step 2, unless more than half of the fleet is late,
 ///    which in a slow fleet may be the start of a network outage. Readings still in flight are newer than the tombstone
 ///    and recreate the device.
+/// 6. Retire hidden devices after their longer silence. Their next report brings them back, so this needs no such care.
 package struct Pruner: Sendable {
     private let rules: PruneRules
     private let store: any PruneStore
@@ -41,6 +42,9 @@ package struct Pruner: Sendable {
     /// Maximum number of devices deleted, and hidden, per run. The next run continues.
     package static let deletedMax = 1_000
     package static let hiddenMax = 100_000
+    /// Maximum number of devices retired per transaction, and per run.
+    private static let retiredAtOnceMax = 200
+    private static let retiredMax = 10_000
 
     /// - Parameters:
     ///   - token: the fencing token from this leader's election.
@@ -120,7 +124,7 @@ package struct Pruner: Sendable {
         var counts = PruneCounts()
         counts.held = census.isUnclear ? doomed.count : 0
         let isActed = try await act(tick, census.isUnclear ? [] : doomed, &counts)
-        guard isActed else { return .stopped }
+        guard isActed, try await retire(census.isUnclear ? nil : totals.retire, &counts) else { return .stopped }
         return try await finish(counts)
     }
 
@@ -185,6 +189,19 @@ package struct Pruner: Sendable {
         return try await drop(&counts)
     }
 
+    private func retire(_ total: Int64?, _ counts: inout PruneCounts) async throws(StoreError) -> Bool {
+        guard let total, let limit = try await store.tick(atMost: total) else { return true }
+        let reason = "not heard for \(SpanText(microseconds: rules.retireAfter ?? 0)) while the flock listened"
+        while counts.retired < Self.retiredMax {
+            guard await mayAct() else { return false }
+            let part = try await store.retire(
+                heardThrough: limit.through, limit: Self.retiredAtOnceMax, reason: reason, token)
+            counts.retired += part.count
+            guard part.count == Self.retiredAtOnceMax else { break }
+        }
+        return true
+    }
+
     private mutating func drop(_ counts: inout PruneCounts) async throws(StoreError) -> Bool {
         guard let cutOff else { return true }
         for _ in 0..<rules.dropsMax {
@@ -240,6 +257,7 @@ package protocol PrunedFlock: Sendable {
 
 package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
     package var hidden = 0
+    package var retired = 0
     package var deleted = 0
     /// Devices due for deletion but kept, because more than half of the fleet may be cut off.
     package var held = 0
@@ -253,6 +271,7 @@ package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
     package var description: String {
         var parts: [String] = []
         if hidden > 0 { parts.append("hid \(hidden)") }
+        if retired > 0 { parts.append("retired \(retired)") }
         if deleted > 0 { parts.append("deleted \(deleted)") }
         if dropped > 0 { parts.append("dropped \(dropped)") }
         if let dropFailure { parts.append("old readings are kept, since they could not be dropped: \(dropFailure)") }

@@ -171,6 +171,17 @@ extension SlotCore {
 }
 
 extension SlotCore {
+    /// Drops the state of devices that the store shows as retired, unless one has reported since the last flush.
+    /// - Returns: whether any was dropped.
+    package mutating func retire(_ devices: [DeviceID]) -> Bool {
+        guard devices.contains(where: { !metrics(of: $0).isEmpty }), var open = takeOpen() else { return false }
+        let gone = Set(devices).subtracting(open.series.lazy.filter(\.value.isHeard).map(\.key.device))
+        open.series = open.series.filter { !gone.contains($0.key.device) }
+        open.indexPanels()
+        state = .open(open)
+        return true
+    }
+
     /// Accepts all alarms that began before `time` as the new normal of their series.
     package mutating func acceptAlarms(begunBefore time: Instant) {
         guard case .open(var open) = state else { return }

@@ -10,12 +10,17 @@ const MINUTE_MILLISECONDS = 60000;
 /** @param {Alarm} alarm */
 export const isGroup = (alarm) => alarm.cause === "fleet";
 /**
+ * Whether Starling itself is in trouble.
+ * @param {{cause?: string}} alarm
+ */
+export const isSystem = (alarm) => alarm.cause === "system";
+/**
  * Whether whole devices are silent. The silence of one series is an alarm on its metric.
  * @param {Alarm} alarm
  */
 export const isMissing = (alarm) => alarm.what === "silence" && !alarm.finding?.of_series;
 /** @param {Alarm} alarm */
-export const isOnMetric = (alarm) => !isMissing(alarm) && alarm.what !== "together";
+export const isOnMetric = (alarm) => !isMissing(alarm) && !isSystem(alarm) && alarm.what !== "together";
 /** @param {Alarm} alarm */
 export const isUnseen = (alarm) => alarm.state === "open" || alarm.state === "unseen";
 /** @param {Alarm} alarm */
@@ -38,7 +43,7 @@ export const sinceOf = (alarm) => alarm.limit_since ?? alarm.start;
  */
 export const isLimitLater = ({ limit_since, start }) => Date.parse(limit_since ?? start) - Date.parse(start) >= MINUTE_MILLISECONDS;
 /** @param {Alarm} alarm */
-export const devicesOf = (alarm) => (isGroup(alarm) ? (alarm.members ?? []) : [alarm.device_id]);
+export const devicesOf = (alarm) => (isGroup(alarm) ? (alarm.members ?? []) : isSystem(alarm) ? [] : [alarm.device_id]);
 
 /**
  * Alarms carry their own names, so they are readable before the names of a large fleet have loaded.
@@ -46,6 +51,7 @@ export const devicesOf = (alarm) => (isGroup(alarm) ? (alarm.members ?? []) : [a
  */
 export function subjectOf(alarm) {
   const { device_id: id, type } = alarm;
+  if (isSystem(alarm)) return { device: `Starling's ${alarm.what}`, metric: "", place: "", unit: "" };
   return {
     device: isGroup(alarm) ? counted(alarm.devices, "device") : (alarm.device_name ?? names.device(id)),
     metric: isOnMetric(alarm) ? (alarm.type_name ?? names.metric(id, type)) : "",
@@ -66,6 +72,7 @@ function sharedPlace(ids) {
 
 /** @param {Alarm} alarm */
 export function linkOf(alarm) {
+  if (isSystem(alarm)) return "#/cluster";
   if (!isGroup(alarm)) return deviceAddress(alarm.device_id, { type: isOnMetric(alarm) ? alarm.type : "" });
   return `#/?${new URLSearchParams(isMissing(alarm) ? { state: "silent" } : { state: "anomaly", type: alarm.type })}&show=devices`;
 }

@@ -2,7 +2,7 @@
 
 import { valueAndUsual } from "../parts/explain.js";
 import { count, counted, duration, isolated } from "../parts/format.js";
-import { isActive, isGroup, isMissing, sinceOf, subjectOf } from "./facts.js";
+import { isActive, isGroup, isMissing, isSystem, sinceOf, subjectOf } from "./facts.js";
 
 /**
  * Counts the missing devices that are not under repair, including silent ones that have no alarm.
@@ -35,6 +35,7 @@ export function sentence({ list, isKnown, trouble }, counts, now) {
   const { device, metric, unit } = subjectOf(gravest);
   const lead = `${counted(active.length, "alarm")},${active.length > 1 ? " the gravest" : ""} for ${duration(now - Date.parse(sinceOf(gravest)))}:`;
   if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} missing` };
+  if (isSystem(gravest)) return { tone: gravest.priority, lead, rest: isolated((gravest.finding?.phrase ?? device).split(". ")[0]) };
   // A value's unit says what was measured. Without one, the metric's name does.
   const parts = [isolated(device), unit && gravest.what !== "silence" ? "" : isolated(metric), valueAndUsual(gravest)];
   return { tone: gravest.priority, lead, rest: parts.filter(Boolean).join(", ") };

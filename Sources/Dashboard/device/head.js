@@ -43,7 +43,7 @@ export class DeviceHead {
   showState(stored) {
     const { site, id } = this.#context;
     const device = site.fleet.get(id);
-    const absent = stored?.state === "hidden" ? "hidden" : site.isKnown ? "not active" : "…";
+    const absent = stored?.state === "hidden" || stored?.state === "retired" ? stored.state : site.isKnown ? "not active" : "…";
     const state = device ? (device.isSilent ? "silent" : "online") : absent;
     say(this.#state, state);
     mark(this.#state, "state", state);

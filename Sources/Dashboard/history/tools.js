@@ -12,6 +12,7 @@ const KINDS = [
   ["unusual", "Unusual values"],
   ["silence", "Missing devices"],
   ["fleet", "Many devices at once"],
+  ["system", "Starling's own troubles"],
   ["events", "Every event, also without alarm"],
 ];
 const TYPING_MILLISECONDS = 250;

@@ -101,6 +101,8 @@ export const time = (milliseconds) => (milliseconds === undefined ? undefined : 
 const isModel = (model) => isObject(model) && typeof model.type === "string";
 /** @param {unknown} row @returns {row is Decision} */
 const isDecision = (row) => isObject(row);
+/** @param {unknown} row @returns {row is StoredDevice & {device_id: string}} */
+const isListed = (row) => isObject(row) && typeof row.device_id === "string";
 
 /** @param {{scope?: string, ring?: boolean}} options @returns {Promise<ClusterView>} */
 export async function cluster({ scope, ring } = {}) {
@@ -178,6 +180,14 @@ export const rejected = ({ device, limit } = {}) => list(`/rejected${query({ dev
 export const audit = (limit) => list(`/audit${query({ limit })}`, isDecision);
 /** @returns {Promise<Broker>} */
 export const mqtt = () => json("/mqtt");
+/** @returns {Promise<SystemView>} */
+export async function system() {
+  const view = await json("/system");
+  if (!Array.isArray(view?.nodes)) throw new Error("the node's answer is not to be understood");
+  return view;
+}
+/** @param {number} limit */
+export const retiredDevices = (limit) => list(`/devices${query({ state: "retired", limit })}`, isListed);
 export const models = () => list("/models", isModel);
 /** @param {string} type */
 export async function modelVersions(type) {

@@ -1,4 +1,4 @@
-// The System page: one sentence on the nodes' health, then the receivers, limits, broker, members, ledger, ring, pruner, refused readings and audit log.
+// The System page: one sentence on the nodes' health, then the disks, receivers, limits, broker, members, ledger, pruner, retired devices, refused readings, audit log and ring.
 
 import { reachTrouble } from "../alarms/banner.js";
 import { drawRing } from "../charts/ring-picture.js";
@@ -11,10 +11,12 @@ import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
 import { auditItem } from "../system/audit.js";
 import { BrokerPanel } from "../system/broker.js";
+import { CarePanel } from "../system/care.js";
 import { GiveUp } from "../system/give-up.js";
-import { healthOf } from "../system/health.js";
+import { healthOf, withTroubles } from "../system/health.js";
 import { LimitsPanel } from "../system/limits.js";
 import { ReceiversPanel } from "../system/receivers.js";
+import { RetiredPanel } from "../system/retired.js";
 
 const AUDIT_SHOWN = 20;
 const REFUSED_SHOWN = 20;
@@ -42,6 +44,8 @@ export class ClusterPage {
   #broker = new BrokerPanel();
   #receivers = new ReceiversPanel();
   #limits = new LimitsPanel();
+  #care = new CarePanel();
+  #retired = new RetiredPanel();
   /** @type {{digest: string, owners: number[], members: string[]} | null} */
   #ring = null;
   #isAskingRing = false;
@@ -65,6 +69,7 @@ export class ClusterPage {
       middle: element("div.ring-middle", { "aria-hidden": "true" }, element("b"), element("span")),
       members: element("tbody"),
       facts: element("dl.facts"),
+      details: element("dl.facts"),
       ledger: element("dl.ledger"),
       audit: element("ol.audit"),
       auditSaid: element("p.quiet", { text: "asking…" }),
@@ -81,15 +86,17 @@ export class ClusterPage {
       element(
         "div.cluster-grid",
         {},
+        this.#care.element,
         this.#receivers.element,
         this.#limits.element,
         this.#broker.element,
         element("section.panel.wide", { "aria-label": "Nodes" }, element("h2", { text: "Nodes" }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
         element("section.panel", { "aria-label": "Ledger" }, element("h2", { text: "Where every reading is" }), this.#part.ledger),
         element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts, this.#giveUp.element),
-        element("section.panel.ring-panel", { "aria-label": "Ring" }, element("h2", { text: "How the nodes share the devices" }), element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
+        this.#retired.element,
         element("section.panel.wide", { "aria-label": "Refused readings" }, element("h2", { text: "Refused readings" }), this.#part.refused, this.#part.refusedSaid),
         element("section.panel.wide", { "aria-label": "Decisions" }, element("h2", { text: "What people and the pruner did" }), this.#part.audit, this.#part.auditSaid),
+        element("details.panel.wide.ring-panel", { on: { toggle: () => this.#draw() } }, element("summary", { text: "Details: how the nodes share the devices" }), this.#part.details, element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
       ),
     );
     this.#stops = [site.clusterWatch, reach].map((source) => source.onChange(() => this.#show()));
@@ -106,6 +113,8 @@ export class ClusterPage {
     this.#askedAt = performance.now();
     this.#giveUp.ask();
     this.#limits.ask();
+    this.#care.ask().then(() => this.#show());
+    this.#retired.ask();
     this.#askAudit();
     this.#askRefused();
   }
@@ -163,7 +172,7 @@ export class ClusterPage {
 
   #show() {
     const { view, ledger, failures } = this.#site.clusterWatch;
-    const { level, sentence, advice } = healthOf({ view, ledger, failures }, this.#site.feed.now, reachTrouble(reach));
+    const { level, sentence, advice } = withTroubles(healthOf({ view, ledger, failures }, this.#site.feed.now, reachTrouble(reach)), this.#care.troubles);
     this.#receivers.show();
     mark(this.#part.health, "level", level);
     say(firstChild(this.#part.health), sentence);
@@ -216,11 +225,13 @@ export class ClusterPage {
     const lastRun = Date.parse(pruner?.last_run ?? "");
     replaceFacts(this.#part.facts, [
       ["leader", pruner?.leader ?? "none: there is no lease, or no node holds it yet"],
-      ["fencing token", pruner?.fencing_token === null ? "–" : count(pruner?.fencing_token)],
       ["last run", Number.isFinite(lastRun) ? `${span(this.#site.feed.now - lastRun)} ago` : "not yet"],
       ["its result", pruner?.last_result ?? "–"],
       ["store", `${store?.kind ?? "–"}${store?.timescaledb && store.timescaledb !== "none" ? `, TimescaleDB (${store.timescaledb})` : ""}${store?.reachable ? "" : " – not reachable"}`],
       ...(store?.trouble ?? []).map((advice) => ["its trouble", advice]),
+    ]);
+    replaceFacts(this.#part.details, [
+      ["fencing token", pruner?.fencing_token === null ? "–" : count(pruner?.fencing_token)],
       ["ring", `${count(ring?.slots)} slots, ${String(ring?.digest ?? "").slice(0, 8)}`],
     ]);
   }

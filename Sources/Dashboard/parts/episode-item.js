@@ -39,6 +39,7 @@ export function episodeItem(entry, now) {
 function subject(entry, start, end) {
   const id = entry.device_id;
   const cause = "priority" in entry ? entry.cause : entry.kind;
+  if (cause === "system") return [element("a.where", { href: "#/cluster", text: `Starling's ${entry.what}` })];
   const isMissing = (cause === "silence" || entry.what === "silence") && !entry.finding?.of_series;
   const type = isMissing || entry.what === "together" ? "" : entry.type;
   const margin = Math.max((end ?? start) - start, MARGIN_MILLISECONDS);

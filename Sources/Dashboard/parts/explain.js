@@ -19,6 +19,7 @@ const KINDS = {
   together: "its values do not fit together as they usually do",
   silence: "no readings",
   limit: "outside its limit",
+  system: "Starling itself is in trouble",
 };
 
 /**
@@ -32,7 +33,7 @@ export function explain(alarm) {
   const words = ofValue(finding, measure) ?? ofDevice(finding, alarm);
   // A newer node may know more kinds than this page.
   if (words === null && finding.kind !== "other" && finding.text) return isolated(finding.text);
-  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + (finding.deleted ? "; its readings were deleted" : finding.unwatched ? "; its limit was removed" : "");
+  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + (finding.deleted ? "; its readings were deleted" : finding.unwatched ? "; its limit was removed" : finding.retired ? "; the device was retired" : "");
 }
 
 /**

@@ -45,6 +45,19 @@ export function healthOf({ view, ledger, failures }, now, reach = { text: "", is
 }
 
 /**
+ * Puts the nodes' own troubles first, because the page must not look well beside them.
+ * @param {SystemHealth} health
+ * @param {SystemTrouble[]} troubles
+ * @returns {SystemHealth}
+ */
+export function withTroubles(health, troubles) {
+  if (troubles.length === 0) return health;
+  const level = health.level === "bad" || troubles.some(({ priority }) => priority === "high") ? "bad" : "warn";
+  const parts = [...new Set(troubles.map(({ what }) => what))].join(", ");
+  return { level, sentence: `Starling needs attention: ${parts}. ${health.sentence}`, advice: [...troubles.map(({ text }) => `${isolated(text)}.`), ...health.advice] };
+}
+
+/**
  * An absent node's count dates from its last write to the store, so it is a lower bound, even when it is 0.
  * @param {Ledger} ledger
  * @param {number} absent the number of nodes that cannot be asked

@@ -64,6 +64,7 @@ struct LineAssembler {
         if let timestamp = line.timestamp {
             let instant = parser.precision.instant(timestamp)
             if case .bad(let fault) = MessageTime(checking: instant, receivedAt: collector.receivedAt) {
+                if fault == .ahead { gate.noteFutureTime() }
                 return reject(line, fault == .early ? .early : .ahead, readings: count, of: device)
             }
             time = instant

@@ -78,6 +78,7 @@ struct SampleCollector {
         case .bad(let field, let reason, let device): reject(index, field, reason, of: device)
         case .series(let series, let device):
             if let time, case .bad(let fault) = MessageTime(checking: time, receivedAt: readings.receivedAt) {
+                if fault == .ahead { readings.gate.noteFutureTime() }
                 let reason = fault == .early ? "is before 2000" : "is more than 5 minutes ahead of this node's clock"
                 reject(index, "timestamp", reason + ": check the sender's clock", of: device)
             } else if !value.isFinite {

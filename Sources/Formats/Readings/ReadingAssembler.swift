@@ -34,6 +34,7 @@ struct ReadingAssembler {
         }
         let time = lastTime.time(of: message.timestamp, receivedAt: collector.receivedAt)
         if case .bad(let fault) = time {
+            if fault == .ahead { collector.gate.noteFutureTime() }
             return collector.reject(
                 index, "timestamp", reason: fault.reason(of: message.timestamp), of: name(device))
         }

@@ -12,6 +12,12 @@ package protocol ReadingGate {
     func hasRoom(for series: Series) -> Bool
     /// The rejection reason for a series beyond the limit.
     var noRoom: String { get }
+    /// Called for each time that is refused for being ahead of the node's clock.
+    func noteFutureTime()
+}
+
+extension ReadingGate {
+    package func noteFutureTime() {}
 }
 
 /// Lets everything pass.

@@ -59,7 +59,7 @@ package struct AlertMessage: Sendable {
     /// Opening it shows a button. A POST acknowledges the alarm.
     package var acknowledgeLink: String? { end == nil ? self["acknowledge_url"] : nil }
     var linkLines: [String] { [link, acknowledgeLink.map { "Acknowledge: " + $0 }].compactMap(\.self) }
-    var device: String { self["device_name"] ?? self["device_id"] ?? "" }
+    var device: String { kind == "system" ? "Starling" : self["device_name"] ?? self["device_id"] ?? "" }
 
     /// Stands for `id` where that is too long or has forbidden characters.
     var digest: String {
@@ -75,6 +75,7 @@ package struct AlertMessage: Sendable {
 
     package var title: String {
         if kind == Self.testKind { return "Test of Starling's alerts" }
+        if kind == "system" { return "\(heading): Starling's \(self["what"] ?? "system")" }
         return heading + ": " + (kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device)
     }
 
@@ -83,15 +84,23 @@ package struct AlertMessage: Sendable {
         if kind == Self.testKind { return words }
         let subject = (isOnMetric ? "\(metric) of " : "") + device + (self["place"].map { " in \($0)" } ?? "")
         guard let end else {
+            if kind == "system" { return words + "." }
             if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
             return "\(subject)\(isSilence ? " is silent" : ""): \(words)."
         }
         let length = SpanText(microseconds: end.microseconds(since: since))
         let isAccepted = body["accepted"] == .boolean(true)
         let over = isAccepted ? "was accepted as normal after \(length)" : "is over after \(length)"
+        if kind == "system", self["type"]?.hasPrefix("store[deletion") == true {
+            return "The warning \(over): its devices have been deleted, unless they reported again or were kept."
+        }
+        if kind == "system" { return "This trouble \(over): \(words.split(separator: ". ").first ?? "")." }
         if kind == "fleet" { return "The incident \(over). It began when \(words)." + places }
         if finding["deleted"] == .boolean(true) {
             return "The readings of \(subject) were deleted, which ends its alarm."
+        }
+        if finding["retired"] == .boolean(true) {
+            return "\(subject) has been silent for so long that it is retired, which ends its alarm. Its history stays."
         }
         if finding["unwatched"] == .boolean(true) {
             return "The limit of \(subject) was removed, which ends its alarm."

@@ -17,6 +17,19 @@ extension ReceiverAddress {
         ReceiverRequest(url: url, contentType: ReceiverRequest.json, body: body)
     }
 
+    /// A GET, or for Alertmanager an alert that fires until `expiry`.
+    package func heartbeat(until expiry: Instant) -> ReceiverRequest {
+        guard case .alertmanager(let labels) = form else {
+            return ReceiverRequest(url: url, contentType: nil, body: [])
+        }
+        let alert: JSONTree = [
+            "labels": JSONTree(labels.merging(["alertname": "StarlingHeartbeat"]) { $1 }),
+            "annotations": JSONTree(["summary": "Starling accepts, judges and stores readings."]),
+            "endsAt": .text(expiry.description),
+        ]
+        return request(posting: JSONTree.array([alert]).bytes)
+    }
+
     /// - Returns: nil without a message, and for webhooks and mail.
     package func request(telling messages: [AlertMessage], at now: Instant) -> ReceiverRequest? {
         guard case .sms(let template) = form else {

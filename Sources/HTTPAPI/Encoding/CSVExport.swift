@@ -36,7 +36,7 @@ extension Answer {
             for alarm in alarms {
                 let (alert, seen) = (alarm.alert, alarm.acknowledgement(at: now))
                 csv.write(alert.episode, end: alarm.end(at: now), names)
-                for word in [alert.priority.name, alarm.state(at: now).rawValue, alert.causeName, alert.what.rawValue] {
+                for word in [alert.priority.name, alarm.state(at: now).rawValue, alert.causeName, alert.whatName] {
                     csv.plain(word)
                 }
                 for count in [alert.devices, alert.times] { csv.plain(String(count)) }

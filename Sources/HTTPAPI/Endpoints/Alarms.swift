@@ -57,13 +57,14 @@ extension Handlers {
     }
 
     private enum Cause: String, CaseIterable {
-        case unusual, limit, silence, fleet
+        case unusual, limit, silence, fleet, system
 
         var kind: AnomalyEpisode.Kind {
             switch self {
             case .unusual, .limit: .anomaly
             case .silence: .silence
             case .fleet: .fleet
+            case .system: .system
             }
         }
     }
@@ -94,7 +95,7 @@ extension JSONWriter {
             json.key("cause")
             json.value(alert.causeName)
             json.key("what")
-            json.value(alert.what.rawValue)
+            json.value(alert.whatName)
             json.key("priority")
             json.value(alert.priority.name)
             json.key("state")

@@ -6,14 +6,15 @@ import Telemetry
 
 /// `/devices` and `/devices/{id}`: list, inspect and delete known devices.
 extension Handlers {
-    /// Streams all devices, or the first `limit`, page by page as one JSON array.
+    /// Streams the devices that are not retired, or those of `state`, up to `limit`, page by page as one JSON array.
     func getDevices(_ call: Call) async throws -> Answer {
         let query = try call.query()
         let limit = try query.integer("limit", in: 1...HTTPLimits.devicesLimitMax) ?? Int.max
         let after = try query.device("after")
         let names = node.names
         let filter = try NameFilter(query, names: names)
-        let first = try await page(after: after, limit: filter == nil ? limit : .max)
+        let states = try Self.deviceStates(query)
+        let first = try await page(after: after, limit: .max)
         return Answer(
             headers: [.contentType: MediaType.json, .cacheControl: "no-store"],
             body: .stream { stream in
@@ -23,18 +24,28 @@ extension Handlers {
                 var left = limit
                 var filter = filter
                 while true {
-                    for row in page where left > 0 && filter?.accepts(row.device, row.metrics) ?? true {
+                    for row in page
+                    where left > 0 && states.contains(row.state) && filter?.accepts(row.device, row.metrics) ?? true {
                         json.object { $0.writeMembers(of: row, names: names[row.device]) }
                         left -= 1
                     }
                     guard page.count >= HTTPLimits.devicesPageMax, left > 0, let last = page.last else { break }
                     try await stream.write(json.takeBuffer())
                     try Task.checkCancellation()
-                    page = try await self.page(after: last.device, limit: filter == nil ? left : .max)
+                    page = try await self.page(after: last.device, limit: .max)
                 }
                 json.endArray()
                 try await stream.write(json.takeBuffer())
             })
+    }
+
+    private static func deviceStates(_ query: Query) throws(Problem) -> Set<DeviceRow.State> {
+        guard let text = query.text("state") else { return [.active, .hidden] }
+        if text == "all" { return Set(DeviceRow.State.allCases) }
+        guard let state = DeviceRow.State(rawValue: text) else {
+            throw .badParameter("state", "must be active, hidden, retired or all")
+        }
+        return [state]
     }
 
     func page(after: DeviceID?, limit: Int) async throws(Problem) -> [DeviceRow] {
@@ -79,7 +90,7 @@ extension Handlers {
         return Answer(.noContent)
     }
 
-    /// `POST /devices/{id}/restore`: makes a hidden device visible again.
+    /// `POST /devices/{id}/restore`: makes a hidden or retired device visible again.
     func postRestore(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)
         let existed: Bool
@@ -136,6 +147,12 @@ extension Handlers {
     }
 }
 
+extension DeviceRow {
+    fileprivate enum State: String, CaseIterable { case active, hidden, retired }
+
+    fileprivate var state: State { isRetired ? .retired : isHidden ? .hidden : .active }
+}
+
 extension JSONWriter {
     mutating func writeMembers(of row: DeviceRow, names: DeviceNames) {
         key("device_id")
@@ -147,7 +164,7 @@ extension JSONWriter {
         key("last_heard")
         value(row.lastHeard)
         key("state")
-        value(row.isHidden ? "hidden" : "active")
+        value(row.state.rawValue)
         key("readings")
         value(row.readings)
         writeMembers(of: names)

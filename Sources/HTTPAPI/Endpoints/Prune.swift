@@ -116,12 +116,16 @@ extension JSONWriter {
             json.value(Self.seconds(plan.job?.lastTick?.total ?? 0))
             json.key("inactive_after_seconds")
             json.value(Self.seconds(plan.inactiveAfter))
+            json.key("retire_after_seconds")
+            json.value(plan.retireAfter.map(Self.seconds))
             json.key("delete_after_seconds")
             json.value(plan.deleteAfter.map(Self.seconds))
             json.key("hide")
             json.array(plan.hide) { $0.write($1) }
             json.key("delete")
             json.array(plan.delete) { $0.write($1) }
+            json.key("delete_soon")
+            json.array(plan.deleteSoon) { $0.write($1) }
             json.key("kept")
             json.array(plan.kept) { $0.value($1.text) }
             json.key("leader")

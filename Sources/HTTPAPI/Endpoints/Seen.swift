@@ -84,9 +84,15 @@ extension Handlers {
     private func description(of alarm: Alarm) -> String {
         let (episode, names) = (alarm.alert.episode, node.names)
         let own = names.of(episode)
-        let device = episode.kind == .fleet ? "\(alarm.alert.devices) devices" : own.name ?? episode.series.device.text
+        let device =
+            switch episode.kind {
+            case .fleet: "\(alarm.alert.devices) devices"
+            case .system: "Starling's \(alarm.alert.whatName)"
+            case .anomaly, .silence: own.name ?? episode.series.device.text
+            }
         let isOnMetric =
-            episode.metrics != nil && ![.together, .silence].contains(alarm.alert.what) || episode.isSilenceOfSeries
+            episode.metrics != nil && ![.together, .silence, .system].contains(alarm.alert.what)
+            || episode.isSilenceOfSeries
         let metric = isOnMetric ? own.metrics[episode.series.metric]?.name ?? episode.series.metric.text : nil
         let subject = [metric, own.place].compactMap(\.self).joined(separator: " in ")
         let state = alarm.end(at: node.receiptTime()) == nil ? "It goes on" : "It is over"

@@ -57,6 +57,7 @@ final class Intake: Sendable {
             note(error.rejections, from: channel)
             return finish(format.dialect.answer(error.problem))
         }
+        if gate.hasFutureTimes, node.isToBlameForFutureTimes() { return finish(format.dialect.answer(.clockBehind)) }
         report(offline: parsed.offline, at: parsed.batch.receivedAt)
         if parsed.batch.isEmpty { return finish(answer(to: parsed, as: format, at: gate, on: channel)) }
         if let (rejection, seconds) = gate.rate(parsed.batch) {

@@ -6,6 +6,14 @@ extension Problem {
     static let foreignDevices = Problem(
         kind: .forbidden, detail: "this key is bound to other devices: use a key that covers these")
 
+    /// Senders drop a body after a 400, although this one would pass once the clock is set.
+    static let clockBehind = Problem.retryLater(
+        .clockBehind,
+        """
+        nothing was accepted, because the body has times that are ahead of this node's clock, which is behind and not \
+        synchronised yet: send it again later, or to another node
+        """, seconds: HTTPLimits.retryAfterSeconds)
+
     static let tooManyInBody = Problem(
         kind: .tooLarge,
         detail: """

@@ -1,8 +1,10 @@
 import Foundation
 package import Logging
 import NIOSSL
+package import Ports
 import ServiceLifecycle
 import Synchronization
+package import Telemetry
 
 /// The node's TLS certificate, reloaded when its files change. Certificates are often valid for only weeks, and renewal
 /// must not need a restart.
@@ -15,6 +17,22 @@ package final class Certificates: Service, CustomStringConvertible {
     private struct State {
         var files: Files
         var context: NIOSSLContext
+        var expiry: Expiry?
+    }
+
+    /// When the first certificate of the chain expires, and how long before that it should have been renewed, in seconds.
+    private struct Expiry {
+        let at: Int64
+        let lifetime: Int64
+        var warning = Certificates.warningMax
+
+        init?(_ files: Files, after old: Expiry?) {
+            let chain = (try? NIOSSLCertificate.fromPEMBytes(Array(files.chain))) ?? []
+            guard let first = chain.min(by: { $0.notValidAfter < $1.notValidAfter }) else { return nil }
+            (at, lifetime) = (Int64(first.notValidAfter), Int64(first.notValidAfter) - Int64(first.notValidBefore))
+            // A short certificate that replaces a short one shows that a program renews them, usually at two thirds.
+            if let old, max(old.lifetime, lifetime) < 4 * warning { warning = lifetime / 4 }
+        }
     }
 
     private let chainPath: String
@@ -27,6 +45,9 @@ package final class Certificates: Service, CustomStringConvertible {
     /// The interval at which the files are polled.
     private static let pause = Duration.seconds(5)
     private static let fileBytesMax = 1 << 20
+    /// How long before its expiry a certificate is an alarm, in seconds. For the last quarter of that time it is urgent.
+    private static let warningMax: Int64 = 14 * 86_400
+    private static let patience: Int64 = 10_000_000
 
     /// - Parameters:
     ///   - chainPath: PEM, the node's own certificate first.
@@ -36,7 +57,10 @@ package final class Certificates: Service, CustomStringConvertible {
         self.keyPath = keyPath
         self.logger = logger
         let files = try Self.readBoth(chainPath, keyPath)
-        state = Mutex(State(files: files, context: try Self.context(of: files, chainPath, keyPath)))
+        state = Mutex(
+            State(
+                files: files, context: try Self.context(of: files, chainPath, keyPath),
+                expiry: Expiry(files, after: nil)))
     }
 
     var context: NIOSSLContext { state.withLock(\.context) }
@@ -69,7 +93,7 @@ package final class Certificates: Service, CustomStringConvertible {
         let files = try Self.readBoth(chainPath, keyPath)
         guard files != state.withLock(\.files) else { return false }
         let context = try Self.context(of: files, chainPath, keyPath)
-        state.withLock { $0 = State(files: files, context: context) }
+        state.withLock { $0 = State(files: files, context: context, expiry: Expiry(files, after: $0.expiry)) }
         return true
     }
 
@@ -107,5 +131,21 @@ package final class Certificates: Service, CustomStringConvertible {
         do { return try NIOSSLContext(configuration: configuration) } catch {
             throw .certificate("the key in \(keyPath) does not match the certificate in \(chainPath) (\(error))")
         }
+    }
+}
+
+extension Certificates: TroubleSource {
+    package func troubles(at time: Instant) -> [Trouble] {
+        guard let expiry = state.withLock(\.expiry), case let left = expiry.at - time.microseconds / 1_000_000,
+            left < expiry.warning
+        else { return [] }
+        let date = LocalClock.utc.date(of: Instant(microseconds: expiry.at * 1_000_000))
+        return [
+            Trouble(
+                .certificate, of: date, left < expiry.warning / 4 ? .high : .medium, after: Self.patience,
+                "A certificate in \(chainPath) \(left > 0 ? "expires" : "expired") on \(date), after which devices and "
+                    + "browsers refuse the node. Get a new one from its issuer and put it there; the node needs no restart"
+            )
+        ]
     }
 }

@@ -37,6 +37,7 @@ struct Problem: Error, Sendable {
         case draining = "draining"
         case storeUnavailable = "store-unavailable"
         case notReady = "not-ready"
+        case clockBehind = "clock-behind"
         case streamsFull = "streams-full"
         case tooManyReadings = "too-many-readings"
         case tooManySeries = "too-many-series"
@@ -56,7 +57,7 @@ struct Problem: Error, Sendable {
             case .internalError: .internalServerError
             case .tooManyReadings, .tooManySeries: .tooManyRequests
             case .overloaded, .logFull, .diskFull, .unfit, .logFailed, .draining: .serviceUnavailable
-            case .storeUnavailable, .notReady, .streamsFull: .serviceUnavailable
+            case .storeUnavailable, .notReady, .clockBehind, .streamsFull: .serviceUnavailable
             }
         }
 
@@ -81,6 +82,7 @@ struct Problem: Error, Sendable {
             case .draining: "Shutting down"
             case .storeUnavailable: "Store unavailable"
             case .notReady: "Not ready"
+            case .clockBehind: "Clock is behind"
             case .streamsFull: "Too many streams"
             case .tooManyReadings: "Too many readings"
             case .tooManySeries: "Too many series"

@@ -89,6 +89,7 @@ extension Route {
         Route("/assets/{version}/{file...}", .on(.get, .read, Handlers.getAsset)),
         Route("/openapi.json", .on(.get, .read, Handlers.getOpenAPI)),
         Route("/cluster", .on(.get, .read, Handlers.getCluster)),
+        Route("/system", .on(.get, .read, Handlers.getSystem)),
         Route("/mqtt", .on(.get, .read, Handlers.getMQTT)),
         Route("/metrics", .on(.get, .read, Handlers.getMetrics)),
         Route("/health", .on(.get, nil, Handlers.getHealth)),

@@ -19,6 +19,16 @@ struct ProblemSensors: Sendable {
 
     mutating func publishAllAgain() { published = [:] }
 
+    /// Makes all sensors unavailable in Home Assistant. It is the reader's will.
+    var offline: Publication { Publication(availability, Array("offline".utf8)) }
+
+    private var availability: String { "starling/\(prefix)/availability" }
+
+    /// The message that says that the sensors' states are unknown, unless it was the last on its topic.
+    mutating func goOffline() -> [Publication] {
+        published.updateValue("offline", forKey: availability) == "offline" ? [] : [offline]
+    }
+
     /// The messages that bring the broker up to date. Attributes precede the state, which triggers automations.
     /// - Parameters:
     ///   - devices: the fleet, or its first part with more than `quietDevicesMax` devices.
@@ -28,7 +38,7 @@ struct ProblemSensors: Sendable {
         devices: [DeviceID], alarms: [Alarm], names: NameCatalogue, retained: [String: String]
     ) -> [Publication] {
         var alarmed: [DeviceID: [Alarm]] = [:]
-        for alarm in alarms {
+        for alarm in alarms where alarm.alert.cause != .system {
             let episode = alarm.alert.episode
             for device in episode.kind == .fleet ? alarm.members ?? [] : [episode.series.device]
             where alarmed.count < Self.alarmsMax || alarmed[device] != nil {
@@ -50,6 +60,7 @@ struct ProblemSensors: Sendable {
             wanted += [(topics.attributes, isGone ? "" : #"{"alarms":0}"#), (topics.state, isGone ? "" : "OFF")]
             if isGone { wanted.append((topics.config, "")) }
         }
+        if !wanted.isEmpty { wanted.append((availability, "online")) }
         let changed = wanted.filter { published[$0.topic] != $0.payload }
         published = Dictionary(wanted) { first, _ in first }
         return changed.map { Publication($0.topic, Array($0.payload.utf8)) }
@@ -73,6 +84,7 @@ struct ProblemSensors: Sendable {
             json.member("unique_id", "\(prefix)_\(topics.id)")
             json.member("device_class", "problem")
             json.member("state_topic", topics.state)
+            json.member("availability_topic", availability)
             json.member("json_attributes_topic", topics.attributes)
             json.key("device")
             json.object { json in

@@ -7,6 +7,8 @@ import Telemetry
 extension Reader {
     private static let chorePeriod = Duration.milliseconds(250)
     private static let problemsPeriod = Duration.seconds(2)
+    /// For how long the problem sensors stay available while the alarms cannot be read, in microseconds.
+    private static let problemsKept: Int64 = 30_000_000
     /// How often a standby reads the records, which it needs if it takes over while the store is away, and how often
     /// announced names are compared with the stored ones. In microseconds.
     private static let refreshPeriod: Int64 = 60_000_000
@@ -79,14 +81,20 @@ extension Reader {
     }
 
     func publishProblems() async {
-        var wasRefused = false
+        var (wasRefused, readAt) = (false, clock.moment)
         await every(Self.problemsPeriod) {
-            guard service.settings.publishesAlarms, number == 0, session.phase == .connected else { return }
+            guard service.settings.publishesAlarms, number == 0, session.phase == .connected else {
+                readAt = clock.moment
+                return
+            }
+            if clock.moment.microseconds(since: readAt) > Self.problemsKept { handle(.publish(problems.goOffline())) }
             let node = service.node
-            let devices = try await node.devices(after: nil, limit: ProblemSensors.quietDevicesMax + 1)
+            var devices = try await node.devices(after: nil, limit: ProblemSensors.quietDevicesMax + 1)
+            if devices.count <= ProblemSensors.quietDevicesMax { devices.removeAll(where: \.isRetired) }
             var alarms = try await node.alarms(AlarmQuery(limit: ProblemSensors.alarmsMax), in: [.open, .acknowledged])
             let incidents = await node.detailed(alarms.filter { $0.alert.episode.kind == .fleet })
             alarms = alarms.map { alarm in incidents.first { $0.id == alarm.id } ?? alarm }
+            readAt = clock.moment
             // The broker has dropped the messages that it refused.
             let isRefused = session.publishingRefusal != nil
             if exchange(&wasRefused, with: isRefused) != isRefused { problems.publishAllAgain() }

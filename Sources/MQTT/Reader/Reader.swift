@@ -47,11 +47,12 @@ actor Reader {
         logger = service.logger
         logger[metadataKey: "broker"] = "\(address)"
         logger[metadataKey: "client_id"] = "\(clientID)"
-        session = MQTTSession(
-            login: MQTTLogin(clientID: clientID, user: address.user, password: address.password),
-            seed: UInt64.random(in: 0...UInt64.max))
+        let problems = ProblemSensors(flock: flock)
+        self.problems = problems
+        var login = MQTTLogin(clientID: clientID, user: address.user, password: address.password)
+        if service.settings.publishesAlarms, number == 0 { login.will = problems.offline }
+        session = MQTTSession(login: login, seed: UInt64.random(in: 0...UInt64.max))
         interpreter = Interpreter(rules: service.settings.rules)
-        problems = ProblemSensors(flock: flock)
         metrics = ReaderMetrics(number: number)
         status = MQTTReaderStatus(number: number, broker: "\(address)", since: SystemClock().instant)
         status.clientID = clientID

@@ -86,6 +86,6 @@ struct ProblemTopics {
     var attributes: String { "starling/\(id)/attributes" }
 
     static func isOwn(_ topic: [Substring]) -> Bool {
-        topic.count == 3 && topic[0] == "starling" && (topic[2] == "problem" || topic[2] == "attributes")
+        topic.count == 3 && topic[0] == "starling" && ["problem", "attributes", "availability"].contains(topic[2])
     }
 }

@@ -10,11 +10,18 @@ extension ClientPacket {
         case .connect(let login):
             first = PacketType.connect.rawValue << 4
             // Clean Start stays 0, so that the broker keeps the session.
-            let flags: UInt8 = (login.user == nil ? 0 : 0x80) | (login.password == nil ? 0 : 0x40)
+            var flags: UInt8 = (login.user == nil ? 0 : 0x80) | (login.password == nil ? 0 : 0x40)
+            // The will has QoS 1 and is retained.
+            if login.will != nil { flags |= 0x2C }
             body = Self.string("MQTT") + [version.rawValue, flags] + Self.integer(MQTTLimits.keepAliveSeconds)
             let expiry = [Property.sessionExpiry] + Self.integer(MQTTLimits.sessionExpirySeconds)
             properties(expiry + [Property.receiveMaximum] + Self.integer(MQTTLimits.receiveMaximum))
-            for text in [login.clientID, login.user, login.password].compactMap(\.self) { body += Self.string(text) }
+            body += Self.string(login.clientID)
+            if let will = login.will {
+                properties([Property.willDelay] + Self.integer(MQTTLimits.willDelaySeconds))
+                body += Self.string(will.topic) + Self.integer(UInt16(will.payload.count)) + will.payload
+            }
+            for text in [login.user, login.password].compactMap(\.self) { body += Self.string(text) }
         case .subscribe(let id, let subscription, let identifier):
             first = PacketType.subscribe.rawValue << 4 | 0x02
             body = Self.integer(id)
@@ -37,6 +44,7 @@ extension ClientPacket {
             return [PacketType.puback.rawValue << 4, 2, UInt8(id >> 8), UInt8(id & 0xFF)]
         case .pingreq: first = PacketType.pingreq.rawValue << 4
         case .disconnect: first = PacketType.disconnect.rawValue << 4
+        case .disconnectWithWill: (first, body) = (PacketType.disconnect.rawValue << 4, [0x04])
         }
         return [first] + Self.varint(body.count) + body
     }

@@ -55,6 +55,8 @@ package struct MQTTLogin: Hashable, Sendable {
     package let clientID: String
     package let user: String?
     package let password: String?
+    /// What the broker publishes when the client is gone.
+    package var will: Publication?
 
     package init(clientID: String, user: String? = nil, password: String? = nil) {
         self.clientID = clientID
@@ -83,6 +85,8 @@ package enum ClientPacket: Hashable, Sendable {
     case puback(id: UInt16)
     case pingreq
     case disconnect
+    /// The DISCONNECT of MQTT 5 after which the broker still publishes the will.
+    case disconnectWithWill
 }
 
 /// The packet types, by the high four bits of the first byte.
@@ -97,6 +101,7 @@ enum Property {
     static let subscriptionID: UInt8 = 0x0B
     static let sessionExpiry: UInt8 = 0x11
     static let serverKeepAlive: UInt8 = 0x13
+    static let willDelay: UInt8 = 0x18
     static let receiveMaximum: UInt8 = 0x21
     static let maximumQoS: UInt8 = 0x24
     static let retainAvailable: UInt8 = 0x25

@@ -30,6 +30,7 @@ extension MQTTSession {
         link = Link(
             number: linkCount, version: version, decoder: PacketDecoder(version), since: now, heardAt: now,
             pingedAt: now)
+        link?.will = omitsWill ? nil : login.will
         phase = .connecting(deadline: now.advanced(byMicroseconds: MQTTLimits.connectTimeout))
         effects.append(.connect(link: linkCount))
     }
@@ -39,7 +40,8 @@ extension MQTTSession {
         if version == .v5, answer.version == .v3 || answer.code == ReasonCode.unsupportedVersion {
             return fallBack(now)
         }
-        guard answer.code == 0 else { return fail(ReasonCode.refusal(answer), now) }
+        guard answer.code == 0 else { return refused(ReasonCode.refusal(answer), now) }
+        omitsWill = false
         (phase, trouble, failures) = (.connected, nil, 0)
         link?.broker = answer
         link?.since = now
@@ -69,7 +71,7 @@ extension MQTTSession {
             // Some brokers that lack MQTT 5 close the connection without an answer.
             if old.isOpen, old.version == .v5 { return fallBack(now) }
             let unanswered = "the broker closed the connection without an answer: check the port, and mqtts:// for TLS"
-            return fail(reason ?? unanswered, now)
+            return old.isOpen ? refused(reason ?? unanswered, now) : fail(reason ?? unanswered, now)
         }
         guard phase == .connected else { return standBy(now) }
         let isExplained = close(isSuspect: true, now)
@@ -83,6 +85,15 @@ extension MQTTSession {
             check that all nodes see each other, and that no copy of this flock runs
             """
         wait(MQTTLimits.rivalPause, now)
+    }
+
+    /// A broker refuses the whole connection if the will's topic is forbidden, or if it retains no messages. Readings matter
+    /// more, so a second attempt follows without the will.
+    private mutating func refused(_ reason: String, _ now: Moment) {
+        omitsWill = link?.will != nil
+        guard omitsWill else { return fail(reason, now) }
+        close(now)
+        connect(.v5, now)
     }
 
     private mutating func fallBack(_ now: Moment) {

@@ -24,6 +24,8 @@ package struct MQTTSession: Sendable {
         let number: Int
         let version: MQTTVersion
         var decoder: PacketDecoder
+        /// The will that its CONNECT carries.
+        var will: Publication?
         var isOpen = false
         var isReading = false
         var broker: ConnectAnswer?
@@ -43,6 +45,8 @@ package struct MQTTSession: Sendable {
     var link: Link?
     var linkCount = 0
     var failures = 0
+    /// Whether the next connection leaves out the will, because the broker did not accept the last one with it.
+    var omitsWill = false
     var shortLives = 0
     var inbox = Inbox()
     var outbox = Outbox()
@@ -69,6 +73,8 @@ package struct MQTTSession: Sendable {
         case .tick(let isReader): tick(isReader: isReader, now)
         case .opened(let number) where number == link?.number:
             link?.isOpen = true
+            var login = login
+            login.will = link?.will
             send([.connect(login)])
         case .opened(let number): effects.append(.close(link: number))
         case .received(let number, let bytes): if number == link?.number { receive(bytes, now) }
@@ -150,7 +156,7 @@ package struct MQTTSession: Sendable {
             if subscriptions.isSettled { send(outbox.packets(for: broker, at: now, &ids)) }
         }
         if case .leaving(let deadline) = phase, inbox.isEmpty || deadline <= now {
-            send([.disconnect])
+            send(farewell())
             phase = .closing(deadline: now.advanced(byMicroseconds: MQTTLimits.leaveTimeout))
         }
         if let open = link, open.isOpen, !open.isReading, pause == nil, !inbox.isFull {
@@ -158,6 +164,12 @@ package struct MQTTSession: Sendable {
             link?.heardAt = now
             effects.append(.read(link: open.number))
         }
+    }
+
+    /// This node cannot know whether another will take over, so it leaves its will in force.
+    private mutating func farewell() -> [ClientPacket] {
+        guard let will = link?.will else { return [.disconnect] }
+        return link?.version == .v5 ? [.disconnectWithWill] : [.publish(id: ids.next(), will), .disconnect]
     }
 
     mutating func send(_ packets: [ClientPacket]) {

@@ -10,6 +10,7 @@ package struct AlertSending: Sendable {
     /// See `AlertSettings`.
     package var rules: [AlertRule] = []
     package var publicURL: String?
+    package var heartbeat: Heartbeat?
 
     package init(
         filter: AlertFilter = AlertFilter(), limits: AlertLimits = AlertLimits(),

@@ -16,6 +16,11 @@ actor Alerts {
         var clock: SystemClock
         /// Whether the ring makes this node the sender.
         var isSender: @Sendable () -> Bool
+        /// The flock's id; empty while no store has ever answered.
+        var flock: @Sendable () -> String
+        var health: @Sendable () async -> FlockHealth
+        /// Hears after each look at the flock whether it works and can reach a person.
+        var note: @Sendable (_ isWorking: Bool) -> Void
         var activeDevices: @Sendable () async -> Int
         var subscribe: @Sendable (any LiveSink) -> Void
         var names: @Sendable () -> NameCatalogue
@@ -32,6 +37,8 @@ actor Alerts {
 
     /// How often the core's timers and the ring are checked.
     static let tickPeriod = Duration.milliseconds(200)
+    /// How often the sender asks all nodes how they are.
+    private static let examinePeriod = Duration.seconds(1)
     /// Maximum number of buffered batches of the live feed. Dropped episodes are later found in the store.
     static let heardMax = 64
 
@@ -71,6 +78,7 @@ actor Alerts {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.tickAlways() }
             group.addTask { await self.listen() }
+            group.addTask { await self.examineAlways() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -83,6 +91,16 @@ actor Alerts {
         while (try? await Task.sleep(for: Self.tickPeriod)) != nil {
             follow(isSender: node.isSender())
             step(.tick)
+        }
+    }
+
+    private func examineAlways() async {
+        while (try? await Task.sleep(for: Self.examinePeriod)) != nil {
+            if core.settings.flock.isEmpty { core.settings.flock = node.flock() }
+            guard core.isSender else { continue }
+            let health = await node.health()
+            step(.examined(health))
+            node.note(health.isWorking && !core.reachesNobody(now: node.clock.moment))
         }
     }
 
@@ -102,14 +120,15 @@ actor Alerts {
         return await node.store.typed(episodes) { new.contains($0.id) }
     }
 
-    /// Tombstones that may affect devices with open alarms; empty if nothing was deleted since the last call.
-    private func deletions() async -> [Tombstone] {
+    /// The deletions and retirements that may affect devices with open alarms; none if there was none since the last call.
+    private func removals() async -> ([Tombstone], [DeviceID: Instant]) {
         let slots = Array(Set(core.alarmedDevices.map { Slot(of: $0) }))
         guard !slots.isEmpty, let count = try? await node.store.deletions(), count != deletionsKnown,
-            let tombstones = try? await node.store.tombstones(in: slots, limit: AlertPoll.Request.rowsMax)
-        else { return [] }
+            let tombstones = try? await node.store.tombstones(in: slots, limit: AlertPoll.Request.rowsMax),
+            let retired = try? await node.store.retiredDevices(limit: AlertPoll.Request.rowsMax)
+        else { return ([], [:]) }
         deletionsKnown = count
-        return tombstones
+        return (tombstones, retired)
     }
 
     /// Subscribes even without targets: readings that a device buffered offline are too old for store polls to find.
@@ -149,7 +168,7 @@ actor Alerts {
             if request.isFull { await countDevices() }
             if var read {
                 read.activeDevices = activeDevices
-                if request.isFull { read.deleted = await deletions() }
+                if request.isFull { (read.deleted, read.retired) = await removals() }
                 step(.looked(read))
             } else {
                 step(.lookFailed(activeDevices: activeDevices))

@@ -6,6 +6,7 @@ import Ports
 import Telemetry
 
 /// What a node keeps in its data folder for a start before its store: limits, names, and faults that wait for the store.
+/// It also keeps how its disks have filled.
 ///
 /// Each file has a version, its content and a checksum. A file that cannot be read is ignored, and written anew.
 actor LocalCopy {
@@ -53,6 +54,12 @@ actor LocalCopy {
             try write("faults") { Self.write(faults, to: &$0) }
             self.faults = faults
         }
+    }
+
+    func readPaces() -> [[DiskWatch.Pace]] { read("disks", Self.paces) ?? [] }
+
+    func keep(paces: [[DiskWatch.Pace]]) {
+        saving("disks") { try write("disks") { Self.write(paces, to: &$0) } }
     }
 
     /// Writes what has changed.
@@ -162,6 +169,31 @@ actor LocalCopy {
             if let field { entries.append(NameEntry(DeviceID(unchecked: device), field, value)) }
         }
         return NameCatalogue().applying(entries, reaching: stamp)
+    }
+
+    private static func write(_ disks: [[DiskWatch.Pace]], to writer: inout ByteWriter) {
+        writer.writeVarint(disks.count)
+        for paces in disks {
+            writer.writeVarint(paces.count)
+            for pace in paces {
+                writer.writeVarint(pace.frees.count)
+                for number in pace.frees + [pace.waited] { writer.write(number) }
+            }
+        }
+    }
+
+    private static func paces(_ reader: inout ByteReader) throws(FormatError) -> [[DiskWatch.Pace]] {
+        func count() throws(FormatError) -> Int { try reader.readCount(of: "samples", max: DiskWatch.samplesMax) }
+        var disks = [[DiskWatch.Pace]](repeating: [], count: try count())
+        for index in disks.indices {
+            for _ in 0..<(try count()) {
+                var pace = DiskWatch.Pace()
+                for _ in 0..<(try count()) { pace.frees.append(try reader.readInt64()) }
+                pace.waited = try reader.readInt64()
+                disks[index].append(pace)
+            }
+        }
+        return disks
     }
 
     private static func write(_ faults: [AnomalyEpisode], to writer: inout ByteWriter) {

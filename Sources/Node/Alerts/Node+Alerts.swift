@@ -24,17 +24,20 @@ extension Node {
         return alerting
     }
 
-    /// Runs the alerting role once the node is ready and knows its cluster id.
+    /// Runs the alerting role once the node is ready, even if its store has never answered.
     func runAlerts() async {
         while (try? await Task.sleep(for: Self.readyLook)) != nil {
-            guard case .ready = state.withLock({ $0 }), let flock = flockID.withLock({ $0 }) else { continue }
+            guard case .ready = state.withLock({ $0 }) else { continue }
+            let flock: @Sendable () -> String = { self.knownFlock.map { "\($0)" } ?? "" }
             var random = SystemRandomNumberGenerator()
             var settings = alertSettings
-            settings.flock = "\(flock)"
+            settings.flock = flock()
             let alerts = Alerts(
                 settings: settings, poster: telling.poster,
                 node: Alerts.Surroundings(
-                    store: store, clock: clock, isSender: { self.owns(Self.alertSlot) },
+                    store: store, clock: clock, isSender: { self.owns(Self.alertSlot) }, flock: flock,
+                    health: { await self.health() },
+                    note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) }),
                 seed: random.next(), logger: logger)

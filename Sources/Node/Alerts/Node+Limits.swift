@@ -66,18 +66,31 @@ extension Node {
             $0.reads.begun += 1
             return $0.reads.begun
         }
-        guard let limits = try? await store.limits() else { return }
+        guard let stored = try? await store.limits(), let limits = try? await completed(stored) else { return }
         let before = watching.withLock { watching -> [AlarmLimit] in
             guard read > watching.reads.taken else { return limits }
-            if exchange(&watching.reads.taken, with: read) == 0, limits.isEmpty, !watching.copy.limits.isEmpty {
-                logger.warning(
-                    "the store has none of the limits that this node last saw: if the store is new, set them again",
-                    metadata: ["limits": "\(watching.copy.limits.count)"])
-            }
+            watching.reads.taken = read
             return exchange(&watching.copy.limits, with: limits)
         }
         if before != limits { await indexLimits() }
         await localCopy?.keep { [self] in (watching.withLock { $0.copy }, names) }
+    }
+
+    /// The name under which a node writes its copies back into the store.
+    var copyAuthor: String { "the copy of node \(settings.name)" }
+
+    /// At the first read, puts back the limits of this node's copy that the store has lost: it was emptied, salvaged or
+    /// restored from an older backup. A limit that nobody removed must not stop watching.
+    private func completed(_ stored: [AlarmLimit]) async throws(StoreError) -> [AlarmLimit] {
+        let ids = Set(stored.map(\.id))
+        let absent = watching.withLock { $0.reads.taken == 0 ? $0.copy.limits.filter { !ids.contains($0.id) } : [] }
+        guard !absent.isEmpty else { return stored }
+        let removed = try await store.removedLimits(among: absent.map(\.id))
+        for limit in absent where !removed.contains(limit.id) {
+            guard try await store.put(limit, by: copyAuthor) else { continue }
+            logger.warning("the store had lost a limit, which is set again", metadata: ["limit": "\(limit.id)"])
+        }
+        return try await store.limits()
     }
 
     /// Call this after a change of the limits or of the names, which hold the places.

@@ -6,6 +6,9 @@ import Telemetry
 
 /// Shows where alarms stand with the receivers, and signs the links in messages. Any node does so from the store.
 extension Node {
+    /// Maximum number of system alarms that are searched for the causes of silences.
+    private static let causesMax = 100
+
     package func receivers() async throws(StoreError) -> [ReceiverStatus] {
         let alerting = alertSettings
         let oldest = clock.instant.advanced(byMicroseconds: -alerting.limits.givenUpAfter)
@@ -24,6 +27,11 @@ extension Node {
             grouping: try await store.deliveries(of: alarms.flatMap { [$0.id] + $0.twins }), by: \.key.alert)
         let (mutes, names, now) = (try await store.mutes(), names, clock.instant)
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
+        let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
+        var causes: [Alert] = []
+        if let from = held.map(\.alert.episode.start).min() {
+            causes = try await store.alarms(AlarmQuery(from: from, kind: .system, limit: Self.causesMax)).map(\.alert)
+        }
         return alarms.map { alarm in
             var alarm = alarm
             let messages = ([alarm.id] + alarm.twins).flatMap { told[$0] ?? [] }
@@ -32,7 +40,7 @@ extension Node {
                 Conversation(ofTwins: $0, at: now)
             }
             var plan = DeliveryPlan(alarm, conversations: conversations, settings: alerting, names: names, at: now)
-            plan.members = alarm.members.map(Set.init)
+            (plan.members, plan.causes) = (alarm.members.map(Set.init), causes)
             alarm.deliveries = plan.statuses(mutes: mutes)
             return alarm
         }

@@ -42,6 +42,7 @@ extension Overview: WireActor {
                     LeaveNotice(log: LogID(high: 0, low: 0), writer: WriterID(0), position: nowhere, end: nowhere))
             },
             WireCall(6, "mqtt") { _ = try await $0.mqtt() },
+            WireCall(7, "report") { _ = try await $0.report() },
         ]
     }
 }

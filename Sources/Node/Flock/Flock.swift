@@ -52,6 +52,8 @@ package actor Flock {
     private let failuresInput: AsyncStream<Void>.Continuation
     /// What is preventing this node from joining, if anything.
     package nonisolated let obstacle = Mutex<String?>(nil)
+    /// The last seed that was heard with another cluster key, and when.
+    nonisolated let strangeSeed = Mutex<(address: MemberAddress, at: Moment)?>(nil)
 
     /// How often the control plane's deadlines are checked.
     static let tickPeriod = Duration.milliseconds(100)
@@ -119,7 +121,10 @@ package actor Flock {
         while (try? await Task.sleep(for: Self.tickPeriod)) != nil {
             askForName()
             guard plane != nil else { continue }
-            for address in transport.takeUnopened() { step(.shutOut(by: address)) }
+            for address in transport.takeUnopened() {
+                strangeSeed.withLock { $0 = (address, clock.moment) }
+                step(.shutOut(by: address))
+            }
             step(.tick)
             forgetLeavers()
         }

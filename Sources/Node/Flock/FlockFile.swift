@@ -24,7 +24,11 @@ package struct FlockFile: Sendable {
     package func nextIncarnation(now: Instant) throws -> UInt64 {
         let last = read("incarnation").flatMap { UInt64($0) } ?? 0
         let next = max(UInt64(clamping: now.microseconds), last == .max ? last : last + 1)
-        try write("\(next)", to: "incarnation")
+        do { try write("\(next)", to: "incarnation") } catch CocoaError.fileWriteOutOfSpace {
+            // A full disk must not stop the start. The old file has room, and the number is needed only if the clock goes back.
+            try? FileHandle(forWritingTo: folder.appending(path: "incarnation")).write(
+                contentsOf: Data("\(next)\n".utf8))
+        }
         return next
     }
 

@@ -9,13 +9,14 @@ package distributed actor Overview {
     private let tellStore: @Sendable () async -> Bool
     private let rejections: Rejected
     private let readers: MQTTBoard
+    private let care: CareBoard
     private let hear: @Sendable (LeaveNotice) -> Void
 
     /// - Parameters:
     ///   - settle: flushes this node's device activity to the store; returns true on success.
     ///   - hear: records a leaving node's notice.
     package init(
-        actorSystem: ClusterActorSystem, rejected: Rejected, readers: MQTTBoard = MQTTBoard(),
+        actorSystem: ClusterActorSystem, rejected: Rejected, readers: MQTTBoard, care: CareBoard,
         answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
@@ -24,6 +25,7 @@ package distributed actor Overview {
         tellStore = settle
         rejections = rejected
         self.readers = readers
+        self.care = care
         self.hear = hear
     }
 
@@ -40,6 +42,8 @@ package distributed actor Overview {
     package distributed func forgetRejected(_ device: DeviceID) async throws { rejections.forget(device) }
 
     package distributed func mqtt() async throws -> MQTTReply { MQTTReply(readers: readers.all) }
+
+    package distributed func report() async throws -> ReportReply { ReportReply(care.report) }
 
     /// Records the notice of a node that is leaving with unstored readings in its log.
     package distributed func remember(_ word: LeaveNotice) async throws -> Flag {

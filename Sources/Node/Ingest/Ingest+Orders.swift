@@ -3,6 +3,7 @@ import CoreMetrics
 import Logging
 import Platform
 import Ports
+import Synchronization
 import Telemetry
 import Transport
 
@@ -27,6 +28,10 @@ extension Ingest {
 
     private nonisolated func append(_ number: IngestCore.AppendNumber, _ records: [LogRecord]) async {
         let needsSync = records.contains(where: \.holdsReadings)
+        // Room that a full disk has for a moment is the store's reserve, which readings must not take.
+        if needsSync, let reason = diskFull.withLock({ $0 }), reserveFile.map(FileSystem.bytes) == 0 {
+            return await step(.appendFailed(number, .diskFull(reason)))
+        }
         do {
             try await log.append(records, sync: needsSync)
             await appended(number, holdsReadings: needsSync)
@@ -36,7 +41,10 @@ extension Ingest {
     }
 
     private func appended(_ number: IngestCore.AppendNumber, holdsReadings: Bool) {
-        if holdsReadings, exchange(&isLogFull, with: false) { logger.notice("the ingest log accepts readings again") }
+        if holdsReadings, exchange(&isLogFull, with: false) {
+            noteRoom()
+            logger.notice("the ingest log accepts readings again")
+        }
         step(.appended(number))
     }
 
@@ -46,6 +54,7 @@ extension Ingest {
         case .full, .diskFull, .busy:
             if !isLogFull { logger.warning("the ingest log is refusing readings", metadata: ["reason": "\(error)"]) }
             isLogFull = true
+            if error.code == .diskFull { diskFull.withLock { $0 = "\(error)" } }
             return switch error.code {
             case .diskFull: .diskFull("\(error)")
             case .busy: .busy("\(error)")
@@ -65,13 +74,22 @@ extension Ingest {
     private nonisolated func call(_ owner: Owner, _ call: ScoreCall) async {
         do {
             let reply = try await scoring(owner).score(call)
-            await step(.scored(call.number, reply.answer))
+            await called(owner, .scored(call.number, reply.answer))
         } catch {
             if !Task.isCancelled {
                 logger.warning("a scoring call failed", metadata: ["owner": "\(owner)", "reason": "\(error)"])
             }
-            await step(.callFailed(call.number, Self.failure(error)))
+            await called(owner, .callFailed(call.number, Self.failure(error)))
         }
+    }
+
+    private func called(_ owner: Owner, _ outcome: IngestCore.Event) {
+        if case .callFailed = outcome {
+            unanswering[owner] = clock.moment
+        } else if !unanswering.isEmpty {
+            unanswering[owner] = nil
+        }
+        step(outcome)
     }
 
     /// Distinguishes an owner that is gone from one that did not answer.
@@ -181,13 +199,12 @@ extension Ingest {
 
     /// Logs once when the store becomes unavailable and once when it recovers.
     private func storeAnswered(_ error: StoreError?) {
-        if let error, !isStoreAway {
-            isStoreAway = true
+        let wasAway = exchange(&storeFailure, with: error) != nil
+        if let error, !wasAway {
             logger.error(
                 "the store does not answer; readings are kept in the ingest log until it does",
                 metadata: ["reason": "\(error)"])
-        } else if error == nil, isStoreAway {
-            isStoreAway = false
+        } else if error == nil, wasAway {
             logger.notice("the store answers again", metadata: ["pending": "\(core.ledger.pending)"])
         }
     }

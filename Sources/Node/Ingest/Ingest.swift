@@ -19,7 +19,7 @@ package actor Ingest {
     let logger: Logger
     /// Resolves an owner's actor; throws if it is unreachable.
     let scoring: @Sendable (Owner) throws -> Scoring
-    private var requests: [IngestCore.RequestID: @Sendable (AcceptError?) -> Void] = [:]
+    private var requests: [IngestCore.RequestID: (batch: ReadingBatch, answer: @Sendable (AcceptError?) -> Void)] = [:]
     private var requestsCount: UInt64 = 0
     /// Bounded by the core, which has at most one append, read and commit in flight, and one call per owner.
     private let orders: AsyncStream<IngestCore.Effect>
@@ -35,7 +35,19 @@ package actor Ingest {
     private let busyRetryAfterSeconds: Int
     /// Whether `refusal` has refused a request since the last event.
     private let hasRefused = Atomic(false)
-    var isStoreAway = false
+    /// Why the store is away; nil while it is not.
+    var storeFailure: StoreError?
+    /// The checkpoint's position at the last call of `condition`.
+    var lookedAt: LogPosition?
+    /// The owners whose last call failed, and when.
+    var unanswering: [Owner: Moment] = [:]
+    /// The file in which an embedded store keeps room for a full disk. It is empty while the store uses that room.
+    let reserveFile: String?
+    /// The log's error while its disk is full.
+    let diskFull = Mutex<String?>(nil)
+    /// The batches that the log has refused.
+    nonisolated let unlogged: AsyncStream<ReadingBatch>
+    private let unloggedInput: AsyncStream<ReadingBatch>.Continuation
     /// When a refused transaction was last logged.
     var storeRefusedAt: Moment?
     var isLogFull = false
@@ -51,19 +63,23 @@ package actor Ingest {
     package static let tickPeriod = Duration.milliseconds(50)
     /// Maximum size of one log read, in bytes.
     package static let readBytesMax = 1 << 20
+    /// Maximum number of refused batches that wait to be judged. Older ones give way.
+    private static let unloggedMax = 64
 
     package init(
         log: IngestLog, store: any ReadingStore, node: String, limits: IngestLimits, clock: SystemClock,
-        logger: Logger, scoring: @escaping @Sendable (Owner) throws -> Scoring
+        logger: Logger, reserveFile: String? = nil, scoring: @escaping @Sendable (Owner) throws -> Scoring
     ) {
         self.log = log
         self.store = store
         self.node = node
         self.clock = clock
         self.logger = logger
+        self.reserveFile = reserveFile
         self.scoring = scoring
         busyRetryAfterSeconds = limits.busyRetryAfterSeconds
         core = IngestCore(log: log.found, writer: log.life, node: node, limits: limits)
+        (unlogged, unloggedInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(Self.unloggedMax))
         (orders, ordersInput) = AsyncStream.makeStream()
         (wakes, wakesInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
@@ -107,7 +123,7 @@ package actor Ingest {
     ) -> IngestCore.Offer {
         requestsCount += 1
         let request = IngestCore.RequestID(requestsCount)
-        requests[request] = answer
+        requests[request] = (batch, answer)
         return IngestCore.Offer(request: request, batch: batch)
     }
 
@@ -193,7 +209,7 @@ package actor Ingest {
     /// Why this node has stopped accepting readings, or nil. Health probes read it without waiting for the actor.
     package nonisolated var failure: String? { failed.withLock { $0 } }
     /// Whether the last transaction succeeded, or none is needed.
-    package var isStoreReachable: Bool { !isStoreAway }
+    package var isStoreReachable: Bool { storeFailure == nil }
 
     /// Returns once the log has been recovered and batches are accepted without delay.
     package func waitUntilRunning() async {
@@ -226,7 +242,7 @@ package actor Ingest {
             return inbox.offers
         }
         for offer in offers { offer.answer(.draining) }
-        for (_, answer) in requests { answer(.draining) }
+        for request in requests.values { request.answer(.draining) }
         requests = [:]
         resume(&drainWaiters)
         resume(&readyWaiters)
@@ -251,7 +267,14 @@ package actor Ingest {
 
     private func answer(_ answered: [IngestCore.RequestID], _ refusal: AcceptError?) {
         if let refusal, refusal != .draining { refusedAt = clock.moment }
-        for request in answered { requests.removeValue(forKey: request)?(refusal) }
+        for id in answered {
+            guard let request = requests.removeValue(forKey: id) else { continue }
+            request.answer(refusal)
+            switch refusal {
+            case .diskFull, .logFull, .logFailed: unloggedInput.yield(request.batch)
+            case nil, .overloaded, .draining, .unfit: break
+            }
+        }
     }
 
     private func resume(_ waiters: inout [CheckedContinuation<Void, Never>]) {

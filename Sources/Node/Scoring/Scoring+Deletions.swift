@@ -8,7 +8,7 @@ extension Scoring {
     /// Minimum interval between tombstone reads, in microseconds. Each covers all slots held here.
     static let deletionsPause: Int64 = 10_000_000
 
-    /// Drops the state of devices deleted since the last check.
+    /// Drops the state of devices that were deleted or retired since the last check.
     func learnDeletions() async {
         guard clock.moment >= deletionsDueAt, let count = try? await store.deletions(), count != deletionsKnown else {
             return
@@ -19,8 +19,15 @@ extension Scoring {
         let gifts = giftsCount
         let held = slots.indices.filter { slots[$0].series?.isEmpty == false }.map { Slot(UInt16($0)) }
         let limit = Self.warmTombstonesMax
-        guard let tombstones = try? await store.tombstones(in: held, limit: limit) else { return }
+        guard let tombstones = try? await store.tombstones(in: held, limit: limit),
+            let retired = try? await store.retiredDevices(limit: limit)
+        else { return }
         for tombstone in tombstones { forget(tombstone, isNews: isNews) }
+        // No flush runs meanwhile, so a device that has come back since the read still shows its activity.
+        for (slot, devices) in Dictionary(grouping: retired.keys, by: Slot.init(of:))
+        where slots[Int(slot.number)].retire(devices) {
+            noteChange(in: Int(slot.number))
+        }
         deletionsKnown = gifts == giftsCount ? count : nil
     }
 

@@ -39,6 +39,9 @@ extension Alarm {
     private static let twinsApartMax: Int64 = 20_000_000
 
     private func isSame(asLater other: Alert) -> Bool {
+        if alert.cause == .system {
+            return isOver == (other.episode.end != nil) && alert.episode.overlaps(other.episode)
+        }
         guard alert.episode.kind == .fleet else {
             // Joined, an active alarm would take the end of one that only seems to be as recent: a silence that a late
             // reading cancelled, or an alarm from before the clock went back.

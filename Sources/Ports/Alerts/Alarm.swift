@@ -177,6 +177,6 @@ package struct Shelving: Hashable, Sendable {
     }
 
     package func covers(_ alert: Alert) -> Bool {
-        alert.episode.kind != .fleet && alert.episode.series.device == device && alert.episode.start >= since
+        alert.episode.kind.isOfDevice && alert.episode.series.device == device && alert.episode.start >= since
     }
 }

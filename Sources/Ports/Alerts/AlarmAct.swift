@@ -90,6 +90,7 @@ extension Alarm {
                 device's next reading
                 """
         }
+        if alert.cause == .system { return "only an unusual value can become normal: acknowledge or shelve the alarm" }
         if alert.cause == .silence {
             return "only an unusual value can become normal: shelve the alarm, or delete the device"
         }
@@ -132,4 +133,10 @@ extension AlarmLimit {
     }
 
     package static func removal(of id: String, by name: String) -> String { "\(name): limit \(id) is removed" }
+
+    /// The id in a text of `removal`; nil for any other text.
+    package static func removed(by reason: String) -> String? {
+        let words = reason.split(separator: " ").suffix(4).map(String.init)
+        return words.count == 4 && words[0] == "limit" && words[2...] == ["is", "removed"] ? words[1] : nil
+    }
 }

@@ -12,7 +12,7 @@ extension Alert {
     package var offDelay: Int64 {
         guard episode.kind == .anomaly else { return 0 }
         return switch what {
-        case .silence, .pattern: 0
+        case .silence, .pattern, .system: 0
         case .limit: 60_000_000
         case .together, .drift: Self.offDelayMax
         case .far, .level, .contact, .stuck: episode.usual.isEmpty ? 0 : 600_000_000
@@ -42,6 +42,7 @@ extension Alert {
 extension AnomalyEpisode {
     /// The category of the worst reading. An incident of silent devices has no reading, and so no model.
     package var what: AlarmSign {
+        if kind == .system { return .system }
         if kind == .silence || (kind == .fleet && model == .none) { return .silence }
         if AlarmLimit.priority(of: model) != nil { return .limit }
         return model.name == "device-watch" ? .together : ReasonText.sign(of: reason)

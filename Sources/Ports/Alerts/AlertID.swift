@@ -35,6 +35,11 @@ package struct AlertID: ByteText, ExpressibleByStringInterpolation {
         AlertID("\(incidents)/\(escaped(metric))/\(cause.rawValue)/\(start.microseconds)")
     }
 
+    /// The id of a system alarm.
+    package static func trouble(_ key: Metric, from start: Instant) -> AlertID {
+        AlertID("\(AnomalyEpisode.Kind.system.rawValue)/\(escaped(key))/trouble/\(start.microseconds)")
+    }
+
     /// Derives the id of a further alert with the same start.
     package func with(_ suffix: some CustomStringConvertible) -> AlertID { AlertID("\(text)/\(suffix)") }
 

@@ -118,7 +118,9 @@ package struct Mute: Hashable, Sendable {
             one.until ?? .distantFuture < other.until ?? .distantFuture
         }
         guard !mutes.isEmpty else { return nil }
-        if episode.kind == .fleet, episode.what == .silence { return longest { $0 == Scope() } }
+        if episode.kind == .system || (episode.kind == .fleet && episode.what == .silence) {
+            return longest { $0 == Scope() }
+        }
         let metrics = episode.metrics ?? [episode.series.metric]
         let each = metrics.compactMap { metric in
             longest { $0.covers(Series(device: episode.series.device, metric: metric)) }

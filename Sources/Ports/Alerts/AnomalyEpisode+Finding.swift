@@ -2,7 +2,9 @@ package import Telemetry
 
 /// What an episode's worst reading says, as data and in words.
 extension AnomalyEpisode {
-    package var finding: Finding { Finding(reason) }
+    package var finding: Finding {
+        kind == .system ? Finding(phrase: ReasonText.trouble(in: reason).words) : Finding(reason)
+    }
 
     /// Whether one series is silent while its device goes on.
     package var isSilenceOfSeries: Bool { kind == .silence && ReasonText.isOfSeries(reason) }

@@ -2,7 +2,12 @@ package import Telemetry
 
 /// Neighbouring anomalies of one series, reported as one event.
 package struct AnomalyEpisode: Hashable, Sendable {
-    package enum Kind: String, Sendable { case anomaly, silence, fleet }
+    package enum Kind: String, Sendable {
+        case anomaly, silence, fleet, system
+
+        /// Whether an episode of this kind belongs to one device.
+        package var isOfDevice: Bool { self == .anomaly || self == .silence }
+    }
 
     package let id: AlertID
     package let kind: Kind

@@ -10,6 +10,8 @@ package struct Silence: Hashable, Sendable {
         case offline = 1
         /// The pause outlasted the limit that the device announced.
         case expired = 2
+        /// The pruner has retired the device, which ended the silence without a reading.
+        case retired = 3
 
         /// The alarm's reason. That of a pause depends on its length.
         package var reason: String? {
@@ -17,6 +19,7 @@ package struct Silence: Hashable, Sendable {
             case .pause: nil
             case .offline: "reported offline"
             case .expired: "nothing heard within its announced expiry time"
+            case .retired: "nothing heard" + ReasonText.retiredSuffix
             }
         }
     }

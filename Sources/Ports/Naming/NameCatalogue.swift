@@ -49,9 +49,9 @@ package struct NameCatalogue: Hashable, Sendable {
 
     package subscript(device: DeviceID) -> DeviceNames { devices[device] ?? DeviceNames() }
 
-    /// The names of the episode's device. A fleet incident has none, even if a real device is called `*`.
+    /// The names of the episode's device. An incident or a system alarm has none, even if a real device is called `*`.
     package func of(_ episode: AnomalyEpisode) -> DeviceNames {
-        episode.kind == .fleet ? DeviceNames() : self[episode.series.device]
+        episode.kind.isOfDevice ? self[episode.series.device] : DeviceNames()
     }
 
     package var places: [DeviceID: Place] { devices.compactMapValues { $0.place.map(Place.init) } }

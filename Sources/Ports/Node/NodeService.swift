@@ -1,7 +1,7 @@
 package import Telemetry
 
 /// The operations that a node offers to clients. `HTTPAPI` uses the node only through this protocol.
-package protocol NodeService: ModelService, OperatorService, NameService {
+package protocol NodeService: ModelService, OperatorService, NameService, CareService {
     /// Appends to the ingest log and returns when the batch is synced to this node's disk.
     func accept(_ batch: ReadingBatch) async throws(AcceptError)
 

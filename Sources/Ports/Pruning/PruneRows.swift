@@ -131,7 +131,7 @@ package struct AuditRow: Hashable, Sendable {
         case name
         case hide, delete, restore, wait, approve, revoke, drop, acknowledge, shelve, unshelve, accept, reopen, relearn,
             limit
-        case unacknowledge, keep, release, mute, unmute
+        case unacknowledge, keep, release, mute, unmute, retire
     }
 
     /// - Parameter member: the name and incarnation of a member that was confirmed gone.
@@ -188,6 +188,10 @@ package struct PrunePlan: Hashable, Sendable {
     package let delete: [SilentDevice]
     /// The devices that an approval would confirm as gone.
     package let silent: [SilentDevice]
+    /// Microseconds of silence before a device is retired; nil for never.
+    package var retireAfter: Int64?
+    /// The devices that are due for deletion, or will be within a day.
+    package var deleteSoon: [SilentDevice] = []
     /// The devices that an operator keeps from the pruner. They are in no other list.
     package var kept: [DeviceID] = []
     /// The node that currently reports itself as leader, if any.

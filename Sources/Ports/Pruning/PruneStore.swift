@@ -8,8 +8,9 @@ package import Telemetry
 /// stalled transaction, so a frozen leader cannot block other nodes.
 /// - Throws: `.fenced` if the token is not the newest. Nothing was done, and the token must not be used again.
 ///
-/// `silentDevices`, `hide` and `delete` skip the devices that an operator keeps (`KeepStore`); `census` counts them.
+/// `silentDevices`, `hide`, `retire` and `delete` skip the devices that an operator keeps (`KeepStore`); `census` counts them.
 /// `delete`, and `silentDevices` for hidden and visible devices alike, also skip those with a shelved or unseen alarm.
+/// `retire` skips those with a shelved alarm, or an open one of medium or high priority that nobody has acknowledged.
 ///
 /// Times use the store's clock unless stated otherwise. Silence is never measured by that clock alone: see `Tick`.
 package protocol PruneStore: Sendable {
@@ -42,6 +43,13 @@ package protocol PruneStore: Sendable {
     /// - Returns: the newly hidden devices.
     func hide(
         heardThrough time: Instant, grace: HidingGrace?, limit: Int, reason: String, _ token: FencingToken
+    ) async throws(StoreError) -> [DeviceID]
+
+    /// Retires up to `limit` hidden devices that have not reported after `time`, with an audit row for each. They lose
+    /// their `latest` rows and their open silences, and keep their readings. The next report or a restore undoes it.
+    /// - Returns: the newly retired devices.
+    func retire(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [DeviceID]
 
     /// Deletes those `devices` with no activity or new readings since they were read, with an audit row for each.

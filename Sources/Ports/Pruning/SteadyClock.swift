@@ -10,8 +10,9 @@ package struct SteadyClock: Hashable, Sendable {
 
     /// How long a difference must last while the pruner runs, in microseconds: a week.
     package static let probation: Int64 = 604_800_000_000
-    /// The time between two runs counts up to two periods and this many microseconds.
-    private static let slack: Int64 = 5_000_000
+
+    /// The longest time between two runs that is no outage, in microseconds.
+    package static func longestGap(period: Int64) -> Int64 { 2 * min(max(0, period), .max / 4) + 5_000_000 }
 
     package init(time: Instant, lead: Int64 = 0, since: Instant = .epoch) {
         (self.time, self.lead, self.since) = (time, lead, since)
@@ -21,7 +22,7 @@ package struct SteadyClock: Hashable, Sendable {
     ///   - last: The start of the previous run by the store's clock, like `now`.
     ///   - period: The planned time between two runs, in microseconds.
     package mutating func advance(from last: Instant, to now: Instant, period: Int64) {
-        let longest = 2 * min(max(0, period), .max / 4) + Self.slack
+        let longest = Self.longestGap(period: period)
         time = time.advanced(byMicroseconds: min(max(0, now.microseconds(since: last)), longest))
         let ahead = now.microseconds(since: time)
         lead = lead > 0 ? min(lead, max(0, ahead)) : max(lead, min(0, ahead))

@@ -54,7 +54,7 @@ package protocol ReadingStore: Sendable {
     @discardableResult
     func flush(latest rows: [LatestRow]) async throws(StoreError) -> [Series]
 
-    /// The `latest` rows of these slots, from which a new owner warms up.
+    /// The `latest` rows of these slots, from which a new owner warms up. Retired devices have none.
     func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow]
 
     /// The `LatestRow.state` of each of these series that has one.
@@ -96,8 +96,11 @@ package protocol ReadingStore: Sendable {
     /// `flush` or `sweep` on any node continues. Errors are ignored, since the rows are already invisible.
     func sweep(for microseconds: Int64) async
 
-    /// A counter that increases whenever any node deletes a device.
+    /// A counter that increases whenever any node deletes or retires a device.
     func deletions() async throws(StoreError) -> Int64
+
+    /// When each of up to `limit` retired devices was last heard. The limit leaves out those with the longest silence.
+    func retiredDevices(limit: Int) async throws(StoreError) -> [DeviceID: Instant]
 
     /// True if the last call reached the store.
     var isReachable: Bool { get }
@@ -155,13 +158,21 @@ package struct StoreError: Error, Hashable, Sendable, CustomStringConvertible {
         }
     }
 
+    /// The causes that have an alarm of their own.
+    package enum Cause: Hashable, Sendable { case diskFull, damage }
+
     package let code: Code
     package let message: String
+    package let cause: Cause?
 
-    package init(_ code: Code, _ message: String) {
+    package init(_ code: Code, _ message: String, cause: Cause? = nil) {
         self.code = code
         self.message = message
+        self.cause = cause
     }
+
+    /// Names the operation that failed.
+    package func doing(_ what: String) -> StoreError { StoreError(code, "\(what): \(message)", cause: cause) }
 
     package var description: String { message }
 }

@@ -112,6 +112,8 @@ package struct DeviceRow: Hashable, Sendable {
     package let lastHeard: Instant
     package let isHidden: Bool
     package let readings: UInt64
+    /// A retired device is hidden too.
+    package var isRetired = false
 
     package init(
         device: DeviceID, metrics: [Metric], firstSeen: Instant, lastHeard: Instant, isHidden: Bool, readings: UInt64

@@ -1,4 +1,4 @@
-/// A store problem that needs an operator's attention but does not stop readings from being stored.
+/// A store problem that needs an operator's attention although the store answers.
 package struct StoreTrouble: Hashable, Sendable {
     /// The kind of problem, used as a low-cardinality metric label.
     package enum Cause: String, Sendable, CaseIterable {
@@ -8,6 +8,8 @@ package struct StoreTrouble: Hashable, Sendable {
         case license
         /// The server, or a proxy in front of it, is outdated or poorly configured.
         case server
+        /// A part of the stored data cannot be read.
+        case damage
     }
 
     package let cause: Cause

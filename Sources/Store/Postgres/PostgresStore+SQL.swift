@@ -1,4 +1,5 @@
 import Ports
+import Synchronization
 import Telemetry
 
 /// Gives each shared store method its connection and its transaction.
@@ -54,6 +55,8 @@ extension PostgresStore: SQLStore {
             try PostgresSilences.note(Array(silences), ended: Array(ended), link)
         }
     }
+
+    func note(damage error: StoreError) { damage.withLock { $0 = $0 ?? StoreTrouble(damage: error) } }
 
     /// Restores the type of the errors that `body` throws: the session retries and reconnects by their case.
     private static func typed<T: Sendable>(

@@ -8,7 +8,9 @@ package import Telemetry
 ///
 /// Each workload has its own connection and thread, so that none blocks another: commits, flushes of `latest`, upkeep
 /// (deletions, migrations, models), history, anomalies, the pruner, and all other reads.
-package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, MQTTStore {
+package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, MQTTStore,
+    CareStore
+{
     private struct State {
         var opened: PostgresOpening.Opened?
         var isClosed = false
@@ -28,6 +30,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
     private let state = Mutex(State())
     let outlines = Mutex(OutlineQueue())
     let chunks = ChunkManager()
+    let damage = Mutex<StoreTrouble?>(nil)
     let watching = Mutex(TimescaleWatch())
 
     /// - Parameter passwordFile: A file whose first line is the password. It overrides the password in the URL.

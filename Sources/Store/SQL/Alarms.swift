@@ -8,7 +8,7 @@ extension SQLStore {
             if act.kind == .unshelve, connection.dialect.locksRows {
                 try connection.run(
                     """
-                    SELECT id FROM alerts WHERE id = $1 OR (shelved_until IS NOT NULL AND kind <> 'fleet'
+                    SELECT id FROM alerts WHERE id = $1 OR (shelved_until IS NOT NULL AND \(AlertTable.isOfDevice)
                         AND device = (SELECT device FROM alerts WHERE id = $1)) ORDER BY id FOR UPDATE
                     """, [.text(id.text)])
             }
@@ -18,14 +18,14 @@ extension SQLStore {
             }
             let answer = alarm.after(act)
             guard case .done(let changed) = answer else { return answer }
-            let device = alarm.alert.episode.kind == .fleet ? nil : alarm.alert.episode.series.device
+            let device = alarm.alert.episode.kind.isOfDevice ? alarm.alert.episode.series.device : nil
             // An alarm can be shelved through another alarm of its device, while its own row is not.
             var unshelved = 0
             if act.kind == .unshelve, let device {
                 unshelved = try connection.run(
                     """
                     UPDATE alerts SET shelved_at = NULL, shelved_until = NULL, rev = rev + 1
-                    WHERE device = $1 AND kind <> 'fleet' AND shelved_until IS NOT NULL
+                    WHERE device = $1 AND \(AlertTable.isOfDevice) AND shelved_until IS NOT NULL
                     """, [.text(device.text)])
             }
             guard changed != alarm || unshelved > 0 else { return answer }
@@ -47,7 +47,7 @@ extension SQLStore {
                 conditions += " AND " + connection.dialect.any(of: [("alerts_accepted", accepted)], in: "alerts")
             }
             if let among = query.among {
-                conditions += " AND kind <> 'fleet'"
+                conditions += " AND \(AlertTable.isOfDevice)"
                 conditions += connection.dialect.among(among, device: "device", metric: "metric") {
                     values.add(.text($0))
                 }
@@ -83,7 +83,7 @@ extension SQLStore {
             let sql = """
                 SELECT device, shelved_at, shelved_until, shelved_by, shelved_note
                 FROM alerts \(connection.dialect.indexed(by: "alerts_shelved"))
-                WHERE shelved_until > $1 AND kind <> 'fleet' ORDER BY shelved_until DESC, id LIMIT $2
+                WHERE shelved_until > $1 AND \(AlertTable.isOfDevice) ORDER BY shelved_until DESC, id LIMIT $2
                 """
             return try connection.select(sql, [.time(time), .limit(limit)]) { row in
                 Shelving(

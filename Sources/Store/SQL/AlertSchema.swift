@@ -1,7 +1,7 @@
 extension SQLDialect {
     /// The addition for faults, for the state of deliveries and for links. Older releases ignore all of it.
     var faultTables: (table: String, column: String, script: String) {
-        let time = self == .sqlite ? "INTEGER" : "timestamptz"
+        let time = timeType
         let name = self == .sqlite ? "TEXT COLLATE BINARY" : #"text COLLATE "C""#
         let script = """
             ALTER TABLE limits ADD COLUMN place text;

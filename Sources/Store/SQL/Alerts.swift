@@ -38,6 +38,9 @@ enum AlertTable {
         fate, times, priority, limit_since
         """
 
+    /// Incidents and system alarms have the device `*`, which a real device may be called too.
+    static let isOfDevice = "kind NOT IN ('fleet', 'system')"
+
     /// Keeps the more severe peak when two versions of an alert are merged (`Alert.joined`).
     static let peak = ["peak", "score", "value", "reason", "model", "model_version"].map { column in
         """

@@ -128,7 +128,7 @@ enum JobTable {
 
     /// The addition for the `SteadyClock`. Older releases ignore it.
     static func steadyClock(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {
-        let time = dialect == .sqlite ? "INTEGER" : "timestamptz"
+        let time = dialect.timeType
         let script = """
             ALTER TABLE jobs ADD COLUMN steady \(time);
             ALTER TABLE jobs ADD COLUMN steady_lead bigint NOT NULL DEFAULT 0;

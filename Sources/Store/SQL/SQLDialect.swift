@@ -6,6 +6,21 @@ enum SQLDialect {
     /// The store's clock at the moment the statement runs. `SQLiteConnection` binds `:now` itself.
     var now: String { self == .sqlite ? ":now" : "clock_timestamp()" }
 
+    /// The type of a column that holds a time.
+    var timeType: String { self == .sqlite ? "INTEGER" : "timestamptz" }
+
+    /// A span that can be added to a time.
+    func span(microseconds: Int64) -> String {
+        self == .sqlite ? "\(microseconds)" : "interval '\(microseconds / 1_000_000) seconds'"
+    }
+
+    /// When a device was last heard. The pruner treats a restore as activity of the device.
+    var heard: String {
+        self == .sqlite
+            ? "MAX(devices.last_heard, IFNULL(devices.restored, devices.last_heard))"
+            : "greatest(devices.last_heard, devices.restored)"
+    }
+
     /// SQLite has no row locks and needs none: a write transaction locks the whole file.
     var locksRows: Bool { self == .postgres }
 

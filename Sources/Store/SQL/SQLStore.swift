@@ -30,6 +30,9 @@ protocol SQLStore: Sendable {
 
     /// Records the value of `ReadingStore.isReachable`.
     func note(isReachable: Bool)
+
+    /// Records the first sign of damage for `ReadingStore.troubles`. It stays until the next start.
+    func note(damage: StoreError)
 }
 
 /// Selects the PostgreSQL connection of a read, so that short reads never wait behind long ones. SQLite ignores it.
@@ -69,6 +72,7 @@ extension SQLStore {
             return result
         } catch {
             note(isReachable: error.code.isAnswer)
+            if error.cause == .damage { note(damage: error) }
             throw error
         }
     }

@@ -123,7 +123,7 @@ final class PreparedStatement: SQLRow {
 
     func log(_ column: Int32) throws(StoreError) -> LogID {
         guard let log = LogID(text(column)) else {
-            throw StoreError(.unusable, "\"\(text(column))\" in checkpoints is not a log id: the file is damaged")
+            throw .damaged("\"\(text(column))\" in checkpoints is not a log id")
         }
         return log
     }

@@ -7,7 +7,7 @@ enum SQLiteAlerts {
     /// deletion does not recreate its alarms.
     static let upsert = """
         INSERT INTO alerts (\(AlertTable.columns)) SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
-        WHERE ?2 = 'fleet' OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
+        WHERE ?2 IN ('fleet', 'system') OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
             ended = CASE
@@ -32,8 +32,8 @@ enum SQLiteAlerts {
     /// Deletes a device's faults, its alerts and their deliveries.
     static let forgetDevice = [
         "DELETE FROM faults WHERE device = ?",
-        "DELETE FROM deliveries WHERE alert IN (SELECT id FROM alerts WHERE device = ? AND kind <> 'fleet')",
-        "DELETE FROM alerts WHERE device = ? AND kind <> 'fleet'",
+        "DELETE FROM deliveries WHERE alert IN (SELECT id FROM alerts WHERE device = ? AND \(AlertTable.isOfDevice))",
+        "DELETE FROM alerts WHERE device = ? AND \(AlertTable.isOfDevice)",
     ]
 
     static func bind(_ alert: Alert, _ statement: PreparedStatement) throws(StoreError) {

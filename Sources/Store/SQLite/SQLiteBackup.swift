@@ -26,10 +26,16 @@ package enum SQLiteBackup {
         let result = sqlite3_backup_step(backup, -1)
         sqlite3_backup_finish(backup)
         guard result == SQLITE_DONE else { throw .sqlite(result, on: copy.pointer) }
-        let faults = try copy.select("PRAGMA quick_check(1)", []) { $0.text(0) }
-        guard faults == ["ok"] else {
-            throw StoreError(.unusable, "\(source) is damaged (\(faults.joined())): use an earlier backup")
-        }
+        try copy.check(as: source)
         try copy.execute("PRAGMA journal_mode = DELETE")
+    }
+}
+
+extension SQLiteConnection {
+    /// Reads every page of the file.
+    func check(as name: String) throws(StoreError) {
+        let faults = try select("PRAGMA quick_check(1)", []) { $0.text(0) }
+        guard faults != ["ok"] else { return }
+        throw .damaged("\(name) fails its check (\(faults.joined().split(separator: "\n").last ?? ""))")
     }
 }

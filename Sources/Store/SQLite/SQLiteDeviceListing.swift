@@ -3,7 +3,8 @@ import Telemetry
 
 /// Lists devices with their metrics.
 enum SQLiteDeviceListing {
-    private static let columns = "SELECT id, name, first_seen, last_heard, hidden FROM devices"
+    private static let columns =
+        "SELECT id, name, first_seen, last_heard, hidden, \(RetiredDevices.isRetired(.sqlite)) FROM devices"
 
     /// The devices after `after`, in byte order of their names.
     static func page(after: DeviceID?, limit: Int, _ connection: SQLiteConnection) throws(StoreError) -> [DeviceRow] {
@@ -44,6 +45,7 @@ enum SQLiteDeviceListing {
                     firstSeen: Instant(microseconds: select.int64(2)),
                     lastHeard: Instant(microseconds: select.int64(3)), isHidden: select.int64(4) != 0,
                     readings: readings))
+            rows[rows.count - 1].isRetired = select.int64(5) != 0
         }
         return rows
     }

@@ -20,6 +20,15 @@ enum SQLiteLimits {
     /// The size to which an overgrown write-ahead log is truncated.
     static let walBytesKept = 64 << 20
 
+    // MARK: The reserve
+
+    /// Room for a whole write-ahead log and for its checkpoint.
+    static let reserveBytesMax: Int64 = 64 << 20
+    /// The reserve takes at most one in this many bytes of the disk.
+    static let reserveShare: Int64 = 16
+    static let reserveStepMin: Int64 = 4 << 10
+    static let reserveKeptEvery: Int64 = 10_000_000
+
     // MARK: Timeouts
 
     /// Timeout for the write lock. It is normally held for tens of milliseconds, so expiry means a stopped process.

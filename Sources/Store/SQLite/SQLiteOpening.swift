@@ -68,13 +68,12 @@ enum SQLiteOpening {
     {
         let isNew = try connection.int64(tablesCount(where: "1")) == 0
         let version = isNew ? 0 : try connection.int64("SELECT schema_version FROM flock WHERE id = 1") ?? -1
-        guard (0...SQLiteMigrations.newest).contains(version) else {
+        guard version >= 0 else { throw .damaged("\(place.path) has no flock row") }
+        guard version <= SQLiteMigrations.newest else {
             throw StoreError(
                 .unusable,
-                version < 0
-                    ? "\(place.path) has no flock row: it is damaged, restore a backup"
-                    : "\(place.path) has schema \(version), this program knows up to \(SQLiteMigrations.newest): "
-                        + "start a newer starling, or another store")
+                "\(place.path) has schema \(version), this program knows up to \(SQLiteMigrations.newest): "
+                    + "start a newer starling, or another store")
         }
         for step in SQLiteMigrations.all.dropFirst(Int(version)) { try connection.execute(step) }
         for addition in SQLiteMigrations.additions {
@@ -97,7 +96,7 @@ enum SQLiteOpening {
     static func identity(_ connection: SQLiteConnection, _ place: DatabaseLocation) throws(StoreError) -> FlockID {
         let select = try connection.prepare("SELECT uuid FROM flock WHERE id = 1")
         guard try select.step(), let identity = FlockID(select.text(0)) else {
-            throw StoreError(.unusable, "\(place.path) has no readable flock id: it is damaged, restore a backup")
+            throw .damaged("\(place.path) has no readable flock id")
         }
         return identity
     }

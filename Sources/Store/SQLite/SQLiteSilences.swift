@@ -5,7 +5,7 @@ extension Writer {
     /// Writes one batch of silences in one transaction.
     /// - Returns: The series unknown to the store.
     func note(_ silences: ArraySlice<Silence>, ended: ArraySlice<SilenceEnd>) throws(StoreError) -> [Series] {
-        try transaction("writing silences") { session, connection in
+        try transaction("writing silences", for: .bulk) { session, connection in
             let directory = SeriesDirectory(session: session, connection: connection)
             try directory.align()
             let insert = try connection.statement(SQLiteSilences.insert)

@@ -8,12 +8,15 @@ package import Telemetry
 ///
 /// One connection writes and a few read. Write-ahead logging keeps them from blocking each other, and
 /// `synchronous=FULL` makes commits durable. `FairWriteLock` serializes the writes of different nodes.
-package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, MQTTStore {
+package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, MQTTStore,
+    CareStore
+{
     private struct State {
         var readers: SQLiteReaders?
         var flock: FlockID?
         var isClosed = false
         var isReachable = false
+        var damage: StoreTrouble?
     }
 
     let path: String
@@ -23,18 +26,32 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
 
     /// - Parameters:
     ///   - path: The database file. It and its folder are created if missing.
+    ///   - keepsReserve: Whether the store holds room for the time when the disk is full (`DiskReserve`).
     ///   - clock: The store's clock. Tests replace the machine's with their own.
     package init(
-        path: String, logger: Logger, clock: @escaping @Sendable () -> Instant = { SystemClock().instant }
+        path: String, logger: Logger, keepsReserve: Bool = false,
+        clock: @escaping @Sendable () -> Instant = { SystemClock().instant }
     ) {
         self.path = path
         log = logger
-        writer = Writer(path: path, log: logger, clock: clock)
+        writer = Writer(
+            path: path, reserveBytes: keepsReserve ? SQLiteLimits.reserveBytesMax : 0, log: logger, clock: clock)
     }
 
     package let kind = StoreKind(name: "sqlite", timescale: .none)
 
     package var isReachable: Bool { state.withLock { $0.isReachable } }
+
+    package var troubles: [StoreTrouble] { state.withLock { $0.damage.map { [$0] } ?? [] } }
+
+    /// Reads the whole file, so that damage shows in `troubles` before a query meets it. It blocks for as long as that takes.
+    package func check() {
+        do throws(StoreError) {
+            try SQLiteOpening.reader(DatabaseLocation(unchecked: path), clock: writer.clock).check(as: path)
+        } catch {
+            if error.cause == .damage { note(damage: error) }
+        }
+    }
 
     package func prepare() async throws(StoreError) -> FlockID {
         let flock = try await reaching { () async throws(StoreError) in
@@ -180,6 +197,8 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
             return readers
         }
     }
+
+    func note(damage error: StoreError) { state.withLock { $0.damage = $0.damage ?? StoreTrouble(damage: error) } }
 
     func note(isReachable: Bool) {
         state.withLock { $0.isReachable = isReachable && !$0.isClosed }

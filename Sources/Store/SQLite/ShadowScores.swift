@@ -4,7 +4,7 @@ import Telemetry
 extension Writer {
     /// Writes one batch of scores in one transaction.
     func keep(_ scores: ArraySlice<ShadowScore>) throws(StoreError) {
-        try transaction("keeping shadow scores") { session, connection in
+        try transaction("keeping shadow scores", for: .bulk) { session, connection in
             let directory = SeriesDirectory(session: session, connection: connection)
             try directory.align()
             let insert = try connection.statement(

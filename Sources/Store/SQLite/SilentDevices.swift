@@ -5,8 +5,7 @@ import Telemetry
 ///
 /// Each query scans `devices`, because an index on that time would be updated by every flush. None reads `readings`.
 enum SilentDevices {
-    /// The pruner treats a restore as activity of the device.
-    static let heard = "MAX(last_heard, IFNULL(restored, last_heard))"
+    static let heard = SQLDialect.sqlite.heard
 
     static func census(_ query: CensusQuery, _ connection: SQLiteConnection) throws(StoreError) -> Census {
         let approved = query.approved ?? .distantPast
@@ -26,7 +25,7 @@ enum SilentDevices {
     ) throws(StoreError) -> Census {
         let select = try connection.prepare(
             """
-            SELECT MAX(devices.last_heard, IFNULL(devices.restored, devices.last_heard)),
+            SELECT \(heard),
                 MIN(NULLIF(latest.usual_interval, 0))
             FROM devices LEFT JOIN series ON series.device = devices.id LEFT JOIN latest ON latest.series = series.id
             GROUP BY devices.id

@@ -14,6 +14,21 @@ extension StoreError {
         }
     }
 
+    static let remedy = "stop the nodes, then restore a backup, or save what is readable with 'starling salvage'"
+
+    /// - Parameter what: what shows the damage.
+    static func damaged(_ what: String) -> StoreError {
+        StoreError(.unusable, "\(what): the file is damaged; \(remedy)", cause: .damage)
+    }
+
+    /// The extended code of a shared-memory file that cannot grow. Swift cannot import its macro.
+    private static let sharedMemorySize = SQLITE_IOERR | 19 << 8
+
+    private static func cause(of result: Int32) -> Cause? {
+        if result & 0xFF == SQLITE_FULL || result == sharedMemorySize { return .diskFull }
+        return [SQLITE_CORRUPT, SQLITE_NOTADB].contains(result & 0xFF) ? .damage : nil
+    }
+
     /// A suggested remedy for the log message.
     static func advice(on result: Int32) -> String {
         switch result & 0xFF {
@@ -21,9 +36,12 @@ extension StoreError {
         case SQLITE_IOERR: "the disk failed: look at the kernel's log (dmesg) and at the disk"
         case SQLITE_BUSY, SQLITE_LOCKED: "another program holds the database's lock: close it"
         case SQLITE_READONLY, SQLITE_CANTOPEN, SQLITE_PERM, SQLITE_AUTH:
-            "make the file, its -wal and -shm neighbours and their folder writable for this user"
-        case SQLITE_CORRUPT: "the file is damaged: stop the nodes, put it aside and restore a backup"
-        case SQLITE_NOTADB: "it is not a SQLite database: point --store at another path, or move the file away"
+            "make the file, its -wal and -shm neighbours and their folder writable for this user; "
+                + "if the file is gone, restore a backup"
+        case SQLITE_CORRUPT: "the file is damaged: " + remedy
+        case SQLITE_NOTADB:
+            "it is not a SQLite database, or its start is destroyed: check --store, or restore a backup with "
+                + "'starling restore --replace'"
         case SQLITE_NOMEM: "memory ran out: give the process more"
         default: "see https://www.sqlite.org/rescode.html"
         }
@@ -33,7 +51,8 @@ extension StoreError {
     static func sqlite(_ result: Int32, on connection: OpaquePointer?) -> StoreError {
         let text = connection.flatMap { sqlite3_errmsg($0) } ?? sqlite3_errstr(result)
         let message = text.map { String(cString: $0) } ?? "no text"
-        return StoreError(code(of: result), "\(message) (SQLite \(result)); \(advice(on: result))")
+        return StoreError(
+            code(of: result), "\(message) (SQLite \(result)); \(advice(on: result))", cause: cause(of: result))
     }
 
     /// Permission and path errors need an operator. Busy, disk-full and I/O errors can be retried.
@@ -45,8 +64,7 @@ extension StoreError {
 
     /// Prefixes the error's message with the operation that failed.
     static func wrapping(_ error: any Error, doing what: String) -> StoreError {
-        let error = StoreError(from: error)
-        return StoreError(error.code, "\(what): \(error.message)")
+        StoreError(from: error).doing(what)
     }
 
     /// Whether the error concerns a single row, which is then quarantined.

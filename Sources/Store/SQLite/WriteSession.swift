@@ -12,20 +12,38 @@ final class WriteSession {
     var outliner = SQLiteOutliner()
     /// Nil after `close`.
     private var connection: SQLiteConnection?
+    private var reserve: DiskReserve
+
+    enum Purpose {
+        /// Readings and what derives from them. They wait while the disk is full.
+        case bulk
+        /// Any other change. It may use the reserve.
+        case upkeep
+        /// Always rolled back.
+        case trial
+    }
 
     /// Opens the file. The caller has taken `turn`.
-    init(place: DatabaseLocation, turn: FairWriteLock, clock: @escaping @Sendable () -> Instant) throws(StoreError) {
-        connection = try SQLiteOpening.writer(place, clock: clock)
+    init(
+        place: DatabaseLocation, turn: FairWriteLock, reserveBytes: Int64, clock: @escaping @Sendable () -> Instant
+    ) throws(StoreError) {
+        var reserve = DiskReserve(place, bytesMax: reserveBytes)
+        func open() -> Result<SQLiteConnection, StoreError> {
+            Result { () throws(StoreError) in try SQLiteOpening.writer(place, clock: clock) }
+        }
+        var opened = open()
+        if case .failure(let error) = opened, error.cause == .diskFull { opened = reserve.lend(open) }
+        connection = try opened.get()
         readers = SQLiteReaders(place, clock: clock)
         self.place = place
         self.turn = turn
+        self.reserve = reserve
     }
 
     /// Runs `body` in one durable transaction under the write lock. If it throws or the commit fails, the transaction
-    /// is rolled back and the ID caches are cleared.
-    /// - Parameter isKept: False always rolls back.
+    /// is rolled back and the ID caches are cleared. On a full disk, `body` may run again.
     func transaction<T>(
-        _ doing: String, isKept: Bool = true, _ body: (WriteSession, SQLiteConnection) throws -> T
+        _ doing: String, for purpose: Purpose = .upkeep, _ body: (WriteSession, SQLiteConnection) throws -> T
     ) throws(StoreError) -> T {
         do {
             try turn.take()
@@ -33,19 +51,39 @@ final class WriteSession {
             guard let connection else { throw StoreError.closed }
             try checkFileIsThere(connection)
             do {
-                try connection.statement("BEGIN IMMEDIATE").run()
-                let result = try body(self, connection)
-                try connection.statement(isKept ? "COMMIT" : "ROLLBACK").run()
-                if !isKept { forget() }
+                let result = try attempt(connection, isKept: purpose != .trial, body)
+                reserve.keep()
                 return result
-            } catch {
-                // Some failures have already rolled back, so errors here are ignored.
-                if connection.isInTransaction { try? connection.execute("ROLLBACK") }
-                forget()
-                throw error
+            } catch let error as StoreError where error.cause == .diskFull {
+                guard purpose == .upkeep else { throw error }
+                return try reserve.lend {
+                    // A first failure checkpoints with the reserve's room.
+                    do { return try attempt(connection, isKept: true, body) } catch {
+                        return try attempt(connection, isKept: true, body)
+                    }
+                }
             }
         } catch {
             throw StoreError.wrapping(error, doing: doing)
+        }
+    }
+
+    private func attempt<T>(
+        _ connection: SQLiteConnection, isKept: Bool, _ body: (WriteSession, SQLiteConnection) throws -> T
+    ) throws -> T {
+        do {
+            try connection.statement("BEGIN IMMEDIATE").run()
+            let result = try body(self, connection)
+            try connection.statement(isKept ? "COMMIT" : "ROLLBACK").run()
+            if !isKept { forget() }
+            return result
+        } catch {
+            // Some failures have already rolled back, so errors here are ignored.
+            if connection.isInTransaction { try? connection.execute("ROLLBACK") }
+            forget()
+            // After a checkpoint, the next transaction reuses the room of the write-ahead log.
+            if (error as? StoreError)?.cause == .diskFull { try? connection.execute("PRAGMA wal_checkpoint(PASSIVE)") }
+            throw error
         }
     }
 

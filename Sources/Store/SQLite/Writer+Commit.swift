@@ -9,7 +9,7 @@ extension Writer {
         let count = transaction.readingsCount
         if let error = transaction.imbalance { throw error }
         let now = clock()
-        let done = try self.transaction("storing \(count) readings") { session, connection in
+        let done = try self.transaction("storing \(count) readings", for: .bulk) { session, connection in
             let row = try connection.checkpoint(of: transaction.log)
             guard var row, row.position == transaction.start, row.writer == transaction.writer else {
                 throw transaction.conflict(with: row)
@@ -39,7 +39,7 @@ extension Writer {
     func rehearse(_ batches: [ScoredBatch]) throws(StoreError) -> Int {
         let transaction = StoreTransaction(rehearsing: batches)
         let now = clock()
-        return try rolledBack("trying \(transaction.readingsCount) readings") {
+        return try self.transaction("trying \(transaction.readingsCount) readings", for: .trial) {
             session, connection in
             var step = SQLiteCommitStep(session: session, connection: connection, now: now)
             try step.store(transaction)

@@ -68,7 +68,7 @@ extension Writer {
         try insert.bind(tombstone.device.text, 1)
         try insert.bind(tombstone.time.microseconds, 2)
         try insert.bind(Int64(Slot(of: tombstone.device).number), 3)
-        guard try insert.step() else { throw StoreError(.unusable, "no tombstone was written: the file is damaged") }
+        guard try insert.step() else { throw .damaged("no tombstone was written") }
         let time = Instant(microseconds: insert.int64(0))
         // A statement with RETURNING is complete only when stepped to its end.
         while try insert.step() {}

@@ -19,7 +19,7 @@ extension Writer {
 
     private func flush(part rows: ArraySlice<LatestRow>, foldsCounts: Bool) throws(StoreError) -> [Series] {
         let now = clock()
-        let (refused, unknown) = try transaction("writing \(rows.count) latest rows") {
+        let (refused, unknown) = try transaction("writing \(rows.count) latest rows", for: .bulk) {
             session, connection in
             let directory = SeriesDirectory(session: session, connection: connection)
             try directory.align()
@@ -97,7 +97,7 @@ enum SQLiteLatest {
         CROSS JOIN series ON series.device = devices.id
         CROSS JOIN latest ON latest.series = series.id
         LEFT JOIN model_ids ON model_ids.id = latest.model
-        WHERE devices.slot = ?
+        WHERE devices.slot = ? AND NOT \(RetiredDevices.isRetired(.sqlite))
         """
 
     static func bind(_ row: LatestRow, id: Int64, model: Int64, _ upsert: PreparedStatement) throws(StoreError) {

@@ -12,10 +12,12 @@ actor Writer {
     let path: String
     let clock: @Sendable () -> Instant
     let log: Logger
+    private let reserveBytes: Int64
     private var session: WriteSession?
     private var isClosed = false
 
-    init(path: String, log: Logger, clock: @escaping @Sendable () -> Instant) {
+    init(path: String, reserveBytes: Int64, log: Logger, clock: @escaping @Sendable () -> Instant) {
+        self.reserveBytes = reserveBytes
         self.path = path
         self.log = log
         self.clock = clock
@@ -44,20 +46,12 @@ actor Writer {
 
     /// Runs one transaction. The extensions of this actor use it.
     func transaction<T>(
-        _ doing: String, _ body: (WriteSession, SQLiteConnection) throws -> T
+        _ doing: String, for purpose: WriteSession.Purpose = .upkeep,
+        _ body: (WriteSession, SQLiteConnection) throws -> T
     ) throws(StoreError) -> T {
         guard !isClosed else { throw StoreError.closed }
         guard let session else { throw StoreError.unopened }
-        return try session.transaction(doing, body)
-    }
-
-    /// Runs a transaction that is always rolled back.
-    func rolledBack<T>(
-        _ doing: String, _ body: (WriteSession, SQLiteConnection) throws -> T
-    ) throws(StoreError) -> T {
-        guard !isClosed else { throw StoreError.closed }
-        guard let session else { throw StoreError.unopened }
-        return try session.transaction(doing, isKept: false, body)
+        return try session.transaction(doing, for: purpose, body)
     }
 
     /// Runs `body` in one transaction, provided that `token` is the newest. Write transactions are exclusive, so no
@@ -86,7 +80,7 @@ actor Writer {
         let turn = try FairWriteLock(place)
         try turn.take()
         defer { turn.release() }
-        let opened = try WriteSession(place: place, turn: turn, clock: clock)
+        let opened = try WriteSession(place: place, turn: turn, reserveBytes: reserveBytes, clock: clock)
         session = opened
         return opened
     }

@@ -34,6 +34,7 @@ extension JSONWriter {
         flag("of_series", finding.isOfSeries)
         flag("deleted", finding.isDeleted)
         flag("unwatched", finding.isUnwatched)
+        flag("retired", finding.isRetired)
         member("text", text)
         endObject()
     }

@@ -36,7 +36,7 @@ extension Finding {
     /// Says what is wrong: `9.5 °C, above the limit of 8 °C`. It has no statistics, no limit's ID and no time of day.
     package func text(about subject: Subject) -> String {
         words(subject, Measure(self, subject)) + (isDeleted ? "; its readings were deleted" : "")
-            + (isUnwatched ? "; its limit was removed" : "")
+            + (isUnwatched ? "; its limit was removed" : "") + (isRetired ? "; the device was retired" : "")
     }
 
     private func words(_ subject: Subject, _ measure: Measure) -> String {
@@ -119,6 +119,7 @@ extension Finding {
         case .together: "its values do not fit together as they usually do"
         case .silence: "no readings"
         case .limit: "outside its limit"
+        case .system: "Starling itself is in trouble"
         }
     }
 }

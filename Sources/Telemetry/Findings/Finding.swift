@@ -92,12 +92,20 @@ package struct Finding: Hashable, Sendable {
     package var isDeleted = false
     /// The alarm ended because its limit was removed.
     package var isUnwatched = false
+    /// The alarm ended because its device was retired.
+    package var isRetired = false
+
+    /// A finding that is nothing but words.
+    package init(phrase: String) {
+        self.phrase = phrase
+    }
 
     package init(_ reason: String) {
         var text = ReasonScanner(reason)
         isRate = text.take(ReasonText.ratePrefix)
         while text.takeLast(ReasonText.deletedSuffix) { isDeleted = true }
         while text.takeLast(ReasonText.unwatchedSuffix) { isUnwatched = true }
+        while text.takeLast(ReasonText.retiredSuffix) { isRetired = true }
         text.dropReadingCount()
         let whole = text
         if text.cut(atLast: ReasonText.usualMark) != nil { usual = ReasonText.usual(in: whole.string) }

@@ -15,6 +15,10 @@ package enum ReasonText {
     package static let worstMark = "; the worst: "
     /// Ends the reason of an alarm that ended because its series was deleted.
     package static let deletedSuffix = "; its readings are deleted"
+    /// Ends the reason of an alarm that ended because its device was retired.
+    package static let retiredSuffix = "; the device is retired"
+    /// In the reason of a system alarm, comes before the name of the node that noticed the trouble.
+    private static let noticedMark = "; noticed by "
     /// The reason of one series whose value has expired while its device goes on.
     package static let seriesExpired = seriesPrefix + " within its announced expiry time"
     static let seriesPrefix = "nothing heard of this metric"
@@ -35,6 +39,15 @@ package enum ReasonText {
     package static func seriesSilence(usualInterval: Int64) -> String {
         guard usualInterval > 0 else { return seriesPrefix }
         return "\(seriesPrefix): it usually reports every \(SpanText(microseconds: usualInterval))"
+    }
+
+    package static func trouble(_ words: String, noticedBy node: String) -> String { words + noticedMark + node }
+
+    /// The two texts from which `trouble` made a reason.
+    package static func trouble(in reason: String) -> (words: String, node: String) {
+        var text = ReasonScanner(reason)
+        let node = text.cut(atLast: noticedMark)?.string ?? ""
+        return (text.string, node)
     }
 
     /// Whether the reason is that of one silent series, not of a silent device.

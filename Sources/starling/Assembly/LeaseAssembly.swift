@@ -13,7 +13,8 @@ enum LeaseAssembly {
         return Scheduling(
             rules: PruneRules(
                 period: settings.pruneEvery.microseconds, inactiveAfter: settings.inactiveAfter.microseconds,
-                deleteAfter: settings.deleteAfter?.microseconds, retention: settings.retention?.microseconds),
+                retireAfter: settings.retireAfter?.microseconds, deleteAfter: settings.deleteAfter?.microseconds,
+                retention: settings.retention?.microseconds),
             limits: limits, trainEvery: settings.trainEvery?.microseconds,
             makeKeeper: try keeper(settings.lease, limits))
     }

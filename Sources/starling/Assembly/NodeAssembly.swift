@@ -30,9 +30,9 @@ enum NodeAssembly {
         let scheduling = try LeaseAssembly.scheduling(settings)
         let telling = try WebhookAssembly.telling(settings, version: version)
         let mqtt = try MQTTAssembly.settings(settings)
-        let store = try await StoreAssembly.open(settings.store, logger)
-        let log = try openLog(settings, logger)
         let file = FlockFile(dataDirectory: settings.dataDirectory)
+        let store = try await StoreAssembly.open(settings.store, hasServed: file.flock != nil, logger)
+        let (log, isDamaged) = try openLog(settings, logger)
         let incarnation = try file.nextIncarnation(now: SystemClock().instant)
         let neighbourhood = try await NeighbourhoodAssembly.bind(
             settings, incarnation: incarnation, version: version, file: file, logger: logger)
@@ -42,10 +42,19 @@ enum NodeAssembly {
             logger: logger)
         let door = try HTTPAssembly.door(settings, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
+        let care = StoreCare(settings, store: store, node: node, logger: logger)
+        let sources: [(any TroubleSource)?] = [http.admission, door.settings.certificates, care]
+        for source in sources.compactMap(\.self) { node.watch(source) }
+        if isDamaged {
+            node.noteLoss(
+                in: .disk,
+                "The ingest log of node \(settings.name) is damaged, so readings that were not stored yet are lost. "
+                    + "The System page counts them. Check the disk of \(settings.dataDirectory)")
+        }
         let readers: [any Service] =
             mqtt.map { [MQTTService($0, node: node, store: store, admission: http.admission, logger: logger)] } ?? []
         let services: [any Service] =
-            [node, MemoryTrim()] + door.watches + readers
+            [node, MemoryTrim(), care] + door.watches + readers
             + [http.makeSeriesRosterSync(), http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)
@@ -65,7 +74,10 @@ enum NodeAssembly {
         node.wallClock = LocalClock(settings.timeZone)
         node.limits.backlogReadingsMax = backlogReadingsMax
         node.limits.callDelay = callDelay
-        if case .sqlite = settings.store { node.limits.commitReadingsMax = sqliteCommitReadingsMax }
+        node.machine = HostName.short
+        if case .sqlite(let path) = settings.store {
+            (node.storeFile, node.limits.commitReadingsMax) = (path, sqliteCommitReadingsMax)
+        }
         return node
     }
 
@@ -76,7 +88,7 @@ enum NodeAssembly {
     /// Too short for a dashboard or an alert to notice.
     private static let callDelay: Int64 = 10_000
 
-    private static func openLog(_ settings: NodeSettings, _ logger: Logger) throws -> IngestLog {
+    private static func openLog(_ settings: NodeSettings, _ logger: Logger) throws -> (IngestLog, isDamaged: Bool) {
         var random = SystemRandomNumberGenerator()
         let (log, found) = try IngestLog.open(
             directory: settings.dataDirectory,
@@ -87,7 +99,8 @@ enum NodeAssembly {
             "torn_bytes": "\(found.tornBytes)", "damaged_spans": "\(found.damagedSpans)",
             "missing_readings": "\(found.missingReadings)",
         ]
-        if found.damagedSpans > 0 || found.missingReadings > 0 {
+        let isDamaged = found.damagedSpans > 0 || found.missingReadings > 0
+        if isDamaged {
             logger.error(
                 "the ingest log is damaged: some accepted readings are lost; their segment is kept for inspection",
                 metadata: metadata)
@@ -96,6 +109,6 @@ enum NodeAssembly {
         } else {
             logger.info("ingest log", metadata: metadata)
         }
-        return log
+        return (log, isDamaged)
     }
 }

@@ -9,7 +9,7 @@ enum StoreAssembly {
         _ address: StoreAddress, origin: String = Setting.table.store.flag, _ logger: Logger
     ) throws -> any Store {
         switch address {
-        case .sqlite(let path): SQLiteStore(path: path, logger: logger)
+        case .sqlite(let path): SQLiteStore(path: path, logger: logger, keepsReserve: true)
         case .postgres(let url): PostgresStore(url: try parsed(url, origin), logger: logger)
         }
     }
@@ -28,7 +28,9 @@ enum StoreAssembly {
     }
 
     /// Opens the store. Startup continues if it is unreachable, but fails if it needs an operator.
-    static func open(_ address: StoreAddress, _ logger: Logger) async throws -> any Store {
+    /// - Parameter hasServed: Whether the node has worked before. It then starts with a damaged store too, because only a
+    ///   running node can tell of the damage and judge its limits.
+    static func open(_ address: StoreAddress, hasServed: Bool, _ logger: Logger) async throws -> any Store {
         let store = try make(address, logger)
         do {
             let flock = try await store.prepare()
@@ -39,7 +41,9 @@ enum StoreAssembly {
                     "flock": "\(flock)",
                 ])
         } catch {
-            guard error.code == .unavailable || error.code == .refused else { throw error }
+            guard error.code == .unavailable || error.code == .refused || (hasServed && error.cause == .damage) else {
+                throw error
+            }
             logger.warning("the store does not answer yet", metadata: ["reason": "\(error)"])
         }
         return store

@@ -9,10 +9,16 @@ import Telemetry
 enum WebhookAssembly {
     /// - Throws: `Failure` if an address cannot be used.
     static func telling(_ settings: NodeSettings, version: String) throws -> AlertSending {
-        guard !settings.webhooks.isEmpty else { return AlertSending() }
+        var sending = AlertSending()
+        sending.heartbeat = try settings.heartbeat.map {
+            Heartbeat(
+                try ReceiverAddress($0.revealed), every: settings.heartbeatEvery, version: version,
+                environment: settings.outboundVariables.mapValues(\.revealed))
+        }
+        guard !settings.webhooks.isEmpty else { return sending }
         let urls = try Self.urls(settings)
         let names = Set(urls.map(\.target.name))
-        var sending = AlertSending(filter: filter(settings), poster: try poster(urls, settings, version: version))
+        (sending.filter, sending.poster) = (filter(settings), try poster(urls, settings, version: version))
         sending.rules = settings.webhookRules.map { AlertRule($0.description, receivers: names) ?? $0 }
         sending.publicURL = settings.publicURL
         return sending

@@ -9,8 +9,10 @@ struct PostgresTools {
     private static let notFound: Int32 = 127
     private static let outputBytesMax = 64 << 20
 
+    /// Reads the dump back, because a file system may accept data that it does not keep.
     func dump(to path: String) throws {
         try connected("pg_dump", ["--format=custom", "--file=\(path)"])
+        _ = try run("pg_restore", ["--file=/dev/null", "--", path])
     }
 
     func restore(from path: String) throws {
@@ -73,7 +75,7 @@ struct PostgresTools {
         case 0: return String(decoding: bytes, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
         case Self.notFound:
             throw Failure("\(program) is missing; install postgresql-client, in the server's version or a newer one")
-        default: throw Failure("\(program) failed; the lines above say why")
+        default: throw Failure("\(program) failed; its lines in the output say why")
         }
     }
 }

@@ -3,6 +3,8 @@ import Platform
 
 /// A private file that gets its name only when it is complete and on disk, so a failure leaves no partial backup.
 final class StagedFile {
+    static let ending = ".partial"
+
     let path: String
     private let destination: String
     private let folder: String
@@ -12,7 +14,7 @@ final class StagedFile {
         self.destination = destination
         folder = URL(filePath: destination).deletingLastPathComponent().path
         // SQLite would take a relative path that starts with `file:` for a URL.
-        path = "\(URL(filePath: destination).path).\(getpid()).partial"
+        path = "\(URL(filePath: destination).path).\(getpid())\(Self.ending)"
         descriptor = open(path, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
         guard descriptor >= 0 else { throw Self.failure("cannot write to \(folder)") }
     }

@@ -2,7 +2,6 @@ import ArgumentParser
 import Foundation
 import Logging
 import Ports
-import Store
 import Telemetry
 
 /// `starling backup`.
@@ -36,13 +35,7 @@ struct BackupCommand: AsyncParsableCommand {
         }
         do {
             let flock = try await StoreAssembly.keeper(found.address, origin: found.origin).record().flock
-            let staged = try StagedFile(for: file)
-            switch found.address {
-            case .sqlite(let path): try SQLiteBackup.copy(path, to: staged.path)
-            case .postgres(let url):
-                try PostgresTools(url: try StoreAssembly.parsed(url, found.origin)).dump(to: staged.path)
-            }
-            try staged.publish()
+            try Backup.write(found.address, origin: found.origin, to: file)
             StandardOutput.put("Flock \(flock) is backed up in \(file).")
         } catch let error as StoreError {
             throw Failure("no backup was written to \(file): \(error)")
@@ -50,7 +43,7 @@ struct BackupCommand: AsyncParsableCommand {
     }
 }
 
-/// The store of `backup` and `restore`: the one named, or else that of a node's settings file.
+/// The store of `backup`, `restore` and `salvage`: the one named, or else that of a node's settings file.
 struct BackedUpStore: ParsableArguments {
     @OptionGroup var store: StoreOption
 

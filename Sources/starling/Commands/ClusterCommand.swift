@@ -33,6 +33,7 @@ struct ClusterCommand: AsyncParsableCommand {
             throw Failure("the response from \(url)/cluster is not from a Starling node; check --url")
         }
         if json { StandardOutput.put(exactly: body) } else { StandardOutput.put(view.text) }
+        if !json, let orphans = view.orphans { StandardOutput.put(orphans) }
         let failing = view.failing
         guard failing.isEmpty else {
             let names = failing.map(\.description).joined(separator: ", ")

@@ -20,8 +20,22 @@ struct MemberTable: Decodable {
         }
     }
 
+    struct Ledger: Decodable {
+        let orphaned: UInt64
+    }
+
     let node: String
     let members: [Member]
+    let ledger: Ledger?
+
+    /// Says where the readings are that no running node holds.
+    var orphans: ShownText? {
+        guard let count = ledger?.orphaned, count > 0 else { return nil }
+        return """
+            At least \(count) accepted readings wait in the data folder of a node that does not run. Start that node again, \
+            or run 'starling drain' on its folder.
+            """
+    }
 
     /// Names of members that are suspect or dead.
     var failing: [ShownText] {

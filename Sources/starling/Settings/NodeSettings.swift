@@ -31,7 +31,10 @@ package struct NodeSettings: Hashable, Sendable {
     package var leaseTTL = Duration.seconds(3)
     package var dataDirectory: String
     package var logLimitBytes: Int64 = 1 << 30
+    package var backupDirectory: String?
     package var inactiveAfter = Duration.seconds(60)
+    /// Nil retires no device.
+    package var retireAfter: Duration? = .seconds(7 * 86_400)
     /// Nil keeps every device.
     package var deleteAfter: Duration?
     package var pruneEvery = Duration.seconds(60)
@@ -72,6 +75,9 @@ package struct NodeSettings: Hashable, Sendable {
     package var smtp: Secret?
     /// The dashboard's address in links, without a slash at its end.
     package var publicURL: String?
+    /// The address of a dead man's switch, which is a secret.
+    package var heartbeat: Secret?
+    package var heartbeatEvery = Duration.seconds(60)
     /// Base64 of 32 bytes each. The first encrypts and all decrypt. If empty, traffic is unencrypted and loopback-only.
     package var clusterKeys: [Secret] = []
     package var apiKeys: [KeyEntry] = []

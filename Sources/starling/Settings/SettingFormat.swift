@@ -21,6 +21,8 @@ extension SettingFormat {
     static var boolean: SettingFormat<Bool> { .init(nil, SettingValues.flag) }
     static var nodeName: SettingFormat<String> { .init("name", SettingValues.name) }
     static var folder: SettingFormat<String> { .init("folder", SettingValues.path) }
+    static var folderOrNone: SettingFormat<String?> { .init("folder", SettingValues.path, text: textOrNone) }
+    static var heartbeat: SettingFormat<Secret?> { .init("url", SettingValues.heartbeat, text: textOrNone) }
     static var file: SettingFormat<String?> { .init("file", SettingValues.path, text: textOrNone) }
     static var secret: SettingFormat<Secret?> { .init("text", SettingValues.secret, text: textOrNone) }
     static var onOrOff: SettingFormat<Bool> { .init("on|off", SettingValues.onOrOff) { $0 ? "on" : "off" } }
@@ -39,7 +41,7 @@ extension SettingFormat {
     static var logLevel: SettingFormat<Logger.Level> { .init("level", SettingValues.logLevel) { $0.rawValue } }
     static var logFormat: SettingFormat<NodeSettings.LogFormat> { .init("format", SettingValues.logFormat) }
     static var duration: SettingFormat<Duration> { .init("duration", DurationText.parse, text: DurationText.text) }
-    static var leaseTTL: SettingFormat<Duration> { .init("duration", SettingValues.leaseTTL, text: DurationText.text) }
+    static var interval: SettingFormat<Duration> { .init("duration", SettingValues.interval, text: DurationText.text) }
 
     static var pruneInterval: SettingFormat<Duration> {
         .init("duration", SettingValues.pruneEvery, text: DurationText.text)

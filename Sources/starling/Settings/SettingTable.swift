@@ -34,7 +34,7 @@ package struct SettingTable: Sendable {
             with TLS `rediss://…?sslrootcert=PATH`.
             """)
     package let leaseTTL = Setting(
-        "lease-ttl", \.leaseTTL, .leaseTTL,
+        "lease-ttl", \.leaseTTL, .interval,
         help: "How long the lease lasts without renewal, 100ms to 24h. Replacing a dead leader takes about this long.")
     package let dataDirectory = Setting(
         "data-dir", \.dataDirectory, .folder,
@@ -42,9 +42,15 @@ package struct SettingTable: Sendable {
     package let logLimit = Setting(
         "log-limit", \.logLimitBytes, .logLimit,
         help: "Maximum size of the ingest log on disk, at least 16MiB. The node answers 503 when the log is full.")
+    package let backupDirectory = Setting(
+        "backup-dir", \.backupDirectory, .folderOrNone,
+        help: "Folder for a daily backup of the store. The node checks each backup and keeps the last seven.")
     package let inactiveAfter = Setting(
         "inactive-after", \.inactiveAfter, .duration,
         help: "Hide a device from `/latest` after this much silence. Devices that send rarely get more time.")
+    package let retireAfter = Setting(
+        "retire-after", \.retireAfter, .durationOrNever,
+        help: "Take a device off the dashboard and the lists after this much silence, or `never`. Its history stays.")
     package let deleteAfter = Setting(
         "delete-after", \.deleteAfter, .durationOrNever,
         help: "Delete a device and its history after this much silence, or `never`.")
@@ -147,6 +153,15 @@ package struct SettingTable: Sendable {
     package let publicURL = Setting(
         "public-url", \.publicURL, .publicURL,
         help: "Address at which people open the dashboard. With it, alerts have links that show and acknowledge them.")
+    package let heartbeat = Setting(
+        "heartbeat", \.heartbeat, .heartbeat, isSecret: true,
+        help: """
+            Address of a dead man's switch, which one node calls while readings are accepted, judged and stored: \
+            `https://…` or `alertmanager+http://…`. Use the same on all nodes.
+            """)
+    package let heartbeatEvery = Setting(
+        "heartbeat-every", \.heartbeatEvery, .interval,
+        help: "Interval between two calls of the heartbeat, 100ms to 24h.")
     package let clusterKey = Setting(
         "cluster-key", \.clusterKeys, .list(SettingValues.clusterKeys), isSecret: true,
         help: """

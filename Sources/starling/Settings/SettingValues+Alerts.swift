@@ -18,6 +18,13 @@ extension SettingValues {
         return entries.map { Secret($0) }
     }
 
+    static func heartbeat(_ text: String) throws(ValueError) -> Secret? {
+        switch try? ReceiverAddress(text).form {
+        case .webhook, .alertmanager: return Secret(text)
+        default: throw ValueError(expected: "an address such as https://hc-ping.com/… or alertmanager+http://host:9093")
+        }
+    }
+
     package static func rules(_ text: String) throws(ValueError) -> [AlertRule] {
         guard text != "none" else { return [] }
         let entries = items(of: text)

@@ -21,9 +21,9 @@ package enum SettingValues {
     }
 
     /// Three renewals must fit into a lease, each a round trip to its keeper.
-    package static let leaseTTLShortest = Duration.milliseconds(100)
-    /// Failover after a leader's crash takes as long as the TTL.
-    package static let leaseTTLLongest = Duration.seconds(86_400)
+    package static let intervalShortest = Duration.milliseconds(100)
+    /// Failover after a leader's crash takes as long as the lease, and noticing a dead flock as long as the heartbeat.
+    package static let intervalLongest = Duration.seconds(86_400)
     /// Each run asks every member and writes to the store.
     package static let pruneEveryShortest = Duration.milliseconds(100)
 
@@ -36,9 +36,9 @@ package enum SettingValues {
     /// A smaller limit could not hold one full log segment.
     package static let logLimitSmallest: Int64 = 16 << 20
 
-    static func leaseTTL(_ text: String) throws(ValueError) -> Duration {
+    static func interval(_ text: String) throws(ValueError) -> Duration {
         let duration = try DurationText.parse(text)
-        guard (leaseTTLShortest...leaseTTLLongest).contains(duration) else {
+        guard (intervalShortest...intervalLongest).contains(duration) else {
             throw ValueError(expected: "100ms to 24h")
         }
         return duration

@@ -20,6 +20,9 @@ enum SettingsCheck {
                 throw SettingsError("\(setting.flag) needs --webhook")
             }
         }
+        if settings.heartbeat == nil, given[Setting.table.heartbeatEvery] != nil {
+            throw SettingsError("--heartbeat-every needs --heartbeat")
+        }
         if settings.mqtt == nil {
             let table = Setting.table
             for setting in [table.mqttTopics, table.mqttReaders, table.mqttAlarms] where given[setting] != nil {

@@ -145,6 +145,27 @@ struct ControlPlaneTests {
         #expect(second.join == .joined && second.owners?.map(\.name) == ["a", "b"])
     }
 
+    @Test(arguments: [(2, true), (3, true), (3, false)])
+    func twoNodesFormNoFlockBesideAsManyWithAnotherKey(others: Int, haveAnotherKey: Bool) {
+        var (first, second) = (Self.plane("a"), Self.plane("b"))
+        let strangers = (0..<others).map { Self.id("other-\($0)").address }
+        let started = ControlPlane.Event.started(
+            seeds: [Self.id("a").address, Self.id("b").address] + strangers, isToldToJoin: true)
+        _ = Self.talk(
+            &first, &second, first.handle(started, now: Self.start) + second.handle(started, now: Self.start),
+            now: Self.start)
+        for step in 1...(haveAnotherKey ? 600 : 50) {
+            let now = Moment(microseconds: Int64(step) * 100_000)
+            if haveAnotherKey, step.isMultiple(of: 10) {
+                for seed in first.silentSeeds { _ = first.handle(.shutOut(by: seed), now: now) }
+                for seed in second.silentSeeds { _ = second.handle(.shutOut(by: seed), now: now) }
+            }
+            _ = Self.talk(&first, &second, first.handle(.tick, now: now) + second.handle(.tick, now: now), now: now)
+        }
+        #expect(first.membership.presentCount == 2)
+        #expect([first, second].map(\.owners?.count) == (haveAnotherKey ? [nil, nil] : [2, 2]))
+    }
+
     @Test func twoNodesJoinAndAgreeOnTheOwners() {
         var first = Self.plane("a")
         var second = Self.plane("b")

@@ -1,14 +1,14 @@
 import Foundation
 
 /// Controls one node's wall-clock offset through an eight-byte file (see `CClockStep`).
-final class StepClock {
+package final class StepClock {
     private let place: UnsafeMutableRawPointer
     private static let bytes = MemoryLayout<Int64>.size
 
     /// The environment variables that make a node use this clock.
-    let environment: [String: String]
+    package let environment: [String: String]
 
-    init(at path: String, library: String) throws {
+    package init(at path: String, library: String) throws {
         try Data(count: Self.bytes).write(to: URL(filePath: path))
         let file = open(path, O_RDWR | O_CLOEXEC)
         guard file >= 0 else { throw HarnessError(call: "open \(path)") }
@@ -23,7 +23,7 @@ final class StepClock {
 
     deinit { munmap(place, Self.bytes) }
 
-    func set(secondsAhead seconds: Int) {
+    package func set(secondsAhead seconds: Int) {
         place.storeBytes(of: Int64(seconds) * 1_000_000, as: Int64.self)
     }
 }

@@ -26,7 +26,7 @@ package final class TestAuthority {
 
     /// Makes a certificate for a server or a client.
     /// - Parameter names: as openssl writes them: `DNS:localhost`, `IP:127.0.0.1`.
-    package func issue(for names: String...) throws -> Identity {
+    package func issue(for names: String..., days: Int = 2) throws -> Identity {
         issued += 1
         let made = Identity(certificate: folder.file("\(issued).crt"), key: folder.file("\(issued).key"))
         try make(
@@ -34,11 +34,11 @@ package final class TestAuthority {
             [
                 "basicConstraints = critical, CA:FALSE", "extendedKeyUsage = serverAuth, clientAuth",
                 "subjectAltName = \(names.joined(separator: ", "))",
-            ], ["-CA", identity.certificate, "-CAkey", identity.key])
+            ], ["-CA", identity.certificate, "-CAkey", identity.key], days: days)
         return made
     }
 
-    private func make(_ identity: Identity, _ extensions: [String], _ authority: [String] = []) throws {
+    private func make(_ identity: Identity, _ extensions: [String], _ authority: [String] = [], days: Int = 2) throws {
         guard let program = Self.program else { throw HarnessError(Self.advice) }
         let settings = try folder.write(
             """
@@ -54,7 +54,7 @@ package final class TestAuthority {
             program,
             [
                 "req", "-x509", "-config", settings, "-extensions", "extensions", "-newkey", "ec", "-pkeyopt",
-                "ec_paramgen_curve:prime256v1", "-nodes", "-days", "2", "-out", identity.certificate, "-keyout",
+                "ec_paramgen_curve:prime256v1", "-nodes", "-days", "\(days)", "-out", identity.certificate, "-keyout",
                 identity.key,
             ] + authority)
         guard result.exit == .code(0) else { throw HarnessError("openssl: \(result.errors)") }

@@ -95,6 +95,9 @@ import Testing
         try broker.publish("homeassistant/binary_sensor/starling_b1/config", "", "-r")
         try broker.publish("homeassistant/status", "online")
         try wait(for: "Boiler", at: "homeassistant/binary_sensor/starling_b1/config")
+        try wait(for: "online", at: "starling/+/availability")
+        try ProgramTests.stop(node)
+        try wait(for: "offline", at: "starling/+/availability")
     }
 
     @Test func theNextReaderKnowsDiscoveredTopicsAndRemovesOldFilters() throws {

@@ -90,6 +90,14 @@ extension PruneWorld: PruneStore {
         return hidden
     }
 
+    package func retire(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) async throws(StoreError) -> [DeviceID] {
+        try pass()
+        defer { checkToken(token) }
+        return try store.retire(heardThrough: time, limit: limit, reason: reason, token)
+    }
+
     package func delete(
         _ silent: [SilentDevice], reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [Tombstone] {

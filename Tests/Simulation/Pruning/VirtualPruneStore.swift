@@ -8,6 +8,8 @@ package struct VirtualPruneStore: Sendable {
         package var lastHeard: Instant
         package var restored = Instant.distantPast
         package var isHidden = false
+        /// `heard` when it was retired.
+        var retired: Instant?
         package var readings: UInt64
         package var usualInterval: Int64 = 0
 
@@ -17,6 +19,8 @@ package struct VirtualPruneStore: Sendable {
         }
 
         var heard: Instant { max(lastHeard, restored) }
+
+        package var isRetired: Bool { isHidden && retired.map { $0 >= heard } == true }
 
         func isDue(_ time: Instant, _ grace: HidingGrace?) -> Bool {
             heard <= time && grace?.spares(heard: heard, usualInterval: usualInterval) != true
@@ -129,6 +133,19 @@ package struct VirtualPruneStore: Sendable {
         for device in found {
             devices[device]?.isHidden = true
             note(.hide, device, reason, token)
+        }
+        return Array(found)
+    }
+
+    package mutating func retire(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) throws(StoreError) -> [DeviceID] {
+        try check(token)
+        let due = devices.filter { $0.value.isHidden && !$0.value.isRetired && $0.value.heard <= time }
+        let found = due.keys.sorted().prefix(limit)
+        for device in found {
+            devices[device]?.retired = due[device]?.heard
+            note(.retire, device, reason, token)
         }
         return Array(found)
     }

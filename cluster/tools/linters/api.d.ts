@@ -76,6 +76,7 @@ interface Finding {
   of_series?: boolean;
   deleted?: boolean;
   unwatched?: boolean;
+  retired?: boolean;
   text?: string;
 }
 
@@ -203,6 +204,18 @@ interface StoredDevice {
   state: string;
   readings: number;
   rejected?: Rejected;
+}
+
+type SystemTrouble = { what: string; type: string; priority: string; text: string };
+
+interface SystemView {
+  nodes: {
+    name: string;
+    disks: { folder: string; size_bytes: number; free_bytes: number; full_in_seconds: number | null }[];
+    makes_backups: boolean;
+    last_backup: string | null;
+    troubles: SystemTrouble[];
+  }[];
 }
 
 interface Ledger {

@@ -21,6 +21,7 @@ package enum AlertBody {
             json.member("id", episode.id.text)
             json.member("event", event.name)
             json.member("kind", episode.kind.rawValue)
+            if episode.kind == .system { json.member("what", alert.whatName) }
             json.member("device_id", episode.series.device.text)
             json.member("type", metric.text)
             json.member("start", episode.start.description)

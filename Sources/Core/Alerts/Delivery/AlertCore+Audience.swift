@@ -39,6 +39,15 @@ extension AlertCore {
         for (target, _) in tellStarts(plan, of: alert, &step) { tellEnd(of: alert, to: target, &step) }
     }
 
+    mutating func follow(system id: AlertID, isNews: Bool = false, _ step: inout Step) {
+        guard let alert = troubles[id]?.alert, alert.fate == .told, hasTargets else { return }
+        var plan = plan(for: alarm(of: alert), step)
+        plan.isNews = isNews
+        for (target, delay) in tellStarts(plan, of: alert, &step) where alert.hasBeenOver(for: delay, at: step.time) {
+            tellEnd(of: alert, to: target, &step)
+        }
+    }
+
     private func plan(for alarm: Alarm, _ step: Step) -> DeliveryPlan {
         var plan = DeliveryPlan(
             alarm, conversations: conversations[alarm.id] ?? [:], settings: settings, names: names, at: step.time)
@@ -178,7 +187,8 @@ extension AlertCore {
     /// Posts the present state of the target's next alarms as one JSON array. A repetition is neither stored nor
     /// retried, because the next one replaces it. The lane must be idle, or a repetition could overtake an end.
     mutating func postRepetition(to target: AlertTarget, in lane: inout Lane, _ step: inout Step) {
-        let alerts = lines.values.joined().filter { $0.fate == .told }.map(\.presentAlert) + fleets.values.map(\.alert)
+        var alerts = lines.values.joined().filter { $0.fate == .told }.map(\.presentAlert)
+        alerts += fleets.values.map(\.alert) + troubles.values.map(\.alert)
         let due = alerts.sorted { $0.id < $1.id }.compactMap { alert -> (alert: Alert, isEnded: Bool)? in
             guard let last = conversations[alert.id]?[target.id]?.lastWord, last.state == .delivered,
                 lane.repeatedThrough.map({ $0 < alert.id }) ?? true

@@ -158,12 +158,12 @@ extension AlertCore {
         switch PostVerdict(answer) {
         case .delivered:
             if !lane.isWell { hurry(key.target, step) }
-            lane.isWell = true
+            lane.failingSince = nil
             outgoing.delivery.trouble = ""
             step.effects.append(.note(.delivered(key)))
             settle(outgoing.delivery, as: .delivered, step)
         case .again(let reason, _):
-            lane.isWell = false
+            (lane.failingSince, lane.trouble) = (lane.failingSince ?? step.moment, reason)
             outgoing.delivery.trouble = reason
             retry(outgoing, reason, &step)
         }

@@ -9,6 +9,7 @@ enum AlertLink {
     /// - Parameter base: The dashboard's address without a slash at its end.
     static func text(of alert: Alert, isEnded: Bool, under base: String) -> String {
         let episode = alert.episode
+        guard episode.kind != .system else { return base + "/#/cluster" }
         guard episode.kind != .fleet else { return base + (isEnded ? "/#/anomalies" : "/#/") }
         var query: [String] = []
         if alert.what != .silence || episode.isSilenceOfSeries, alert.what != .together {

@@ -68,7 +68,8 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Where the names or a silent device's types are unknown, an extra message is better than a missed one.
-    /// - Parameter device: The alert's device, or one member of an incident; nil if those are unknown.
+    /// - Parameter device: The alert's device, or one member of an incident; nil if those are unknown, and for a system
+    ///   alarm, which concerns all devices.
     func admits(_ alert: Alert, of device: DeviceID?, names: NameCatalogue) -> Bool {
         switch condition {
         case .priorities(let priorities): return priorities.contains(alert.priority)
@@ -78,7 +79,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         case .devices(let patterns):
             return device.map { device in patterns.contains { $0.matches(device.text) } } ?? true
         case .types(let patterns):
-            guard let all = alert.episode.metrics, alert.episode.kind != .fleet || alert.cause != .silence else {
+            guard let all = alert.episode.metrics, alert.episode.kind.isOfDevice || alert.cause == .anomaly else {
                 return true
             }
             return patterns.contains { pattern in all.contains(where: pattern.covers) }

@@ -25,6 +25,8 @@ package struct DeliveryPlan {
     let conversations: [String: Conversation]
     /// The devices of an incident; nil if they are unknown.
     package var members: Set<DeviceID>?
+    /// The system alarms of the alarm's time.
+    package var causes: [Alert] = []
     var isMuted = false
     /// Whether the sender has just learned of the fault, which is then told even if it is over.
     var isNews = false
@@ -43,7 +45,14 @@ package struct DeliveryPlan {
     private var limits: AlertLimits { settings.limits }
     private var isUnseen: Bool { alarm.acknowledgement(at: time) == nil && !alarm.isShelved(at: time) }
 
+    /// A receiver could hear of its own failure only when that is over.
+    private func isAbout(_ target: AlertTarget) -> Bool {
+        alert.part == .receiver && alert.subject == target.name
+            && settings.targets.count { $0.name == target.name } == 1
+    }
+
     func owed(to target: AlertTarget) -> Owed {
+        guard !isAbout(target) else { return .nothing }
         let conversation = conversations[target.id] ?? Conversation()
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
         if !alarm.isOver || isNews {
@@ -118,7 +127,7 @@ package struct DeliveryPlan {
     private func obstacle(to target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
         let rules = rulesInForce(for: target, at: time)
         guard !rules.isEmpty else { return nil }
-        let known = alert.episode.kind == .fleet ? members?.sorted() : [alert.episode.series.device]
+        let known = alert.episode.kind.isOfDevice ? [alert.episode.series.device] : members?.sorted()
         let devices: [DeviceID?] = known?.map { $0 } ?? [nil]
         var found: AlertRule?
         for device in devices {
@@ -201,6 +210,12 @@ package struct DeliveryPlan {
         }
         if alert.fate == .unwanted, let filter = filterHolding {
             return DeliveryStatus(name, .held, "by the setting \(filter)")
+        }
+        if isAbout(target) { return DeliveryStatus(name, .held, "because it is about this receiver") }
+        if alert.fate == .unwanted,
+            let cause = causes.first(where: { $0.explains(alert.episode, at: min(time, alert.episode.end ?? time)) })
+        {
+            return DeliveryStatus(name, .held, "because its cause is told: Starling's \(cause.whatName)")
         }
         switch owed(to: target) {
         case .muted:

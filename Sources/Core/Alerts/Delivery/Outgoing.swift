@@ -18,8 +18,10 @@ struct Outgoing: Hashable, Sendable {
 /// The delivery state of one target.
 struct Lane: Hashable, Sendable {
     var inFlight = 0
-    /// False if the last request failed and must be retried.
-    var isWell = true
+    /// Since when all requests have failed, and why the last one did.
+    var failingSince: Moment?
+    var trouble = ""
+    var isWell: Bool { failingSince == nil }
     /// The end of the pause that the receiver requested, or that its spacing requires.
     var pausedUntil = Moment(microseconds: .min)
     /// The number of 429 answers since the last success.

@@ -35,7 +35,7 @@ enum PostgresAlerts {
                 $20, $21) AS given (
                 id, kind, cause, device, metric, start, through, peak, over, ended, score, value, reason, model,
                 model_version, devices, fate, times, priority, has_limit, limit_since)
-            WHERE given.kind = 'fleet' OR NOT EXISTS (
+            WHERE NOT given.\(AlertTable.isOfDevice) OR NOT EXISTS (
                 SELECT FROM tombstones WHERE tombstones.device = given.device AND tombstones.time >= given.through)
             ORDER BY given.id
             ON CONFLICT (id) DO UPDATE SET
@@ -95,7 +95,7 @@ enum PostgresAlerts {
     /// Deletes the devices' faults, their alerts and their deliveries.
     static func forget(_ devices: [DeviceID]) -> [Link.Statement] {
         let names = [Parameter.texts(devices.map(\.text))]
-        let condition = "device = ANY ($1) AND kind <> 'fleet'"
+        let condition = "device = ANY ($1) AND \(AlertTable.isOfDevice)"
         return [
             .init("DELETE FROM faults WHERE device = ANY ($1)", names),
             .init("DELETE FROM deliveries WHERE alert IN (SELECT id FROM alerts WHERE \(condition))", names),

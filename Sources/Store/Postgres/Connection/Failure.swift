@@ -12,10 +12,10 @@ enum Failure: Error {
 
     func storeError(doing what: String) -> StoreError {
         switch self {
-        case .store(let error): StoreError(error.code, "\(what): \(error.message)")
+        case .store(let error): error.doing(what)
         case .lost(let message): StoreError(.unavailable, "\(what): \(message)")
         case .server(let state, let message):
-            StoreError(state.code, "\(what): \(message) (SQLSTATE \(state)); \(state.advice)")
+            StoreError(state.code, "\(what): \(message) (SQLSTATE \(state)); \(state.advice)", cause: state.cause)
         case .refused(let state?, let message):
             StoreError(state.codeOfServer, "\(what): \(message) (SQLSTATE \(state)); \(state.advice)")
         case .refused(nil, let message):
@@ -47,6 +47,9 @@ struct SQLState: Hashable, Sendable, CustomStringConvertible {
     var isLockTimeout: Bool { text == "55P03" }
     /// Whether the statement was cancelled by `statement_timeout` or by an administrator.
     var isTooSlow: Bool { text == "57014" }
+
+    /// `disk_full`, `data_corrupted` and `index_corrupted`.
+    var cause: StoreError.Cause? { ["53100": .diskFull, "XX001": .damage, "XX002": .damage][text] }
 
     var isNotSupported: Bool { group == "0A" }
 

@@ -5,8 +5,7 @@ import Telemetry
 ///
 /// Each query scans `devices`, because an index on that time would be updated by every flush. None reads `readings`.
 enum SilentDeviceSQL {
-    /// The pruner treats a restore as activity of the device. `greatest` ignores NULL arguments.
-    private static let heard = "greatest(devices.last_heard, devices.restored)"
+    private static let heard = SQLDialect.postgres.heard
     private static let heardMicroseconds = "(extract(epoch FROM \(heard)) * 1000000)::bigint"
 
     static func census(_ query: CensusQuery, _ link: Link) throws(Failure) -> Census {

@@ -19,10 +19,12 @@ enum PostgresDeviceListing {
     private static func rows(_ page: String, _ parameters: [Parameter], _ link: Link) throws(Failure) -> [DeviceRow] {
         let rows = try link.query(
             """
-            WITH page AS MATERIALIZED (SELECT id, name, first_seen, last_heard, hidden FROM devices \(page)),
+            WITH page AS MATERIALIZED (
+                SELECT id, name, first_seen, last_heard, hidden, \(RetiredDevices.isRetired(.postgres)) AS is_retired
+                FROM devices \(page)),
             \(ReadingCounts.pending)
             SELECT page.name, page.first_seen, page.last_heard, page.hidden, series.metric,
-                coalesce(series.readings, 0) + coalesce(pending.readings, 0)
+                coalesce(series.readings, 0) + coalesce(pending.readings, 0), page.is_retired
             FROM page LEFT JOIN series ON series.device = page.id LEFT JOIN pending ON pending.series = series.id
             ORDER BY page.name, series.metric
             """, parameters)
@@ -42,6 +44,7 @@ enum PostgresDeviceListing {
                 DeviceRow(
                     device: DeviceID(unchecked: name), metrics: metrics, firstSeen: rows.time(first, 1),
                     lastHeard: rows.time(first, 2), isHidden: rows.bool(first, 3), readings: readings))
+            devices[devices.count - 1].isRetired = rows.bool(first, 6)
         }
         return devices
     }

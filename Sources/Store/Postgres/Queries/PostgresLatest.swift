@@ -96,7 +96,7 @@ enum PostgresLatest {
             JOIN series ON series.device = devices.id
             JOIN latest ON latest.series = series.id
             LEFT JOIN model_ids ON model_ids.id = latest.model
-            WHERE devices.slot = ANY ($1)
+            WHERE devices.slot = ANY ($1) AND NOT \(RetiredDevices.isRetired(.postgres))
             """, [.int32s(slots.map { Int32($0.number) })])
         return rows.indices.map { LatestTable.row(rows[$0]) }
     }

@@ -5,7 +5,9 @@ import Telemetry
 
 /// The parts of the store that are specific to TimescaleDB.
 extension PostgresStore {
-    package var troubles: [StoreTrouble] { watching.withLock { $0.troubles } }
+    package var troubles: [StoreTrouble] {
+        watching.withLock { $0.troubles } + [damage.withLock { $0 }].compactMap(\.self)
+    }
 
     /// Checks the server periodically until the store is closed.
     func watch() {

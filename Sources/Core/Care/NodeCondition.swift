@@ -1,0 +1,126 @@
+package import Ports
+package import Telemetry
+
+/// What a node knows of its log, its store, its members and its broker, and the troubles that this amounts to.
+package struct NodeCondition: Sendable {
+    package let node: String
+    /// Why the log accepts nothing until the next start.
+    package var logFailure: String?
+    package var isLogFull = false
+    /// Why the last call of the store failed.
+    package var storeFailure: StoreError?
+    /// Whether readings have waited for the store for seconds, and none was stored.
+    package var isStalled = false
+    package var storeTroubles: [StoreTrouble] = []
+    /// Whether the store is a file on a disk that the node watches, and whether such a disk has refused a write.
+    package var isStoreLocal = false
+    package var isDiskRefusing = false
+    package var deadMembers: [String] = []
+    /// The members in the ring that did not answer their last call for verdicts.
+    package var unansweringOwners: [String] = []
+    /// The address of a seed that has another cluster key.
+    package var strangeSeed: String?
+    package var readers: [MQTTReaderStatus] = []
+
+    /// Each outlasts a restart of what it concerns. With the time to notice and to send, an alarm takes under two minutes.
+    package static let storePatience: Int64 = 40_000_000
+    package static let memberPatience: Int64 = 60_000_000
+    package static let brokerPatience: Int64 = 40_000_000
+
+    package init(node: String) {
+        self.node = node
+    }
+
+    package var troubles: [Trouble] {
+        let log = logFailure.map {
+            Trouble(
+                .disk, of: node + " log", .high, haltsWork: true,
+                "Node \(node) accepts no readings: \($0.withoutFullStop)")
+        }
+        return [log, store, broker].compactMap(\.self) + members
+    }
+
+    private var store: Trouble? {
+        if let damage = storeTroubles.first(where: { $0.cause == .damage })?.advice
+            ?? storeFailure.flatMap({ $0.cause == .damage ? $0.message : nil })
+        {
+            return Trouble(.store, of: "damage", .high, haltsWork: true, "The store is damaged: \(damage)")
+        }
+        guard storeFailure != nil || isStalled, !(isStoreLocal && isDiskRefusing) else { return nil }
+        let effect =
+            isLogFull
+            ? "The ingest log of node \(node) is full, so it refuses readings"
+            : "Readings wait on the nodes' disks, and limits are still judged"
+        let priority: AlarmPriority = isLogFull ? .high : .medium
+        guard storeFailure?.cause != .diskFull else {
+            return Trouble(
+                .disk, of: "database", priority, after: Self.storePatience, haltsWork: true,
+                "The disk of the database server is full. \(effect). Make room there")
+        }
+        let reason = storeFailure?.message ?? "it takes no readings; look at the database server and its disk"
+        return Trouble(
+            .store, priority, after: Self.storePatience, haltsWork: true,
+            "The store does not answer. \(effect). The cause: \(reason)")
+    }
+
+    private var broker: Trouble? {
+        for reader in readers {
+            let isRefused = !reader.filters.isEmpty && reader.filters.allSatisfy { $0.refusal != nil }
+            guard
+                reader.state == .connecting || reader.state == .disconnected
+                    || (reader.state == .connected && isRefused)
+            else { continue }
+            return Trouble(
+                .broker, .high, after: Self.brokerPatience, haltsWork: true,
+                "No readings come from the MQTT broker \(reader.broker), so its devices are not watched. "
+                    + "Check that it runs and can be reached"
+                    + (reader.troubles.first.map { ". The cause: \($0)" } ?? ""))
+        }
+        return nil
+    }
+
+    private var members: [Trouble] {
+        let dead = deadMembers.map {
+            Trouble(
+                .member, of: $0, .medium, after: Self.memberPatience,
+                "Node \($0) is down. The others have taken over, but devices that send only to it cannot deliver. "
+                    + "Start it again; if it is gone for good, run 'starling prune --approve' and mark this alarm as seen"
+            )
+        }
+        let unanswering = unansweringOwners.map {
+            Trouble(
+                .member, of: $0, .medium, after: Self.memberPatience, haltsWork: true,
+                "Node \($0) does not answer node \(node), so readings of its devices are stored without a verdict. "
+                    + "Check that it is not overloaded, and that its gossip port is open for TCP too")
+        }
+        let strange = strangeSeed.map {
+            Trouble(
+                .member, .medium, after: Self.memberPatience,
+                "The node at \($0) has another cluster key than node \(node), so they do not work together. "
+                    + "Give all nodes the same --cluster-key")
+        }
+        return dead + unanswering + [strange].compactMap(\.self)
+    }
+
+    private static let namedMax = 10
+    private static let deletionPatience: Int64 = 10_000_000
+
+    /// The warnings of deletions. Devices that were last heard on the same day share one.
+    package static func warnings(ofDeleting devices: [SilentDevice], names: NameCatalogue, clock: LocalClock)
+        -> [Trouble]
+    {
+        Dictionary(grouping: devices) { clock.date(of: $0.lastHeard) }.sorted { $0.key < $1.key }.map { day, devices in
+            let named = devices.prefix(namedMax).map { names[$0.device].name ?? $0.device.text }
+            let more = devices.count > named.count ? " and \(devices.count - named.count) more" : ""
+            return Trouble(
+                .store, of: "deletion " + day, .medium, after: deletionPatience,
+                "Because of --delete-after, devices that have been silent since \(day) will be deleted with their history "
+                    + "within a day. To keep one, run 'starling prune --refuse --device ID'. They are "
+                    + named.joined(separator: ", ") + more)
+        }
+    }
+}
+
+extension String {
+    fileprivate var withoutFullStop: String { last == "." ? String(dropLast()) : self }
+}

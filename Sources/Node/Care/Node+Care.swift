@@ -1,0 +1,160 @@
+import Core
+import Distributed
+import Logging
+import Platform
+package import Ports
+import Synchronization
+package import Telemetry
+
+/// A node looks after itself: it observes its troubles, and the sender collects those of all nodes
+/// (docs/develop/decisions/0044).
+extension Node {
+    private static let lookPeriod = Duration.seconds(1)
+    private static let storeLookPeriod = Duration.seconds(5)
+    /// Looks between two saves of the disks' samples.
+    private static let looksPerSave = 600
+    /// For how long a loss is reported, in microseconds. Its alarm stays until somebody has seen it.
+    private static let lossReportedFor: Int64 = 120_000_000
+    /// For how long a seed with another key counts, in microseconds. Such a seed sends every five seconds.
+    private static let strangeSeedKept: Int64 = 15_000_000
+    /// Maximum number of devices in the warnings of deletions, and the least time between two searches for them.
+    private static let warnedDevicesMax = 1_000
+    private static let warningsEveryMax: Int64 = 60_000_000
+
+    /// Adds a part of the program whose troubles are this node's.
+    package func watch(_ source: any TroubleSource) { care.state.withLock { $0.sources.append(source) } }
+
+    /// Raises an alarm for data that is gone.
+    package func noteLoss(in part: Trouble.Part, _ words: String) {
+        let loss = Trouble(part, of: Trouble.loss, .high, words + ". Mark this alarm as seen to end it")
+        care.state.withLock { $0.losses = $0.losses.filter { $0.trouble.key != loss.key } + [(loss, clock.moment)] }
+    }
+
+    /// Says that this node makes backups, and when its newest one was made.
+    package func note(lastBackup: Instant?) {
+        care.state.withLock { ($0.makesBackups, $0.lastBackup) = (true, lastBackup) }
+    }
+
+    package func isToBlameForFutureTimes() -> Bool {
+        let isSynchronised = clock.isSynchronised
+        return care.state.withLock {
+            $0.clock.isToBlame(isSynchronised: isSynchronised, now: clock.continuousMoment, at: clock.instant)
+        }
+    }
+
+    package func health() async -> FlockHealth {
+        let peers = peers
+        let answers = await peers.ask(peers.owners, within: Self.reportPatience) { owner in
+            try await peers.overview(of: owner).report().report
+        }
+        let (reports, members) = (answers.given.map(\.answer), flock?.view.all ?? [])
+        care.state.withLock { state in
+            for one in reports {
+                state.clock.compare(with: "node \(one.node)", one.time, now: clock.continuousMoment, at: clock.instant)
+            }
+        }
+        let left = Set(members.filter { $0.status == .left }.map(\.name))
+        return FlockHealth(
+            [care.report] + reports,
+            missing: Set(members.map(\.name)).subtracting(left).subtracting(reports.map(\.node)),
+            left: left)
+    }
+
+    func runCare() async {
+        // A process that only drains a log has no troubles to tell.
+        guard settings.listens else { return }
+        await withDiscardingTaskGroup { group in
+            group.addTask { await self.lookAlways() }
+            group.addTask { await self.askStoreAlways() }
+            group.addTask { await self.warnOfDeletions() }
+            group.addTask { await self.judgeUnlogged() }
+            group.addTask { await self.beat() }
+        }
+    }
+
+    private func lookAlways() async {
+        let disks = Disks(settings, saved: await localCopy?.readPaces() ?? [])
+        var looksCount = 0
+        while (try? await Task.sleep(for: Self.lookPeriod)) != nil {
+            await look(at: disks)
+            looksCount += 1
+            if looksCount.isMultiple(of: Self.looksPerSave) { await localCopy?.keep(paces: disks.slowPaces) }
+        }
+    }
+
+    private func look(at disks: Disks) async {
+        var condition = await ingest.condition()
+        condition.isStoreLocal = settings.storeFile != nil
+        let refusing = (
+            log: ingest.isDiskFull, store: condition.isStoreLocal && condition.storeFailure?.cause == .diskFull
+        )
+        let room = await disks.look(logBytes: log.sizeBytes, refusing: refusing, clock: clock)
+        if room.hasRoomForLog { ingest.noteRoom() }
+        condition.isDiskRefusing = refusing.store
+        (condition.storeTroubles, condition.readers) = (store.troubles, mqttBoard.all)
+        condition.deadMembers = flock?.view.all.filter { $0.status == .dead }.map(\.name) ?? []
+        let (now, time, isSynchronised) = (clock.moment, clock.instant, clock.isSynchronised)
+        if let seed = flock?.strangeSeed.withLock({ $0 }), now.microseconds(since: seed.at) < Self.strangeSeedKept {
+            condition.strangeSeed = "\(seed.address)"
+        }
+        let others = care.state.withLock(\.sources).flatMap { $0.troubles(at: time) }
+        let (begun, over) = care.state.withLock { state in
+            condition.storeFailure = condition.storeFailure ?? state.storeFailure
+            state.disks = room.disks
+            state.losses.removeAll { now.microseconds(since: $0.at) > Self.lossReportedFor }
+            var all = condition.troubles + room.troubles + others + state.deletions + state.losses.map(\.trouble)
+            let wrongClock = state.clock.look(
+                node: settings.name, isSynchronised: isSynchronised, now: clock.continuousMoment, at: time)
+            if let wrongClock { all.append(wrongClock) }
+            return state.troubles.look(all, now: now, at: time)
+        }
+        for one in begun { logger.warning("trouble: \(one.words)", metadata: ["what": "\(one.key)"]) }
+        for one in over { logger.notice("a trouble is over", metadata: ["what": "\(one.key)"]) }
+    }
+
+    private func askStoreAlways() async {
+        while (try? await Task.sleep(for: Self.storeLookPeriod)) != nil { await askStore() }
+    }
+
+    /// Reads the store's clocks. This also shows an outage while no readings come.
+    func askStore() async {
+        do throws(StoreError) {
+            let clocks = try await store.clocks()
+            care.state.withLock {
+                $0.clock.take(clocks, now: clock.continuousMoment, at: clock.instant)
+                $0.storeFailure = nil
+            }
+        } catch {
+            care.state.withLock { $0.storeFailure = error }
+        }
+    }
+
+    private func warnOfDeletions() async {
+        guard let rules = scheduling?.rules, rules.deleteAfter != nil else { return }
+        var dueAt = clock.moment
+        while (try? await Task.sleep(for: Self.lookPeriod)) != nil {
+            guard owns(Self.alertSlot) else {
+                care.state.withLock { $0.deletions = [] }
+                continue
+            }
+            guard dueAt <= clock.moment else { continue }
+            dueAt = clock.moment.advanced(byMicroseconds: min(rules.period, Self.warningsEveryMax))
+            guard let devices = try? await PrunePlan.deleteSoon(rules, store, limit: Self.warnedDevicesMax) else {
+                continue
+            }
+            let warnings = NodeCondition.warnings(ofDeleting: devices, names: names, clock: settings.wallClock)
+            care.state.withLock { $0.deletions = warnings }
+        }
+    }
+
+    /// Has the owners judge readings for which the log has no room. Their limits and their silences then stay true.
+    private func judgeUnlogged() async {
+        var random = SystemRandomNumberGenerator()
+        var unlogged = UnloggedCalls(origin: LogID(using: &random))
+        for await batch in ingest.unlogged {
+            for (owner, call) in unlogged.calls(for: batch, ring.withLock { $0 }) {
+                _ = try? await peers.scoring(of: owner).score(call)
+            }
+        }
+    }
+}

@@ -1,0 +1,35 @@
+import Core
+import Platform
+import Ports
+import Synchronization
+import Telemetry
+
+/// What the ingest role knows of the node's troubles.
+extension Ingest {
+    /// The age of a backlog from which it counts as stalled if none of it is stored, in microseconds.
+    private static let stalledAfter: Int64 = 5_000_000
+    /// For how long a failed call counts if no other follows, in microseconds.
+    private static let failedCallKept: Int64 = 600_000_000
+
+    /// Call this about once a second.
+    func condition() -> NodeCondition {
+        var condition = NodeCondition(node: node)
+        (condition.logFailure, condition.storeFailure) = (core.logFailure, storeFailure)
+        condition.isLogFull = isLogFull && !isDiskFull
+        let position = core.checkpoint?.position
+        condition.isStalled =
+            exchange(&lookedAt, with: position) == position && core.ledger.pending > 0 && backlog() > Self.stalledAfter
+        let (owners, now) = (core.ring.owners, clock.moment)
+        unanswering = unanswering.filter {
+            owners.contains($0.key) && now.microseconds(since: $0.value) < Self.failedCallKept
+        }
+        condition.unansweringOwners = unanswering.keys.map(\.name)
+        return condition
+    }
+
+    /// Whether the log has refused readings for lack of room, and no room has been seen since.
+    nonisolated var isDiskFull: Bool { diskFull.withLock { $0 != nil } }
+
+    /// A node that is not ready gets no readings, so it cannot wait for a write to succeed.
+    nonisolated func noteRoom() { diskFull.withLock { $0 = nil } }
+}
