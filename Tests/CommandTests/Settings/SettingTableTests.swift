@@ -20,6 +20,7 @@ import Testing
     private func context(of setting: Setting) -> [Setting: String] {
         var flags: [Setting: String] = [.advertise: "127.0.0.1:1", .dataDirectory: "/fixed"]
         if setting.key.hasPrefix("webhook-") { flags[.webhook] = "http://127.0.0.1:1/" }
+        if setting.key.hasPrefix("heartbeat-") { flags[Setting.table.heartbeat] = "http://127.0.0.1:1/" }
         if setting.key.hasPrefix("mqtt-") { flags[Setting.table.mqtt] = "mqtt://broker" }
         if setting.key.hasPrefix("tls-") { flags.merge([.tlsCertificate: "c", .tlsKey: "k"]) { $1 } }
         if setting == .keyRate { flags[.apiKeys] = "read:key" }
