@@ -17,7 +17,7 @@ extension Node {
             group.addTask { await self.trainModels() }
             group.addTask { await self.watchLimits() }
             group.addTask { await self.storeFaults() }
-            group.addTask { await self.keepFaults() }
+            group.addTask { await self.keepCopies() }
         }
     }
 

@@ -10,35 +10,48 @@ package struct LimitIndex: Hashable, Sendable {
         var named: [Metric: [Entry]] = [:]
         var patterned: [Entry] = []
 
-        mutating func add(_ entry: Entry) {
-            if entry.limit.metric.text.utf8.contains(UInt8(ascii: "*")) {
+        var isEmpty: Bool { named.isEmpty && patterned.isEmpty }
+
+        mutating func add(_ limit: AlarmLimit) {
+            let text = limit.metric.text
+            let entry = Entry(limit: limit, metrics: GlobPattern(escaped: text), place: limit.place.map(Place.init))
+            if text.utf8.contains(UInt8(ascii: "*")) {
                 patterned.append(entry)
             } else {
-                named[entry.limit.metric, default: []].append(entry)
+                named[limit.metric, default: []].append(entry)
             }
+        }
+
+        mutating func remove(_ limit: AlarmLimit) {
+            patterned.removeAll { $0.limit.id == limit.id }
+            named[limit.metric]?.removeAll { $0.limit.id == limit.id }
+            if named[limit.metric]?.isEmpty == true { named[limit.metric] = nil }
         }
     }
 
     /// The limits of single devices are apart, so that they cost the other devices nothing.
     private var ofDevice: [DeviceID: Group] = [:]
     private var shared = Group()
-    private var places: [DeviceID: Place] = [:]
+    /// The place of each device that has one.
+    package var places: DeviceMap<Place>
 
-    /// - Parameter places: The place of each device that has one. It is read only if a limit names a place.
-    package init(_ limits: [AlarmLimit] = [], places: @autoclosure () -> [DeviceID: Place] = [:]) {
-        for limit in limits {
-            let text = limit.metric.text
-            let entry = Entry(limit: limit, metrics: GlobPattern(escaped: text), place: limit.place.map(Place.init))
-            if limit.devices.isLiteral {
-                ofDevice[DeviceID(unchecked: limit.devices.unescaped), default: Group()].add(entry)
-            } else {
-                shared.add(entry)
-            }
-        }
-        if limits.contains(where: { $0.place != nil }) { self.places = places() }
+    package init(_ limits: some Sequence<AlarmLimit> = [], places: DeviceMap<Place> = DeviceMap()) {
+        self.places = places
+        for limit in limits { add(limit) }
     }
 
-    package var isEmpty: Bool { ofDevice.isEmpty && shared.named.isEmpty && shared.patterned.isEmpty }
+    package var isEmpty: Bool { ofDevice.isEmpty && shared.isEmpty }
+
+    package mutating func add(_ limit: AlarmLimit) {
+        guard let device = limit.device else { return shared.add(limit) }
+        ofDevice[device, default: Group()].add(limit)
+    }
+
+    package mutating func remove(_ limit: AlarmLimit) {
+        guard let device = limit.device else { return shared.remove(limit) }
+        ofDevice[device]?.remove(limit)
+        if ofDevice[device]?.isEmpty == true { ofDevice[device] = nil }
+    }
 
     /// - Returns: The limits, highest priority first.
     package func limits(of series: Series) -> [AlarmLimit] {
@@ -60,6 +73,11 @@ package struct LimitIndex: Hashable, Sendable {
         if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
         return found
     }
+}
+
+extension AlarmLimit {
+    /// The one device that the limit names; nil for a pattern.
+    package var device: DeviceID? { devices.isLiteral ? DeviceID(unchecked: devices.unescaped) : nil }
 }
 
 extension GlobPattern {

@@ -11,7 +11,7 @@ import Testing
     func aLimitCoversPatternsFamiliesAndPlaces(type: String, place: String?, covers: Bool) {
         let series = Series(device: DeviceID(unchecked: "pi"), metric: Metric(unchecked: "disk[sda1]"))
         let limit = AlarmLimit(id: "l", metric: Metric(unchecked: type), place: place, low: nil, high: 90)
-        let index = LimitIndex([limit], places: [series.device: Place("Barn/North")])
+        let index = LimitIndex([limit], places: DeviceMap([series.device: Place("Barn/North")]))
         #expect(index.limits(of: series) == (covers ? [limit] : []))
     }
 

@@ -40,6 +40,8 @@ package struct AlertCore: Hashable, Sendable {
         /// The write failed, but may still have been committed.
         case recordFailed(UInt64)
         case posted(AlertDelivery.Key, PostAnswer)
+
+        var isAnswer: Bool { if case .posted = self { true } else { false } }
     }
 
     package enum Effect: Hashable, Sendable {
@@ -148,6 +150,7 @@ package struct AlertCore: Hashable, Sendable {
     ///   - time: wall-clock time, for stored timestamps.
     package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
         var step = Step(moment: now, time: time)
+        if !event.isAnswer { for index in lanes.indices { lanes.values[index].turns = [] } }
         switch event {
         case .tick: break
         case .sending(let isSender): send(isSender, &step)

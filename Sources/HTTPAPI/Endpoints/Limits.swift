@@ -57,6 +57,7 @@ extension Handlers {
         guard !limits.isEmpty else { return [:] }
         var all = LatestQuery()
         all.all = true
+        if limits.count == 1 { all.device = limits[0].device }
         let index = LimitIndex(limits, places: node.names.places)
         var counts: [String: Int] = [:]
         for device in await node.latest(all).devices {

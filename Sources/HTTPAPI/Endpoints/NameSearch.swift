@@ -6,9 +6,12 @@ extension Handlers {
     /// - Returns: nil if the query has no `place`, `label` or `q`.
     func selection(_ query: Query, names: NameCatalogue) async throws -> SeriesSelection? {
         guard var filter = try NameFilter(query, names: names) else { return nil }
-        let devices = filter.matchesUnnamed ? try await knownAndNamed(names) : names.devices.mapValues { _ in [] }
         var found = SeriesSelection()
-        for (device, metrics) in devices { filter.select(device, metrics, into: &found) }
+        if filter.matchesUnnamed {
+            for (device, metrics) in try await knownAndNamed(names) { filter.select(device, metrics, into: &found) }
+        } else {
+            for (device, _) in names.devices { filter.select(device, [], into: &found) }
+        }
         return found
     }
 

@@ -22,7 +22,7 @@ extension Handlers {
         let tag = "W/\"\(String(FNV1a.hash(String(call.queryText), seed: names.digest), radix: 16))\""
         let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache", .vary: "Accept"]
         if Self.matches(tag, call.headers[.ifNoneMatch]) { return Answer(.notModified, headers: headers) }
-        let devices = names.devices.keys.filter { filter?.accepts($0, names[$0].metrics.keys) ?? true }
+        let devices = names.devices.filter { filter?.accepts($0.key, $0.value.metrics.keys) ?? true }.map(\.key)
         var json = JSONWriter(capacity: 64 + devices.count * 200)
         json.array(devices.sorted()) { $0.write(names[$1], of: $1) }
         return Answer(json: json, headers: headers)

@@ -50,13 +50,13 @@ extension Node {
 
     func link(for delivery: AlertDelivery) -> String? {
         guard !delivery.key.event.isEnd, let base = telling.publicURL, let priority = delivery.priority,
-            let key = watching.withLock({ $0.copy.linkKey })
+            let key = watching.withLock({ $0.linkKey })
         else { return nil }
         return base + "/seen/" + LinkToken(delivery.key, priority).text(signedWith: key)
     }
 
     package func link(_ token: String) async throws(StoreError) -> SeenLink? {
-        guard let key = watching.withLock({ $0.copy.linkKey }) else {
+        guard let key = watching.withLock({ $0.linkKey }) else {
             throw StoreError(.unavailable, "the key for links is not read yet")
         }
         return LinkToken(token, signedWith: key).map { token in

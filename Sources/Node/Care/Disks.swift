@@ -60,5 +60,5 @@ actor Disks {
 }
 
 extension Node.Settings {
-    var reserveFile: String? { storeFile.map { $0 + ".reserve" } }
+    var reserveFile: String? { storeFile.map(ReserveFile.path) }
 }

@@ -28,8 +28,6 @@ extension Node {
             let isNewer = (next.stamp?.revision ?? 0) > (current.stamp?.revision ?? 0)
             if current.stamp == known.stamp || isNewer { current = next }
         }
-        if next.stamp != known.stamp, watching.withLock({ $0.copy.limits.contains { $0.place != nil } }) {
-            await indexLimits()
-        }
+        if next.stamp != known.stamp { await takePlaces() }
     }
 }

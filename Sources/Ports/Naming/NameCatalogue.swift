@@ -39,7 +39,8 @@ package struct DeviceNames: Hashable, Sendable {
 
 /// A node's copy of all names (docs/develop/decisions/0032).
 package struct NameCatalogue: Hashable, Sendable {
-    package private(set) var devices: [DeviceID: DeviceNames] = [:]
+    package private(set) var devices = DeviceMap<DeviceNames>()
+    package private(set) var places = DeviceMap<Place>()
     /// The sum of the entries' digests. Equal catalogues have the same on every node.
     package private(set) var digest: UInt64 = 0
     /// The state of the store that this copy has reached; nil until the store has answered once.
@@ -53,8 +54,6 @@ package struct NameCatalogue: Hashable, Sendable {
     package func of(_ episode: AnomalyEpisode) -> DeviceNames {
         episode.kind.isOfDevice ? self[episode.series.device] : DeviceNames()
     }
-
-    package var places: [DeviceID: Place] { devices.compactMapValues { $0.place.map(Place.init) } }
 
     /// The entries from which `applying` makes this catalogue again, in no order.
     package var entries: [NameEntry] {
@@ -70,6 +69,7 @@ package struct NameCatalogue: Hashable, Sendable {
             var names = next.devices.removeValue(forKey: entry.device) ?? DeviceNames()
             let old = names.set(entry.field, to: entry.value.isEmpty ? nil : entry.value)
             next.digest &+= entry.digest &- NameEntry(entry.device, entry.field, old ?? "").digest
+            if entry.field == .place { next.places[entry.device] = names.place.map(Place.init) }
             if !names.isEmpty { next.devices[entry.device] = names }
         }
         return next

@@ -1,5 +1,6 @@
 import Glibc
 import Platform
+import Ports
 import Telemetry
 
 /// A file that holds room on the store's disk. When the disk is full, it lends that room to the writes that keep a node
@@ -13,7 +14,7 @@ struct DiskReserve {
 
     /// - Parameter bytesMax: The reserve takes no more than this, and no more than a sixteenth of the disk.
     init(_ place: DatabaseLocation, bytesMax: Int64) {
-        path = place.path + ".reserve"
+        path = ReserveFile.path(ofStore: place.path)
         bytes = min(bytesMax, (FileSystem(of: place.turnPath)?.size ?? 0) / SQLiteLimits.reserveShare)
     }
 

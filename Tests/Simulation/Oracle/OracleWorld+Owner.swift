@@ -41,7 +41,7 @@ extension OracleWorld {
                 id: $0.id, metric: $0.metric, devices: $0.devices, place: $0.place, low: $0.low, high: $0.high,
                 hysteresis: $0.hysteresis, patience: AlarmLimit.patienceMax, priority: $0.priority)
         }
-        owner?.limits = LimitIndex(endless, places: plant.places)
+        owner?.limits = LimitIndex(endless, places: DeviceMap(plant.places))
     }
 
     func crashOwner() { owner = nil }

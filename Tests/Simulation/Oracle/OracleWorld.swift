@@ -88,7 +88,7 @@ package final class OracleWorld {
         plant = OraclePlant(seed: random.next(), weather)
         truth = OracleTruth(plant, weather)
         let places = plant.places
-        limits = LimitIndex(plant.limits, places: places)
+        limits = LimitIndex(plant.limits, places: DeviceMap(places))
         arrived = plant.probes.map { _ in 0 }
         self.random = SeededGenerator(seed: random.next())
         run()

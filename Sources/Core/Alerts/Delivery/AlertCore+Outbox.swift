@@ -60,6 +60,7 @@ extension AlertCore {
         remember(delivery)
         unwritten.deliveries[delivery.key] = delivery
         outbox[delivery.key] = Outgoing(delivery: delivery, due: step.moment, isRecorded: false, queuedAt: step.moment)
+        lanes[delivery.key.target]?.turns = []
         // A rise to high priority must not wait for the long back-off of the message before it.
         if delivery.priority == .high, let first = conversations[delivery.key.alert]?[delivery.key.target]?.firstPending
         {
@@ -105,7 +106,7 @@ extension AlertCore {
     mutating func post(_ step: inout Step) {
         guard !outbox.isEmpty || !conversations.isEmpty else { return }
         for target in settings.targets {
-            var lane = lanes[target.id] ?? Lane()
+            var lane = lanes.removeValue(forKey: target.id) ?? Lane()
             defer { lanes[target.id] = lane }
             guard step.moment >= lane.pausedUntil, !lane.isRepeating else { continue }
             if target.forgets, step.moment >= lane.repeatAt {
@@ -114,32 +115,39 @@ extension AlertCore {
             }
             let room = (lane.isWell && target.spacing == 0 ? limits.postsMax : 1) - lane.inFlight
             guard room > 0, !lane.isRepeating else { continue }
-            for outgoing in due(to: target.id, step).prefix(room) {
-                outbox[outgoing.delivery.key]?.isInFlight = true
+            if lane.turns.isEmpty {
+                lane.turns = outbox.values.lazy.filter { $0.delivery.key.target == target.id }
+                    .compactMap { [self, step] in turn(of: $0, step) }.sorted(by: >)
+            }
+            for _ in 0..<room {
+                guard let key = lane.turns.popLast()?.key, let outgoing = outbox[key] else { break }
+                outbox[key]?.isInFlight = true
                 lane.inFlight += 1
                 step.effects.append(.post(outgoing.delivery))
             }
         }
     }
 
-    /// The messages that may go now, the most urgent first: active alarms by priority, then ended ones, each oldest first.
-    /// An alarm's messages go in their order, and are all as urgent as its last one.
-    private func due(to target: String, _ step: Step) -> [Outgoing] {
-        let ranked = outbox.values.compactMap { outgoing -> (outgoing: Outgoing, rank: Int)? in
-            let key = outgoing.delivery.key
-            guard key.target == target, !outgoing.isInFlight, outgoing.due <= step.moment,
-                outgoing.isRecorded || isStoreAway
-            else { return nil }
-            let conversation = conversations[key.alert]?[target]
-            guard conversation?.firstPending?.key ?? key == key else { return nil }
-            let last = conversation?.lastWord ?? outgoing.delivery
-            let priority = Int((last.priority ?? .low).rawValue)
-            return (outgoing, last.key.event.isEnd ? AlarmPriority.allCases.count - priority : -priority)
-        }
-        return ranked.sorted {
-            ($0.rank, $0.outgoing.delivery.created, $0.outgoing.delivery.key)
-                < ($1.rank, $1.outgoing.delivery.created, $1.outgoing.delivery.key)
-        }.map(\.outgoing)
+    /// Active alarms go first, by priority, then ended ones, each oldest first. An alarm's messages go in their order,
+    /// and are all as urgent as its last one.
+    /// - Returns: nil unless the message may go now.
+    private func turn(of outgoing: Outgoing, _ step: Step) -> Turn? {
+        let key = outgoing.delivery.key
+        guard !outgoing.isInFlight, outgoing.due <= step.moment, outgoing.isRecorded || isStoreAway else { return nil }
+        let conversation = conversations[key.alert]?[key.target]
+        guard conversation?.firstPending?.key ?? key == key else { return nil }
+        let last = conversation?.lastWord ?? outgoing.delivery
+        let priority = Int((last.priority ?? .low).rawValue)
+        let rank = last.key.event.isEnd ? AlarmPriority.allCases.count - priority : -priority
+        return Turn(rank: rank, created: outgoing.delivery.created, key: key)
+    }
+
+    /// Puts an alarm's next message into the ranking, once the one before it has its answer.
+    private func admitNext(after key: AlertDelivery.Key, to lane: inout Lane, _ step: Step) {
+        guard !lane.turns.isEmpty, let next = conversations[key.alert]?[key.target]?.firstPending,
+            let turn = outbox[next.key].flatMap({ turn(of: $0, step) })
+        else { return }
+        lane.turns.insert(turn, at: lane.turns.partitionPoint { $0 > turn })
     }
 
     mutating func note(_ answer: PostAnswer, to key: AlertDelivery.Key, _ step: inout Step) {
@@ -149,7 +157,7 @@ extension AlertCore {
         }
         guard var outgoing = outbox[key], outgoing.isInFlight else { return }
         pause(key.target, after: answer, step)
-        var lane = lanes[key.target] ?? Lane()
+        var lane = lanes.removeValue(forKey: key.target) ?? Lane()
         lane.inFlight = max(0, lane.inFlight - 1)
         outgoing.isInFlight = false
         outgoing.delivery.attempts += 1
@@ -157,7 +165,10 @@ extension AlertCore {
         outbox[key] = outgoing
         switch PostVerdict(answer) {
         case .delivered:
-            if !lane.isWell { hurry(key.target, step) }
+            if !lane.isWell {
+                hurry(key.target, step)
+                lane.turns = []
+            }
             lane.failingSince = nil
             outgoing.delivery.trouble = ""
             step.effects.append(.note(.delivered(key)))
@@ -167,6 +178,7 @@ extension AlertCore {
             outgoing.delivery.trouble = reason
             retry(outgoing, reason, &step)
         }
+        admitNext(after: key, to: &lane, step)
         lanes[key.target] = lane
     }
 
@@ -221,6 +233,7 @@ extension AlertCore {
     }
 
     private mutating func giveUp(_ delivery: AlertDelivery, _ reason: String, _ step: inout Step) {
+        lanes[delivery.key.target]?.turns = []
         step.effects.append(.note(.gaveUp(delivery.key, reason: reason)))
         var delivery = delivery
         delivery.trouble = reason

@@ -15,9 +15,23 @@ struct Outgoing: Hashable, Sendable {
     var priority: AlarmPriority { delivery.priority ?? .low }
 }
 
+/// A message's place in its target's queue. The lesser goes first.
+struct Turn: Hashable, Comparable, Sendable {
+    let rank: Int
+    let created: Instant
+    let key: AlertDelivery.Key
+
+    static func < (one: Turn, other: Turn) -> Bool {
+        (one.rank, one.created, one.key) < (other.rank, other.created, other.key)
+    }
+}
+
 /// The delivery state of one target.
 struct Lane: Hashable, Sendable {
     var inFlight = 0
+    /// The messages that were due when the outbox was last ranked, the next one last. Answers use the ranking up, and any
+    /// other event or new message discards it.
+    var turns: [Turn] = []
     /// Since when all requests have failed, and why the last one did.
     var failingSince: Moment?
     var trouble = ""
