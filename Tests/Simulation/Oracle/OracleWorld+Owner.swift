@@ -28,7 +28,7 @@ extension OracleWorld {
         guard fault == .patternsIgnored else { return limits }
         return LimitIndex(
             plant.probes.flatMap { probe in probe.limits.filter { $0.metric == probe.series.metric } },
-            places: plant.places)
+            places: DeviceMap(plant.places))
     }
 
     private func use(_ limits: LimitIndex) {
