@@ -42,6 +42,9 @@ package struct DetectorState: Hashable, Sendable {
     /// Start of the active alarm, or nil if there is none.
     package var alarmSince: Instant? { alarm?.start }
 
+    /// Time of the first reading that the state has learned from.
+    package var learnsSince: Instant? { watch.count > 0 ? watch.firstTime : nil }
+
     /// Time of the newest reading; nil before the first.
     @inline(__always) var last: Instant? {
         guard !counter.isKnown else { return counter.lastTime }

@@ -25,7 +25,9 @@ package final class AdmissionControl: Sendable {
 
     private let devices: Locked<TokenBuckets>?
     private let keys: Locked<TokenBuckets>?
-    private let roster: Locked<SeriesRoster>?
+    private let roster: Mutex<SeriesRoster>
+    /// The hashes of the retired devices' series, which count toward no limit.
+    private let retired = Mutex<Set<UInt64>?>(nil)
     private let seriesMax: Int
     /// When a series was last refused, by `now`; nil once there was room again.
     private let refusedAt = Mutex<UInt64?>(nil)
@@ -43,9 +45,8 @@ package final class AdmissionControl: Sendable {
         devices = deviceRate.map { Locked(TokenBuckets(.init(rate: $0))) }
         keys = keyRate.map { Locked(TokenBuckets(.init(rate: $0))) }
         self.seriesMax = seriesMax ?? .max
-        roster = seriesMax.map {
-            Locked(SeriesRoster(limit: $0, newMax: Self.newMax, salt: UInt64.random(in: 0...UInt64.max)))
-        }
+        roster = Mutex(
+            SeriesRoster(limit: self.seriesMax, newMax: Self.newMax, salt: UInt64.random(in: 0...UInt64.max)))
         (updatesWanted, wants) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -101,8 +102,7 @@ package final class AdmissionControl: Sendable {
 
     /// Checks a series against the limit. A new series holds a reservation until `release`.
     func room(for series: Series) -> Room {
-        guard let roster else { return .known }
-        let (room, wantsUpdate) = roster.value.withLock { roster in
+        let (room, wantsUpdate) = roster.withLock { roster in
             if roster.isKnown(roster.hash(of: series)) { return (Room.known, false) }
             let hasRoom = roster.reserve()
             return (hasRoom ? .new : .none, !hasRoom || roster.wantsUpdate)
@@ -113,12 +113,12 @@ package final class AdmissionControl: Sendable {
     }
 
     func admit(_ series: [Series]) {
-        roster?.value.withLock { roster in
+        roster.withLock { roster in
             for one in series { roster.admit(roster.hash(of: one)) }
         }
     }
 
-    func release(_ places: Int) { roster?.value.withLock { $0.release(places) } }
+    func release(_ places: Int) { roster.withLock { $0.release(places) } }
 
     /// The rejection reason at the series limit, worded to follow the name of the series.
     var noRoom: String {
@@ -128,17 +128,24 @@ package final class AdmissionControl: Sendable {
         """
     }
 
-    /// The number of series this node knows, roughly the cluster's total. Nil without a limit.
-    var seriesCount: Int? { roster?.value.withLock(\.count) }
-
-    /// - Parameter hashes: The hashes of all series in the store.
-    func learn(_ hashes: Set<UInt64>) {
-        let now = Self.now
-        roster?.value.withLock { $0.update(stored: hashes, now: now) }
+    /// Whether the store has the series, as far as this node knows, or this node has accepted readings of it.
+    func exists(_ series: Series) -> Bool {
+        let (hash, isKnown) = roster.withLock { ($0.hash(of: series), $0.isKnown($0.hash(of: series))) }
+        return isKnown || retired.withLock { $0?.contains(hash) == true }
     }
 
-    func hash(of series: Series) -> UInt64 { roster?.value.withLock { $0.hash(of: series) } ?? 0 }
-    var hasLimit: Bool { roster != nil }
+    /// Whether the store's series were ever loaded.
+    var hasLearned: Bool { retired.withLock { $0 != nil } }
+
+    /// - Parameters:
+    ///   - hashes: The hashes of the series in the store, without those in `retired`.
+    func learn(_ hashes: Set<UInt64>, retired: Set<UInt64>) {
+        let now = Self.now
+        roster.withLock { $0.update(stored: hashes, now: now) }
+        self.retired.withLock { $0 = retired }
+    }
+
+    func hash(of series: Series) -> UInt64 { roster.withLock { $0.hash(of: series) } }
 }
 
 extension AdmissionControl: TroubleSource {
@@ -148,7 +155,7 @@ extension AdmissionControl: TroubleSource {
 
     package func troubles(at time: Instant) -> [Trouble] {
         guard let refused = refusedAt.withLock({ $0 }) else { return [] }
-        guard roster?.value.withLock(\.isFull) == true, Self.now &- refused < Self.refusalKept else {
+        guard roster.withLock(\.isFull), Self.now &- refused < Self.refusalKept else {
             refusedAt.withLock { $0 = nil }
             return []
         }

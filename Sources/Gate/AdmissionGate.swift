@@ -1,7 +1,9 @@
 import Formats
+import Ports
 package import Telemetry
 
 /// The admission checks for one request body: the key's allowed devices, rate limits and the series limit.
+/// It also places the body's samples.
 ///
 /// Only the thread that parses the body uses the gate. Its reservations are released on deinit.
 package final class AdmissionGate: ReadingGate, @unchecked Sendable {
@@ -23,6 +25,9 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
 
     private let rating: Rating
     private let admission: AdmissionControl
+    private let book: SeriesBook
+    /// The names as they were when the body arrived.
+    let names: NameCatalogue
     private let caller: Caller
     private var newCount = 0
     /// Caches which devices the key allows, so that patterns are not matched again for each message.
@@ -33,7 +38,9 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     private var isFull = false
     package private(set) var hasFutureTimes = false
 
-    package init(_ admission: AdmissionControl, of caller: Caller, rating: Rating = .eachMessage) {
+    init(_ admission: AdmissionControl, book: SeriesBook, names: NameCatalogue, of caller: Caller, rating: Rating) {
+        self.book = book
+        self.names = names
         self.rating = rating
         self.admission = admission
         self.caller = caller
@@ -55,7 +62,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
 
     /// Applies the rate limits to a parsed body, unless they were applied to each of its messages.
     /// - Returns: nil if the batch may pass.
-    package func rate(_ batch: ReadingBatch) -> (rejection: Rejection, retryAfterSeconds: Int)? {
+    func rate(_ batch: ReadingBatch) -> (rejection: Rejection, retryAfterSeconds: Int)? {
         guard rating == .wholeBody, admission.hasRates else { return nil }
         var counts = [Int](repeating: 0, count: batch.series.count)
         for index in batch.seriesIndices { counts[Int(index)] += 1 }
@@ -84,6 +91,7 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
     }
 
     package func hasRoom(for series: Series) -> Bool {
+        guard names.roles.role(of: series) != .dropped else { return true }
         switch admission.room(for: series) {
         case .known: return true
         case .new:
@@ -95,12 +103,28 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
         }
     }
 
+    package func place(_ sample: Sample, take: (Series) -> Bool) -> Placement {
+        var sample = sample
+        if let former = sample.former, caller.isBound, former.device != sample.series.device {
+            // A key that is bound to one of the two devices decides the name.
+            if !mayBeSentFor(sample.series.device) { sample.series = former }
+            if !mayBeSentFor(former.device) { sample.former = nil }
+        }
+        let (placement, entries) = book.place(sample, names, exists: admission.exists)
+        if placement.isStored, take(placement.series), !entries.isEmpty,
+            names.roles.role(of: placement.series) != .dropped
+        {
+            book.announce(entries)
+        }
+        return placement
+    }
+
     package var noRoom: String { admission.noRoom }
 
     package func noteFutureTime() { hasFutureTimes = true }
 
     /// Records the series as known once the node has accepted their readings.
-    package func admit(_ series: [Series]) {
+    func admit(_ series: [Series]) {
         if newCount > 0 { admission.admit(series) }
     }
 

@@ -19,16 +19,30 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
     /// The minimum interval between reloads, however many series are refused.
     private static let pause = Duration.seconds(10)
 
-    package func run() async throws {
-        guard control.hasLimit else {
-            try? await gracefulShutdown()
-            return
+    /// How long a starting node waits for the first reload.
+    private static let firstPatience = Duration.seconds(2)
+
+    package func run() async throws { await cancelWhenGracefulShutdown { await watch() } }
+
+    /// Loads the series before the first reading arrives, so that those of earlier releases keep their names.
+    package func prepare() async {
+        let (ended, end) = AsyncStream<Void>.makeStream()
+        // Unstructured tasks, because a call of the store may outlast its cancellation.
+        Task {
+            try? await look()
+            end.finish()
         }
-        await cancelWhenGracefulShutdown { await watch() }
+        let timer = Task {
+            try await Task.sleep(for: Self.firstPatience)
+            end.finish()
+        }
+        for await _ in ended {}
+        timer.cancel()
     }
 
     private func watch() async {
         var wants = control.updatesWanted.makeAsyncIterator()
+        if control.hasLearned, await wants.next() == nil { return }
         while !Task.isCancelled {
             // Store errors are not logged here because the write path reports them.
             let wasAnswered = (try? await look()) != nil
@@ -38,21 +52,18 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
     }
 
     package func look() async throws(StoreError) {
-        control.learn(try await stored())
-    }
-
-    private func stored() async throws(StoreError) -> Set<UInt64> {
-        var hashes: Set<UInt64> = []
+        var (hashes, retired): (Set<UInt64>, Set<UInt64>) = ([], [])
         var last: DeviceID?
         repeat {
             let page = try await node.devices(after: last, limit: Self.devicesPage)
-            for row in page where !row.isRetired {
+            for row in page {
                 for metric in row.metrics {
-                    hashes.insert(control.hash(of: Series(device: row.device, metric: metric)))
+                    let hash = control.hash(of: Series(device: row.device, metric: metric))
+                    if row.isRetired { retired.insert(hash) } else { hashes.insert(hash) }
                 }
             }
             last = page.count < Self.devicesPage ? nil : page.last?.device
         } while last != nil
-        return hashes
+        control.learn(hashes, retired: retired)
     }
 }

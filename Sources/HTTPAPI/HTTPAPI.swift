@@ -25,8 +25,8 @@ package struct HTTPAPI: Sendable {
     private let settings: HTTPSettings
     private let frontDoor: FrontDoor
     private let node: any NodeService
-    /// The rate and series limits of this node. Another protocol that accepts readings must share this instance.
-    package let admission: AdmissionControl
+    /// The door of this node. Another protocol that accepts readings must share it, and someone must run it.
+    package let sink: Sink
 
     /// - Parameter metrics: The process's metrics registry, rendered at `/metrics`.
     package init(
@@ -42,8 +42,9 @@ package struct HTTPAPI: Sendable {
     ) {
         self.settings = settings
         self.node = node
-        admission = AdmissionControl(
+        let admission = AdmissionControl(
             deviceRate: settings.deviceRate, keyRate: settings.keyRate, seriesMax: settings.seriesMax)
+        sink = Sink(node: node, admission: admission)
         let authenticator = Authenticator(
             gatekeeper: Gatekeeper(keys: settings.keys), isTLS: settings.certificates != nil)
         frontDoor = FrontDoor(
@@ -51,7 +52,7 @@ package struct HTTPAPI: Sendable {
                 node: node, files: files, registry: metrics, settings: settings,
                 permits: StreamPermits(limit: settings.streamsMax, factory: metrics),
                 authenticator: authenticator, logger: logger),
-            intake: Intake(node: node, admission: admission, tagRules: settings.tagRules),
+            intake: Intake(node: node, sink: sink, tagRules: settings.tagRules),
             origins: Origins(settings.origins, refusesForeignHosts: settings.refusesForeignHosts),
             connections: ConnectionCount(max: settings.connectionsMax, idle: settings.idle),
             metrics: HTTPMetrics(factory: metrics), ids: RequestIDs(), logger: logger)
@@ -69,5 +70,5 @@ package struct HTTPAPI: Sendable {
     }
 
     /// Creates the background service that reloads the known series from the store.
-    package func makeSeriesRosterSync() -> SeriesRosterSync { SeriesRosterSync(control: admission, node: node) }
+    package func makeSeriesRosterSync() -> SeriesRosterSync { SeriesRosterSync(control: sink.admission, node: node) }
 }

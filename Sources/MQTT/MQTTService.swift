@@ -27,16 +27,16 @@ package struct MQTTService: Service {
     let settings: MQTTSettings
     let node: any MQTTHost
     let store: any MQTTStore
-    let admission: AdmissionControl
+    let sink: Sink
     let logger: Logger
 
     package init(
-        _ settings: MQTTSettings, node: any MQTTHost, store: any MQTTStore, admission: AdmissionControl, logger: Logger
+        _ settings: MQTTSettings, node: any MQTTHost, store: any MQTTStore, sink: Sink, logger: Logger
     ) {
         self.settings = settings
         self.node = node
         self.store = store
-        self.admission = admission
+        self.sink = sink
         self.logger = logger
     }
 

@@ -1,4 +1,4 @@
-/// Operator-defined bounds for the matching metrics on a set of devices.
+/// Operator-defined bounds, or forbidden states, for the matching metrics on a set of devices.
 package struct AlarmLimit: Hashable, Sendable {
     /// A URL-safe name chosen by the operator.
     package let id: String
@@ -11,6 +11,10 @@ package struct AlarmLimit: Hashable, Sendable {
     package let low: Double?
     /// The upper bound, if any.
     package let high: Double?
+    /// The states that break the limit. A limit has either these or bounds.
+    package let states: [String]
+    /// Each state by the numbers that can stand for it.
+    private let stateByNumber: [Double: String]
     /// How far a value must return inside the bounds to clear the alarm. Nil means 5 % of the series' usual range.
     package let hysteresis: Double?
     /// The on-delay: how long a value must be out of bounds before it alarms, in microseconds.
@@ -24,7 +28,7 @@ package struct AlarmLimit: Hashable, Sendable {
 
     package init(
         id: String, metric: Metric, devices: GlobPattern = .all, place: String? = nil, low: Double?, high: Double?,
-        hysteresis: Double? = nil,
+        states: [String] = [], hysteresis: Double? = nil,
         patience: Int64 = patienceUsual, priority: AlarmPriority = .medium
     ) {
         self.id = id
@@ -33,6 +37,9 @@ package struct AlarmLimit: Hashable, Sendable {
         self.place = place
         self.low = low
         self.high = high
+        self.states = states
+        let numbers = states.flatMap { [(StateWord.number(of: $0), $0), (StateWord.code(of: $0), $0)] }
+        stateByNumber = Dictionary(numbers) { first, _ in first }
         self.hysteresis = hysteresis
         self.patience = patience
         self.priority = priority
@@ -51,13 +58,25 @@ package struct AlarmLimit: Hashable, Sendable {
         return isSafe && (1...idBytesMax).contains(text.utf8.count) && !text.utf8.allSatisfy { $0 == UInt8(ascii: ".") }
     }
 
-    package func holds(_ value: Double) -> Bool { value >= low ?? -.infinity && value <= high ?? .infinity }
+    /// A state breaks no bound, and does not end the alarm of one.
+    package func holds(_ value: Double) -> Bool {
+        guard states.isEmpty else { return stateByNumber[value] == nil }
+        return StateWord.isCode(value) || value >= low ?? -.infinity && value <= high ?? .infinity
+    }
+
+    /// The states as one text, for the store and the data folder.
+    package var storedStates: String { states.joined(separator: "\n") }
+
+    package static func states(stored: String) -> [String] {
+        stored.utf8.split(separator: UInt8(ascii: "\n")).map { String(decoding: $0, as: UTF8.self) }
+    }
 
     /// Whether the value has returned inside the breached bound by at least the hysteresis.
     /// - Parameter usual: The series' mean and range. The default hysteresis is at most half the distance to the mean,
     ///   so the alarm clears for a contact that rests on the bound.
     package func isBack(_ value: Double, fromAbove: Bool, usual: (mean: Double, width: Double)) -> Bool {
         guard holds(value), let bound = fromAbove ? high : low else { return holds(value) }
+        guard !StateWord.isCode(value) else { return false }
         let toMean = max(0, fromAbove ? bound - usual.mean : usual.mean - bound)
         let margin = hysteresis ?? min(Self.hysteresisPart * usual.width, toMean / 2)
         // Cap the margin so that the midpoint of close bounds still clears the alarm.
@@ -67,7 +86,10 @@ package struct AlarmLimit: Hashable, Sendable {
     private static let hysteresisPart = 0.05
 
     package func reason(_ value: Double) -> String {
-        if let high, value > high { return "\(Self.short(value)) is above the limit \(id) of \(Self.short(high))" }
+        if let state = stateByNumber[value] { return "\(ReasonText.statePrefix)\(state) of the limit \(id)" }
+        if let high, value > high, !holds(value) {
+            return "\(Self.short(value)) is above the limit \(id) of \(Self.short(high))"
+        }
         if let low, value < low { return "\(Self.short(value)) is below the limit \(id) of \(Self.short(low))" }
         let bounds = [low, high].compactMap { $0.map(Self.short) }.joined(separator: " to ")
         return "\(Self.short(value)) is not back within the limit \(id) of \(bounds) yet"
@@ -86,7 +108,7 @@ package struct AlarmLimit: Hashable, Sendable {
     /// The score of a breach. It exceeds all model scores and grows with priority and distance, so that an alarm's
     /// highest-scoring reading shows its most severe cause.
     package func score(_ value: Double) -> Double {
-        let distance = max(0, value - (high ?? .infinity), (low ?? -.infinity) - value)
+        let distance = holds(value) ? 0 : max(0, value - (high ?? .infinity), (low ?? -.infinity) - value)
         let scale = max(1, abs(high ?? 0), abs(low ?? 0))
         return Self.scoreMin + Self.scoreStep * (Double(2 * priority.rawValue) + 1 - scale / (scale + distance))
     }

@@ -98,7 +98,8 @@ package struct ReadingBatch: Hashable, Sendable {
         return self
     }
 
-    private func picking(_ indices: some Sequence<Int>) -> ReadingBatch {
+    /// The readings at these indices, with only the series they use.
+    package func picking(_ indices: some Sequence<Int>) -> ReadingBatch {
         var builder = Builder(receivedAt: receivedAt)
         var renumbered = [UInt32](repeating: .max, count: series.count)
         for index in indices {

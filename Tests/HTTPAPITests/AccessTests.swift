@@ -48,7 +48,8 @@ import Testing
             .ingest
         case ("/health", _), ("/livez", _), ("/readyz", _), ("/session", .post), ("/session", .delete): nil
         case ("/alarms/{id}/unacknowledge", _), ("/prune/refuse", .post): .operate
-        case ("/data", _): .ingest
+        case ("/data", _), ("/ingest/ttn", _), ("/ingest/chirpstack", _), ("/ingest/ecowitt", _), ("/ingest/json", _):
+            .ingest
         case ("/alarms/{id}/acknowledge", _), ("/alarms/{id}/shelve", _), ("/alarms/{id}/unshelve", _),
             ("/alarms/{id}/accept", _), ("/alarms/{id}/reopen", _), ("/devices/{device_id}/relearn", _),
             ("/limits/{id}", _):
@@ -67,6 +68,7 @@ import Testing
             switch door.path {
             case "/api/v1/write": #expect(response.text.hasPrefix("this node requires an API key"))
             case "/v1/metrics": #expect(try response.object["code"] as? Int == 16)
+            case _ where door.path.hasPrefix("/ingest/"): try expectProblem(response, .unauthorized)
             case _ where door.scope == .ingest && door.path != "/data": try expectInfluxError(response, 401)
             default: try expectProblem(response, .unauthorized)
             }

@@ -68,16 +68,26 @@ extension TestClient {
             Proto.series("cpu", Self.press.merging(["cpu": "0", "mode": "idle", "device": "sda", "x": ""]) { $1 }, 1),
             Proto.series("t", Self.press.merging(["device_id": "oven"]) { $1 }, 2), Proto.series("t", [:], 3),
             Proto.series("gone", Self.press, Double(bitPattern: 0x7FF0_0000_0000_0002)),
-            Proto.series("wait", ["quantile": "0.5"], .nan), Proto.series("wait_bucket", [:], 1),
+            Proto.series("wait", ["quantile": "0.5"], .nan), Proto.series("wait_bucket", ["le": "1"], 1),
             Proto.series("scrape_duration_seconds", [:], 1), Proto.series("starling_reading", ["type": "t"], 1),
-            Proto.message(3, Proto.text(2, "metadata")),
+            Proto.message(3, Proto.text(2, "metadata")), Proto.series("rain_bucket", [:], 4),
         ]
         try await makeAPI(node).withClient { client async throws in
             let response = try await client.remoteWrite(Proto.snappy(Array(body.joined())))
-            #expect(response.status == .noContent && written(response) == "8")
+            #expect(response.status == .noContent && written(response) == "9")
             #expect(try await client.remoteWrite(Proto.snappy([])).status == .noContent)
         }
-        #expect(readings == ["press:9100 cpu[cpu=0,sda,idle] 1.0", "oven t 2.0", "prometheus t 3.0"])
+        let own = ["prometheus t 3.0", "prometheus rain_bucket 4.0"]
+        #expect(readings == ["press:9100 cpu[cpu=0,sda,idle] 1.0", "oven t 2.0"] + own)
+    }
+
+    @Test func aNativeHistogramIsListed() async throws {
+        let name = Proto.message(1, Proto.text(1, "__name__"), Proto.text(2, "wait"))
+        let body = Proto.message(1, name, Proto.message(4, Proto.number(1, 3)))
+        try await makeAPI(node).withClient { client async throws in
+            #expect(try await client.remoteWrite(Proto.snappy(body)).status == .noContent)
+        }
+        #expect(node.now.rejections.map { "\($0.outcome) \($0.field)" } == ["unread wait"])
     }
 
     @Test(arguments: [false, true])

@@ -1,3 +1,4 @@
+import Formats
 import MQTTCore
 import Ports
 import Telemetry
@@ -115,17 +116,38 @@ struct DiscoveryTests {
             {"dev":{"ids":"g"},"stat_t":"+/gate","cmps":{"open":{"p":"binary_sensor","val_tpl":"{{value_json.s}}",\
             "pl_on":"open"},"n":{"p":"sensor","val_tpl":"{{value_json.n}}"},"b":{"p":"button"}}}
             """)
-        #expect(interpreter.read("yard/gate", #"{"s":"open","n":4}"#).lines == ["g open=1.0", "g n=4.0"])
+        #expect(interpreter.read("yard/gate", #"{"s":"open","n":4}"#).lines == ["g open=open", "g n=4.0"])
     }
 
     @Test(
         arguments: [
-            ("{{ value }}", []), ("{{value_json[\"a\"][0].b | float(0) | round(1)}}", ["a", "0", "b"]),
-            ("{{ value_json.a / 10 }}", nil), ("{{ value_json.a | float * 2 }}", nil), ("{{ value_json['a }}", nil),
-            ("{{ value_json.a | multiply(2) }}", nil), ("{{ value_json.a }}{{ value_json.b }}", nil), ("{{}", nil),
-        ] as [(String, [String]?)])
-    func onlyTemplatesThatSelectAreRead(template: String, path: [String]?) {
-        #expect(ValueTemplate.path(template) == path)
+            ("{{ value }}", [], 4), ("{{value_json[\"a\"][0].b | float(0) | round(1)}}", ["a", "0", "b"], 4),
+            ("{{ value_json.a / 10 }}", ["a"], 0.4), ("{{ (value_json.a | float * 2 - 3) | round(1) }}", ["a"], 5),
+            ("{{ value_json.a | multiply(2) }}", ["a"], 8), ("{{ 100 - float(value, 0) }}", [], 96),
+            ("{{value_json['a'] if value_json['a'] is defined else 0}}", ["a"], 4),
+            ("{{ value_json.get('a', {}).get('b') }}", ["a", "b"], 4),
+            ("{% if 'a' in value_json %}{{ value_json.a }}{% else %}{{ this.state }}{% endif %}", ["a"], 4),
+        ] as [(String, [String], Double)])
+    func aTemplateSelectsGuardsAndScales(text: String, path: [String], ofFour: Double) throws {
+        let template = try #require(ValueTemplate.read(text))
+        #expect(template.path == path && template(4) == ofFour)
+    }
+
+    @Test(arguments: [
+        "{{ value_json['a }}", "{{ value_json.a }}{{ value_json.b }}", "{{}", "{{ value_json.a * value_json.b }}",
+        "{{ value_json.t if value_json.id == 5 }}", "{{ 1 / value }}", "{{ value / 0 }}", "{{ value_json.a | abs }}",
+        "{% if value", "{{ " + String(repeating: "(", count: 500),
+    ])
+    func aTemplateThatDoesMoreIsNotGuessed(text: String) { #expect(ValueTemplate.read(text) == nil) }
+
+    @Test func aStatusSensorBelongsToItsNodeAndRemembersItsFormerSeries() throws {
+        var interpreter = try Interpreter()
+        interpreter.read(
+            "homeassistant/binary_sensor/oven/up/config",
+            #"{"stat_t":"oven/status","pl_on":"online","pl_off":"offline","ent_cat":"diagnostic","dev":{"ids":"0a"}}"#)
+        let meaning = interpreter.read("oven/status", "online")
+        #expect(meaning.lines == ["oven up=online"] && meaning.samples.map(\.labels.role) == [.stored])
+        #expect(meaning.samples.map { $0.former.map { "\($0.device) \($0.metric)" } } == ["0a up[oven]"])
     }
 
     @Test func aProblemSensorFollowsItsAlarmAndGoesWithItsDevice() throws {

@@ -19,7 +19,7 @@ extension Meaning {
     /// Each reading as `device type=value`, with its unit and time if it has them.
     var lines: [String] {
         samples.map { sample in
-            let head = "\(sample.series.device) \(sample.series.metric)=\(sample.value)"
+            let head = "\(sample.series.device) \(sample.series.metric)=\(sample.word ?? "\(sample.value)")"
             return [head, sample.labels.unit, sample.time?.description].compactMap(\.self).joined(separator: " ")
         }
     }

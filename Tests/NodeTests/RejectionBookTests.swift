@@ -96,4 +96,24 @@ import Testing
         #expect(
             all.devices[0].first.microseconds == 3 && all.devices[0].reason == "at 5" && all.devices[0].sender == "x")
     }
+
+    @Test func reasonsAreCountedApartAndTheGravestDescribesTheDevice() throws {
+        var book = RejectionBook()
+        let (device, day) = (DeviceID(unchecked: "d"), RejectionBook.keptFor)
+        func note(_ outcome: Rejection.Outcome, _ reason: String, at time: Int64) -> Int {
+            let rejection = Rejection(outcome, 2, of: device, field: "f", reason: reason, sample: "x")
+            return book.note([rejection], from: "mqtt", at: Instant(microseconds: time), Moment(microseconds: time))
+                .count
+        }
+        #expect(
+            [note(.dropped, "rule", at: 0), note(.unread, "text", at: 1), note(.dropped, "rule", at: day)] == [0, 1, 0])
+        let rows = book.devices(nil, limit: 9, at: Instant(microseconds: day))
+        #expect(rows.map(\.reason) == ["text"] && rows[0].reasons.map(\.values) == [2, 4] && rows[0].readings == 0)
+        #expect(book.devices(device, limit: 1, at: Instant(microseconds: day + 5)).map(\.isOnlyDropped) == [true])
+        var writer = ByteWriter()
+        try ReasonsReply(devices: rows).encode(into: &writer)
+        #expect(
+            try ByteReader.read(all: writer.withUnsafeBytes { Array($0) }, ReasonsReply.init(decoding:)).devices == rows
+        )
+    }
 }

@@ -27,6 +27,7 @@ import Testing
             "7.9 °C, not yet safely within the limit of -2 °C to 8 °C"
         ),
         ("-1 is below the limit cold-1", .limit, "-1 °C, below its limit"),
+        ("in the state fault of the limit chiller", .state, "is in the state fault"),
         ("a rare value: 1", .rare, "shows 1 °C, which it rarely does"),
         ("1234.5 times as restless as usual", .restless, "fluctuates about 1,235 times as much as usual"),
         ("air flow 1.4 times as restless as usual", .restless, "air flow fluctuates more than usual"),

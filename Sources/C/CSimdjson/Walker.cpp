@@ -141,6 +141,12 @@ bool Walker::metric(starling_json_metric &metric) {
         case Field::value:
             if (!value(metric.value)) { return false; }
             break;
+        case Field::state:
+            if (!value(metric.state)) { return false; }
+            break;
+        case Field::unit:
+            if (!value(metric.unit)) { return false; }
+            break;
         default:
             if (!skip_value()) { return false; }
         }
@@ -171,6 +177,8 @@ bool Walker::other_field(Field &field) {
     const std::string_view name(reinterpret_cast<const char *>(key.text), key.text_count);
     field = name == "type"      ? Field::type
           : name == "value"     ? Field::value
+          : name == "state"     ? Field::state
+          : name == "unit"      ? Field::unit
           : name == "metrics"   ? Field::metrics
           : name == "device_id" ? Field::device_id
           : name == "timestamp" ? Field::timestamp

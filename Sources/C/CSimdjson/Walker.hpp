@@ -41,7 +41,7 @@ public:
     bool fail(starling_json_fault fault);
 
 private:
-    enum class Field { device_id, timestamp, metrics, type, value, unknown };
+    enum class Field { device_id, timestamp, metrics, type, value, state, unit, unknown };
 
     bool field(Field &field);
     bool other_field(Field &field);

@@ -92,6 +92,13 @@ package struct DevicePanel: Hashable, Sendable {
         self = DevicePanel(metrics + [metric])
     }
 
+    /// Learns again without a metric that no model judges.
+    mutating func remove(_ metric: Metric) {
+        guard stage != .apart, metrics.contains(metric) else { return }
+        self = DevicePanel(metrics.filter { $0 != metric })
+        if metrics.count < Self.metricsMin { stage = .apart }
+    }
+
     /// Adds the newest reading of a series to the current row.
     /// - Returns: The finding, if the reading completes a row that raises an alarm.
     mutating func take(_ value: Double, of metric: Metric, at time: Instant) -> DeviceWatch.Finding? {

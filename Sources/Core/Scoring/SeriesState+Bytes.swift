@@ -2,8 +2,8 @@ import Detection
 package import Ports
 package import Telemetry
 
-/// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches, and the
-/// device's panel if the series carries a validated one.
+/// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches and
+/// states, and the device's panel if the series carries a validated one.
 extension SeriesState {
     /// Marks a length-prefixed detector state followed by more sections. Never a valid detector state version.
     private static let restMark: UInt8 = 0xFE
@@ -11,17 +11,19 @@ extension SeriesState {
     private static let rhythmMark: UInt8 = 0xFD
     /// Marks the limit breaches, which have a two-byte length prefix.
     private static let limitsMark: UInt8 = 0xFC
+    /// Marks the watch of states, which has a two-byte length prefix too. Older releases lose the panel behind it.
+    private static let statesMark: UInt8 = 0xFA
     static let bytesMax =
         3 + DetectorState.encodedCountMax + 2 + Rhythm.encodedCountMax + 3 + LimitWatch.encodedCountMax
-        + DevicePanel.encodedCountMax
+        + 3 + StateWatch.encodedCountMax + DevicePanel.encodedCountMax
 
     /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in older releases.
     var encoded: [UInt8] {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
-        let limits = markedLimits.encoded()
-        if !limits.isEmpty {
-            rest = [Self.limitsMark, UInt8(limits.count & 0xFF), UInt8(limits.count >> 8)] + limits + rest
+        for (mark, part) in [(Self.statesMark, states?.encoded() ?? []), (Self.limitsMark, markedLimits.encoded())]
+        where !part.isEmpty {
+            rest = [mark, UInt8(part.count & 0xFF), UInt8(part.count >> 8)] + part + rest
         }
         if rhythm != Rhythm() {
             let rhythm = rhythm.encoded()
@@ -52,6 +54,7 @@ extension SeriesState {
     /// An upper bound of the count of `encoded`.
     var encodedCountMax: Int {
         3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + markedLimits.encoded().count
+            + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
     }
 
@@ -62,6 +65,7 @@ extension SeriesState {
         /// Nil if there is none, as in states of older versions.
         var rhythm: Rhythm?
         var limits = LimitWatch()
+        var states: StateWatch?
         var panel: DevicePanel?
     }
 
@@ -78,12 +82,14 @@ extension SeriesState {
             known.rhythm = Rhythm(decoding: rest.prefix(length))
             rest = rest.dropFirst(length)
         }
-        if rest.first == limitsMark, rest.count > 2 {
+        func part(_ mark: UInt8) -> ArraySlice<UInt8>? {
+            guard rest.first == mark, rest.count > 2 else { return nil }
             let length = Int(rest[rest.startIndex + 1]) | Int(rest[rest.startIndex + 2]) << 8
-            rest = rest.dropFirst(3)
-            known.limits = LimitWatch(decoding: rest.prefix(length)) ?? LimitWatch()
-            rest = rest.dropFirst(length)
+            defer { rest = rest.dropFirst(3 + length) }
+            return rest.dropFirst(3).prefix(length)
         }
+        known.limits = part(limitsMark).flatMap { LimitWatch(decoding: $0) } ?? LimitWatch()
+        known.states = part(statesMark).flatMap(StateWatch.init(decoding:))
         known.panel = DevicePanel(decoding: rest)
         return known
     }

@@ -58,9 +58,10 @@ extension SeriesState {
     var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
 
     func verdict(on value: Double, at time: Instant, breaking limit: AlarmLimit, isLate: Bool) -> Verdict {
-        Verdict(
+        let reason = limit.reason(value)
+        return Verdict(
             result: .anomaly, score: limit.score(value), model: limit.model, isLate: isLate,
-            reason: detector.addingUsual(to: limit.reason(value), at: time))
+            reason: limit.states.isEmpty ? detector.addingUsual(to: reason, at: time) : reason)
     }
 
     /// The model of a limit whose alarm may be active. An owner that crashed may have raised one that its state lacks.

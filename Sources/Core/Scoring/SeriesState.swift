@@ -11,8 +11,10 @@ package struct SeriesState: Hashable, Sendable {
     /// The latest receive time, by the clock of the receiving node.
     package internal(set) var lastHeard = Instant.epoch
     package internal(set) var rhythm = Rhythm()
-    @Indirect package private(set) var detector = DetectorState()
+    @Indirect package internal(set) var detector = DetectorState()
     var limits = LimitWatch()
+    /// Nil until the series has reported a word that has no opposite.
+    @IndirectOptional var states: StateWatch?
     @IndirectOptional var vigil: Vigil?
     @IndirectOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
@@ -42,13 +44,14 @@ package struct SeriesState: Hashable, Sendable {
         detector = known.detector ?? DetectorState()
         limits = known.limits
         panel = known.panel
+        states = known.states
         takeMarks()
     }
 
     /// Creates a state received from another owner.
     init(
         time: Instant?, value: Double, verdict: Verdict, lastHeard: Instant, rhythm: Rhythm,
-        detector: DetectorState, limits: LimitWatch, panel: DevicePanel?, isHeard: Bool
+        detector: DetectorState, limits: LimitWatch, panel: DevicePanel?, states: StateWatch? = nil, isHeard: Bool
     ) {
         self.time = time
         self.value = value
@@ -58,6 +61,7 @@ package struct SeriesState: Hashable, Sendable {
         self.detector = detector
         self.limits = limits
         self.panel = panel
+        self.states = states
         self.isHeard = isHeard
         takeMarks()
     }
@@ -91,6 +95,8 @@ package struct SeriesState: Hashable, Sendable {
         /// Whether the reading is newer than all before it.
         let isNewest: Bool
         var isFirst = false
+        /// Whether the series stays out of its device's panel.
+        var isApart = false
         var watched = Watched()
     }
 
@@ -120,7 +126,7 @@ package struct SeriesState: Hashable, Sendable {
         }
         if reading.isHistory || past != nil { followImport(&reading) }
         let broken = check(reading, of: series, models.limits, &watched, now)
-        var verdict = detector.verdict(on: reading, of: series, isLate: false, &models)
+        var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
         if let broken {
             verdict = self.verdict(
                 on: reading.value, at: reading.time, breaking: broken.limit, isLate: reading.isHistory)
@@ -136,16 +142,20 @@ package struct SeriesState: Hashable, Sendable {
         value = reading.value
         self.verdict = verdict
         isChanged = true
-        return Judged(verdict: verdict, isNewest: true, isFirst: isFirst, watched: watched)
+        return Judged(verdict: verdict, isNewest: true, isFirst: isFirst, isApart: isApart, watched: watched)
     }
 
     private mutating func judge(late reading: Arrival, of series: Series, _ models: inout ModelRegistry, _ now: Moment)
         -> Verdict
     {
         if reading.isHistory, past == nil { past = SeriesPast() }
-        if reading.isHistory, let verdict = past?.replay(reading, of: series, &models) { return verdict }
+        if reading.isHistory, isMeasurement(reading, of: series, models),
+            let verdict = past?.replay(reading, of: series, &models)
+        {
+            return verdict
+        }
         defer { hear(reading, now) }
-        return detector.verdict(on: reading, of: series, isLate: true, &models)
+        return learnedVerdict(on: reading, of: series, isLate: true, &models).verdict
     }
 
     /// Decides whether an old reading that is newer than all others is history, and learns from an import.
@@ -214,7 +224,7 @@ package struct SeriesState: Hashable, Sendable {
     /// Accepts the active alarm at an operator's request.
     mutating func acceptAlarm(_ value: Double, at time: Instant) -> DetectorState.Accepted {
         isChanged = true
-        return detector.accept(value, at: time)
+        return states?.accept(value) == true ? .done : detector.accept(value, at: time)
     }
 
     /// Undoes an operator's acceptance.
@@ -228,6 +238,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = Rhythm()
         detector = DetectorState()
         limits = LimitWatch()
+        states = nil
         vigil = nil
         past = nil
         panel = nil

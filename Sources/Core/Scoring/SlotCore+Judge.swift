@@ -100,7 +100,7 @@ extension SlotCore {
         }
         if judged.watched.due != nil || !judged.watched.faults.isEmpty { faults.take(judged.watched) }
         guard judged.isNewest else { return judged.verdict }
-        return open.judgeTogether(reading, judged.verdict, isNew: judged.isFirst)
+        return open.judgeTogether(reading, judged)
     }
 
     /// Records a tombstone, which blocks readings received before it, and removes the device's state from `open`.

@@ -4,10 +4,14 @@ import Telemetry
 /// Multivariate detection for devices with several metrics.
 extension SlotCore.Open {
     /// Scores a series' newest reading together with the device's other readings of the same timestamp.
-    /// - Parameter isNew: Whether this is the first reading of the series.
-    mutating func judgeTogether(_ reading: Reading, _ own: Verdict, isNew: Bool) -> Verdict {
-        if isNew { noteNew(reading.series) }
+    mutating func judgeTogether(_ reading: Reading, _ judged: SeriesState.Judged) -> Verdict {
+        let own = judged.verdict
+        if judged.isFirst { noteNew(reading.series) }
         guard !panels.isEmpty, let carrier = panels[reading.series.device] else { return own }
+        guard !judged.isApart else {
+            series[carrier]?.panel?.remove(reading.series.metric)
+            return own
+        }
         let found = series[carrier]?.panel?.take(reading.value, of: reading.series.metric, at: reading.time)
         let verdict = DevicePanel.verdict(own, found)
         if verdict != own { series[reading.series]?.amend(verdict) }

@@ -158,7 +158,7 @@ extension SlotState {
         series[name] = SeriesState(
             time: time == .distantPast ? nil : time, value: value, verdict: verdict, lastHeard: lastHeard,
             rhythm: known.rhythm ?? Rhythm(usualInterval: usualInterval), detector: detector, limits: known.limits,
-            panel: known.panel,
+            panel: known.panel, states: known.states,
             isHeard: isHeard == 1)
     }
 

@@ -10,6 +10,7 @@ struct LineAssembler {
         /// The device, unless each head names its own.
         let device: Result<Int, NameFault>?
         let namesDevice: Bool
+        let isPlain: Bool
     }
 
     private let parser: LineParser
@@ -34,7 +35,9 @@ struct LineAssembler {
 
     var isOverLimit: Bool {
         collector.count > LineLimits.readingsMax
-            || max(patterns.count, metrics.count, sources.count, collector.devices.names.count) > LineLimits.namesMax
+            || max(
+                patterns.count, metrics.count, sources.count, collector.devices.names.count,
+                collector.metrics.names.count) > LineLimits.namesMax
     }
 
     consuming func finish() -> ParsedReadings { collector.finish() }
@@ -45,40 +48,100 @@ struct LineAssembler {
         let pattern: Pattern
         switch patterns[number] {
         case .success(let known): pattern = known
-        case .failure(let fault): return reject(line, fault, readings: line.fields.count, of: nil)
+        case .failure(let fault): return reject(line, fault, readings: line.valuesCount, of: nil)
         }
+        guard pattern.isPlain else { return acceptWhole(line) }
         switch pattern.device ?? collector.devices.index(ofUTF8: name ?? line.head) {
-        case .failure(let fault): reject(line, .device(fault), readings: line.fields.count, of: nil)
+        case .failure(let fault): reject(line, .device(fault), readings: line.valuesCount, of: nil)
         case .success(let device):
             if let fault = line.fault {
                 // Text that is not line protocol at all must not be blamed on the database's device.
-                return reject(line, fault, of: pattern.namesDevice ? device : nil)
+                return reject(line, fault, readings: line.valuesCount, of: pattern.namesDevice ? device : nil)
             }
-            if !line.fields.isEmpty { append(line, pattern: number, source: pattern.source, device: device) }
+            var texts: [Sample] = []
+            if !line.texts.isEmpty, let head = heads[number] {
+                texts = samples(of: line, head: head, device: device, withNumbers: false)
+            }
+            guard begin(line, count: line.fields.count + texts.count, device: device) else { return }
+            append(line, pattern: number, source: pattern.source, device: device)
+            if !texts.isEmpty { append(texts, of: line, source: pattern.source) }
         }
     }
 
-    private mutating func append(_ line: LineScanner.Line, pattern: Int, source: UInt64, device: Int) {
-        let (name, count, gate) = (collector.devices.names[device], line.fields.count, collector.gate)
+    /// Takes a line apart whose pattern does not tell its series.
+    private mutating func acceptWhole(_ line: LineScanner.Line) {
+        let head: LineHead
+        do { head = try LineHead(line.head, rules: parser.rules) } catch {
+            return reject(line, error, readings: line.valuesCount, of: nil)
+        }
+        switch collector.devices.index(of: head.device ?? parser.database) {
+        case .failure(let fault): reject(line, .device(fault), readings: line.valuesCount, of: nil)
+        case .success(let device):
+            if let fault = line.fault { return reject(line, fault, readings: line.valuesCount, of: device) }
+            let samples = samples(of: line, head: head, device: device, withNumbers: true)
+            guard begin(line, count: samples.count, device: device, formerly: samples.first?.former?.device) else {
+                return
+            }
+            append(samples, of: line, source: head.source)
+        }
+    }
+
+    /// Notes the values that give no sample.
+    private mutating func samples(of line: LineScanner.Line, head: LineHead, device: Int, withNumbers: Bool) -> [Sample]
+    {
+        let read = LineValues(line, head: head, device: collector.devices.names[device], withNumbers: withNumbers)
+        for fault in read.faults { reject(line, fault, of: device) }
+        for entry in read.values.unstored.entries { collector.unstored.add(entry) }
+        return read.values.samples
+    }
+
+    /// Checks the time and the device of a line.
+    /// - Returns: Whether it has readings to append.
+    private mutating func begin(_ line: LineScanner.Line, count: Int, device: Int, formerly former: DeviceID? = nil)
+        -> Bool
+    {
+        guard count > 0 else { return false }
         var time: Instant?
         if let timestamp = line.timestamp {
             let instant = parser.precision.instant(timestamp)
             if case .bad(let fault) = MessageTime(checking: instant, receivedAt: collector.receivedAt) {
-                if fault == .ahead { gate.noteFutureTime() }
-                return reject(line, fault == .early ? .early : .ahead, readings: count, of: device)
+                if fault == .ahead { collector.gate.noteFutureTime() }
+                reject(line, fault == .early ? .early : .ahead, readings: count, of: device)
+                return false
             }
             time = instant
         }
-        if collector.checksDevices, let reason = gate.refusal(of: name, readings: count) {
-            return collector.reject(line.index, "device_id", reason: reason, readings: count, of: name)
+        if collector.checksDevices, case let name = collector.devices.names[device],
+            let reason = collector.refusal(of: name, formerly: former, readings: count)
+        {
+            collector.reject(line.index, "device_id", reason: reason, readings: count, of: name)
+            return false
         }
         collector.beginMessage(at: time)
+        return true
+    }
+
+    private mutating func append(_ samples: [Sample], of line: LineScanner.Line, source: UInt64) {
+        for sample in samples {
+            guard let (series, placement) = collector.place(sample, index: line.index, field: "series") else {
+                continue
+            }
+            note(source, of: series)
+            collector.append(placement.value, to: series)
+        }
+    }
+
+    private mutating func append(_ line: LineScanner.Line, pattern: Int, source: UInt64, device: Int) {
         for field in line.fields {
-            switch metric(of: field.name, pattern: pattern) {
-            case .failure(let fault): reject(line, fault, of: device)
+            switch field.value.isNaN ? .failure(.value) : metric(of: field.name, pattern: pattern) {
+            case .failure(let fault):
+                collector.reject(
+                    line.index, fault.part, reason: fault.reason, of: collector.devices.names[device],
+                    sample: "the field " + String(decoding: field.name, as: UTF8.self))
             case .success(let metric):
                 guard let series = collector.seriesNumber(device: device, metric: metric) else {
-                    collector.reject(line.index, "series", reason: gate.noRoom, of: name)
+                    let (reason, name) = (collector.gate.noRoom, collector.devices.names[device])
+                    collector.reject(line.index, "series", reason: reason, of: name)
                     continue
                 }
                 note(source, of: series)
@@ -92,7 +155,10 @@ struct LineAssembler {
             let head = try LineHead(text, rules: parser.rules)
             let device = hasOwnDevice ? nil : collector.devices.index(of: head.device ?? parser.database)
             heads.append(head)
-            patterns.append(.success(Pattern(source: head.source, device: device, namesDevice: head.device != nil)))
+            patterns.append(
+                .success(
+                    Pattern(source: head.source, device: device, namesDevice: head.device != nil, isPlain: head.isPlain)
+                ))
         } catch {
             heads.append(nil)
             patterns.append(.failure(error))
@@ -103,7 +169,7 @@ struct LineAssembler {
         let field = fieldNames.number(of: name, hash: hash(name))
         if let known = patternsAndFields.known(pattern, field) { return metrics[known] }
         do {
-            let text = try heads[pattern]?.metric(ofField: name).text ?? ""
+            let text = try heads[pattern]?.metric(ofField: LineHead.name(ofField: name)).text ?? ""
             metrics.append(collector.metrics.index(of: text).mapError { _ in .control })
         } catch {
             metrics.append(.failure(error))

@@ -10,7 +10,7 @@ package enum LineLimits {
     package static let headBytesMax = 64 << 10
     /// Maximum size of the name of a measurement or a field.
     package static let nameBytesMax = 1 << 10
-    /// Maximum numeric fields in a line.
+    /// Maximum fields in a line.
     package static let fieldsMax = 65_536
 }
 

@@ -6,7 +6,13 @@ struct LineHead {
     let device: String?
     /// See `TagRules.source`.
     let source: UInt64
-    private let measurement: String
+    let measurement: String
+    /// The device that polled `device`, and under which earlier releases stored its readings.
+    let poller: (device: String, instance: SeriesName.Instance)?
+    /// The domain of an entity, if Home Assistant wrote the line.
+    let domain: String?
+    /// Whether all heads that differ from this one only in their device's tag have the same metrics.
+    let isPlain: Bool
     private let instance: SeriesName.Instance
 
     /// A tag without a value is dropped. Of a repeated tag, the last value counts.
@@ -25,12 +31,20 @@ struct LineHead {
             rest = more
         }
         (device, instance) = rules.place(tags)
+        poller = rules.poller(tags)
+        domain = device == tags["entity_id"] && device != nil ? tags["domain"] : nil
+        isPlain = domain == nil && !rules.mayBePolled(tags)
         source = rules.source(measurement: measurement, tags: tags)
     }
 
-    func metric(ofField text: UnsafeRawBufferPointer) throws(LineFault) -> Metric {
+    static func name(ofField text: UnsafeRawBufferPointer) throws(LineFault) -> String {
         guard text.count <= LineLimits.nameBytesMax else { throw .longName }
-        let field = try Self.unescaped(text)
+        return try unescaped(text)
+    }
+
+    /// - Parameter other: An instance in place of the head's own.
+    func metric(ofField field: String, in other: SeriesName.Instance? = nil) throws(LineFault) -> Metric {
+        let instance = other ?? instance
         let family = field == "value" ? measurement : measurement + "_" + field
         guard let metric = SeriesName.metric(family: family, instance: instance) else { throw .control }
         return metric

@@ -11,6 +11,10 @@ struct LineNumber {
 
     private static let truths = ["t", "T", "true", "True", "TRUE"]
     private static let falsehoods = ["f", "F", "false", "False", "FALSE"]
+    /// What programs print for a sensor without a value, in lower case.
+    private static let blanks = [
+        "", "nan", "-nan", "inf", "-inf", "+inf", "infinity", "-infinity", "ovf", "none", "null",
+    ]
     /// A double holds up to 15 digits and these powers of ten exactly, so their quotient is correctly rounded (Clinger).
     private static let exactPowers = [
         1, 1e1, 1e2, 1e3, 1e4, 1e5, 1e6, 1e7, 1e8, 1e9, 1e10, 1e11, 1e12, 1e13, 1e14, 1e15,
@@ -21,12 +25,13 @@ struct LineNumber {
     }
 
     /// Reads `1`, `-1.5e3`, `3i`, `3u` or a boolean.
-    /// - Returns: nil for any other text, and for a number beyond the range of a double.
+    /// - Returns: NaN for `nan` and the like, and for a number beyond the range of a double; nil for any other text.
     static func value(_ text: UnsafeRawBufferPointer) -> Double? {
         var reader = LineNumber(text)
-        if let number = reader.decimal() { return number.isFinite ? number : nil }
+        if let number = reader.decimal() { return number.isFinite ? number : .nan }
         if truths.contains(where: { $0.utf8.elementsEqual(text) }) { return 1 }
-        return falsehoods.contains { $0.utf8.elementsEqual(text) } ? 0 : nil
+        if falsehoods.contains(where: { $0.utf8.elementsEqual(text) }) { return 0 }
+        return blanks.contains { $0.utf8.elementsEqual(text) { $0 == $1 | 0x20 } } ? .nan : nil
     }
 
     /// Reads a whole number, which saturates beyond 64 bits.

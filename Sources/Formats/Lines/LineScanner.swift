@@ -7,7 +7,14 @@
 struct LineScanner {
     struct Field {
         let name: UnsafeRawBufferPointer
+        /// NaN if the sensor had no value.
         let value: Double
+    }
+
+    struct TextField {
+        let name: UnsafeRawBufferPointer
+        /// Without the quotes.
+        let text: UnsafeRawBufferPointer
     }
 
     struct Line {
@@ -16,9 +23,13 @@ struct LineScanner {
         var head = UnsafeRawBufferPointer(start: nil, count: 0)
         /// The fields that are not strings.
         var fields: [Field] = []
+        var texts: [TextField] = []
         var timestamp: Int64?
         /// The first syntax error after the head.
         var fault: LineFault?
+
+        /// What a rejection of the whole line counts. A line with a syntax error counts as 1.
+        var valuesCount: Int { fault == nil ? fields.count + texts.count : 1 }
     }
 
     private let body: UnsafeRawBufferPointer
@@ -38,6 +49,7 @@ struct LineScanner {
             if current == LineByte.newline || current == LineByte.comment { continue }
             (line.index, line.timestamp, line.fault) = (newlines, nil, nil)
             line.fields.removeAll(keepingCapacity: true)
+            if !line.texts.isEmpty { line.texts.removeAll(keepingCapacity: true) }
             line.head = head()
             skipBlanks()
             if current == LineByte.newline { line.fault = .noFields } else { fields(into: &line) }
@@ -73,22 +85,29 @@ struct LineScanner {
     /// Continues after a bad field, so that the text of a later string is not mistaken for further lines.
     private mutating func fields(into line: inout Line) {
         while true {
-            if let fault = field(into: &line.fields), line.fault == nil { line.fault = fault }
+            if let fault = field(into: &line), line.fault == nil { line.fault = fault }
             guard current == LineByte.comma else { return }
             position += 1
         }
     }
 
-    private mutating func field(into fields: inout [Field]) -> LineFault? {
+    private mutating func field(into line: inout Line) -> LineFault? {
         let start = position
         while case let byte = current, byte != LineByte.equals, !Self.endsWord(byte) { step(over: byte) }
         guard current == LineByte.equals, position > start else { return .field }
         let name = text(from: start)
         position += 1
-        if current == LineByte.quote { return skipString() ? nil : .openString }
+        let isFull = line.fields.count + line.texts.count >= LineLimits.fieldsMax
+        if current == LineByte.quote {
+            let first = position + 1
+            guard skipString() else { return .openString }
+            guard !isFull else { return .tooManyFields }
+            line.texts.append(TextField(name: name, text: .init(rebasing: body[first..<(position - 1)])))
+            return nil
+        }
         guard let value = LineNumber.value(word()) else { return .value }
-        guard fields.count < LineLimits.fieldsMax else { return .tooManyFields }
-        fields.append(Field(name: name, value: value))
+        guard !isFull else { return .tooManyFields }
+        line.fields.append(Field(name: name, value: value))
         return nil
     }
 

@@ -52,8 +52,6 @@ private struct ExportRequest {
     /// The number of data points so far.
     var index = 0
 
-    /// `service.instance.id` comes last, because SDKs make a new one at each start.
-    static let deviceAttributes = ["device.id", "host.name", "k8s.pod.name", "service.name", "service.instance.id"]
     static let distributions: [OTLPField] = [(9, "histogram"), (10, "exponentialHistogram"), (11, "summary")]
     static let dataPoints: OTLPField = (1, "dataPoints")
     static let deltaTemporality: Int64 = 1
@@ -66,26 +64,28 @@ private struct ExportRequest {
             try group.forEach((1, "resource")) { resource throws(MetricsFault) in
                 attributes = try Self.attributes((1, "attributes"), of: resource)
             }
-            let device = Self.deviceAttributes.lazy.compactMap { attributes[$0] }.first ?? "otlp"
+            let origin = OTLPOrigin(attributes)
             samples.sender = attributes.filter { $0.key == "service.name" }
             try group.forEach((2, "scopeMetrics")) { scope throws(MetricsFault) in
-                try scope.forEach((2, "metrics")) { metric throws(MetricsFault) in try read(metric: metric, of: device)
+                try scope.forEach((2, "metrics")) { metric throws(MetricsFault) in try read(metric: metric, of: origin)
                 }
             }
         }
     }
 
-    private mutating func read(metric: some OTLPMessage, of device: String) throws(MetricsFault) {
+    private mutating func read(metric: some OTLPMessage, of origin: OTLPOrigin) throws(MetricsFault) {
         let name = try metric.text((1, "name")) ?? ""
-        try metric.forEach((5, "gauge")) { gauge throws(MetricsFault) in try read(gauge, .level, name, of: device) }
+        let unit = try metric.text((3, "unit")).flatMap(OTLPUnit.shown)
+        try metric.forEach((5, "gauge")) { gauge throws(MetricsFault) in try read(gauge, .level, name, unit, of: origin)
+        }
         try metric.forEach((7, "sum")) { sum throws(MetricsFault) in
             let isDelta = try sum.integer((2, "aggregationTemporality")) == Self.deltaTemporality
             let isRising = (try sum.integer((3, "isMonotonic")) ?? 0) != 0
-            try read(sum, !isRising ? .level : isDelta ? .rise : .risingTotal, name, of: device)
+            try read(sum, !isRising ? .level : isDelta ? .rise : .risingTotal, name, unit, of: origin)
         }
         for field in Self.distributions {
             try metric.forEach(field) { distribution throws(MetricsFault) in
-                let (owner, shown) = (DeviceID(device), name.cut(toBytes: Metric.utf8CountMax))
+                let (owner, shown) = (DeviceID(origin.device), name.cut(toBytes: Metric.utf8CountMax))
                 let reason = "\(shown) is a histogram or summary: send gauges and sums, or drop it with a view"
                 try distribution.forEach(Self.dataPoints) { _ in
                     samples.reject(index, "metric", reason, of: owner)
@@ -96,15 +96,19 @@ private struct ExportRequest {
     }
 
     private mutating func read(
-        _ data: some OTLPMessage, _ kind: Kind, _ name: String, of device: String
+        _ data: some OTLPMessage, _ kind: Kind, _ name: String, _ unit: String?, of origin: OTLPOrigin
     ) throws(MetricsFault) {
         try data.forEach(Self.dataPoints) { point throws(MetricsFault) in
             defer { index += 1 }
-            guard (try point.integer((8, "flags")) ?? 0) & Self.noRecordedValue == 0 else { return }
+            guard (try point.integer((8, "flags")) ?? 0) & Self.noRecordedValue == 0 else {
+                return samples.drop(name, because: "has no value", of: origin.device)
+            }
             var attributes = try Self.attributes((7, "attributes"), of: point)
             // A gateway names the device in each data point.
-            let device = attributes.removeValue(forKey: "device.id") ?? device
-            let tags = attributes.map { SeriesTag(name: $0.key, value: $0.value) }
+            let named = attributes.removeValue(forKey: "device.id")
+            let own = attributes.map { SeriesTag(name: $0.key, value: $0.value) }
+            let (device, tags) = (named ?? origin.device, own + origin.tags.filter { attributes[$0.name] == nil })
+            let former = origin.former.map { (device: named ?? $0, tags: own) }
             let (fraction, whole) = (try point.double((4, "asDouble")), try point.integer((6, "asInt")))
             let value = fraction ?? whole.map { Double($0) } ?? .nan
             let start = try Self.time((2, "startTimeUnixNano"), of: point)
@@ -114,13 +118,16 @@ private struct ExportRequest {
             if kind == .rise {
                 reading = sum.rateSinceStart ?? .nan
             } else if kind == .risingTotal {
-                let total = try samples.target(device: device, family: name + "_total", tags: tags)
-                guard try samples.add(value, at: time, to: total, index: index), case .series(let number, _) = total
+                let total = try samples.target(
+                    device: device, family: name + "_total", tags: tags, unit: unit, former: former)
+                guard try samples.add(value, at: time, to: total, index: index), case .series(let number, _, _) = total
                 else { return }
                 reading = rates.rate(at: sum, of: samples.readings.series[number])
             }
             guard let reading else { return }
-            let target = try samples.target(device: device, family: name, tags: tags)
+            let target = try samples.target(
+                device: device, family: name, tags: tags, unit: kind == .level ? unit : unit.map { $0 + "/s" },
+                former: former)
             try samples.add(reading, at: time, to: target, index: index)
         }
     }

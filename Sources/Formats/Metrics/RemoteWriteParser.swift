@@ -62,16 +62,18 @@ private struct WriteRequest {
     var samples: SampleCollector
     /// Version 2.0 lists each text once, and its labels are indices into that list.
     var symbols: [UnsafeRawBufferPointer] = []
-    var ignored = 0
     var down: Set<DeviceID> = []
 
     /// The NaN with which Prometheus marks a series that has vanished.
     static let staleMarker: UInt64 = 0x7FF0_0000_0000_0002
     /// An older `up` of 0 belongs to a backlog and says nothing about the present. In microseconds.
     static let downAgeMax: Int64 = 120_000_000
+    static let nativeHistogram = "is a native histogram: send its sum and count through a recording rule"
     static let deviceLabels = ["device_id", "instance", "job"]
     /// Starling's own export. Taking it back would make new series of every series, without end.
     static let ownNames = ["starling_reading", "starling_anomaly_score"]
+    /// Prometheus writes these with the labels of a target, also of one that is down.
+    static let alertNames = ["ALERTS", "ALERTS_FOR_STATE"]
 
     mutating func read(_ body: UnsafeRawBufferPointer) throws(MetricsFault) {
         var fields = ProtobufReader(body)
@@ -92,19 +94,22 @@ private struct WriteRequest {
         let labels = try labels(of: series)
         let name = labels["__name__"] ?? ""
         let device = Self.deviceLabels.lazy.compactMap { labels[$0] }.first ?? "prometheus"
-        let isSkipped = name.hasPrefix("scrape_") || name.hasSuffix("_bucket") || Self.ownNames.contains(name)
+        let rule = Self.rule(dropping: name, labels)
         samples.sender = labels.filter { $0.key == "job" }
         var target: SampleCollector.Target?
         var fields = ProtobufReader(series)
         while let field = try fields.next() {
+            if field.number == (version == .first ? 4 : 3) {
+                samples.drop(name, because: Self.nativeHistogram, of: device, as: .unread)
+            }
             guard case (2, .bytes(let sample)) = field else { continue }
             let (value, time) = try Self.sample(sample)
             let isDown = name == "up" && value == 0
             if isDown { noteDown(device, at: time) }
             // A summary reports NaN while it has no observations.
-            if isSkipped || isDown || value.bitPattern == Self.staleMarker || (value.isNaN && labels["quantile"] != nil)
-            {
-                ignored += 1
+            let isBlank = value.bitPattern == Self.staleMarker || (value.isNaN && labels["quantile"] != nil)
+            if let reason = rule ?? (isDown ? "says that the target is down" : isBlank ? "has no value" : nil) {
+                samples.drop(name, because: reason, of: device)
                 continue
             }
             if target == nil {
@@ -112,6 +117,14 @@ private struct WriteRequest {
             }
             if let target { try samples.add(value, at: time, to: target, index: index) }
         }
+    }
+
+    private static func rule(dropping name: String, _ labels: [String: String]) -> String? {
+        if name.hasPrefix("scrape_") || alertNames.contains(name) {
+            return "comes from Prometheus, not from the target"
+        }
+        if name.hasSuffix("_bucket"), labels["le"] != nil { return "is a bucket of a histogram" }
+        return ownNames.contains(name) ? "is Starling's own export" : nil
     }
 
     private static func tags(among labels: [String: String]) -> [SeriesTag] {
@@ -180,7 +193,6 @@ private struct WriteRequest {
     /// A device with readings in the same request may have recovered, and the next failed scrape reports it again.
     func finish() -> ParsedReadings {
         var parsed = samples.finish()
-        parsed.ignored = ignored
         parsed.offline = down.isEmpty ? [] : down.subtracting(parsed.batch.series.lazy.map(\.device)).sorted()
         return parsed
     }

@@ -4,7 +4,7 @@ import Telemetry
 struct SampleCollector {
     /// A device and a metric, checked once for all their samples.
     enum Target {
-        case series(Int, DeviceID)
+        case series(Int, DeviceID, UnitConversion?)
         case bad(field: String, reason: String, DeviceID?)
     }
 
@@ -33,8 +33,13 @@ struct SampleCollector {
         guard textBytes <= Self.textBytesMax else { throw .tooLarge }
     }
 
-    mutating func target(device: String, family: String, tags: [SeriesTag]) throws(MetricsFault) -> Target {
-        let tags = tags + sender.filter { namedTags.contains($0.key) }.map { SeriesTag(name: $0.key, value: $0.value) }
+    /// - Parameter former: The device and the tags under which earlier releases stored the series, if they differ.
+    mutating func target(
+        device: String, family: String, tags: [SeriesTag], unit: String? = nil,
+        former: (device: String, tags: [SeriesTag])? = nil
+    ) throws(MetricsFault) -> Target {
+        let named = sender.filter { namedTags.contains($0.key) }.map { SeriesTag(name: $0.key, value: $0.value) }
+        let tags = tags + named
         try charge(bytes: sender.values.reduce(0) { $0 + $1.utf8.count })
         try charge(bytes: tags.reduce(device.utf8.count + family.utf8.count) { $0 + $1.value.utf8.count + 1 })
         guard max(readings.series.count + roomless.count, readings.metrics.names.count) <= LineLimits.namesMax else {
@@ -52,10 +57,22 @@ struct SampleCollector {
             let shown = ShownText.harmless(family.cut(toBytes: Metric.utf8CountMax))
             return .bad(field: "name", reason: "'\(shown)' is empty, or it or a label has a control character", name)
         }
-        if let reason = readings.gate.refusal(of: name, readings: 1) {
+        var sample = Sample(series: Series(device: name, metric: metric), value: 0, labels: .init(unit: unit))
+        if let former, let device = DeviceID(former.device) {
+            let instance = SeriesName.Instance(tags: former.tags + named, namedTags: namedTags)
+            sample.former = SeriesName.metric(family: family, instance: instance).map {
+                Series(device: device, metric: $0)
+            }
+        }
+        if let reason = readings.refusal(of: name, formerly: sample.former?.device, readings: 1) {
             return .bad(field: "device", reason: reason, name)
         }
-        guard let number = readings.seriesNumber(device: deviceIndex, metric: metricIndex) else {
+        let placed = unit == nil && former == nil ? nil : readings.placement(of: sample)
+        guard let number = placed.map(\.series) ?? readings.seriesNumber(device: deviceIndex, metric: metricIndex)
+        else {
+            if let note = placed?.placement.note, placed?.placement.isStored == false {
+                return .bad(field: "unit", reason: note.reason, name)
+            }
             roomless.insert(SIMD2(deviceIndex, metricIndex))
             return .bad(field: "series", reason: readings.gate.noRoom, name)
         }
@@ -64,7 +81,14 @@ struct SampleCollector {
         {
             readings.warn(warning)
         }
-        return .series(number, name)
+        return .series(number, name, placed?.placement.conversion)
+    }
+
+    mutating func drop(
+        _ name: String, because reason: String, of device: String, as outcome: Rejection.Outcome = .dropped
+    ) {
+        let field = name.cut(toBytes: Metric.utf8CountMax)
+        readings.unstored.add(Rejection(outcome, of: DeviceID(device), field: field, reason: reason))
     }
 
     /// - Parameters:
@@ -76,7 +100,8 @@ struct SampleCollector {
         guard readings.count < LineLimits.readingsMax else { throw .tooLarge }
         switch target {
         case .bad(let field, let reason, let device): reject(index, field, reason, of: device)
-        case .series(let series, let device):
+        case .series(let series, let device, let conversion):
+            let value = conversion?(value) ?? value
             if let time, case .bad(let fault) = MessageTime(checking: time, receivedAt: readings.receivedAt) {
                 if fault == .ahead { readings.gate.noteFutureTime() }
                 let reason = fault == .early ? "is before 2000" : "is more than 5 minutes ahead of this node's clock"

@@ -45,6 +45,8 @@ package struct TagRules: Hashable, Sendable {
     /// Tags that are ignored by default, although some senders tell their sensors apart by nothing else.
     private static let doubtfulTags = ["domain", "mode", "source", "topic", "unit"]
 
+    private static let pollerTag = "host"
+
     let namedTags: [String]
     let deviceTags: DeviceTags
     private let ignoredTags: Set<String>
@@ -65,7 +67,31 @@ package struct TagRules: Hashable, Sendable {
     /// - Parameter tags: The values by tag name.
     /// - Returns: A nil device if no tag names one.
     package func place(_ tags: [String: String]) -> (device: String?, instance: SeriesName.Instance) {
-        let key = deviceTags.chosen(among: tags)
+        guard let polled = polledTag(among: tags) else { return place(tags, by: deviceTags.chosen(among: tags)) }
+        return place(tags.filter { $0.key != Self.pollerTag }, by: polled)
+    }
+
+    /// The agent that polled the line's device, and the instance that the line has as one of the agent's.
+    func poller(_ tags: [String: String]) -> (device: String, instance: SeriesName.Instance)? {
+        guard polledTag(among: tags) != nil, let host = tags[Self.pollerTag] else { return nil }
+        return (host, place(tags, by: Self.pollerTag).instance)
+    }
+
+    func mayBePolled(_ tags: [String: String]) -> Bool { candidate(among: tags) != nil }
+
+    /// Telegraf names itself in `host`, and a machine that it polls in another tag.
+    private func polledTag(among tags: [String: String]) -> String? {
+        candidate(among: tags).flatMap {
+            [tags[Self.pollerTag], "localhost", "127.0.0.1"].contains(tags[$0]) ? nil : $0
+        }
+    }
+
+    private func candidate(among tags: [String: String]) -> String? {
+        let names = tags["slave_id"] == nil ? ["agent_host", "source"] : ["name"]
+        return names.first { tags[$0] != nil }.flatMap { deviceTags.chosen(among: tags) == Self.pollerTag ? $0 : nil }
+    }
+
+    private func place(_ tags: [String: String], by key: String?) -> (device: String?, instance: SeriesName.Instance) {
         let rest = tags.compactMap { name, value in
             name == key || ignoredTags.contains(name) ? nil : SeriesTag(name: name, value: value)
         }

@@ -62,7 +62,7 @@ struct JSONTreeBuilder {
     mutating func add(_ value: starling_json_value, as key: starling_json_value) {
         if value.kind != .absent { count += 1 }
         guard count <= JSONTree.valuesMax else { return }
-        let key = Self.text(key)
+        let key = key.string
         switch value.kind {
         case .array, .object: open.append((key, value.kind == .object, []))
         case .absent:
@@ -70,7 +70,7 @@ struct JSONTreeBuilder {
             append(isObject ? .object(members) : .array(members.map(\.value)), as: key)
         case .boolean: append(.boolean(value.number != 0), as: key)
         case .number: append(.number(value.number), as: key)
-        case .text: append(.text(Self.text(value)), as: key)
+        case .text: append(.text(value.string), as: key)
         case .null, .infinite, .not_finite, .broken_text: append(.null, as: key)
         }
     }
@@ -78,9 +78,11 @@ struct JSONTreeBuilder {
     private mutating func append(_ value: JSONTree, as key: String) {
         if open.isEmpty { root = value } else { open[open.count - 1].members.append(.init(key: key, value: value)) }
     }
+}
 
-    private static func text(_ value: starling_json_value) -> String {
-        guard value.kind == .text else { return "" }
-        return String(decoding: UnsafeBufferPointer(start: value.text, count: Int(value.text_count)), as: UTF8.self)
+extension starling_json_value {
+    /// Empty unless the value is a text.
+    var string: String {
+        kind == .text ? String(decoding: UnsafeBufferPointer(start: text, count: Int(text_count)), as: UTF8.self) : ""
     }
 }

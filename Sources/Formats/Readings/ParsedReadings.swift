@@ -50,8 +50,10 @@ package struct ParsedReadings: Hashable, Sendable {
     /// The rejections grouped by device, for the operator.
     package let rejections: [Rejection]
     package let retry: RetryPoint?
-    /// The number of samples that the format leaves out without an error.
-    package internal(set) var ignored = 0
+    /// The values that are left out without an error.
+    package internal(set) var unstored = UnstoredList()
+    /// The number of readings in `batch` that their series' role has kept out of the log. Known after the delivery.
+    package var dropped = 0
     /// The devices that the sender could not reach.
     package internal(set) var offline: [DeviceID] = []
 

@@ -73,10 +73,8 @@ struct ReadingAssembler {
                 collector.reject(message, "metrics[\(position)]", reason: reason, of: name(device))
                 continue
             }
-            guard item.value.kind == .number else {
-                collector.reject(
-                    message, "metrics[\(position)].value", reason: Self.valueFault(item.value.kind),
-                    of: name(device))
+            if item.value.kind != .number, let (field, reason) = Self.fault(ofNumberless: item) {
+                collector.reject(message, "metrics[\(position)].\(field)", reason: reason, of: name(device))
                 continue
             }
             let metric: Int
@@ -84,6 +82,11 @@ struct ReadingAssembler {
             case .success(let index): metric = index
             case .failure(let fault):
                 collector.reject(message, "metrics[\(position)].type", reason: fault.reason, of: name(device))
+                continue
+            }
+            guard item.value.kind == .number, item.unit.kind != .text else {
+                let series = Series(device: name(device), metric: collector.metrics.names[metric])
+                append(Self.sample(item, of: series), message, position)
                 continue
             }
             guard let number = collector.seriesNumber(device: device, metric: metric) else {
@@ -95,11 +98,31 @@ struct ReadingAssembler {
         }
     }
 
-    private static func valueFault(_ kind: starling_json_kind) -> String {
-        switch kind {
-        case .absent: "is missing"
-        case .infinite: "must be a finite number: this one is beyond ±1.8e308"
-        default: "must be a finite number, not \(kind.noun)"
+    /// This sender reads its answer, so a sample that cannot be stored is an error.
+    private mutating func append(_ sample: Sample, _ message: Int, _ position: Int) {
+        let (number, placement) = collector.placement(of: sample)
+        if let number { return collector.append(placement.value, to: number) }
+        let reason = placement.isStored ? collector.gate.noRoom : placement.note?.reason ?? ""
+        collector.reject(message, "metrics[\(position)].type", reason: reason, of: sample.series.device)
+    }
+
+    private static func sample(_ item: starling_json_metric, of series: Series) -> Sample {
+        guard item.value.kind != .number else {
+            return Sample(series: series, value: item.value.number, labels: .init(unit: item.unit.string))
+        }
+        var sample = Sample(series: series, word: item.state.string)
+        sample.isDeclaredState = true
+        return sample
+    }
+
+    /// - Returns: nil if the item has a state in place of its value.
+    private static func fault(ofNumberless item: starling_json_metric) -> (field: String, reason: String)? {
+        switch item.value.kind {
+        case .absent where item.state.kind != .absent, .null where item.state.kind != .absent:
+            StateWord.isValid(item.state.string) ? nil : ("state", StateWord.rule)
+        case .absent: ("value", "is missing")
+        case .infinite: ("value", "must be a finite number: this one is beyond ±1.8e308")
+        default: ("value", "must be a finite number, not \(item.value.kind.noun)")
         }
     }
 

@@ -24,6 +24,7 @@ struct ReadingCollector {
     private var errors: [ItemError] = []
     private var rejections = RejectionList()
     private var retry: RetryPoint?
+    var unstored = UnstoredList()
 
     init(
         byteCount: Int, receivedAt: Instant, gate: any ReadingGate, stamp: @escaping () -> Instant
@@ -54,8 +55,10 @@ struct ReadingCollector {
         let batch = ReadingBatch(
             receivedAt: receivedAt, series: Self.tight(series), seriesIndices: Self.tight(seriesIndices),
             times: Self.tight(times), values: Self.tight(values))
-        return ParsedReadings(
+        var parsed = ParsedReadings(
             batch: batch, rejected: rejected, errors: errors, rejections: rejections.rejections, retry: retry)
+        parsed.unstored = unstored
+        return parsed
     }
 
     /// Drops spare capacity, because a batch stays in memory until it is stored.
@@ -73,6 +76,45 @@ struct ReadingCollector {
         series.append(new)
         lastStamps.append(.distantPast)
         return pairs.add(device, metric)
+    }
+
+    /// Asks the gate where a sample goes.
+    /// - Returns: No series for a sample that is not stored, or that has no room.
+    mutating func placement(of sample: Sample) -> (series: Int?, placement: Placement) {
+        var number: Int?
+        let gate = gate
+        let placement = gate.place(sample) { series in
+            guard case .success(let device) = devices.index(of: series.device.text),
+                case .success(let metric) = metrics.index(of: series.metric.text)
+            else { return false }
+            number = seriesNumber(device: device, metric: metric)
+            return number != nil
+        }
+        if let warning = placement.note, number != nil { unstored.add(warning) }
+        return (number, placement)
+    }
+
+    /// Like `placement`, but also lists or rejects a sample that goes nowhere.
+    /// - Parameter field: The field that an error names.
+    mutating func place(_ sample: Sample, index: Int, field: @autoclosure () -> String) -> (
+        series: Int, placement: Placement
+    )? {
+        let (number, placement) = placement(of: sample)
+        if let number { return (number, placement) }
+        if let note = placement.note, !placement.isStored {
+            unstored.add(note)
+        } else {
+            let reason = gate.noRoom
+            reject(index, field(), reason: reason, of: placement.series.device)
+        }
+        return nil
+    }
+
+    /// Why the gate refuses a device's readings. A key that is bound to the device's former name still covers it.
+    func refusal(of device: DeviceID, formerly former: DeviceID?, readings: Int) -> String? {
+        guard checksDevices, let reason = gate.refusal(of: device, readings: readings) else { return nil }
+        guard let former, former != device else { return reason }
+        return gate.refusal(of: former, readings: readings)
     }
 
     /// - Parameter time: The time of the readings that follow, or nil for the time of receipt.
@@ -107,7 +149,7 @@ struct ReadingCollector {
 
     mutating func reject(
         _ index: Int, _ field: @autoclosure () -> String, reason: @autoclosure () -> String, readings: Int = 1,
-        of device: DeviceID? = nil
+        of device: DeviceID? = nil, sample: @autoclosure () -> String? = nil
     ) {
         rejected += readings
         let isListed = errors.count < ParsedReadings.errorsCountMax
@@ -116,8 +158,9 @@ struct ReadingCollector {
         let error = ItemError(index: index, field: field(), reason: reason())
         if isListed { errors.append(error) }
         if !isKnown {
+            let outcome: Rejection.Outcome = readings == 0 ? .warning : .refused
             rejections.begin(
-                Rejection(device: device, readings: readings, field: error.field, reason: error.reason))
+                Rejection(outcome, readings, of: device, field: error.field, reason: error.reason, sample: sample()))
         }
     }
 }

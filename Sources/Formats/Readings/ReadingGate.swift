@@ -14,10 +14,23 @@ package protocol ReadingGate {
     var noRoom: String { get }
     /// Called for each time that is refused for being ahead of the node's clock.
     func noteFutureTime()
+    /// Decides where a sample goes, and keeps what it says about its series.
+    /// - Parameter take: Called with the series of a sample that is to be stored. Returns whether it has room.
+    func place(_ sample: Sample, take: (Series) -> Bool) -> Placement
 }
 
 extension ReadingGate {
     package func noteFutureTime() {}
+
+    /// A gate that knows no series takes every sample as it is.
+    package func place(_ sample: Sample, take: (Series) -> Bool) -> Placement {
+        var placement = Placement(series: sample.series, value: sample.value)
+        placement.note = sample.droppedBy.map {
+            Rejection(.dropped, of: sample.series.device, field: sample.series.metric.text, reason: $0)
+        }
+        if placement.isStored { _ = take(sample.series) }
+        return placement
+    }
 }
 
 /// Lets everything pass.

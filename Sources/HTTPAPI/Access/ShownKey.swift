@@ -5,7 +5,7 @@ extension Request {
     /// reaches a browser's history or password cache.
     var shownKey: Substring? {
         if let key = credentials(ofScheme: "bearer") { return key }
-        guard dialect != .starling else { return nil }
+        guard dialect != .starling || route?.senders == .webhooks else { return nil }
         // Clients of InfluxDB 2 send `Token USER:PASSWORD` to InfluxDB 1.8.
         if let token = credentials(ofScheme: "token") { return Self.password(in: token) ?? token }
         if let encoded = credentials(ofScheme: "basic"), let pair = Data(base64Encoded: String(encoded)),

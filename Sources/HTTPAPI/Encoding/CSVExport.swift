@@ -67,6 +67,12 @@ extension CSVWriter {
     static let seriesHeadings = ["device_id", "device_name", "place", "labels", "type", "type_name", "unit"]
     fileprivate static let episodeHeadings = ["start", "peak", "end"] + seriesHeadings + ["value", "reason"]
 
+    static func cell(_ text: String) -> String {
+        var csv = CSVWriter()
+        csv.text(text)
+        return String(decoding: csv.bytes, as: UTF8.self)
+    }
+
     /// Writes the cells of `seriesHeadings`.
     mutating func write(_ series: Series, _ names: DeviceNames) {
         let metric = names.metrics[series.metric]
@@ -77,7 +83,11 @@ extension CSVWriter {
     fileprivate mutating func write(_ episode: AnomalyEpisode, end: Instant?, _ names: NameCatalogue) {
         for instant in [episode.start, episode.peak, end] { time(instant) }
         write(episode.series, names.of(episode))
-        number(episode.value)
+        if StateWord.isCode(episode.value), let word = names.state(of: episode) {
+            text(word)
+        } else {
+            number(episode.value)
+        }
         text(episode.reason)
     }
 

@@ -55,6 +55,14 @@ struct JSONObject {
         return devices
     }
 
+    func states(_ name: String) throws(Problem) -> [String]? {
+        guard let value = members[name] else { return nil }
+        guard let words = value as? [String], (1...StateWord.countMax).contains(words.count),
+            words.allSatisfy(StateWord.isValid)
+        else { throw Self.bad(name, "must be a list of 1 to \(StateWord.countMax) states, such as [\"fault\"]") }
+        return words
+    }
+
     func metric(_ name: String) throws(Problem) -> Metric? {
         guard let text = try text(name) else { return nil }
         guard let metric = Metric(text) else {

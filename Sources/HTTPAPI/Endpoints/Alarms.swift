@@ -117,6 +117,7 @@ extension JSONWriter {
             json.value(alert.times)
             json.key("value")
             json.value(episode.value)
+            json.member("value_state", names.state(of: episode))
             json.key("usual")
             json.array(episode.usual) { $0.write(usual: $1) }
             json.key("reason")

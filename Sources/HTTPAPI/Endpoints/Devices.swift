@@ -26,7 +26,7 @@ extension Handlers {
                 while true {
                     for row in page
                     where left > 0 && states.contains(row.state) && filter?.accepts(row.device, row.metrics) ?? true {
-                        json.object { $0.writeMembers(of: row, names: names[row.device]) }
+                        json.object { $0.writeMembers(of: row, names: names) }
                         left -= 1
                     }
                     guard page.count >= HTTPLimits.devicesPageMax, left > 0, let last = page.last else { break }
@@ -69,8 +69,9 @@ extension Handlers {
         guard let row else { throw rejected.map(Self.neverAccepted) ?? Self.unknownDevice }
         var json = JSONWriter()
         json.object { json in
-            json.writeMembers(of: row, names: node.names[device])
-            if let rejected {
+            json.writeMembers(of: row, names: node.names)
+            if let rejected { json.write(reasonsOf: rejected, as: "unstored") }
+            if let rejected, !rejected.isOnlyDropped {
                 json.key("rejected")
                 json.object { $0.writeMembers(of: rejected, withDevice: false) }
             }
@@ -128,7 +129,10 @@ extension Handlers {
     private static let unknownDevice = Problem.notFound("unknown device: /devices lists the known ones")
 
     private static func neverAccepted(_ rejected: RejectedDevice) -> Problem {
-        .notFound(
+        guard rejected.readings > 0 else {
+            return .notFound("no reading of this device is stored: its \(rejected.field) \(rejected.reason)")
+        }
+        return .notFound(
             "no reading of this device is stored, and \(rejected.readings) were refused, the last at \(rejected.last) for its "
                 + "\(rejected.field): \(rejected.reason)")
     }
@@ -154,7 +158,8 @@ extension DeviceRow {
 }
 
 extension JSONWriter {
-    mutating func writeMembers(of row: DeviceRow, names: DeviceNames) {
+    mutating func writeMembers(of row: DeviceRow, names catalogue: NameCatalogue) {
+        let names = catalogue[row.device]
         key("device_id")
         value(row.device.text)
         key("types")
@@ -168,6 +173,6 @@ extension JSONWriter {
         key("readings")
         value(row.readings)
         writeMembers(of: names)
-        if !names.metrics.isEmpty { writeMetrics(of: names) }
+        if !names.metrics.isEmpty { writeMetrics(of: row.device, in: catalogue) }
     }
 }

@@ -49,6 +49,7 @@ extension JSONWriter {
             json.value(episode.score)
             json.key("value")
             json.value(episode.value)
+            json.member("state", names.state(of: episode))
             json.key("reason")
             json.value(episode.reason)
             json.key("model")

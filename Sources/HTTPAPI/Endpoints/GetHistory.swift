@@ -101,6 +101,7 @@ extension Handlers {
             }
         }
         var json = JSONWriter(capacity: 16_384)
+        let states = node.names.states(of: range.series)
         json.object { json in
             json.key("device_id")
             json.value(range.series.device.text)
@@ -108,7 +109,7 @@ extension Handlers {
             json.value(range.series.metric.text)
             json.writeSeriesNames(node.names[range.series.device], range.series.metric)
             json.key("points")
-            json.array(reducer.finish()) { $0.write($1) }
+            json.array(reducer.finish()) { $0.write($1, states: states) }
         }
         return json
     }
@@ -130,12 +131,14 @@ extension Handlers {
                 // Excel needs the byte order mark to read the names as UTF-8.
                 header = "\u{FEFF}\(header),\(CSVWriter.seriesHeadings.joined(separator: ","))"
             }
-            if format != .ndjson { text.writeLine(header) }
+            let states = self.node.names.states(of: range.series)
+            if format != .ndjson { text.writeLine(header + (states.isEmpty ? "" : ",state")) }
+            let stateCells = states.isEmpty ? nil : states.mapValues(CSVWriter.cell)
             try await self.forEachPage(of: range, from: first) { page in
                 for point in page {
                     switch format {
-                    case .csv, .namedCSV: text.writeCSV(point, followedBy: cells)
-                    case .ndjson: text.writeNDJSON(point)
+                    case .csv, .namedCSV: text.writeCSV(point, followedBy: cells, states: stateCells)
+                    case .ndjson: text.writeNDJSON(point, states: states)
                     }
                 }
                 try await stream.write(text.takeBuffer())
@@ -145,9 +148,11 @@ extension Handlers {
 }
 
 extension JSONWriter {
-    mutating func write(_ point: HistoryPoint) { object { $0.writeMembers(of: point) } }
+    mutating func write(_ point: HistoryPoint, states: [Double: String]) {
+        object { $0.writeMembers(of: point, states: states) }
+    }
 
-    mutating func writeMembers(of point: HistoryPoint) {
+    mutating func writeMembers(of point: HistoryPoint, states: [Double: String]) {
         key("timestamp")
         value(point.time)
         key("value")
@@ -156,21 +161,23 @@ extension JSONWriter {
         value(point.score)
         key("result")
         value(point.result.name)
+        if !states.isEmpty { member("state", states[point.value]) }
     }
 
-    mutating func writeNDJSON(_ point: HistoryPoint) {
-        write(point)
+    mutating func writeNDJSON(_ point: HistoryPoint, states: [Double: String]) {
+        write(point, states: states)
         endLine()
     }
 
     /// Writes one CSV row. No field of a point ever needs quoting.
-    mutating func writeCSV(_ point: HistoryPoint, followedBy cells: String) {
+    /// - Parameter states: The cells of the last column by value; nil if there is no such column.
+    mutating func writeCSV(_ point: HistoryPoint, followedBy cells: String, states: [Double: String]?) {
         writeTime(point.time)
         writeRaw(",")
         writeNumber(point.value)
         writeRaw(",")
         writeNumber(point.score)
         writeRaw(",")
-        writeLine(point.result.name + cells)
+        writeLine(point.result.name + cells + (states.map { "," + ($0[point.value] ?? "") } ?? ""))
     }
 }

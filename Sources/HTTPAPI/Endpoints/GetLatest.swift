@@ -92,6 +92,7 @@ extension JSONWriter {
         object { json in
             json.writeMembers(of: metric)
             json.writeMembers(of: metric.metric, in: names)
+            json.member("state", names.metrics[metric.metric]?.states[metric.value])
         }
     }
 

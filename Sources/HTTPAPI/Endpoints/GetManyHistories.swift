@@ -73,7 +73,8 @@ extension Handlers {
     ) async throws {
         var cursor = first
         var text = JSONWriter(capacity: 64 << 10)
-        let headings = withNames ? CSVWriter.seriesHeadings : ["device_id", "type"]
+        let hasStates = node.names.statesCount > 0
+        let headings = (withNames ? CSVWriter.seriesHeadings : ["device_id", "type"]) + (hasStates ? ["state"] : [])
         // Excel needs the byte order mark to read the names as UTF-8.
         if asCSV { text.writeLine("\u{FEFF}timestamp,value,score,result," + headings.joined(separator: ",")) }
         try await stream.write(text.takeBuffer())
@@ -81,13 +82,15 @@ extension Handlers {
             let range = Range(series: series, from: span.from, to: span.to)
             let names = withNames ? node.names[series.device] : nil
             let cells = Self.cells(of: series, names)
+            let states = node.names.states(of: series)
+            let stateCells = hasStates ? states.mapValues(CSVWriter.cell) : nil
             _ = try await unlessDeleted {
                 try await forEachPage(of: range, from: try await page(of: range, after: nil)) { page in
                     for point in page {
                         if asCSV {
-                            text.writeCSV(point, followedBy: cells)
+                            text.writeCSV(point, followedBy: cells, states: stateCells)
                         } else {
-                            text.writeLine(point, series, names)
+                            text.writeLine(point, series, names, states)
                         }
                     }
                     try await stream.write(text.takeBuffer())
@@ -113,12 +116,14 @@ extension Handlers {
 }
 
 extension JSONWriter {
-    fileprivate mutating func writeLine(_ point: HistoryPoint, _ series: Series, _ names: DeviceNames?) {
+    fileprivate mutating func writeLine(
+        _ point: HistoryPoint, _ series: Series, _ names: DeviceNames?, _ states: [Double: String]
+    ) {
         object { json in
             json.member("device_id", series.device.text)
             json.member("type", series.metric.text)
             if let names { json.writeSeriesNames(names, series.metric) }
-            json.writeMembers(of: point)
+            json.writeMembers(of: point, states: states)
         }
         endLine()
     }

@@ -60,7 +60,7 @@ extension Handlers {
                 events.heartbeat()
             case .batch(let batch):
                 for reading in pacer.pass(batch) {
-                    events.reading(reading, id: batch.time)
+                    events.reading(reading, names: node.names, id: batch.time)
                     if events.isFull { try await stream.write(events.take()) }
                 }
                 for episode in batch.anomalies where filter.accepts(episode) {
@@ -79,7 +79,7 @@ extension Handlers {
         events.resync(resync, answer)
         for device in answer.devices {
             for metric in device.metrics {
-                events.reading(LiveReading(device: device.device, metric: metric), id: resync.id)
+                events.reading(LiveReading(device: device.device, metric: metric), names: node.names, id: resync.id)
                 if events.isFull { try await stream.write(events.take()) }
             }
         }
@@ -88,11 +88,13 @@ extension Handlers {
 }
 
 extension JSONWriter {
-    mutating func write(_ reading: LiveReading) {
+    mutating func write(_ reading: LiveReading, names: NameCatalogue) {
         object { json in
             json.key("device_id")
             json.value(reading.device.text)
             json.writeMembers(of: reading.metric)
+            let series = Series(device: reading.device, metric: reading.metric.metric)
+            json.member("state", names.states(of: series)[reading.metric.value])
         }
     }
 }

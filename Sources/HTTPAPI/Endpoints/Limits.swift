@@ -24,7 +24,7 @@ extension Handlers {
         let limit = try AlarmLimit(
             id,
             JSONObject(
-                body, members: ["type", "devices", "place", "low", "high", "hysteresis", "for", "priority"],
+                body, members: ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"],
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
         let isTaken: Bool
         do {
@@ -89,7 +89,12 @@ extension AlarmLimit {
         let place = try body.text("place").flatMap { $0.isEmpty ? nil : $0 }
         if let fault = place.flatMap(NameField.place.fault) { throw JSONObject.bad("place", fault) }
         let (low, high) = (try body.number("low"), try body.number("high"))
-        guard low != nil || high != nil else { throw JSONObject.bad("high", "or low is required") }
+        let states = try body.states("is") ?? []
+        guard (low != nil || high != nil) == states.isEmpty else {
+            throw states.isEmpty
+                ? JSONObject.bad("high", "or low is required, or `is` with a list of states")
+                : JSONObject.bad("is", "cannot be combined with low or high: set two limits")
+        }
         if let low, let high, low >= high { throw JSONObject.bad("low", "must be below high") }
         let hysteresis = try body.number("hysteresis")
         if let hysteresis, hysteresis < 0 { throw JSONObject.bad("hysteresis", "must not be negative") }
@@ -105,7 +110,8 @@ extension AlarmLimit {
             throw JSONObject.bad("priority", "must be low, medium or high")
         }
         self.init(
-            id: id, metric: metric, devices: devices, place: place, low: low, high: high, hysteresis: hysteresis,
+            id: id, metric: metric, devices: devices, place: place, low: low, high: high, states: states,
+            hysteresis: hysteresis,
             patience: patience, priority: priority)
     }
 }
@@ -125,6 +131,7 @@ extension JSONWriter {
             json.value(limit.low)
             json.key("high")
             json.value(limit.high)
+            if !limit.states.isEmpty { json.member("is", limit.states) }
             json.key("hysteresis")
             json.value(limit.hysteresis)
             json.key("for")

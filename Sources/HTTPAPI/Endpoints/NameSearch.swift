@@ -18,7 +18,9 @@ extension Handlers {
     /// The devices and metrics that have reported or have a name.
     func knownAndNamed(_ names: NameCatalogue) async throws -> [DeviceID: Set<Metric>] {
         var devices = try await knownDevices()
-        for (device, own) in names.devices { devices[device, default: []].formUnion(own.metrics.keys) }
+        for (device, own) in names.devices where own.hasNames {
+            devices[device, default: []].formUnion(own.metrics.keys)
+        }
         return devices
     }
 

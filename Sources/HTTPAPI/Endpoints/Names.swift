@@ -22,9 +22,11 @@ extension Handlers {
         let tag = "W/\"\(String(FNV1a.hash(String(call.queryText), seed: names.digest), radix: 16))\""
         let headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache", .vary: "Accept"]
         if Self.matches(tag, call.headers[.ifNoneMatch]) { return Answer(.notModified, headers: headers) }
-        let devices = names.devices.filter { filter?.accepts($0.key, $0.value.metrics.keys) ?? true }.map(\.key)
+        let devices = names.devices.filter {
+            $0.value.hasNames && filter?.accepts($0.key, $0.value.metrics.keys) ?? true
+        }.map(\.key)
         var json = JSONWriter(capacity: 64 + devices.count * 200)
-        json.array(devices.sorted()) { $0.write(names[$1], of: $1) }
+        json.array(devices.sorted()) { $0.write(namesOf: $1, in: names) }
         return Answer(json: json, headers: headers)
     }
 
@@ -51,21 +53,22 @@ extension Handlers {
             json.array(sheet.ignored) { $0.value($1) }
             guard isDryRun else { return }
             json.key("preview")
-            json.array(preview(of: change)) { $0.write($1.names, of: $1.device) }
+            let (devices, after) = preview(of: change)
+            json.array(devices) { $0.write(namesOf: $1, in: after) }
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
     /// The first devices that a person's change would alter, as they would be afterwards.
-    private func preview(of change: NameChange) -> [(device: DeviceID, names: DeviceNames)] {
+    private func preview(of change: NameChange) -> (devices: [DeviceID], after: NameCatalogue) {
         let before = node.names
-        guard let stamp = before.stamp else { return [] }
+        guard let stamp = before.stamp else { return ([], before) }
         let removed = change.relabelled.flatMap { device in
             before[device].labels.keys.map { NameEntry(device, .label($0), "") }
         }
         let given = change.values.flatMap { device, fields in fields.map { NameEntry(device, $0.key, $0.value) } }
         let after = before.applying(removed + given, reaching: stamp)
         let altered = change.devices.filter { before[$0] != after[$0] }
-        return altered.sorted().prefix(HTTPLimits.sheetPreviewMax).map { ($0, after[$0]) }
+        return (Array(altered.sorted().prefix(HTTPLimits.sheetPreviewMax)), after)
     }
 }

@@ -27,21 +27,22 @@ extension Handlers {
         change.values[device] = values
         try await rename(change)
         var json = JSONWriter()
-        json.write(node.names[device], of: device)
+        json.write(namesOf: device, in: node.names)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
     func patchMetric(_ call: Call) async throws -> Answer {
         let (device, metric) = (try Self.device(of: call), try Self.metric(of: call))
         let patch = try await patch(
-            call, members: ["name", "unit"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
-        let values = try Self.values(of: [("name", .metricName(metric)), ("unit", .unit(metric))], in: patch)
+            call, members: ["name", "unit", "role"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
+        let role = try roleField(of: Series(device: device, metric: metric), in: patch)
+        let values = try Self.values(
+            of: [("name", .metricName(metric)), ("unit", .unit(metric)), ("role", role)], in: patch)
         try await rename(NameChange(by: .person(call.caller.name), [device: values]))
         var json = JSONWriter()
         json.object { json in
             json.member("device_id", device.text)
-            json.member("type", metric.text)
-            json.writeMembers(of: metric, in: node.names[device])
+            json.writeSettings(of: Series(device: device, metric: metric), in: node.names)
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }

@@ -44,7 +44,9 @@ struct PostData: WriteFormat {
         }
     }
 
-    func answer(to parsed: ParsedReadings, at gate: AdmissionGate) -> Answer {
+    func answer(to parsed: ParsedReadings, at gate: AdmissionGate) -> Answer { Self.answer(to: parsed, at: gate) }
+
+    static func answer(to parsed: ParsedReadings, at gate: AdmissionGate) -> Answer {
         guard parsed.batch.isEmpty else { return Self.accepted(parsed) }
         var problem = Self.problem(at: gate) ?? .badRequest(BodyError.nothingAcceptable(parsed).description)
         problem.items = parsed.errors.map(Problem.Item.init)
@@ -64,13 +66,17 @@ struct PostData: WriteFormat {
         }
     }
 
-    private static func accepted(_ parsed: ParsedReadings) -> Answer {
+    static func accepted(_ parsed: ParsedReadings) -> Answer {
         var json = JSONWriter(capacity: 96)
         json.object { json in
             json.key("status")
             json.value("Data accepted")
             json.key("accepted")
-            json.value(parsed.batch.count)
+            json.value(parsed.batch.count - parsed.dropped)
+            if parsed.dropped > 0 {
+                json.key("dropped")
+                json.value(parsed.dropped)
+            }
             json.key("rejected")
             json.value(parsed.rejected)
             if let retry = parsed.retry {

@@ -3,34 +3,28 @@ import Gate
 import HTTPTypes
 import NIOCore
 import Ports
-import Synchronization
 import Telemetry
 
 /// The path of every body of readings, whatever its `WriteFormat`. Checks run in the API contract's order: media type,
 /// size, syntax, items, limits.
 final class Intake: Sendable {
     private let node: any NodeService
-    private let admission: AdmissionControl
+    private let sink: Sink
     private let tagRules: TagRules
     private let merges = MergeWatch()
     private let rates = SumRates()
     private let parser = ReadingParser()
-    private let reporting = Atomic(0)
 
-    /// Maximum number of requests whose offline devices are being reported.
-    private static let reportingMax = 16
-    /// A batch that exceeds one offer goes in parts, which leave room in the node's queue for other senders.
-    private static let partReadingsMax = ReadingBatch.offeredMax / 4
-
-    init(node: any NodeService, admission: AdmissionControl, tagRules: TagRules) {
+    init(node: any NodeService, sink: Sink, tagRules: TagRules) {
         self.node = node
-        self.admission = admission
+        self.sink = sink
         self.tagRules = tagRules
     }
 
     /// - Parameter request: A post to a route that takes readings.
     func format(of request: Request) throws(Problem) -> any WriteFormat {
         switch request.dialect {
+        case .starling where request.route?.senders == .webhooks: return try PostWebhook(request)
         case .starling: return try PostData(request, parser: parser)
         case .influx: return try PostLines(try request.query(), rules: tagRules, merges: merges)
         case .prometheus: return try PostRemoteWrite(request.headers, rules: tagRules, merges: merges)
@@ -45,7 +39,7 @@ final class Intake: Sendable {
         _ body: UnsafeRawBufferPointer, as format: any WriteFormat, of caller: Caller, on channel: any Channel,
         reply: @escaping @Sendable (Answer) -> Void
     ) {
-        let gate = AdmissionGate(admission, of: caller, rating: format.dialect.rating)
+        let gate = sink.gate(of: caller, rating: format.dialect.rating)
         @Sendable func finish(_ answer: Answer) {
             gate.release()
             reply(answer)
@@ -57,57 +51,23 @@ final class Intake: Sendable {
             note(error.rejections, from: channel)
             return finish(format.dialect.answer(error.problem))
         }
-        if gate.hasFutureTimes, node.isToBlameForFutureTimes() { return finish(format.dialect.answer(.clockBehind)) }
-        report(offline: parsed.offline, at: parsed.batch.receivedAt)
-        if parsed.batch.isEmpty { return finish(answer(to: parsed, as: format, at: gate, on: channel)) }
-        if let (rejection, seconds) = gate.rate(parsed.batch) {
-            node.countRejected(parsed.batch.count)
-            note([rejection], from: channel)
-            let detail = "nothing of the body was accepted: a device " + rejection.reason
-            return finish(format.dialect.answer(.retryLater(.tooManyReadings, detail, seconds: seconds)))
-        }
-        let batch = format.marked(parsed.batch)
-        offer(batch, through: gate, on: channel.eventLoop) { refusal in
-            if let refusal { return finish(format.dialect.answer(Problem(refusal))) }
-            finish(self.answer(to: parsed, as: format, at: gate, on: channel))
-        }
-    }
-
-    /// A report that is dropped or fails is not repeated here: the sender's next failed scrape makes another.
-    private func report(offline devices: [DeviceID], at time: Instant) {
-        guard !devices.isEmpty else { return }
-        guard reporting.add(1, ordering: .relaxed).newValue <= Self.reportingMax else {
-            reporting.subtract(1, ordering: .relaxed)
-            return
-        }
-        Task {
-            _ = await node.report(devices.map { OfflineReport(device: $0, cause: .offline, time: time, after: nil) })
-            reporting.subtract(1, ordering: .relaxed)
-        }
-    }
-
-    /// Offers the readings from `start` on, and stops at the first part that the node refuses.
-    private func offer(
-        _ batch: ReadingBatch, from start: Int = 0, through gate: AdmissionGate, on loop: any EventLoop,
-        done: @escaping @Sendable (AcceptError?) -> Void
-    ) {
-        let end = batch.count <= ReadingBatch.offeredMax ? batch.count : min(batch.count, start + Self.partReadingsMax)
-        let part = batch.slice(start..<end)
-        node.offer(part) { refusal in
-            loop.execute {
-                if refusal == nil { gate.admit(part.series) }
-                guard refusal == nil, end < batch.count else { return done(refusal) }
-                self.offer(batch, from: end, through: gate, on: loop, done: done)
-            }
-        }
-    }
-
-    private func answer(
-        to parsed: ParsedReadings, as format: any WriteFormat, at gate: AdmissionGate, on channel: any Channel
-    ) -> Answer {
-        if parsed.rejected > 0 { node.countRejected(parsed.rejected) }
-        note(parsed.rejections, from: channel)
-        return format.answer(to: parsed, at: gate)
+        let loop = channel.eventLoop
+        sink.deliver(
+            parsed, through: gate, from: { channel.remoteAddress?.ipAddress ?? "" }, mark: format.marked,
+            execute: { loop.execute($0) },
+            done: { outcome in
+                switch outcome {
+                case .accepted(let readings):
+                    var delivered = parsed
+                    delivered.dropped = parsed.batch.count - readings
+                    finish(format.answer(to: delivered, at: gate))
+                case .clockBehind: finish(format.dialect.answer(.clockBehind))
+                case .refused(let refusal, _): finish(format.dialect.answer(Problem(refusal)))
+                case .tooFast(let rejection, let seconds):
+                    let detail = "nothing of the body was accepted: a device " + rejection.reason
+                    finish(format.dialect.answer(.retryLater(.tooManyReadings, detail, seconds: seconds)))
+                }
+            })
     }
 
     /// Reads a large, chunked or compressed body in a task and passes it to `ingest`.

@@ -4,11 +4,11 @@ import Telemetry
 /// Names in answers. A member is absent unless it is set.
 extension JSONWriter {
     /// A row of `GET /names`.
-    mutating func write(_ names: DeviceNames, of device: DeviceID) {
+    mutating func write(namesOf device: DeviceID, in catalogue: NameCatalogue) {
         object { json in
             json.member("device_id", device.text)
-            json.writeMembers(of: names)
-            json.writeMetrics(of: names)
+            json.writeMembers(of: catalogue[device])
+            json.writeMetrics(of: device, in: catalogue)
         }
     }
 
@@ -18,12 +18,26 @@ extension JSONWriter {
         write(labelsOf: names)
     }
 
-    mutating func writeMetrics(of names: DeviceNames) {
+    mutating func writeMetrics(of device: DeviceID, in catalogue: NameCatalogue) {
         key("metrics")
-        array(names.metrics.keys.sorted()) { json, metric in
-            json.object { json in
-                json.member("type", metric.text)
-                json.writeMembers(of: metric, in: names)
+        array(catalogue[device].metrics.keys.sorted()) { json, metric in
+            json.object { $0.writeSettings(of: Series(device: device, metric: metric), in: catalogue) }
+        }
+    }
+
+    /// A role is absent if it is `watched` without anybody's choice.
+    mutating func writeSettings(of series: Series, in catalogue: NameCatalogue) {
+        member("type", series.metric.text)
+        writeMembers(of: series.metric, in: catalogue[series.device])
+        let role = catalogue.roles.role(of: series)
+        if role != .watched || catalogue.roles.chosenRole(of: series) != nil { member("role", role.rawValue) }
+        let states = catalogue.states(of: series)
+        guard !states.isEmpty else { return }
+        key("states")
+        array(states.sorted { $0.key < $1.key }) { json, state in
+            json.object {
+                $0.member("value", state.key)
+                $0.member("state", state.value)
             }
         }
     }

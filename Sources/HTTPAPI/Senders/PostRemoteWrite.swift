@@ -56,7 +56,7 @@ struct PostRemoteWrite: WriteFormat {
             let isForeign = parsed.batch.isEmpty && gate.refusal == .foreignDevices
             answer = Answer(prometheus: isForeign ? .foreignDevices : .badRequest(detail))
         }
-        answer.report(samplesWritten: parsed.batch.count + parsed.ignored)
+        answer.report(samplesWritten: parsed.batch.count + parsed.unstored.count(of: .dropped))
         return answer
     }
 }

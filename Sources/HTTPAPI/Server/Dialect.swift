@@ -30,7 +30,7 @@ enum Dialect: Hashable, Sendable {
 extension Request {
     var dialect: Dialect {
         switch route?.senders {
-        case .starling, nil: .starling
+        case .starling, .webhooks, nil: .starling
         case .influx: .influx
         case .prometheus: .prometheus
         case .otlp: .otlp(OTLPParser.Encoding(headers) ?? .json)

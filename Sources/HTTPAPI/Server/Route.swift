@@ -6,7 +6,7 @@ package final class Route: Hashable, Sendable {
     typealias Handler = @Sendable (Handlers) -> (Call) async throws -> Answer
 
     /// The systems that send readings. Their routes reveal nothing about the fleet, and answer in their `Dialect`.
-    enum Senders: Sendable { case starling, influx, prometheus, otlp }
+    enum Senders: Sendable { case starling, webhooks, influx, prometheus, otlp }
 
     struct Operation: Sendable {
         enum Action: Sendable {

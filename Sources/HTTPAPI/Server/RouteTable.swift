@@ -27,6 +27,10 @@ extension Route {
         Route("/influx/health", for: .influx, .on(.get, nil, Handlers.getInfluxHealth)),
         Route("/api/v1/write", for: .prometheus, .readings),
         Route("/v1/metrics", for: .otlp, .readings),
+        Route("/ingest/ttn", for: .webhooks, .readings),
+        Route("/ingest/chirpstack", for: .webhooks, .readings),
+        Route("/ingest/ecowitt", for: .webhooks, .readings),
+        Route("/ingest/json", for: .webhooks, .readings),
     ]
 
     private static let ofReadings: [Route] = [
@@ -48,6 +52,7 @@ extension Route {
         Route("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
         Route("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
         Route("/names", .on(.get, .read, Handlers.getNames), .on(.post, .operate, Handlers.postNames)),
+        Route("/roles", .on(.get, .read, Handlers.getRoles)),
         Route("/audit", .on(.get, .read, Handlers.getAudit)),
         Route("/prune", .on(.get, .read, Handlers.getPrune)),
         Route("/prune/approve", .on(.post, .admin, Handlers.postApprove)),

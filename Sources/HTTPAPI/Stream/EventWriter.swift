@@ -21,9 +21,9 @@ struct EventWriter {
         json.writeRaw(": heartbeat\n\n")
     }
 
-    mutating func reading(_ reading: LiveReading, id: Instant) {
+    mutating func reading(_ reading: LiveReading, names: NameCatalogue, id: Instant) {
         begin("reading", id)
-        json.write(reading)
+        json.write(reading, names: names)
         end()
     }
 

@@ -30,6 +30,10 @@ struct Discovery: Sendable {
     }
 
     var topics: [String] { listeners.keys.sorted() }
+    /// The topics that carry readings.
+    var stateTopics: Set<String> {
+        Set(listeners.lazy.filter { $0.value.values.contains { !$0.entities.isEmpty } }.map(\.key))
+    }
 
     func listeners(of topic: String, _ levels: [Substring]) -> (entities: [Entity], watches: [AvailabilityWatch]) {
         guard !listeners.isEmpty else { return ([], []) }

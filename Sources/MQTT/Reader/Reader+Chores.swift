@@ -9,8 +9,7 @@ extension Reader {
     private static let problemsPeriod = Duration.seconds(2)
     /// For how long the problem sensors stay available while the alarms cannot be read, in microseconds.
     private static let problemsKept: Int64 = 30_000_000
-    /// How often a standby reads the records, which it needs if it takes over while the store is away, and how often
-    /// announced names are compared with the stored ones. In microseconds.
+    /// How often a standby reads the records, which it needs if it takes over while the store is away, in microseconds.
     private static let refreshPeriod: Int64 = 60_000_000
     /// How long a failed call of the store is not repeated.
     private static let failurePause = Duration.seconds(2)
@@ -26,12 +25,12 @@ extension Reader {
     func takeDiscoveries() {
         guard !interpreter.discovery.changes.isEmpty else { return }
         records.note(configs: exchange(&interpreter.discovery.changes, with: [:]))
-        naming.compareAgain()
         subscribe()
     }
 
     func keepRecords() async {
         await every(Self.tickPeriod) {
+            records.note(sleepers: exchange(&sleepers.changes, with: [:]))
             while case let written = records.nextWrite, !written.isEmpty {
                 try await service.store.put(mqttRecords: written)
                 records.noteWritten(written)
@@ -51,22 +50,13 @@ extension Reader {
         }
         interpreter.discovery.adopt(configs, keeping: Set(records.unsaved.keys.map(\.topic)))
         records.note(stored: filters)
+        sleepers.adopt(stored.keys.filter { $0.scope == Records.sleeperScope }.compactMap { DeviceID($0.topic) })
         subscribe()
         handle(.inherit(filters))
     }
 
-    func writeNames() async {
-        var comparedAt = clock.moment
-        await every(Self.chorePeriod) {
-            if comparedAt.advanced(byMicroseconds: Self.refreshPeriod) <= clock.moment {
-                naming.compareAgain()
-                comparedAt = clock.moment
-            }
-            while let change = naming.change {
-                _ = try await service.node.rename(change)
-                naming.noteWritten(change)
-            }
-        }
+    func checkRepeats() async {
+        await every(Self.chorePeriod) { if await !takeRepeats() { try await Task.sleep(for: Self.failurePause) } }
     }
 
     func reportSilences() async {

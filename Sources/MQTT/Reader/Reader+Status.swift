@@ -6,9 +6,6 @@ import Telemetry
 
 /// What `GET /mqtt`, the log and the metrics say of the reader.
 extension Reader {
-    /// Maximum number of refused filters that get a sentence of their own.
-    private static let refusalsToldMax = 10
-
     func showStatus() {
         let subscriptions = session.subscriptions
         if status.state != state { (status.state, status.since) = (state, clock.instant) }
@@ -40,11 +37,6 @@ extension Reader {
     }
 
     private var troubles: [String] {
-        let refused = status.filters.compactMap { filter in
-            filter.refusal.map {
-                "\(filter.text) is not read, because \($0): allow it in the broker's ACL, or change --mqtt-topics"
-            }
-        }
         let others = [
             session.trouble, session.pauseReason.map { "messages wait at the broker: \($0)" },
             session.publishingRefusal.map {
@@ -54,7 +46,7 @@ extension Reader {
                 """
             },
         ]
-        return others.compactMap(\.self) + refused.prefix(Self.refusalsToldMax)
+        return others.compactMap(\.self) + RefusalAdvice.troubles(of: status.filters)
     }
 }
 

@@ -1,3 +1,4 @@
+import Gate
 import Logging
 import MQTTCore
 import Platform
@@ -28,9 +29,11 @@ actor Reader {
     private(set) var ownerSince: Moment?
 
     var interpreter: Interpreter
-    var offer: Offer?
+    /// The readings that wait for room in the log.
+    var waiting: (gate: AdmissionGate, rest: Sink.Delivery)?
+    var repeats: [PossibleRepeat] = []
     var presence = Presence()
-    var naming = Naming()
+    var sleepers = Sleepers()
     var problems: ProblemSensors
     var tally = Tally()
     var records = Records()
@@ -64,7 +67,7 @@ actor Reader {
             group.addTask { await self.tick() }
             group.addTask { await self.followEvents() }
             group.addTask { await self.keepRecords() }
-            group.addTask { await self.writeNames() }
+            group.addTask { await self.checkRepeats() }
             group.addTask { await self.reportSilences() }
             group.addTask { await self.publishProblems() }
             await group.next()
@@ -111,7 +114,7 @@ actor Reader {
             case .read: link?.readMore()
             case .close(let number): if link?.number == number { link.take()?.close() }
             case .ingest(let messages): ingest(messages)
-            case .retry: offerNextPart()
+            case .retry: retry()
             case .began(let version, let hasSession): noteBeginning(version, hasSession: hasSession)
             case .remember(let filters): records.note(filters: filters, of: clientID)
             }
@@ -120,7 +123,11 @@ actor Reader {
 
     func subscribe() {
         let group = service.settings.readers > 1 ? "starling\(flock)" : nil
-        handle(.want(interpreter.rules.subscriptions(discovered: interpreter.discovery.topics, group: group)))
+        handle(
+            .want(
+                interpreter.rules.subscriptions(
+                    discovered: interpreter.discovery.topics, ofStates: interpreter.discovery.stateTopics, group: group)
+            ))
     }
 
     private func noteBeginning(_ version: MQTTVersion, hasSession: Bool) {

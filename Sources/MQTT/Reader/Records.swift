@@ -4,6 +4,7 @@ import Telemetry
 /// A reader's part of the `MQTTStore`: what it has read, and what it has yet to write.
 struct Records: Sendable {
     static let configScope = "config"
+    static let sleeperScope = "sleeper"
     /// Maximum number of records in one write.
     private static let writtenMax = 200
 
@@ -22,6 +23,12 @@ struct Records: Sendable {
 
     mutating func note(configs: [String: String]) {
         for (topic, text) in configs { unsaved[MQTTRecord.Key(scope: Self.configScope, topic: topic)] = text }
+    }
+
+    mutating func note(sleepers: [DeviceID: Bool]) {
+        for (device, sleeps) in sleepers {
+            unsaved[MQTTRecord.Key(scope: Self.sleeperScope, topic: device.text)] = sleeps ? "sleeps" : ""
+        }
     }
 
     mutating func note(stored: Set<String>) { filters.formUnion(stored) }

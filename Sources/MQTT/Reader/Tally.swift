@@ -1,4 +1,5 @@
 import CoreMetrics
+import Formats
 import MQTTCore
 import Ports
 import Telemetry
@@ -16,7 +17,7 @@ struct Tally: Sendable {
 
     mutating func note(_ message: MQTTMessage, _ meaning: Meaning, at time: Instant) {
         add(1, to: .messages)
-        if meaning.hasWrongTime, !meaning.samples.isEmpty { add(1, to: .replacedTimes) }
+        if meaning.values.hasWrongTime, !meaning.samples.isEmpty { add(1, to: .replacedTimes) }
         guard let (count, reason) = meaning.fault else { return add(meaning.samples.isEmpty ? 1 : 0, to: .ignored) }
         add(1, to: count)
         let topic = Self.cut(message.topic.utf8, to: Self.topicBytesMax)

@@ -1,3 +1,4 @@
+import Formats
 import MQTTCore
 
 /// Decides what a topic is for, from `--mqtt-topics`. The first matching rule wins, so a message is read once.
@@ -14,12 +15,12 @@ struct TopicRules: Sendable {
     }
 
     private static let configFilters = ["homeassistant/+/+/config", "homeassistant/+/+/+/config"].map(TopicFilter.init)
-    private static let shellyServices: Set = ["sys", "wifi", "eth", "ble", "cloud", "mqtt", "ws"]
     private static let birthFilter = TopicFilter("homeassistant/status")
 
     /// The operator's patterns, which have no preset, come first.
     private var readings: [(pattern: TopicPattern, preset: Preset?)] = []
     private let availability: [TopicPattern]
+    private let later: [(pattern: TopicPattern, preset: Preset)]
     let hasDiscovery: Bool
 
     init(_ entries: [String]) throws(MQTTSettingsError) {
@@ -29,51 +30,55 @@ struct TopicRules: Sendable {
         let presets = Preset.allCases.filter { entries.contains("presets") || entries.contains($0.rawValue) }
         for preset in presets { readings += preset.patterns.map { (TopicPattern($0), preset) } }
         availability = presets.compactMap(\.availability).map(TopicPattern.init(_:))
+        later = presets.flatMap { preset in preset.laterPatterns.map { (TopicPattern($0), preset) } }
         hasDiscovery = presets.contains(.homeassistant)
     }
 
     /// - Returns: nil for a topic that no rule knows.
-    func role(of topic: [Substring]) -> Role? {
+    func role(of topic: [Substring]) -> Role? { firstRole(of: topic) ?? laterRole(of: topic) }
+
+    /// The role by the rules that all releases have.
+    func firstRole(of topic: [Substring]) -> Role? {
         if hasDiscovery, Self.configFilters.contains(where: { $0.covers(topic) }) { return .config }
         if hasDiscovery, Self.birthFilter.covers(topic) { return .birth }
         if ProblemTopics.isOwn(topic) { return .ignored }
         for (pattern, preset) in readings {
             guard let (device, type) = pattern.match(topic) else { continue }
-            switch preset {
-            case .zigbee2mqtt: return Self.zigbeeRole(topic.dropFirst())
-            // Many senders put their states beside their configs, where the first level names no device.
-            case .esphome where device == "homeassistant": continue
-            case .shelly where Self.shellyServices.contains(type): return .ignored
-            // Shelly numbers the components that measure.
-            case .shelly where !type.contains(":"): continue
-            case nil where topic.last == "availability": return .availability(device: device)
-            default: return .readings(Sender(preset: preset, device: device, type: type))
+            guard let preset else {
+                return topic.last == "availability"
+                    ? .availability(device: device) : .readings(Sender(.plain, device: device, type: type))
             }
+            if let role = preset.role(of: topic, device: device, type: type) { return role }
         }
         return availability.lazy.compactMap { $0.match(topic) }.first.map { .availability(device: $0.device) }
     }
 
-    private static func zigbeeRole(_ name: ArraySlice<Substring>) -> Role {
-        if name.last == "availability" { return .availability(device: name.dropLast().joined(separator: "/")) }
-        let isCommand = name.dropFirst().suffix(2).contains { $0 == "set" || $0 == "get" }
-        if name.first == "bridge" || isCommand { return .ignored }
-        return .readings(Sender(preset: .zigbee2mqtt, device: name.joined(separator: "/"), type: ""))
+    private func laterRole(of topic: [Substring]) -> Role? {
+        for (pattern, preset) in later {
+            guard let (device, type) = pattern.match(topic) else { continue }
+            if let role = preset.role(of: topic, device: device, type: type) { return role }
+        }
+        return nil
     }
 
     /// The filters to subscribe to, without those that another one covers.
     /// - Parameters:
     ///   - discovered: the topics that discovery names.
+    ///   - ofStates: those of them that carry readings. A retained one may have changed while no reader was connected.
     ///   - group: the group of shared subscriptions. Every reader needs discovery, so that is never shared.
-    func subscriptions(discovered: [String], group: String?) -> [Subscription] {
+    func subscriptions(discovered: [String], ofStates: Set<String> = [], group: String?) -> [Subscription] {
         var filters: [TopicFilter] = []
-        for filter in readings.map(\.pattern.filter) + availability.map(\.filter)
+        for filter in readings.map(\.pattern.filter) + availability.map(\.filter) + later.map(\.pattern.filter)
         where !filters.contains(where: { $0.covers(filter) }) {
             filters = filters.filter { !filter.covers($0) } + [filter]
         }
         let more = discovered.map(TopicFilter.init).filter { topic in !filters.contains { $0.covers(topic) } }
         let discovery = Self.configFilters.map { Subscription($0.text, wantsRetained: true) }
+        let retained = ofStates.union((readings.map(\.pattern) + later.map(\.pattern)).map(\.filter.text))
         return (hasDiscovery ? discovery + [Subscription(Self.birthFilter.text)] : [])
-            + (filters + more.filter { $0 != Self.birthFilter }).map { Subscription($0.text, group: group) }
+            + (filters + more.filter { $0 != Self.birthFilter }).map {
+                Subscription($0.text, wantsRetained: retained.contains($0.text), group: group)
+            }
     }
 }
 

@@ -13,6 +13,9 @@ package struct Subscriptions: Sendable {
         case unsubscribe(String)
     }
 
+    /// The words in a refusal by a broker that limits the number of filters.
+    package static let quotaReason = ReasonCode.text(0x97)
+
     private(set) var wanted: [Subscription] = []
     /// The filters that the broker's session may hold.
     private(set) var held: Set<String> = []

@@ -132,6 +132,8 @@ actor LocalCopy {
             writer.write(limit.patience)
             writer.write(limit.priority.rawValue)
         }
+        // The states follow all limits, so that a file without them can be read too.
+        for limit in copy.limits { writer.write(string: limit.storedStates) }
     }
 
     private static func limits(_ reader: inout ByteReader) throws(FormatError) -> Limits {
@@ -145,6 +147,13 @@ actor LocalCopy {
                     id: text(), metric: Metric(unchecked: text()), devices: GlobPattern(escaped: text()),
                     place: textIfAny(), low: number(), high: number(), hysteresis: number(),
                     patience: reader.readInt64(), priority: AlarmPriority(rawValue: reader.readUInt8()) ?? .medium))
+        }
+        for (index, limit) in copy.limits.enumerated() where !reader.isAtEnd {
+            let states = try reader.readString("states", utf8CountMax: 2 * textBytesMax)
+            copy.limits[index] = AlarmLimit(
+                id: limit.id, metric: limit.metric, devices: limit.devices, place: limit.place, low: limit.low,
+                high: limit.high, states: AlarmLimit.states(stored: states), hysteresis: limit.hysteresis,
+                patience: limit.patience, priority: limit.priority)
         }
         return copy
     }

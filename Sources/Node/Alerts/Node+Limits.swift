@@ -83,7 +83,7 @@ extension Node {
             _ = $0.limits.take(copy.limits, of: 0)
             $0.linkKey = $0.linkKey ?? copy.linkKey
         }
-        await takePlaces()
+        await useNames()
         await useLimits()
         let faults = await localCopy?.readFaults() ?? []
         await scoring.whenLocal { $0.faults.note(faults) }
@@ -114,8 +114,9 @@ extension Node {
         return try await store.limits()
     }
 
-    /// Call this after a change of the names, which hold the places.
-    func takePlaces() async {
+    /// Call this after a change of the names, which hold places and roles.
+    func useNames() async {
+        await scoring.whenLocal { $0.models.roles = self.names.roles }
         if watching.withLock({ $0.limits.take(places: names.places) }) { await useLimits() }
     }
 

@@ -65,3 +65,41 @@ package struct RejectedReply: Hashable, Sendable, WireValue {
         self.devices = devices
     }
 }
+
+/// A `RejectedReply` with each device's reasons, which older releases neither give nor read.
+package struct ReasonsReply: Hashable, Sendable, WireValue {
+    package let devices: [RejectedDevice]
+
+    private static let textBytesMax = 1 << 10
+
+    package init(devices: [RejectedDevice]) {
+        self.devices = devices
+    }
+
+    package func encode(into writer: inout ByteWriter) throws(FormatError) {
+        try RejectedReply(devices: devices).encode(into: &writer)
+        for row in devices {
+            writer.writeVarint(row.reasons.count)
+            for one in row.reasons {
+                for text in [one.outcome.rawValue, one.field, one.text, one.sample ?? ""] { writer.write(string: text) }
+                writer.writeVarint(one.values)
+                try one.last.encode(into: &writer)
+            }
+        }
+    }
+
+    package init(decoding reader: inout ByteReader) throws(FormatError) {
+        func text() throws(FormatError) -> String { try reader.readString("text", utf8CountMax: Self.textBytesMax) }
+        var devices = try RejectedReply(decoding: &reader).devices
+        for index in devices.indices {
+            for _ in 0..<(try reader.readCount(of: "reasons", max: RejectedDevice.reasonsMax)) {
+                guard let outcome = Rejection.Outcome(rawValue: try text()) else { throw .invalid(what: "outcome") }
+                devices[index].reasons.append(
+                    try .init(
+                        outcome: outcome, field: text(), text: text(), sample: [text()].first { !$0.isEmpty },
+                        values: reader.readVarint(), last: Instant(decoding: &reader)))
+            }
+        }
+        self.devices = devices
+    }
+}

@@ -43,6 +43,7 @@ extension Overview: WireActor {
             },
             WireCall(6, "mqtt") { _ = try await $0.mqtt() },
             WireCall(7, "report") { _ = try await $0.report() },
+            WireCall(8, "reasons") { _ = try await $0.reasons(RejectedCall(device: nil, limit: 0)) },
         ]
     }
 }

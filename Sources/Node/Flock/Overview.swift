@@ -1,4 +1,5 @@
 package import Distributed
+import Ports
 package import Telemetry
 package import Transport
 
@@ -34,9 +35,14 @@ package distributed actor Overview {
     /// Returns true once all device activity seen here before the call has been flushed to the store.
     package distributed func settle() async throws -> Flag { Flag(await tellStore()) }
 
-    /// The devices whose readings this node recently rejected.
+    /// The devices whose readings this node recently rejected, for older releases.
     package distributed func rejected(_ call: RejectedCall) async throws -> RejectedReply {
-        RejectedReply(devices: rejections.devices(call.device, limit: call.limit))
+        RejectedReply(devices: rejections.devices(call.device, limit: call.limit).filter { !$0.isOnlyDropped })
+    }
+
+    /// The devices whose values this node recently did not store.
+    package distributed func reasons(_ call: RejectedCall) async throws -> ReasonsReply {
+        ReasonsReply(devices: rejections.devices(call.device, limit: call.limit))
     }
 
     package distributed func forgetRejected(_ device: DeviceID) async throws { rejections.forget(device) }

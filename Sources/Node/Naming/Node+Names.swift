@@ -28,6 +28,6 @@ extension Node {
             let isNewer = (next.stamp?.revision ?? 0) > (current.stamp?.revision ?? 0)
             if current.stamp == known.stamp || isNewer { current = next }
         }
-        if next.stamp != known.stamp { await takePlaces() }
+        if next.stamp != known.stamp { await useNames() }
     }
 }

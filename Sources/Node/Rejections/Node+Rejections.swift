@@ -8,11 +8,12 @@ extension Node {
         for line in rejected.note(rejections, from: sender) {
             switch line {
             case .device(let row) where row.readings == 0:
+                let isUnread = row.reasons.contains { $0.outcome == .unread && $0.text == row.reason }
                 logger.warning(
-                    "accepted readings with a warning",
+                    isUnread ? "did not store a value that is not understood" : "accepted readings with a warning",
                     metadata: [
-                        "device": "\(row.device?.text ?? "not given")", "reason": "\(row.reason)",
-                        "sender": "\(row.sender)",
+                        "device": "\(row.device?.text ?? "not given")", "field": "\(row.field)",
+                        "reason": "\(row.reason)", "sender": "\(row.sender)",
                     ])
             case .device(let row):
                 logger.warning(
@@ -32,10 +33,13 @@ extension Node {
         let peers = peers
         let call = RejectedCall(device: device, limit: limit)
         let answers = await peers.ask(peers.owners, within: Self.peerTimeout) { owner in
-            try await peers.overview(of: owner).rejected(call)
+            // An older release knows only the call without reasons. Asking both at once halves the wait for a hung node.
+            async let plain = peers.overview(of: owner).rejected(call).devices
+            if let detailed = try? await peers.overview(of: owner).reasons(call).devices { return detailed }
+            return try await plain
         }
         return RejectedDevices(
-            [own] + answers.given.map(\.answer.devices), missing: answers.missing.map(\.name), limit: limit)
+            [own] + answers.given.map(\.answer), missing: answers.missing.map(\.name), limit: limit)
     }
 
     /// Removes a device from every node's rejection list. On unreachable nodes the entry expires after a day.

@@ -1,7 +1,7 @@
 package import Ports
 package import Telemetry
 
-/// Tracks the devices whose readings this node recently rejected, and rate-limits the log lines about them. A device
+/// Tracks the devices whose values this node recently did not store, and rate-limits the log lines about them. A device
 /// that sends only invalid readings appears in no other list.
 package struct RejectionBook: Sendable {
     /// Maximum number of tracked devices. The least recently rejected are evicted.
@@ -12,7 +12,7 @@ package struct RejectionBook: Sendable {
     package static let linePeriod: Int64 = 60_000_000
     package static let linesMax = 10
     static let reasonBytesMax = 300
-    static let fieldBytesMax = 64
+    static let fieldBytesMax = Metric.utf8CountMax
 
     /// A line to log.
     package enum Line: Hashable, Sendable {
@@ -42,14 +42,24 @@ package struct RejectionBook: Sendable {
     ) -> [Line] {
         var lines: [Line] = []
         for rejection in rejections {
-            let row = RejectedDevice(
-                device: rejection.device, readings: UInt64(max(0, rejection.readings)), first: instant, last: instant,
-                field: Self.cut(rejection.field, Self.fieldBytesMax),
-                reason: Self.cut(rejection.reason, Self.reasonBytesMax), sender: sender)
-            var entry = entries[row.key] ?? Entry(row: row)
-            if entries[row.key] != nil { entry.row.add(row) }
+            let (field, text) = (
+                Self.cut(rejection.field, Self.fieldBytesMax), Self.cut(rejection.reason, Self.reasonBytesMax)
+            )
+            let (outcome, count) = (rejection.outcome, UInt64(max(0, rejection.readings)))
+            var row = RejectedDevice(
+                device: rejection.device, readings: outcome == .refused ? count : 0, first: instant, last: instant,
+                field: field, reason: text, sender: sender)
+            row.reasons = [
+                .init(
+                    outcome: outcome, field: field, text: text, sample: rejection.sample, values: count, last: instant)
+            ]
+            let known = entries.removeValue(forKey: row.key)
+            var entry = known ?? Entry(row: row)
+            if known != nil { entry.row.add(row) }
             entry.untold &+= row.readings
-            if let line = line(for: &entry, moment) { lines.append(line) }
+            // A device repeats what is not understood in every message, so the log gets only the first.
+            let isNews = outcome == .unread ? known?.row.isOnlyDropped ?? true : outcome != .dropped
+            if isNews, let line = line(for: &entry, moment) { lines.append(line) }
             entries[row.key] = entry
         }
         if entries.count > Self.devicesMax { forget() }
@@ -73,7 +83,7 @@ package struct RejectionBook: Sendable {
 
     /// Evicts in bulk, so that a flood of new devices does not cause a sort for each one.
     private mutating func forget() {
-        let kept = entries.values.sorted { $0.row.last > $1.row.last }.prefix(Self.devicesMax * 3 / 4)
+        let kept = entries.values.sorted { $0.row.rank > $1.row.rank }.prefix(Self.devicesMax * 3 / 4)
         entries = Dictionary(uniqueKeysWithValues: kept.map { ($0.row.key, $0) })
     }
 
@@ -86,10 +96,9 @@ package struct RejectionBook: Sendable {
     package func devices(_ device: DeviceID?, limit: Int, at now: Instant) -> [RejectedDevice] {
         let since = now.advanced(byMicroseconds: -Self.keptFor)
         if let device {
-            let row = entries[RejectedDevice.Key(device: device, sender: "")]?.row
-            return row.map { $0.last >= since ? [$0] : [] } ?? []
+            return entries[RejectedDevice.Key(device: device, sender: "")]?.row.since(since).map { [$0] } ?? []
         }
-        return Array(entries.values.map(\.row).filter { $0.last >= since }.sorted { $0.last > $1.last }.prefix(limit))
+        return Array(entries.values.compactMap { $0.row.since(since) }.sorted { $0.rank > $1.rank }.prefix(limit))
     }
 
     private static func cut(_ text: String, _ bytesMax: Int) -> String {

@@ -125,7 +125,10 @@ extension Scoring {
     /// Loads missing models for received state, which may depend on a model newer than this node's last poll.
     private func loadModels(for states: some Sequence<SlotState>) async {
         let isLacking = states.contains { state in
-            state.series.contains { $0.value.verdict.model != .none && models.model(for: $0.key.metric) == nil }
+            state.series.contains {
+                ![.none, SeriesRole.storedModel, StateWatch.model].contains($0.value.verdict.model)
+                    && models.model(for: $0.key.metric) == nil
+            }
         }
         guard isLacking, let rows = try? await store.models() else { return }
         load(rows, serving: rows.map(\.version))

@@ -128,7 +128,9 @@ extension Alarm {
 extension AlarmLimit {
     /// The text of this limit's `/audit` entry.
     package func told(by name: String) -> String {
-        let bounds = [low.map { "from \($0)" }, high.map { "to \($0)" }].compactMap(\.self).joined(separator: " ")
+        let bounds =
+            [low.map { "from \($0)" }, high.map { "to \($0)" }].compactMap(\.self).joined(separator: " ")
+            + states.map { "is not \($0)" }.joined(separator: ", ")
         return "\(name): limit \(id): \(metric) of \(devices.text)\(place.map { " in \($0)" } ?? "") \(bounds)"
     }
 

@@ -36,7 +36,8 @@ extension AnomalyEpisode {
         let own = names.of(self)
         return finding.text(
             about: Finding.Subject(
-                metric: series.metric, value: value, unit: own.metrics[series.metric]?.unit, what: what,
+                metric: series.metric, value: value, unit: own.metrics[series.metric]?.unit,
+                states: own.metrics[series.metric]?.states ?? [:], what: what,
                 usualNow: usualNow, metricName: { own.metrics[$0]?.name ?? $0.text },
                 deviceName: { names[$0].name ?? $0.text }, metricUnit: { own.metrics[$0]?.unit }))
     }
@@ -97,5 +98,12 @@ extension JSONWriter {
         key("finding")
         write(episode.finding, text: episode.words(names: names, usualNow: usualNow))
         member("limit_since", episode.limitBrokenSince?.description)
+    }
+}
+
+extension NameCatalogue {
+    /// The word that an episode's value stands for.
+    package func state(of episode: AnomalyEpisode) -> String? {
+        of(episode).metrics[episode.series.metric]?.states[episode.value]
     }
 }

@@ -1,46 +1,12 @@
 package import Telemetry
 
-/// What a device and its metrics are called.
-package struct DeviceNames: Hashable, Sendable {
-    package struct OfMetric: Hashable, Sendable {
-        package var name: String?
-        package var unit: String?
-    }
-
-    package private(set) var name: String?
-    package private(set) var place: String?
-    package private(set) var labels: [LabelKey: String] = [:]
-    package private(set) var metrics: [Metric: OfMetric] = [:]
-
-    package init() {}
-
-    package var isEmpty: Bool { name == nil && place == nil && labels.isEmpty && metrics.isEmpty }
-    package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
-
-    fileprivate var fields: [(NameField, String?)] {
-        [(.name, name), (.place, place)] + labels.map { (.label($0.key), $0.value) }
-            + metrics.flatMap { [(.metricName($0.key), $0.value.name), (.unit($0.key), $0.value.unit)] }
-    }
-
-    /// - Returns: the field's former text.
-    fileprivate mutating func set(_ field: NameField, to text: String?) -> String? {
-        var text = text
-        switch field {
-        case .name: swap(&name, &text)
-        case .place: swap(&place, &text)
-        case .label(let key): swap(&labels[key], &text)
-        case .metricName(let metric): swap(&metrics[metric, default: OfMetric()].name, &text)
-        case .unit(let metric): swap(&metrics[metric, default: OfMetric()].unit, &text)
-        }
-        if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }
-        return text
-    }
-}
-
 /// A node's copy of all names (docs/develop/decisions/0032).
 package struct NameCatalogue: Hashable, Sendable {
     package private(set) var devices = DeviceMap<DeviceNames>()
     package private(set) var places = DeviceMap<Place>()
+    package private(set) var roles = SeriesRoles()
+    /// The number of words for states, of all series.
+    package private(set) var statesCount = 0
     /// The sum of the entries' digests. Equal catalogues have the same on every node.
     package private(set) var digest: UInt64 = 0
     /// The state of the store that this copy has reached; nil until the store has answered once.
@@ -49,6 +15,11 @@ package struct NameCatalogue: Hashable, Sendable {
     package init() {}
 
     package subscript(device: DeviceID) -> DeviceNames { devices[device] ?? DeviceNames() }
+
+    /// The words of a series by the numbers that stand for them.
+    package func states(of series: Series) -> [Double: String] {
+        statesCount == 0 ? [:] : devices[series.device]?.metrics[series.metric]?.states ?? [:]
+    }
 
     /// The names of the episode's device. An incident or a system alarm has none, even if a real device is called `*`.
     package func of(_ episode: AnomalyEpisode) -> DeviceNames {
@@ -65,13 +36,29 @@ package struct NameCatalogue: Hashable, Sendable {
     package func applying(_ entries: [NameEntry], reaching stamp: NameStamp) -> NameCatalogue {
         var next = self
         next.stamp = stamp
+        var rules = Dictionary(roles.rules.map { ([$0.devices.text, $0.metrics.text], $0) }) { first, _ in first }
         for entry in entries {
             var names = next.devices.removeValue(forKey: entry.device) ?? DeviceNames()
             let old = names.set(entry.field, to: entry.value.isEmpty ? nil : entry.value)
             next.digest &+= entry.digest &- NameEntry(entry.device, entry.field, old ?? "").digest
-            if entry.field == .place { next.places[entry.device] = names.place.map(Place.init) }
+            switch entry.field {
+            case .place: next.places[entry.device] = names.place.map(Place.init)
+            case .state: next.statesCount += (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
+            case .role(let metric), .presetRole(let metric):
+                next.roles.set(
+                    chosen: names.text(.role(metric)).flatMap(SeriesRole.init),
+                    preset: names.text(.presetRole(metric)).flatMap(SeriesRole.init),
+                    of: Series(device: entry.device, metric: metric))
+            case .roleRule(let metric):
+                let (devices, metrics) = (GlobPattern(escaped: entry.device.text), GlobPattern(escaped: metric.text))
+                rules[[devices.text, metrics.text]] = SeriesRole(rawValue: entry.value).map {
+                    RoleRule(devices: devices, metrics: metrics, role: $0)
+                }
+            default: break
+            }
             if !names.isEmpty { next.devices[entry.device] = names }
         }
+        next.roles.rules = rules.values.sorted(by: RoleRule.precedes)
         return next
     }
 }

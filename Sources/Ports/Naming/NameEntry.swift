@@ -17,8 +17,21 @@ package enum NameField: Hashable, Sendable {
     case label(LabelKey)
     case metricName(Metric)
     case unit(Metric)
+    /// The word for which a number stands.
+    case state(Metric, Int64)
+    case role(Metric)
+    case presetRole(Metric)
+    /// The role of a `RoleRule`, whose patterns take the places of device and metric.
+    case roleRule(Metric)
+    /// The unit that the sender stated first, which is that of the stored values.
+    case sentUnit(Metric)
+    /// The sensor that fills the series, where several could have its name.
+    case source(Metric)
+    /// The metric under which a probe is stored, by the probe's own name.
+    case alias(Metric)
 
     private static let labelPrefix = "label:"
+    private static let statePrefix = "state:"
 
     /// The field as the store's columns hold it. The metric is empty for a field of the whole device.
     package var stored: (metric: String, field: String) {
@@ -28,6 +41,13 @@ package enum NameField: Hashable, Sendable {
         case .label(let key): ("", Self.labelPrefix + key.text)
         case .metricName(let metric): (metric.text, "name")
         case .unit(let metric): (metric.text, "unit")
+        case .state(let metric, let number): (metric.text, Self.statePrefix + String(number))
+        case .role(let metric): (metric.text, "role")
+        case .presetRole(let metric): (metric.text, "preset role")
+        case .roleRule(let metric): (metric.text, "role rule")
+        case .sentUnit(let metric): (metric.text, "sent unit")
+        case .source(let metric): (metric.text, "source")
+        case .alias(let metric): (metric.text, "alias")
         }
     }
 
@@ -38,6 +58,17 @@ package enum NameField: Hashable, Sendable {
         case (nil, "place"): self = .place
         case (let metric?, "name"): self = .metricName(metric)
         case (let metric?, "unit"): self = .unit(metric)
+        case (let metric?, "role"): self = .role(metric)
+        case (let metric?, "preset role"): self = .presetRole(metric)
+        case (let metric?, "role rule"): self = .roleRule(metric)
+        case (let metric?, "sent unit"): self = .sentUnit(metric)
+        case (let metric?, "source"): self = .source(metric)
+        case (let metric?, "alias"): self = .alias(metric)
+        case (let metric?, _) where field.hasPrefix(Self.statePrefix):
+            guard let number = Int64(field.dropFirst(Self.statePrefix.count)),
+                number == 0 || number == 1 || StateWord.isCode(Double(number))
+            else { return nil }
+            self = .state(metric, number)
         case (nil, _) where field.utf8.starts(with: Self.labelPrefix.utf8):
             let key = String(decoding: field.utf8.dropFirst(Self.labelPrefix.utf8.count), as: UTF8.self)
             self = .label(LabelKey(unchecked: key))
@@ -48,7 +79,10 @@ package enum NameField: Hashable, Sendable {
     package var metric: Metric? {
         switch self {
         case .name, .place, .label: nil
-        case .metricName(let metric), .unit(let metric): metric
+        case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
+            .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
+            .alias(let metric):
+            metric
         }
     }
 
@@ -95,7 +129,7 @@ package enum NameLimits {
     package static let unitBytesMax = 48
     /// Maximum number of labels on one device.
     package static let labelsMax = 32
-    /// Maximum number of names, places, labels and units in all. Every node holds them in memory.
+    /// Maximum number of names, places, labels, units, roles and states in all. Every node holds them in memory.
     package static let entriesMax = 500_000
     /// Maximum number of changed fields that an audit row spells out.
     static let auditedMax = 8

@@ -2,10 +2,18 @@ import Ports
 import Telemetry
 
 /// The table `limits`.
+enum LimitTable {
+    /// Older releases take a limit on states for one without bounds, which always holds.
+    static let states = (
+        table: "limits", column: "states", script: "ALTER TABLE limits ADD COLUMN states text NOT NULL DEFAULT ''"
+    )
+}
+
 extension SQLStore {
     package func limits() async throws(StoreError) -> [AlarmLimit] {
         let sql = """
-            SELECT id, metric, devices, low, high, hysteresis, patience, priority, place FROM limits ORDER BY id LIMIT $1
+            SELECT id, metric, devices, low, high, hysteresis, patience, priority, place, states
+            FROM limits ORDER BY id LIMIT $1
             """
         return try await read("reading limits") { connection in
             try connection.select(sql, [.limit(AlarmLimit.countMax)]) { row in
@@ -13,7 +21,8 @@ extension SQLStore {
                 return AlarmLimit(
                     id: row.text(0), metric: metric, devices: GlobPattern(escaped: row.text(2)),
                     place: row.textIfAny(8), low: row.doubleIfAny(3),
-                    high: row.doubleIfAny(4), hysteresis: row.doubleIfAny(5), patience: row.int64(6),
+                    high: row.doubleIfAny(4), states: AlarmLimit.states(stored: row.text(9)),
+                    hysteresis: row.doubleIfAny(5), patience: row.int64(6),
                     priority: row.enumeration(7) ?? .medium)
             }
         }
@@ -25,16 +34,17 @@ extension SQLStore {
             guard others < Int64(AlarmLimit.countMax) else { return false }
             try connection.run(
                 """
-                INSERT INTO limits (id, metric, devices, low, high, hysteresis, patience, priority, place)
-                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)
+                INSERT INTO limits (id, metric, devices, low, high, hysteresis, patience, priority, place, states)
+                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)
                 ON CONFLICT (id) DO UPDATE SET metric = excluded.metric, devices = excluded.devices,
                     low = excluded.low, high = excluded.high, hysteresis = excluded.hysteresis,
-                    patience = excluded.patience, priority = excluded.priority, place = excluded.place
+                    patience = excluded.patience, priority = excluded.priority, place = excluded.place,
+                    states = excluded.states
                 """,
                 [
                     .text(limit.id), .text(limit.metric.text), .text(limit.devices.text), .double(limit.low),
                     .double(limit.high), .double(limit.hysteresis), .int64(limit.patience),
-                    .int64(Int64(limit.priority.rawValue)), .text(limit.place),
+                    .int64(Int64(limit.priority.rawValue)), .text(limit.place), .text(limit.storedStates),
                 ])
             try connection.audit(.limit, job: AuditRow.operatorJob, limit.told(by: name), nil)
             return true

@@ -286,5 +286,6 @@ enum SQLiteMigrations {
         ),
         shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLiteOutliner.addition,
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
+        LimitTable.states,
     ]
 }

@@ -4,6 +4,7 @@ extension Finding {
         /// Nil for a counter: its ranges describe the rate, but its value is a total.
         let value: Double?
         private let unit: String
+        private let states: [Double: String]
         private let usual: [ClosedRange<Double>]
         private let isOfHour: Bool
         private let isRate: Bool
@@ -18,6 +19,7 @@ extension Finding {
         init(_ finding: Finding, _ subject: Subject) {
             value = finding.isRate || subject.value?.isFinite != true ? nil : subject.value
             unit = subject.unit ?? ""
+            states = subject.states
             let now = subject.usualNow.flatMap { $0.lowerBound.isFinite && $0.upperBound.isFinite ? [$0] : nil }
             (usual, isOfHour, isRate) = (now ?? finding.usual, now != nil, finding.isRate)
             isTemperature = Self.isTemperature(subject.metric, unit: unit)
@@ -38,6 +40,7 @@ extension Finding {
         }
 
         func of(_ value: Double?) -> String {
+            if let state = value.flatMap({ states[$0] }) { return state }
             let hasUnit = !unit.isEmpty && value?.isFinite == true
             return PlainNumber.measured(value ?? .nan) + (hasUnit ? " \(unit)" : "") + (isRate ? " per hour" : "")
         }

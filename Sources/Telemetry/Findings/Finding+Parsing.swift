@@ -98,7 +98,10 @@ extension Finding {
         if text.take("far outside of what this metric shows") { return with(.unlikeOthers) }
         if text.take("unlike the values that its model") { return with(.unusual) }
         if text.take("not a number") { return text.isEmpty ? with(.notANumber) : nil }
-        if text.take("a rare value: ") { return text.number().map { value in with(.rare) { $0.value = value } } }
+        if text.take(ReasonText.statePrefix), let id = text.cut(atLast: " of the limit ") {
+            return with(.state) { ($0.phrase, $0.limitID) = (text.string, id.string) }
+        }
+        if text.take(ReasonText.rarePrefix) { return text.number().map { value in with(.rare) { $0.value = value } } }
         if text.take("stuck at 0, the counter stands still") { return with(.stopped) }
         if text.take("its last day was ") {
             guard let distance = text.number(), text.take(" "), let side = text.side() else { return nil }

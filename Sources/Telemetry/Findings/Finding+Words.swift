@@ -6,6 +6,7 @@ extension Finding {
         let metric: Metric
         let value: Double?
         let unit: String?
+        let states: [Double: String]
         let what: AlarmSign
         let usualNow: ClosedRange<Double>?
         let metricName: (Metric) -> String
@@ -17,7 +18,8 @@ extension Finding {
         ///   - usualNow: The usual range at this hour, which then replaces the finding's ranges.
         ///   - metricUnit: The units of the device's other metrics.
         package init(
-            metric: Metric, value: Double?, unit: String?, what: AlarmSign, usualNow: ClosedRange<Double>? = nil,
+            metric: Metric, value: Double?, unit: String?, states: [Double: String] = [:], what: AlarmSign,
+            usualNow: ClosedRange<Double>? = nil,
             metricName: @escaping (Metric) -> String = { $0.text },
             deviceName: @escaping (DeviceID) -> String = { $0.text },
             metricUnit: @escaping (Metric) -> String? = { _ in nil }
@@ -25,6 +27,7 @@ extension Finding {
             self.metric = metric
             self.value = value
             self.unit = unit
+            self.states = states
             self.what = what
             self.usualNow = usualNow
             self.metricName = metricName
@@ -54,6 +57,7 @@ extension Finding {
         case .unlikeOthers: return measure.offUsual() ?? measure.after("far from what other devices report")
         case .unusual: return measure.offUsual() ?? measure.after("an unusual value")
         case .limit: return limitWords(measure)
+        case .state: return "is in the state \(phrase ?? "that its limit names")"
         case .rare: return "shows \(measure.of(value)), which it rarely does"
         case .restless:
             let much = times.flatMap { $0 >= 2 ? "about \(PlainNumber.count($0)) times as much as" : nil }

@@ -16,7 +16,9 @@ package struct Finding: Hashable, Sendable {
         case unusual
         /// `value` is on `side` of `bound`. Without a side it is within `bounds`, but by less than the hysteresis.
         case limit
-        /// A contact shows a rare `value`.
+        /// The series is in the state `phrase`, which a limit names.
+        case state
+        /// A contact or a series of states shows a rare `value`.
         case rare
         /// The series, or the one of `metrics`, varies `times` as much as usual.
         case restless

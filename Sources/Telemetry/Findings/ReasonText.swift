@@ -21,6 +21,9 @@ package enum ReasonText {
     private static let noticedMark = "; noticed by "
     /// The reason of one series whose value has expired while its device goes on.
     package static let seriesExpired = seriesPrefix + " within its announced expiry time"
+    /// Begins the reason of a rare value or state.
+    package static let rarePrefix = "a rare value: "
+    static let statePrefix = "in the state "
     static let seriesPrefix = "nothing heard of this metric"
     static let usualMark = "; usually "
     private static let openings: [(words: String, sign: AlarmSign)] = [

@@ -43,7 +43,7 @@ enum NodeAssembly {
         let door = try HTTPAssembly.door(settings, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
-        let sources: [(any TroubleSource)?] = [http.admission, door.settings.certificates, care]
+        let sources: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care]
         for source in sources.compactMap(\.self) { node.watch(source) }
         if isDamaged {
             node.noteLoss(
@@ -52,10 +52,12 @@ enum NodeAssembly {
                     + "The System page counts them. Check the disk of \(settings.dataDirectory)")
         }
         let readers: [any Service] =
-            mqtt.map { [MQTTService($0, node: node, store: store, admission: http.admission, logger: logger)] } ?? []
+            mqtt.map { [MQTTService($0, node: node, store: store, sink: http.sink, logger: logger)] } ?? []
+        let roster = http.makeSeriesRosterSync()
+        await roster.prepare()
         let services: [any Service] =
-            [node, MemoryTrim(), care] + door.watches + readers
-            + [http.makeSeriesRosterSync(), http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
+            [node, MemoryTrim(), care, http.sink] + door.watches + readers
+            + [roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)
         configuration.maximumGracefulShutdownDuration = shutdownMax

@@ -24,6 +24,7 @@ struct LimitsCommand: AsyncParsableCommand {
               starling limits --set leak --type leak --high 0.5 --for 0s \\
                 --priority high
               starling limits --set warm --type "temp*" --place Cellar --high 12
+              starling limits --set chiller --type mode --is fault
               starling limits --remove cold-room
             """)
 
@@ -53,6 +54,11 @@ struct LimitsCommand: AsyncParsableCommand {
     var high: Double?
 
     @Option(
+        name: .customLong("is"),
+        help: .init("A state that raises the alarm, in place of --low and --high. Repeatable.", valueName: "state"))
+    var states: [String] = []
+
+    @Option(
         help: .init(
             "How far inside the limit a value must return to end the alarm. (default: 5 % of the device's "
                 + "usual range)", valueName: "value"))
@@ -76,6 +82,7 @@ struct LimitsCommand: AsyncParsableCommand {
             json.member("place", place)
             json.member("low", low)
             json.member("high", high)
+            if !states.isEmpty { json.member("is", states) }
             json.member("hysteresis", hysteresis)
             json.member("for", length)
             json.member("priority", priority)
@@ -93,8 +100,8 @@ struct LimitsCommand: AsyncParsableCommand {
         guard [low, high, hysteresis].allSatisfy({ $0?.isFinite ?? true }) else {
             throw ValidationError("--low, --high and --hysteresis need numbers such as -18 or 7.5")
         }
-        guard set == nil || (type != nil && (low != nil || high != nil)) else {
-            throw ValidationError("--set needs --type, and --low or --high")
+        guard set == nil || (type != nil && (low != nil || high != nil || !states.isEmpty)) else {
+            throw ValidationError("--set needs --type, and --low or --high, or --is")
         }
     }
 
@@ -128,6 +135,7 @@ struct LimitText: Decodable {
     let devices: String
     let low: Double?
     let high: Double?
+    let `is`: [String]?
     let `for`: String
     let priority: String
     let place: String?
@@ -146,7 +154,8 @@ struct LimitText: Decodable {
             limits.map { limit in
                 [
                     limit.id, limit.type, limit.devices, limit.low.map(AlarmLimit.short) ?? "",
-                    limit.high.map(AlarmLimit.short) ?? "", limit.for, limit.priority, limit.place ?? "",
+                    limit.high.map(AlarmLimit.short) ?? limit.is.map { "is " + $0.joined(separator: "|") } ?? "",
+                    limit.for, limit.priority, limit.place ?? "",
                     limit.covers.map(String.init) ?? "",
                 ]
             })

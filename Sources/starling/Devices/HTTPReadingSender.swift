@@ -71,7 +71,8 @@ private struct Answer {
 
     init(_ body: Data) {
         guard let object = try? JSONSerialization.jsonObject(with: body) as? [String: Any] else { return }
-        accepted = object["accepted"] as? Int
+        // A reading that a role drops has arrived, and must not be sent again.
+        accepted = (object["accepted"] as? Int).map { $0 &+ (object["dropped"] as? Int ?? 0) }
         rejected = object["rejected"] as? Int
         let errors = object["errors"] as? [[String: Any]] ?? []
         if let point = object["retry"] as? [String: Any], let index = point["index"] as? Int,

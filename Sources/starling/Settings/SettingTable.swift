@@ -91,7 +91,8 @@ package struct SettingTable: Sendable {
         "mqtt-topics", \.mqttTopics, .list(SettingValues.topics),
         help: """
             Topics to read: patterns such as `plant/{device}/{type}`, and the presets `starling`, `tasmota`, \
-            `esphome`, `shelly`, `zigbee2mqtt`, `chirpstack`, `ttn` and `homeassistant`. `presets` names all of these.
+            `esphome`, `shelly`, `zigbee2mqtt`, `chirpstack`, `ttn`, `statestream`, `collectd` and `homeassistant`. \
+            `presets` names all of these.
             """)
     package let mqttReaders = Setting(
         "mqtt-readers", \.mqttReaders, .readerCount,

@@ -69,8 +69,13 @@ import Testing
         (#"air,host=h,room="a b" t=1"#, [#"h|air_t["a b"]|1.0"#]),
         ("\u{FEFF}air   t=1   1797628700 \t\r\n", ["db|air_t|1.0"]),
         ("log s=\"one\nair t=5\n\",n=2", ["db|log_n|2.0"]),
-        ("log s=\"an unset clock\" 1", []),
+        ("log s=\"the clock is not set\" 1", []),
         ("flow,host=h,pump=1 value=1\nflow,host=h,valve=1 value=2", ["h|flow[pump=1]|1.0", "h|flow[valve=1]|2.0"]),
+        ("log n=\"4,5\",door=\"open\"", ["db|log_n|4.5", "db|log_door|1.0"]),
+        ("snmp,host=pi,source=ups c=1\nsnmp,host=pi,source=pi c=2", ["ups|snmp_c|1.0", "pi|snmp_c|2.0"]),
+        ("modbus,host=pi,name=plc,slave_id=1 t=1", ["plc|modbus_t[slave_id=1]|1.0"]),
+        ("%,domain=sensor,entity_id=silo friendly_name=12,friendly_name_str=\"Silo 12\",value=4", ["silo|%|4.0"]),
+        ("binary_sensor.starling_a,domain=binary_sensor,entity_id=starling_a state=\"off\",value=0", []),
         ("flow,pump=1 value=1\nflow,valve=1 value=2", ["1|flow[pump=1]|1.0", "1|flow[valve=1]|2.0"]),
         ("f,host=h,pump=north value=1\nf,host=h,valve=north value=2", ["h|f[pump=north]|1.0", "h|f[valve=north]|2.0"]),
         ("f,fan=left value=1\nf,motor=left value=2", ["left|f[fan=left]|1.0", "left|f[motor=left]|2.0"]),
@@ -110,6 +115,12 @@ import Testing
                 try parse("a t=1 " + text, name).batch.times.map(\.microseconds) == [1_797_627_600_000_000 + fraction])
             #expect(try parse("a t=1 9223372036854775807", name).rejected == 1)
         }
+    }
+
+    @Test(arguments: ["nan", "NaN", "-inf", "ovf", "None", "", "1e400"])
+    func aSensorWithoutAValueCostsOnlyItsField(text: String) throws {
+        let parsed = try parse("air t=1,h=\(text),p=3")
+        #expect(shown(parsed) == ["db|air_t|1.0", "db|air_p|3.0"] && parsed.rejected == 1)
     }
 
     @Test func linesWithoutATimeStayDistinct() throws {

@@ -1,3 +1,4 @@
+import Formats
 import FuzzKit
 import MQTTCore
 import Telemetry
@@ -50,8 +51,10 @@ try Fuzzer.run(seeds: Seeds.all) { bytes in
     var ids: [UInt16] = []
     for case .publish(let message) in whole {
         if let id = message.id { ids.append(id) }
-        for sample in interpreter.meaning(of: message, receivedAt: receivedAt).samples {
-            precondition(sample.value.isFinite && (sample.time != nil || !message.isRetained), "\(sample)")
+        let meaning = interpreter.meaning(of: message, receivedAt: receivedAt)
+        precondition(meaning.samples.isEmpty || !message.isRetained, "a retained value counts as news")
+        for sample in meaning.samples + meaning.possibleRepeats {
+            precondition(sample.value.isFinite, "\(sample)")
             precondition(
                 DeviceID(sample.series.device.text) != nil && Metric(sample.series.metric.text) != nil, "\(sample)")
         }

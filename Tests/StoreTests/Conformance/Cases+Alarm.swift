@@ -168,7 +168,8 @@ extension ConformanceCase {
         ]
         for limit in all { #expect(try await store.put(limit, by: "anna")) }
         #expect(try await store.limits() == [all[1], all[0]])
-        let other = AlarmLimit(id: "b", metric: Metric(unchecked: "t"), low: 3, high: nil, priority: .low)
+        let other = AlarmLimit(
+            id: "b", metric: Metric(unchecked: "t"), low: nil, high: nil, states: ["fault", "Tür auf"], priority: .low)
         #expect(try await store.put(other, by: "ben"))
         #expect(try await store.removeLimit("a", by: "ben"))
         #expect(try await !store.removeLimit("a", by: "ben"))

@@ -11,6 +11,7 @@ from hypothesis import strategies
 
 NAME_BYTES_MAX = 64
 LINE_PATHS = ("/write", "/api/v2/write", "/api/v3/write_lp")
+STATE_BYTES_MAX = 32
 EARLIEST = 946_684_800
 UNITS = {"s": 1, "m": 60, "h": 3_600, "d": 86_400}
 LONGEST = {"/mute": 3_650 * UNITS["d"], "/alarms/{id}/shelve": 7 * UNITS["d"], "/limits/{id}": 7 * UNITS["d"]}
@@ -47,12 +48,22 @@ def lasts_too_long(case: schemathesis.Case[Any]) -> bool:
 
 
 def is_empty_limit(case: schemathesis.Case[Any]) -> bool:
-    """Whether the case sets a limit with no bounds, or with bounds that no value lies between."""
+    """Whether a limit has neither bounds nor states, or both, or bounds that no value lies between."""
     if case.operation.path != "/limits/{id}" or not isinstance(case.body, dict):
         return False
     limit: dict[str, Any] = case.body
     low, high = limit.get("low"), limit.get("high")
-    return (low is None and high is None) or (low is not None and high is not None and low >= high)
+    if (low is None and high is None) == (limit.get("is") is None):
+        return True
+    return low is not None and high is not None and low >= high
+
+
+def has_long_state(value: object) -> bool:
+    if isinstance(value, dict):
+        words = strings([value.get("is"), value.get("state")])
+        is_long = any(len(word.encode("utf-8", "replace")) > STATE_BYTES_MAX for word in words)
+        return is_long or has_long_state(value.get("metrics"))
+    return isinstance(value, list) and any(has_long_state(item) for item in value)
 
 
 @schemathesis.hook
@@ -60,7 +71,7 @@ def filter_case(context: schemathesis.HookContext, case: schemathesis.Case[Any])
     """Drops cases that fit the schema but are invalid: names over the byte limit, long durations, empty limits."""
     if not is_good(case):
         return True
-    if lasts_too_long(case) or is_empty_limit(case):
+    if lasts_too_long(case) or is_empty_limit(case) or has_long_state(case.body):
         return False
     parts = [case.path_parameters, case.query, case.body if isinstance(case.body, (dict, list)) else None]
     return all(len(text.encode("utf-8", "replace")) <= NAME_BYTES_MAX for part in parts for text in strings(part))
@@ -105,6 +116,10 @@ def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any],
     if case.operation.label == "POST /names" and is_good(case):
         # The schema describes a sheet as any string, so substitute a valid one.
         case.body = "device_id,name\ndevice-00,Milk tank\n"
+    if case.operation.path.startswith("/ingest/") and is_good(case):
+        # The schema describes a payload as any JSON, but it needs a device from itself or from the query.
+        case.query = {"device": "device-00", **(case.query or {})}
+        case.body = {"tempf": "41.5", "note": str(case.body)}
     if case.operation.path == "/alarms/{id}/shelve" and is_good(case):
         end_soon(case.body)
     if case.operation.path != "/data" or not is_good(case):

@@ -78,7 +78,9 @@ typedef struct {
 typedef struct {
     starling_json_value type;
     starling_json_value value;
-    /// The kind of the array element. `type` and `value` are set only for an object.
+    starling_json_value state;
+    starling_json_value unit;
+    /// The kind of the array element. The fields above are set only for an object.
     starling_json_kind kind;
 } starling_json_metric;
 

@@ -30,6 +30,7 @@ package enum AlertBody {
             json.value(event.isEnd ? episode.end : nil)
             json.member("score", episode.score)
             json.member("value", episode.value)
+            json.member("state", device.metrics[metric]?.states[episode.value])
             json.member("reason", episode.reason)
             json.member("model", episode.model.description)
             json.member("priority", alert.priority.name)

@@ -277,6 +277,6 @@ enum PostgresMigrations {
             """
         ),
         shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLDialect.postgres.faultTables,
-        JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres),
+        JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states,
     ]
 }

@@ -1,18 +1,13 @@
-import Formats
-import Telemetry
+package import Telemetry
 
 /// Reads payloads as devices write them.
 extension JSONTree {
     /// A longer payload is no single value.
     private static let plainBytesMax = 256
-    /// What senders publish for a sensor that has no value, in lower case.
-    private static let blanks: Set = ["", "nan", "-nan", "inf", "-inf", "null", "none", "unknown", "unavailable"]
-    /// Maximum total length of the keys that lead to a value. It bounds the work for deeply nested payloads.
-    private static let pathBytesMax = 1_024
 
     /// Reads JSON, or a bare number or word.
     /// - Returns: nil for broken JSON, binary data and long texts.
-    init?(payload: [UInt8]) {
+    package init?(payload: [UInt8]) {
         // Firmware in C often sends the string's terminator too.
         func isPadding(_ byte: UInt8) -> Bool { byte == 0 || " \t\r\n".utf8.contains(byte) }
         var bytes = payload.drop(while: isPadding)
@@ -25,8 +20,7 @@ extension JSONTree {
         switch text.lowercased() {
         case "true": self = .boolean(true)
         case "false": self = .boolean(false)
-        case let word where Self.blanks.contains(word): self = .null
-        default: self = Self.decimal(text).map(JSONTree.number) ?? .text(text)
+        default: self = ValueText.isBlank(text) ? .null : Self.decimal(text).map(JSONTree.number) ?? .text(text)
         }
     }
 
@@ -35,21 +29,11 @@ extension JSONTree {
         return number.isFinite ? number : nil
     }
 
-    /// The value of a number, a boolean, `ON` or `OFF`.
-    var reading: Double? {
-        switch self {
-        case .number(let number): number
-        case .boolean(let isOn): isOn ? 1 : 0
-        case .text(let text) where text.utf8.count <= 3: ["on": 1, "off": 0][text.lowercased()]
-        default: nil
-        }
-    }
-
-    /// Like `reading`, but also for a number in quotes. Only for values that are known to be measurements.
-    var lenientReading: Double? { reading ?? text.flatMap(Self.decimal) }
+    /// A number, also in quotes.
+    package var number: Double? { if case .number(let number) = self { number } else { text.flatMap(Self.decimal) } }
 
     /// A scalar as a word in lower case, for comparing payloads with the words of a config.
-    var word: String? {
+    package var word: String? {
         switch self {
         case .boolean(let isOn): "\(isOn)"
         case .number(let number): "\(number)"
@@ -58,27 +42,34 @@ extension JSONTree {
         }
     }
 
-    /// Visits every reading with the keys and indices that lead to it.
-    func forEachReading(at path: [String] = [], _ visit: ([String], Double) -> Void) {
-        guard path.reduce(0, { $0 + $1.utf8.count }) <= Self.pathBytesMax else { return }
+    /// The number of scalars within the value.
+    package var valuesCount: Int {
         switch self {
-        case .object(let members): for member in members { member.value.forEachReading(at: path + [member.key], visit) }
-        case .array(let items):
-            for index in items.indices { items[index].forEachReading(at: path + ["\(index)"], visit) }
-        default: if let reading { visit(path, reading) }
+        case .object(let members): members.reduce(0) { $0 + $1.value.valuesCount }
+        case .array(let items): items.reduce(0) { $0 + $1.valuesCount }
+        default: 1
+        }
+    }
+
+    /// A scalar as a person reads it in a list.
+    var shown: String? {
+        switch self {
+        case .number(let number): AlarmLimit.short(number)
+        case .boolean(let isOn): "\(isOn)"
+        default: text
         }
     }
 }
 
 /// The time that a payload gives for its readings.
-enum PayloadTime: Hashable {
+package enum PayloadTime: Hashable {
     case given(Instant)
     /// The payload has no time, or one without a zone.
     case missing
-    /// `POST /data` would reject the time. A publisher cannot read an error, so the time of receipt replaces it.
+    /// `POST /data` would reject the time.
     case wrong
 
-    init(_ value: JSONTree?, receivedAt: Instant) {
+    package init(_ value: JSONTree?, receivedAt: Instant) {
         var instant: Instant?
         switch value {
         case nil, .null: self = .missing; return
@@ -92,5 +83,5 @@ enum PayloadTime: Hashable {
         self = instant.flatMap { $0 >= ReadingParser.earliestTime && $0 <= latest ? .given($0) : nil } ?? .wrong
     }
 
-    var instant: Instant? { if case .given(let instant) = self { instant } else { nil } }
+    package var instant: Instant? { if case .given(let instant) = self { instant } else { nil } }
 }

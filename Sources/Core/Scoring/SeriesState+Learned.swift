@@ -1,0 +1,37 @@
+import Detection
+import Telemetry
+
+/// Chooses what judges a reading besides its limits: the detector, the watch of states, or nothing.
+extension SeriesState {
+    /// Call it before the state takes the reading.
+    /// - Returns: Also whether the series stays out of its device's panel.
+    mutating func learnedVerdict(
+        on reading: Arrival, of series: Series, isLate: Bool, _ models: inout ModelRegistry
+    ) -> (verdict: Verdict, isApart: Bool) {
+        func normal(_ model: ModelID) -> (Verdict, Bool) {
+            (Verdict(result: .normal, score: 0, model: model, isLate: isLate || reading.isHistory), true)
+        }
+        guard models.roles.role(of: series) == .watched else { return normal(SeriesRole.storedModel) }
+        guard states != nil || StateWord.isCode(reading.value) else {
+            return (detector.verdict(on: reading, of: series, isLate: isLate, &models), false)
+        }
+        if isLate {
+            if states?.isState(reading.value) ?? true { return normal(StateWatch.model) }
+        } else {
+            let last = time.map { (value: value, time: $0) }
+            if states == nil { states = StateWatch(since: detector.learnsSince ?? reading.time, last: last) }
+            if let verdict = states?.take(reading.value, at: reading.time, after: last, isLate: reading.isHistory) {
+                return (verdict, true)
+            }
+        }
+        let measured = detector.verdict(on: reading, of: series, isLate: isLate, &models)
+        // Only a normal reading ends the alarm of a rare state.
+        return measured.result == .learning ? normal(StateWatch.model) : (measured, true)
+    }
+
+    /// Whether the detector may learn from a reading of the past.
+    func isMeasurement(_ reading: Arrival, of series: Series, _ models: ModelRegistry) -> Bool {
+        !(states?.isState(reading.value) ?? StateWord.isCode(reading.value))
+            && models.roles.role(of: series) == .watched
+    }
+}

@@ -1,0 +1,162 @@
+import Telemetry
+
+/// Visits every value of a payload, and names it by its sender's rules.
+struct PayloadWalk {
+    /// Where a value is, and what the objects around it say.
+    private struct Spot {
+        var path: [String] = []
+        /// The path with the positions in lists, where that differs.
+        var formerPath: [String]?
+        var time: Instant?
+        /// The serial number of the sensor whose object holds the value.
+        var serial: String?
+
+        func inside(_ key: String) -> Spot {
+            Spot(path: path + [key], formerPath: formerPath.map { $0 + [key] }, time: time)
+        }
+    }
+
+    /// Maximum total length of the keys that lead to a value. It bounds the work for deeply nested payloads.
+    private static let pathBytesMax = 1_024
+    /// The names of lists that say only that their entries are past readings.
+    private static let logKeys = Set("history data datalog log logs records readings measurements samples values".words)
+    /// The keys by which the entries of a list tell sensors apart.
+    private static let sensorKeys = ["id", "sensor_id", "sensor", "name", "channel", "type"]
+    private static let noMeasurement = "is no measurement"
+
+    private let payload: JSONTree
+    private let sender: Sender
+    private let device: DeviceID
+    private let deviceName: String?
+    private let receivedAt: Instant
+    /// The texts at the top of the payload.
+    private let texts: [String: String]
+    private(set) var values = PayloadValues()
+
+    init(_ payload: JSONTree, from sender: Sender, device: DeviceID, receivedAt: Instant) {
+        self.payload = payload
+        self.sender = sender
+        self.device = device
+        self.receivedAt = receivedAt
+        deviceName = sender.deviceName(in: payload)
+        texts = Dictionary(payload.members.compactMap { member in member.value.text.map { (member.key, $0) } }) { $1 }
+    }
+
+    mutating func run() {
+        let time = PayloadTime(sender.time(in: payload), receivedAt: receivedAt)
+        values.hasWrongTime = time == .wrong
+        visit(payload, at: Spot(time: time.instant))
+        let isUplink =
+            sender.form == .ttn
+            ? payload["uplink_message"] != nil : sender.form == .chirpstack && payload["data"] != nil
+        let decoded = sender.form == .ttn ? payload[path: ["uplink_message", "decoded_payload"]] : payload["object"]
+        guard isUplink, decoded?.members.isEmpty ?? true else { return }
+        // The raw bytes are already counted with the envelope.
+        values.unstored.add(
+            Rejection(
+                .unread, 0, of: device, field: "payload",
+                reason: "is not decoded: give the device a payload decoder on its network server",
+                sample: (payload["data"] ?? payload[path: ["uplink_message", "frm_payload"]])?.text))
+    }
+
+    private mutating func visit(_ node: JSONTree, at spot: Spot) {
+        guard spot.path.reduce(0, { $0 + $1.utf8.count }) <= Self.pathBytesMax else {
+            return leave(.unread, node, at: spot, "has keys of more than \(Self.pathBytesMax) bytes: shorten them")
+        }
+        switch node {
+        case .object(let members):
+            let serial = sender.form == .tasmota && spot.path.count == 1 ? node["Id"]?.text : nil
+            for member in members {
+                var inner = spot.inside(member.key)
+                inner.serial = serial
+                visit(member.value, at: inner)
+            }
+        case .array(let items) where isLog(items, at: spot):
+            for (index, item) in items.enumerated() { visit(entry: item, index, at: spot) }
+        case .array(let items): for (index, item) in items.enumerated() { visit(item, at: spot.inside("\(index)")) }
+        default: take(node, at: spot)
+        }
+    }
+
+    private static func timeKey(of entry: JSONTree) -> String? {
+        entry.members.first { Sender.timeKeys.contains($0.key.lowercased()) }?.key
+    }
+
+    private static func sensor(of entry: JSONTree) -> String? { sensorKeys.lazy.compactMap { entry[$0]?.shown }.first }
+
+    /// Whether the list holds readings with times of their own. Nameless entries of one time are several sensors.
+    private func isLog(_ items: [JSONTree], at spot: Spot) -> Bool {
+        guard !items.isEmpty, sender.form != .tasmota, sender.name(at: spot.path + ["value"]) != nil else {
+            return false
+        }
+        let times = items.compactMap { item in Self.timeKey(of: item).flatMap { item[$0] } }
+        return times.count == items.count
+            && (items.count == 1 || Set(times).count > 1 || Self.sensor(of: items[0]) != nil)
+    }
+
+    private mutating func visit(entry: JSONTree, _ index: Int, at list: Spot) {
+        let timeKey = Self.timeKey(of: entry) ?? ""
+        guard let time = PayloadTime(entry[timeKey], receivedAt: receivedAt).instant else {
+            return leave(
+                .unread, entry, at: list,
+                "has past readings with a wrong time: set the clock, and send epochs or a zone",
+                sample: entry[timeKey]?.shown)
+        }
+        let isNamed = !(list.path.last.map { Self.logKeys.contains($0.lowercased()) } ?? true)
+        var spot = Spot(path: isNamed ? list.path : list.path.dropLast(), time: time)
+        if let sensor = Self.sensor(of: entry) {
+            (spot.path, spot.formerPath) = (spot.path + [sensor], list.path + ["\(index)"])
+        }
+        for member in entry.members {
+            var inner = spot.inside(member.key)
+            let isKey = member.key == timeKey || spot.formerPath != nil && Self.sensorKeys.contains(member.key)
+            if member.key == "value", isNamed || spot.formerPath != nil { inner.path = spot.path }
+            if isKey {
+                leave(.dropped, member.value, at: inner, Self.noMeasurement)
+            } else {
+                visit(member.value, at: inner)
+            }
+        }
+    }
+
+    private mutating func take(_ scalar: JSONTree, at spot: Spot) {
+        guard let name = sender.name(at: spot.path) else {
+            return leave(.dropped, scalar, at: spot, Self.noMeasurement)
+        }
+        guard let metric = Sender.metric([name.family], in: name.instance) else {
+            return leave(.unread, scalar, at: spot, "has no name, or a control character in it: give it a key")
+        }
+        let series = Series(device: device, metric: metric)
+        let text = ValueText(scalar, key: spot.path.last { Int($0) == nil } ?? sender.type)
+        guard var sample = text.sample(of: series, at: spot.time) else {
+            if let left = text.rejection(of: series, sample: scalar.shown) { values.unstored.add(left) }
+            return
+        }
+        let written = sample.labels.unit
+        sample.labels = sender.labels(at: spot.path, texts: texts)
+        sample.labels.device = deviceName
+        if let written { (sample.labels.unit, sample.labels.isUnitImplied) = (written, false) }
+        let former = spot.formerPath.flatMap(sender.metric) ?? sender.formerMetric(at: spot.path)
+        sample.former = former.map { Series(device: device, metric: $0) }
+        sample.probe = spot.serial.flatMap { probe($0, name.family, at: spot.path[0]) }
+        values.add(sample)
+    }
+
+    /// Tasmota numbers several probes by their position, as in `DS18B20-2`.
+    private func probe(_ serial: String, _ family: String, at sensor: String) -> Sample.Probe? {
+        let kind = sensor.prefix { $0 != "-" && $0 != "_" }
+        return Sender.metric([family], in: "\(kind)-\(serial)").map {
+            Sample.Probe(metric: $0, isAlone: kind == sensor)
+        }
+    }
+
+    private mutating func leave(
+        _ outcome: Rejection.Outcome, _ node: JSONTree, at spot: Spot, _ reason: String, sample: String? = nil
+    ) {
+        let field = spot.path.isEmpty ? "payload" : spot.path.joined(separator: ".").cut(toBytes: Metric.utf8CountMax)
+        // The envelope of a message may hold a credential.
+        let shown = outcome == .dropped ? nil : sample ?? node.shown
+        values.unstored.add(
+            Rejection(outcome, node.valuesCount, of: device, field: field, reason: reason, sample: shown))
+    }
+}

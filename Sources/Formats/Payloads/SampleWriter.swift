@@ -1,0 +1,47 @@
+package import Telemetry
+
+/// Collects the samples of a source that has parsed its messages itself.
+package struct SampleWriter {
+    private var collector: ReadingCollector
+
+    /// The parameters are those of `ReadingParser.parse`.
+    package init(receivedAt: Instant, through gate: any ReadingGate, stamp: @escaping () -> Instant) {
+        collector = ReadingCollector(byteCount: 0, receivedAt: receivedAt, gate: gate, stamp: stamp)
+    }
+
+    package var count: Int { collector.count }
+
+    /// Writes the values of one message. Those without a time share one time of receipt, unless a series occurs twice.
+    /// - Parameters:
+    ///   - index: The place of the message that an error names.
+    ///   - heard: Called with each sample that is taken, and the series that it went to.
+    package mutating func write(_ values: PayloadValues, index: Int = 0, heard: (Sample, Series) -> Void = { _, _ in })
+    {
+        for entry in values.unstored.entries { collector.unstored.add(entry) }
+        var rest = values.samples[...]
+        while let device = rest.first?.series.device {
+            let own = rest.prefix { $0.series.device == device }
+            rest = rest.dropFirst(own.count)
+            if let reason = collector.refusal(of: device, formerly: nil, readings: own.count) {
+                collector.noteRefusal(at: index)
+                collector.reject(index, "device_id", reason: reason, readings: own.count, of: device)
+                continue
+            }
+            var time: Instant??
+            for sample in own {
+                guard let (series, placement) = collector.place(sample, index: index, field: "type") else { continue }
+                if exchange(&time, with: .some(sample.time)) != .some(sample.time) {
+                    collector.beginMessage(at: sample.time)
+                }
+                collector.append(placement.value, to: series)
+                heard(sample, placement.series)
+            }
+        }
+    }
+
+    package mutating func reject(_ index: Int, _ field: String, reason: String, readings: Int, of device: DeviceID?) {
+        collector.reject(index, field, reason: reason, readings: readings, of: device)
+    }
+
+    package consuming func finish() -> ParsedReadings { collector.finish() }
+}

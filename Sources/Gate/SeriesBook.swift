@@ -1,0 +1,51 @@
+import Ports
+import Synchronization
+import Telemetry
+
+/// Shares a node's `Announcements` among its threads, and writes them to the store.
+final class SeriesBook: Sendable {
+    private static let writePause = Duration.milliseconds(250)
+    private static let failurePause = Duration.seconds(2)
+    /// How often announcements are compared with the catalogue again, in nanoseconds.
+    private static let compareEvery: UInt64 = 60_000_000_000
+
+    private let state = Mutex((announcements: Announcements(), comparedAt: AdmissionControl.now))
+    private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+
+    func place(_ sample: Sample, _ names: NameCatalogue, exists: (Series) -> Bool) -> (Placement, [NameEntry]) {
+        let now = AdmissionControl.now
+        return state.withLock { state in
+            if now > state.comparedAt + Self.compareEvery {
+                state.announcements.compareAgain()
+                state.comparedAt = now
+            }
+            return state.announcements.place(sample, names, exists: exists)
+        }
+    }
+
+    func announce(_ entries: [NameEntry]) {
+        state.withLock { $0.announcements.announce(entries) }
+        changes.continuation.yield()
+    }
+
+    /// Runs until the task is cancelled.
+    func keep(in node: any NodeService) async {
+        for await _ in changes.stream {
+            while (try? await write(to: node)) == nil, (try? await Task.sleep(for: Self.failurePause)) != nil {}
+            try? await Task.sleep(for: Self.writePause)
+        }
+    }
+
+    func write(to node: any NodeService) async throws(StoreError) {
+        while let change = state.withLock({ $0.announcements.change }) {
+            if try await node.rename(change) == .full {
+                let reason = "are not kept, because the store holds \(change.entriesMax) texts: delete unused devices"
+                let warnings = change.values.keys.map {
+                    Rejection(.warning, of: $0, field: "names and states", reason: reason)
+                }
+                node.noteRejected(warnings, from: "")
+            }
+            state.withLock { $0.announcements.noteWritten(change) }
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package import Telemetry
+
+/// What a device and its metrics are called, and what is known about their values.
+package struct DeviceNames: Hashable, Sendable {
+    package struct OfMetric: Hashable, Sendable {
+        package var name: String?
+        package var unit: String?
+        /// The words by the numbers that stand for them.
+        package var states: [Double: String] = [:]
+        var role: String?
+        var presetRole: String?
+    }
+
+    package private(set) var name: String?
+    package private(set) var place: String?
+    package private(set) var labels: [LabelKey: String] = [:]
+    package private(set) var metrics: [Metric: OfMetric] = [:]
+    /// The fields that only nodes read.
+    private var notes: [NameField: String] = [:]
+
+    package init() {}
+
+    package var isEmpty: Bool { !hasNames && notes.isEmpty }
+    /// Whether there is anything to show to a person.
+    package var hasNames: Bool { name != nil || place != nil || !labels.isEmpty || !metrics.isEmpty }
+    package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
+
+    var fields: [(NameField, String?)] {
+        var all: [(NameField, String?)] = [(.name, name), (.place, place)]
+        for (key, value) in labels { all.append((.label(key), value)) }
+        for (field, value) in notes { all.append((field, value)) }
+        for (metric, own) in metrics {
+            all += [(.metricName(metric), own.name), (.unit(metric), own.unit)]
+            all += [(.role(metric), own.role), (.presetRole(metric), own.presetRole)]
+            for (number, word) in own.states { all.append((.state(metric, Int64(number)), word)) }
+        }
+        return all
+    }
+
+    func text(_ field: NameField) -> String? {
+        switch field {
+        case .name: name
+        case .place: place
+        case .label(let key): labels[key]
+        case .metricName(let metric): metrics[metric]?.name
+        case .unit(let metric): metrics[metric]?.unit
+        case .state(let metric, let number): metrics[metric]?.states[Double(number)]
+        case .role(let metric): metrics[metric]?.role
+        case .presetRole(let metric): metrics[metric]?.presetRole
+        case .roleRule, .sentUnit, .source, .alias: notes[field]
+        }
+    }
+
+    /// - Returns: the field's former text.
+    mutating func set(_ field: NameField, to text: String?) -> String? {
+        var text = text
+        switch field {
+        case .name: swap(&name, &text)
+        case .place: swap(&place, &text)
+        case .label(let key): swap(&labels[key], &text)
+        case .metricName(let metric): swap(&metrics[metric, default: OfMetric()].name, &text)
+        case .unit(let metric): swap(&metrics[metric, default: OfMetric()].unit, &text)
+        case .state(let metric, let number): swap(&metrics[metric, default: OfMetric()].states[Double(number)], &text)
+        case .role(let metric): swap(&metrics[metric, default: OfMetric()].role, &text)
+        case .presetRole(let metric): swap(&metrics[metric, default: OfMetric()].presetRole, &text)
+        case .roleRule, .sentUnit, .source, .alias: swap(&notes[field], &text)
+        }
+        if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }
+        return text
+    }
+}

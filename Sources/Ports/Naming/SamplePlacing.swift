@@ -1,0 +1,135 @@
+import Telemetry
+
+/// The steps from one sample to its placement: its name, its unit, its state, and the labels of its series.
+struct SamplePlacing {
+    private let sample: Sample
+    private let catalogue: NameCatalogue
+    private let told: [DeviceID: DeviceNames]
+    private(set) var placement: Placement
+    /// The texts that neither the catalogue nor this node's announcements have.
+    private(set) var entries: [NameEntry] = []
+
+    init(_ sample: Sample, catalogue: NameCatalogue, told: [DeviceID: DeviceNames]) {
+        self.sample = sample
+        self.catalogue = catalogue
+        self.told = told
+        placement = Placement(series: sample.series, value: sample.value)
+    }
+
+    private var device: DeviceID { placement.series.device }
+    private var metric: Metric { placement.series.metric }
+
+    mutating func run(exists: (Series) -> Bool) {
+        if let former = sample.former, former != sample.series { keep(former, exists) }
+        if let probe = sample.probe { follow(probe) }
+        if let rule = sample.droppedBy, !exists(placement.series),
+            catalogue.roles.chosenRole(of: placement.series) ?? .dropped == .dropped
+        {
+            return note(.dropped, rule)
+        }
+        if let word = sample.word {
+            take(word, exists)
+        } else if let unit = sample.labels.unit, !unit.isEmpty, NameField.unit(metric).fault(of: unit) == nil {
+            take(unit: unit)
+        }
+        if device == sample.series.device {
+            announce(.name, sample.labels.device)
+            announce(.place, sample.labels.place)
+        }
+        announce(.metricName(metric), sample.labels.metric)
+        announce(.presetRole(metric), sample.labels.role?.rawValue)
+    }
+
+    /// The first sensor that asks for an existing series of its former name keeps it. Others were merged with it by
+    /// mistake, and get their own names.
+    private mutating func keep(_ former: Series, _ exists: (Series) -> Bool) {
+        let claim = String(FNV1a.hash(metric.text, seed: FNV1a.hash(device.text)), radix: 16)
+        let holder = text(.source(former.metric), of: former.device)
+        guard holder.map({ $0 == claim }) ?? (exists(former) && !exists(sample.series)) else { return }
+        placement.series = former
+        announce(.source(metric), claim)
+    }
+
+    /// A probe stays with the series in which it began, whatever its position becomes.
+    private mutating func follow(_ probe: Sample.Probe) {
+        if let known = text(.alias(probe.metric)).flatMap(Metric.init(_:)), text(.source(known)) == probe.metric.text {
+            return rename(known)
+        }
+        if text(.source(metric)) != nil, !probe.isAlone {
+            note(.warning, "belongs to another probe, so this new probe is stored as \(probe.metric)")
+            rename(probe.metric)
+        }
+        announce(.alias(probe.metric), metric.text)
+        announce(.source(metric), probe.metric.text)
+    }
+
+    private mutating func take(unit: String) {
+        let sent = text(.sentUnit(metric))
+        guard !sample.labels.isUnitImplied else { return announce(.unit(metric), sent == nil ? unit : nil) }
+        guard let sent, !UnitConversion.areSame(sent, unit) else {
+            announce(.sentUnit(metric), sent ?? unit)
+            return announce(.unit(metric), unit)
+        }
+        if let shown = catalogue[device].text(.unit(metric)), UnitConversion.areSame(shown, unit) { return }
+        let remedy = "if only the sender's label was wrong, set the unit to \(unit)"
+        if let conversion = UnitConversion(from: unit, to: sent), conversion(sample.value).isFinite {
+            (placement.conversion, placement.value) = (conversion, conversion(sample.value))
+            return note(.warning, "now arrives in \(unit) and is converted to \(sent): \(remedy)")
+        }
+        guard let other = sibling(unit) else { return note(.unread, "now arrives in \(unit), not \(sent): \(remedy)") }
+        note(.warning, "now arrives in \(unit), not \(sent), and goes on as \(other): \(remedy)")
+        rename(other)
+        announce(.unit(other), unit)
+    }
+
+    private mutating func take(_ word: String, _ exists: (Series) -> Bool) {
+        // A code among numbers would spoil their chart and their mean.
+        if !sample.isDeclaredState, StateWord.isCode(sample.value), states.isEmpty, exists(placement.series) {
+            guard let other = sibling("state") else {
+                return note(.unread, "is a word, but the series has numbers: send it under another name")
+            }
+            note(.warning, "has numbers, so its words are stored as \(other)")
+            rename(other)
+        }
+        let (known, key) = (states, StateWord.key(of: word))
+        if let same = known.filter({ StateWord.key(of: $0.value) == key }).keys.min() { return placement.value = same }
+        if let rival = known[sample.value].map(StateWord.key) {
+            // `close` and `closed` are one state, but `off` and `normal` are two.
+            if rival.hasPrefix(key) || key.hasPrefix(rival) { return }
+            placement.value = StateWord.code(of: word)
+        }
+        guard known.count < StateWord.countMax else {
+            return note(
+                .unread, "has more than \(StateWord.countMax) states: send fewer words, or set its role to dropped")
+        }
+        announce(.state(metric, Int64(placement.value)), word)
+    }
+
+    private var states: [Double: String] {
+        catalogue.states(of: placement.series).merging(told[device]?.metrics[metric]?.states ?? [:]) { $1 }
+    }
+
+    /// The metric with a suffix on its family; nil if that is too long.
+    private func sibling(_ suffix: String) -> Metric? {
+        let family = metric.family ?? metric
+        let instance = String(decoding: metric.text.utf8.dropFirst(family.text.utf8.count), as: UTF8.self)
+        return Metric("\(family).\(suffix)\(instance)")
+    }
+
+    private mutating func rename(_ metric: Metric) { placement.series = Series(device: device, metric: metric) }
+
+    private mutating func note(_ outcome: Rejection.Outcome, _ reason: String) {
+        placement.note = Rejection(
+            outcome, of: device, field: metric.text, reason: reason,
+            sample: sample.word ?? AlarmLimit.short(sample.value))
+    }
+
+    private func text(_ field: NameField, of other: DeviceID? = nil) -> String? {
+        told[other ?? device]?.text(field) ?? catalogue.devices[other ?? device]?.text(field)
+    }
+
+    private mutating func announce(_ field: NameField, _ wanted: String?) {
+        guard let wanted, !wanted.isEmpty, wanted != text(field), field.fault(of: wanted) == nil else { return }
+        entries.append(NameEntry(device, field, wanted, isDiscovered: true))
+    }
+}

@@ -1,0 +1,83 @@
+/// One value as a sender gave it, with what the sender says about its series.
+package struct Sample: Hashable, Sendable {
+    package struct Labels: Hashable, Sendable {
+        package var device: String?
+        package var place: String?
+        package var metric: String?
+        package var unit: String?
+        /// Whether the unit comes from the sender's manual instead of a message. It then never causes a conversion.
+        package var isUnitImplied = false
+        package var role: SeriesRole?
+        /// The announced time after which the value is stale, in microseconds.
+        package var expiry: Int64?
+
+        package init(
+            device: String? = nil, place: String? = nil, metric: String? = nil, unit: String? = nil,
+            role: SeriesRole? = nil, expiry: Int64? = nil
+        ) {
+            self.device = device
+            self.place = place
+            self.metric = metric
+            self.unit = unit
+            self.role = role
+            self.expiry = expiry
+        }
+    }
+
+    /// A sensor that its device names by position, although it has a serial number.
+    package struct Probe: Hashable, Sendable {
+        /// The metric's name with the serial number in place of the position.
+        package let metric: Metric
+        /// Whether the device has no other such sensor. One that replaces it then continues its series.
+        package let isAlone: Bool
+
+        package init(metric: Metric, isAlone: Bool) {
+            self.metric = metric
+            self.isAlone = isAlone
+        }
+    }
+
+    package var series: Series
+    package var value: Double
+    /// The state for which `value` stands.
+    package var word: String?
+    /// Whether the sender has called `word` a state, so that it belongs into `series` even if that has numbers.
+    package var isDeclaredState = false
+    /// Nil stands for the time of receipt.
+    package var time: Instant?
+    package var labels = Labels()
+    /// The name that earlier releases gave this value. A series of that name goes on if it exists.
+    package var former: Series?
+    package var probe: Probe?
+    /// The rule that drops the value, unless its series exists or a person has given it a role.
+    package var droppedBy: String?
+
+    package init(series: Series, value: Double, time: Instant? = nil, labels: Labels = Labels()) {
+        self.series = series
+        self.value = value
+        self.time = time
+        self.labels = labels
+    }
+
+    package init(series: Series, word: String, time: Instant? = nil) {
+        self.init(series: series, value: StateWord.number(of: word), time: time)
+        self.word = word
+    }
+}
+
+/// Where a sample goes, and as which number.
+package struct Placement: Hashable, Sendable {
+    package var series: Series
+    package var value: Double
+    /// What was applied to the sample's value, and applies to other values in the same unit.
+    package var conversion: UnitConversion?
+    /// Why the sample is not stored, or a warning about it.
+    package var note: Rejection?
+
+    package init(series: Series, value: Double) {
+        self.series = series
+        self.value = value
+    }
+
+    package var isStored: Bool { (note?.outcome ?? .warning) == .warning }
+}

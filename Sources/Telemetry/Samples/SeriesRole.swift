@@ -1,0 +1,70 @@
+/// What Starling does with a series. Raw values are stored and in the API.
+package enum SeriesRole: String, CaseIterable, Sendable {
+    /// Stored, and judged by limits and by what was learned.
+    case watched
+    /// Stored, and judged by limits alone.
+    case stored
+    case dropped
+
+    /// The model in the verdicts on a series that is only stored.
+    package static let storedModel = ModelID(name: "stored", version: 1)
+}
+
+/// A role that a person gave to all series that match two patterns.
+package struct RoleRule: Hashable, Sendable {
+    package static let countMax = 256
+
+    package let devices: GlobPattern
+    package let metrics: GlobPattern
+    package let role: SeriesRole
+
+    package init(devices: GlobPattern, metrics: GlobPattern, role: SeriesRole) {
+        self.devices = devices
+        self.metrics = metrics
+        self.role = role
+    }
+
+    /// The order of precedence: the rule that spells out more comes first.
+    package static func precedes(_ one: RoleRule, _ other: RoleRule) -> Bool {
+        (other.length, one.devices.text, one.metrics.text) < (one.length, other.devices.text, other.metrics.text)
+    }
+
+    private var length: Int { (devices.text + metrics.text).utf8.count { $0 != UInt8(ascii: "*") } }
+}
+
+/// The roles of all series. A person's choice for one series wins over a rule, and a rule over a preset.
+package struct SeriesRoles: Hashable, Sendable {
+    private struct Given: Hashable, Sendable {
+        var chosen: SeriesRole?
+        var preset: SeriesRole?
+    }
+
+    private var given = DeviceMap<[Metric: Given]>()
+    /// Sorted by `RoleRule.precedes`.
+    package var rules: [RoleRule] = []
+
+    package init() {}
+
+    package var isEmpty: Bool { given.isEmpty && rules.isEmpty }
+
+    package mutating func set(chosen: SeriesRole?, preset: SeriesRole?, of series: Series) {
+        var own = given.removeValue(forKey: series.device) ?? [:]
+        own[series.metric] = chosen == nil && preset == nil ? nil : Given(chosen: chosen, preset: preset)
+        if !own.isEmpty { given[series.device] = own }
+    }
+
+    package func role(of series: Series) -> SeriesRole {
+        guard !isEmpty else { return .watched }
+        let own = given[series.device]?[series.metric]
+        return own?.chosen ?? ruled(series) ?? own?.preset ?? .watched
+    }
+
+    /// The role that a person has given, by name or by a rule.
+    package func chosenRole(of series: Series) -> SeriesRole? {
+        given[series.device]?[series.metric]?.chosen ?? ruled(series)
+    }
+
+    private func ruled(_ series: Series) -> SeriesRole? {
+        rules.first { $0.devices.matches(series.device.text) && $0.metrics.covers(series.metric) }?.role
+    }
+}

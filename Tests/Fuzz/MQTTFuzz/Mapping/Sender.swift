@@ -1,1 +1,0 @@
-../../../../Sources/MQTT/Topics/Sender.swift
