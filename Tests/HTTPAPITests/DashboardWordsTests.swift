@@ -84,6 +84,7 @@ struct DashboardWordsTests {
         "far outside of what this metric shows", "24.0 is far from what forest@3 expects (score 0.91, 2 readings)",
         "nothing heard for 1 h 5 min: it usually reports every 2.5 s", "nothing heard for 1 h; how often is not known",
         "nothing heard for 9 s: it usually reports every 200 ms", "nothing heard since its reading of 2024-03-05",
+        "in the state fault of the limit chiller",
         "reported offline", "nothing heard within its announced expiry time", ReasonText.seriesExpired,
         ReasonText.seriesSilence(usualInterval: 0), ReasonText.seriesSilence(usualInterval: 60_000_000),
         "1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing",

@@ -4,7 +4,7 @@ import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
-import { count, counted, isolated, when, withUnit } from "../parts/format.js";
+import { count, counted, isolated, when } from "../parts/format.js";
 import { isHeld } from "../parts/hand.js";
 import { closedByHand, newest } from "./acts.js";
 import { AlarmList } from "./alarm-list.js";
@@ -71,7 +71,7 @@ export class Attention {
     const row = this.#site.fleet.get(alarm.device_id)?.metrics.get(alarm.type);
     const isSilent = alarm.what === "silence" && alarm.end === null;
     if (!row || !isOnMetric(alarm) || (row.isSilent && !isSilent)) return "";
-    return `${isSilent || this.#site.clusterWatch.failures > 0 ? "last" : "now"} ${withUnit(row.value, subjectOf(alarm).unit)}`;
+    return `${isSilent || this.#site.clusterWatch.failures > 0 ? "last" : "now"} ${names.value(alarm.device_id, alarm.type, row.value, subjectOf(alarm).unit)}`;
   }
 
   /**

@@ -2,6 +2,7 @@
 
 import { withUnit } from "../parts/format.js";
 import { faded, palette } from "../parts/theme.js";
+import { drawBand } from "./state-band.js";
 import { drawable } from "./value-scale.js";
 
 /** The usual range of a constant value is drawn this many pixels high. */
@@ -15,7 +16,12 @@ export function boundsOf(limits) {
 
 /** @param {() => ChartView} view @returns {import("chart.js").Plugin<"line">} */
 export function guides(view) {
-  return { id: "guides", beforeDatasetsDraw: (chart) => drawUsual(chart, view()), afterDatasetsDraw: (chart) => drawLimits(chart, view()) };
+  /** @param {import("chart.js").Chart} chart */
+  const beforeDatasetsDraw = (chart) => {
+    drawUsual(chart, view());
+    if (view().spells?.length) drawBand(chart, view());
+  };
+  return { id: "guides", beforeDatasetsDraw, afterDatasetsDraw: (chart) => drawLimits(chart, view()) };
 }
 
 /**

@@ -39,7 +39,7 @@ export class TimeChart {
 
   /** @param {ChartView} view */
   show(view) {
-    if (view.unit !== this.#view.unit) this.clear();
+    if (view.unit !== this.#view.unit || view.isBand !== this.#view.isBand) this.clear();
     this.#view = { ...view, points: view.points.map((point) => ({ ...point, y: drawable(point.y) })) };
     this.#draw();
   }
@@ -83,7 +83,7 @@ export class TimeChart {
   /** @returns {LineDataset[]} */
   #datasets() {
     const colours = palette();
-    const colour = colours.accent;
+    const colour = this.#view.isBand ? "transparent" : colours.accent;
     const { points } = this.#view;
     const rem = colours.rem;
     return [
@@ -171,8 +171,8 @@ export class TimeChart {
         },
         y: {
           ...scale,
-          grid: { color: colours.line, drawBorder: false, tickLength: 0 },
-          ticks: { color: colours.quiet, font, maxTicksLimit: 8, padding: 8, includeBounds: false, callback: (value) => withUnit(Number(value), isUnitLong ? "" : unit) },
+          grid: { display: !this.#view.isBand, color: colours.line, drawBorder: false, tickLength: 0 },
+          ticks: { color: colours.quiet, font, maxTicksLimit: 8, padding: 8, includeBounds: false, callback: (value) => this.#tick(Number(value), isUnitLong ? "" : unit) },
           title: { display: isUnitLong, text: unit, color: colours.quiet, font },
           // A common minimum width keeps the time axes of stacked charts aligned.
           afterFit: (axis) => {
@@ -189,6 +189,18 @@ export class TimeChart {
         },
       },
     };
+  }
+
+  /**
+   * A series of two words has them at 0 and 1, and nothing between.
+   * @param {number} value
+   * @param {string} unit
+   */
+  #tick(value, unit) {
+    const { states = [], isBand, points } = this.#view;
+    if (isBand) return "";
+    const isPair = states.length > 0 && points.every(({ y }) => y === 0 || y === 1);
+    return isPair ? (states.find((one) => one.value === value)?.state ?? "") : withUnit(value, unit);
   }
 
   /** @param {number} value */
@@ -209,9 +221,11 @@ export class TimeChart {
   /** @param {import("chart.js").TooltipItem<"line">} item */
   #tip(item) {
     const { x, y } = item.parsed;
-    const { usual, unit, reasonAt } = this.#view;
+    const { usual, unit, reasonAt, spells = [], states = [], isBand } = this.#view;
+    const begun = spells.filter((one) => one.from <= x);
+    const word = (isBand ? begun.at(-1) : states.find((one) => one.value === y))?.state;
     const ranges = usual.filter((one) => one.from <= x && x < one.to).map((one) => `usually ${withUnit(one.low, "")} to ${withUnit(one.high, unit)}`);
-    return [withUnit(y, unit), ...ranges, ...(/** @type {LinePoint} */ (item.raw).isAnomaly ? [reasonAt(x) || "unusual"] : [])];
+    return [word ?? withUnit(y, unit), ...ranges, ...(/** @type {LinePoint} */ (item.raw).isAnomaly ? [reasonAt(x) || "unusual"] : [])];
   }
 }
 

@@ -8,6 +8,7 @@ import { button, field, input, mistake, select } from "./editor.js";
 import { relearn } from "./requests.js";
 
 const UNITS = ["°C", "°F", "%", "bar", "hPa", "l", "l/min", "m³", "m³/h", "kg", "V", "A", "kW", "kWh", "rpm", "mm/s", "ppm"];
+const ROLES = [["watched", "watched"], ["stored", "only stored, with limits"], ["dropped", "dropped, not stored"]];
 let listsCount = 0;
 
 /** @param {HTMLInputElement} control @param {string[]} values */
@@ -66,10 +67,12 @@ export function deviceForm(id) {
 export function metricForm(id, type) {
   const name = input("name", names.metric(id, type) === type ? "" : names.metric(id, type), { placeholder: type });
   const unit = input("unit", names.unit(id, type), { size: "8", autocapitalize: "off" });
+  const before = names.role(id, type) || "watched";
+  const role = select("role", before, ROLES);
   return {
-    title: `Name and unit of ${type}`,
-    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS)],
-    save: () => names.setMetric(id, type, patchOf([name, unit])),
+    title: `Name, unit and role of ${type}`,
+    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS), field("Role", role)],
+    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }) }),
   };
 }
 

@@ -70,10 +70,13 @@ export class LimitForm {
     this.#limit = limit;
     this.#changed = changed;
     this.#unit = names.unit(context.id, type);
+    const chosen = (limit.is ?? []).join("\n");
+    const states = [...new Set([chosen, ...names.states(context.id, type).map((one) => one.state)])].filter(Boolean);
     // The bounds are text fields, because a phone's decimal keypad may have no minus sign.
     const part = (this.#part = {
       high: input("high", exact(limit.high ?? ""), { size: "8" }),
       low: input("low", exact(limit.low ?? ""), { size: "8" }),
+      state: select("is", chosen, [["", "none"], ...states.map((state) => [state, state.replaceAll("\n", " or ")])]),
       delay: select("for", limit.for, [...new Set([...DELAYS, limit.for])].map((delay) => [delay, delayText(delay)])),
       priority: select("priority", limit.priority, PRIORITIES.map((priority) => [priority, priority])),
       devices: input("devices", limit.devices, { size: "14", autocapitalize: "off" }),
@@ -82,6 +85,7 @@ export class LimitForm {
     });
     const unit = this.#unit ? ` (${isolated(this.#unit)})` : "";
     this.fields = [field(`Warn above${unit}`, part.high), field(`Warn below${unit}`, part.low), field("When", part.delay), field("Priority", part.priority), field("Devices", part.devices), part.hint, part.held];
+    if (states.length > 0) this.fields.unshift(field("Warn on the state", part.state));
     this.#picked = part.high;
     for (const control of [part.high, part.low]) {
       control.addEventListener("input", changed);
@@ -93,7 +97,7 @@ export class LimitForm {
     part.priority.addEventListener("change", showHeld);
     this.#stop = reach.onChange(showHeld);
     say(part.held, heldText(limit.priority));
-    this.remove = limit.low === null && limit.high === null ? undefined : () => this.#remove();
+    this.remove = limit.low === null && limit.high === null && !chosen ? undefined : () => this.#remove();
   }
 
   get bounds() {
@@ -133,10 +137,12 @@ export class LimitForm {
     for (const control of [part.high, part.low]) {
       if (control.value.trim() && boundIn(control, this.#unit) === null) throw mistake(control, `type a number, such as ${exact(7.5)}`);
     }
-    if (low === null && high === null) throw mistake(part.high, "type a value to warn above or below");
+    const is = part.state.value ? part.state.value.split("\n") : undefined;
+    if (is && (low !== null || high !== null)) throw mistake(part.state, "a limit has either a state or values; add a second limit");
+    if (!is && low === null && high === null) throw mistake(part.high, "type a value to warn above or below");
     if (low !== null && high !== null && low >= high) throw mistake(part.low, "“Warn below” must be less than “Warn above”");
     if (!matchesPattern(part.devices.value, this.#context.id)) throw mistake(part.devices, `“Devices” must match this device's id, ${isolated(this.#context.id)}`);
-    const limit = { ...this.#limit, low, high, for: part.delay.value, priority: part.priority.value, devices: part.devices.value };
+    const limit = { ...this.#limit, low, high, is, for: part.delay.value, priority: part.priority.value, devices: part.devices.value };
     const { warning } = await this.#context.limits.put(limit);
     const saved = `Saved: ${limitText(limit, this.#unit, this.#type)}.`;
     if (warning) tell(`${saved} Warning: ${warning}`, "bad");

@@ -66,7 +66,8 @@ export const delayText = (delay) => (delay === "0s" ? "at once" : `after ${count
 /** @param {ValueLimit} limit @param {string} unit */
 export function limitRule(limit, unit) {
   const bounds = boundsOf([limit]).map(({ side, value }) => `${side} ${exact(value)} ${isolated(unit)}`.trim());
-  return `Warn ${bounds.join(" or ")} ${delayText(limit.for)} · ${limit.priority} priority`;
+  const states = (limit.is ?? []).map((state) => `on ${isolated(state)}`);
+  return `Warn ${[...bounds, ...states].join(" or ")} ${delayText(limit.for)} · ${limit.priority} priority`;
 }
 
 /** @param {string} devices a pattern with a wildcard */

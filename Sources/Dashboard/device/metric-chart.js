@@ -2,10 +2,11 @@
 
 import { Gestures } from "../charts/gestures.js";
 import { boundsOf } from "../charts/guides.js";
+import { spellsOf } from "../charts/state-band.js";
 import { TimeChart, hasCharts } from "../charts/time-chart.js";
 import { names } from "../live/names.js";
 import { element, mark, say } from "../parts/dom.js";
-import { counted, moment, number, withUnit } from "../parts/format.js";
+import { counted, isStateCode, moment, number, withUnit } from "../parts/format.js";
 import { Series } from "./series.js";
 
 /** The chart requests two points for each pixel, within these bounds. */
@@ -86,6 +87,20 @@ export class MetricChart {
     this.draw();
   }
 
+  /**
+   * Takes the words that have no opposite out of the line, for the band.
+   * @param {ChartPoint[]} all
+   */
+  #words(all) {
+    const { id, range } = this.#context;
+    const states = names.states(id, this.#type);
+    if (!states.some(({ value }) => isStateCode(value)) && !all.some(({ y }) => isStateCode(y))) return { states, points: all, spells: [], isBand: false };
+    const isWord = (/** @type {number} */ y) => isStateCode(y) || states.some(({ value }) => value === y);
+    const spells = spellsOf(all, (value) => (isWord(value) ? { value, state: names.value(id, this.#type, value) } : undefined), Math.min(range.to, Date.now()));
+    const isBand = all.every(({ y }) => isWord(y));
+    return { states, spells, isBand, points: isBand ? all.map((point) => ({ ...point, y: 0.5 })) : all.filter(({ y }) => !isStateCode(y)) };
+  }
+
   draw() {
     if (!this.#awake?.series.isLoaded) return;
     this.#hasGrown = false;
@@ -95,14 +110,17 @@ export class MetricChart {
     const unit = names.unit(id, this.#type);
     const usual = series.usual.filter((one) => one.to > from && one.from < to);
     const limits = this.#panel.limits();
-    chart.show({ from, to, points: series.points, usual, limits, unit, reasonAt: (x) => series.reasonAt(x) });
+    const words = this.#words(series.points);
+    chart.show({ from, to, usual, limits, unit, reasonAt: (x) => series.reasonAt(x), ...words });
     const points = series.points.filter((point) => point.x >= from && point.x <= to);
     const anomalies = points.filter((point) => point.isAnomaly).length;
-    const drawn = { points: points.length, anomalies, band: usual.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
+    const drawn = { points: points.length, anomalies, band: usual.length, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
     for (const [name, value] of Object.entries(drawn)) mark(this.#panel.element, name, value);
     say(this.legend, usualText(usual, unit));
     const values = points.map((point) => point.y);
-    const facts = `lowest ${withUnit(Math.min(...values), unit)}, highest ${withUnit(Math.max(...values), unit)}, last ${withUnit(values.at(-1), unit)}, ${counted(anomalies, "unusual reading")}`;
+    const written = (/** @type {number} */ value) => names.value(id, this.#type, value);
+    const extent = words.isBand ? [...new Set(values)].map(written).join(", ") : `lowest ${written(Math.min(...values))}, highest ${written(Math.max(...values))}`;
+    const facts = `${extent}, last ${written(values.at(-1) ?? NaN)}, ${counted(anomalies, "unusual reading")}`;
     canvas.setAttribute("aria-label", `${names.metric(id, this.#type)} from ${moment(from)} to ${moment(to)}: ${values.length > 0 ? facts : "no readings"}`);
     let note = points.length === 0 ? "No readings in this period." : series.marksTrouble && `Unusual readings may be unmarked: ${series.marksTrouble}.`;
     if (series.trouble) note = `${points.length > 0 ? "Readings may be missing" : "No history"}: ${series.trouble}.`;

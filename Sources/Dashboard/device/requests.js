@@ -14,8 +14,8 @@ const isLimit = (limit) => isObject(limit) && [limit.id, limit.type, limit.devic
 
 export const limits = () => list("/limits", isLimit);
 /** @param {ValueLimit} limit @returns {Promise<ValueLimit>} */
-export function putLimit({ id, type, devices, place, low, high, hysteresis, priority, for: delay }) {
-  const body = { type, devices, place: place ?? undefined, low: low ?? undefined, high: high ?? undefined, hysteresis: hysteresis ?? undefined, for: delay, priority };
+export function putLimit({ id, type, devices, place, low, high, is, hysteresis, priority, for: delay }) {
+  const body = { type, devices, place: place ?? undefined, low: low ?? undefined, high: high ?? undefined, is, hysteresis: hysteresis ?? undefined, for: delay, priority };
   return json(`/limits/${id}`, { method: "PUT", body });
 }
 /** @param {string} id */

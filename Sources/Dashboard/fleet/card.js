@@ -7,7 +7,7 @@ import { deviceAddress } from "../parts/address.js";
 import { arrange } from "../parts/arrange.js";
 import { clone, find, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
-import { counted, number, span, timeOfDay, withUnit } from "../parts/format.js";
+import { counted, isStateCode, span, timeOfDay } from "../parts/format.js";
 import { conditionOf, metricsOf, stampOf } from "./condition.js";
 
 const METRICS_MAX = 4;
@@ -101,7 +101,7 @@ class Row {
     mark(this.element, "silent", row.isSilent);
     mark(this.element, "priority", priority);
     say(this.#part("type"), name);
-    say(this.#part("value"), withUnit(row.value, names.unit(this.#id, row.type)));
+    say(this.#part("value"), names.value(this.#id, row.type, row.value));
     say(this.#part("badge"), word);
     this.element.title = `${name}: ${explainRow(this.#id, row)}`;
   }
@@ -110,14 +110,17 @@ class Row {
   draw(points) {
     const { row, priority } = this.#metric;
     const values = points.length > 0 ? points.map((point) => point[1]) : row.trail;
-    const scale = this.#line.draw(values, priority, points.map((point) => point[0]));
+    // The numbers of words have no order, so each word gets a level of its own.
+    const levels = values.some(isStateCode) ? [...new Set(values)] : null;
+    const label = (/** @type {number} */ value) => names.value(this.#id, row.type, levels ? levels[value] : value, "");
+    const scale = this.#line.draw(levels ? values.map((value) => levels.indexOf(value)) : values, priority, points.map((point) => point[0]));
     const length = points.length > 1 ? span(points[points.length - 1][0] - points[0][0]) : "";
     mark(this.#part("graph"), "points", values.length);
     mark(this.#part("graph"), "drawn", scale !== null);
-    say(this.#part("scale-high"), scale ? number(scale.high) : "");
-    say(this.#part("scale-low"), scale ? number(scale.low) : "");
+    say(this.#part("scale-high"), scale ? label(scale.high) : "");
+    say(this.#part("scale-low"), scale ? label(scale.low) : "");
     say(this.#part("scale-time"), length && `over ${length}`);
-    const label = scale ? `from ${number(scale.low)} to ${number(scale.high)}${length && ` in ${length}`}` : "no points yet";
-    this.#part("graph").setAttribute("aria-label", `Graph: ${label}`);
+    const said = scale ? `from ${label(scale.low)} to ${label(scale.high)}${length && ` in ${length}`}` : "no points yet";
+    this.#part("graph").setAttribute("aria-label", `Graph: ${said}`);
   }
 }

@@ -4,7 +4,7 @@ import { Sparkline } from "../charts/sparkline.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { childrenOf, clone, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
-import { count, number, span, withUnit } from "../parts/format.js";
+import { count, number, span } from "../parts/format.js";
 import { VirtualList } from "../parts/virtual-list.js";
 import { conditionOf, metricsOf, stampOf } from "./condition.js";
 import { addressOf, summaryOf } from "./grouping.js";
@@ -115,7 +115,7 @@ class DeviceRow {
       mark(chip, "result", row.isSilent ? "silent" : row.result);
       mark(chip, "priority", priority);
       say(firstChild(chip), names.metric(id, row.type));
-      say(lastChild(chip), withUnit(row.value, names.unit(id, row.type)));
+      say(lastChild(chip), names.value(id, row.type, row.value));
       if (chip.title !== word) chip.title = word;
     });
   }

@@ -1,5 +1,6 @@
 // The names, places, labels and units that users gave to devices and metrics, shared by all pages.
 
+import { isStateCode, isolated, withUnit } from "../parts/format.js";
 import { folded, wordsOf } from "../parts/search.js";
 import * as api from "./api.js";
 import { Listeners } from "./listeners.js";
@@ -9,6 +10,8 @@ import { isObject } from "./shapes.js";
 
 /** An unchanged list costs only a 304. */
 const PACE = { shown: 15000 };
+/** While the word of a state is missing, the list is asked for this often. */
+const WORD_MILLISECONDS = 2000;
 
 /** @param {unknown} value */
 const text = (value) => (typeof value === "string" ? value : "");
@@ -52,6 +55,7 @@ export class Names {
   /** @type {Map<string, string>} */
   #spellings = new Map();
   #tag = "";
+  #askForWordAt = 0;
   #listeners = new Listeners();
   #poller = new Poller(() => this.#ask(), PACE);
 
@@ -78,6 +82,32 @@ export class Names {
   /** @param {string} id @param {string} type */
   unit(id, type) {
     return text(this.#metric(id, type)?.unit);
+  }
+
+  /** @param {string} id @param {string} type @returns {string} empty if the series is watched without anybody's choice */
+  role(id, type) {
+    return text(this.#metric(id, type)?.role);
+  }
+
+  /** @param {string} id @param {string} type @returns {State[]} */
+  states(id, type) {
+    const states = this.#metric(id, type)?.states;
+    return Array.isArray(states) ? states.filter((one) => typeof one?.state === "string") : [];
+  }
+
+  /**
+   * Writes a value as its word, or as a number with its unit.
+   * @param {string} id
+   * @param {string} type
+   * @param {number} value
+   */
+  value(id, type, value, unit = this.unit(id, type)) {
+    const word = this.states(id, type).find((one) => one.value === value)?.state;
+    if (word === undefined && isStateCode(value) && performance.now() > this.#askForWordAt) {
+      this.#askForWordAt = performance.now() + WORD_MILLISECONDS;
+      this.#poller.soon();
+    }
+    return word === undefined ? withUnit(value, unit) : isolated(word);
   }
 
   /** @param {string} id @param {string} type */

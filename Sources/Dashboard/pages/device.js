@@ -15,7 +15,7 @@ import { may, onSessionChange } from "../live/session.js";
 import { currentQuery, setQuery } from "../parts/address.js";
 import { element, say } from "../parts/dom.js";
 import { counted, moment } from "../parts/format.js";
-import { refusal } from "../parts/refused.js";
+import { refusal, unstoredItem } from "../parts/refused.js";
 
 const ASK_EVERY_MILLISECONDS = 10000;
 /** A live chart is redrawn after it has moved by this fraction of its range, which is a pixel or two. */
@@ -41,6 +41,8 @@ export class DevicePage {
     stale: element("p.notice", { hidden: true }),
     none: element("p.quiet", { text: "asking…" }),
     stored: element("p.hint"),
+    reasons: element("ul"),
+    unstored: element("details.hint.unstored", { hidden: true }, element("summary", { text: "Values that were not stored in the last day" })),
   };
   /** @type {StoredDevice | null} */
   #stored = null;
@@ -69,9 +71,10 @@ export class DevicePage {
       if (alarm && this.#metrics.editLimit(alarm.type)) event.preventDefault();
     });
     this.#bar.element.append(this.#metrics.finder, button("export", "Export", () => exportReadings(this.#context, this.#metrics.found)), this.#bar.editor.element);
-    const { refused, stale, none, stored } = this.#part;
+    const { refused, stale, none, stored, unstored, reasons } = this.#part;
+    unstored.append(reasons);
     const hint = element("p.hint", { text: "Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0." });
-    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#alarms.element, this.#bar.element, this.#past.element, none, this.#metrics.element, hint, stored);
+    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#alarms.element, this.#bar.element, this.#past.element, none, this.#metrics.element, hint, stored, unstored);
     // A hidden tab receives no readings, so its charts have a gap when it returns.
     const returned = () => document.visibilityState === "visible" && this.#load();
     document.addEventListener("visibilitychange", returned);
@@ -142,6 +145,9 @@ export class DevicePage {
     if (this.#isDisposed) return;
     this.#part.refused.hidden = !refused;
     if (refused) say(this.#part.refused, refusal(refused));
+    const reasons = this.#stored?.unstored ?? refused?.reasons ?? [];
+    this.#part.unstored.hidden = reasons.length === 0;
+    this.#part.reasons.replaceChildren(...reasons.map(unstoredItem));
     say(this.#part.none, trouble);
     const stored = this.#stored;
     if (stored && Array.isArray(stored.types)) {

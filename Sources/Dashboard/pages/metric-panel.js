@@ -11,7 +11,10 @@ import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
-import { when, withUnit } from "../parts/format.js";
+import { when } from "../parts/format.js";
+
+/** @type {Record<string, string>} */
+const ROLE_NOTES = { stored: "Only stored: limits raise alarms, unusual values do not", dropped: "Dropped: new values are not stored" };
 
 export class MetricPanel {
   element;
@@ -23,7 +26,6 @@ export class MetricPanel {
   /** @type {LimitForm | null} */
   #limitForm = null;
   #settings = "";
-  #unit = "";
 
   /** @param {DeviceContext} context @param {string} type */
   constructor(context, type) {
@@ -53,9 +55,10 @@ export class MetricPanel {
   showSettings(isChosen) {
     const { id, limits } = this.#context;
     const [name, unit, own] = [names.metric(id, this.#type), names.unit(id, this.#type), limits.of(this.#type)];
-    const settings = JSON.stringify([name, unit, own, isChosen, may("operate")]);
+    const role = ROLE_NOTES[names.role(id, this.#type)];
+    const settings = JSON.stringify([name, unit, role, names.states(id, this.#type), own, isChosen, may("operate")]);
     if (settings === this.#settings) return;
-    [this.#settings, this.#unit] = [settings, unit];
+    this.#settings = settings;
     const part = this.#part;
     say(part.name, name);
     part.name.setAttribute("aria-pressed", String(isChosen));
@@ -69,7 +72,7 @@ export class MetricPanel {
       if (!may("operate")) return element("span.limit-key", { text });
       return element("button.limit-key", { type: "button", text, title: "Change or remove this limit", on: { click: () => this.editLimit(limit) } });
     });
-    part.legend.replaceChildren(this.chart.legend, ...keys);
+    part.legend.replaceChildren(this.chart.legend, ...keys, ...(role ? [element("span.quiet", { text: role })] : []));
     this.chart.draw();
   }
 
@@ -82,7 +85,7 @@ export class MetricPanel {
     mark(this.element, "alarm", alarm?.priority ?? "");
     mark(part.alarm, "priority", alarm?.priority ?? "");
     part.alarm.toggleAttribute("hidden", !alarm);
-    say(part.value, row ? withUnit(row.value, this.#unit) : "");
+    say(part.value, row ? names.value(this.#context.id, this.#type, row.value) : "");
     // The list of alarms gives an alarm's reason, so the panel does not repeat it.
     say(part.reason, row?.isSilent ? `silent since ${when(row.time)}` : alarm ? "" : reason);
     if (row) this.chart.take(row, reason);

@@ -73,6 +73,7 @@ function ofValue(finding, measure) {
     case "unlike_others": return measure.offUsual() || measure.after("far from what other devices report");
     case "unusual": return measure.offUsual() || measure.after("an unusual value");
     case "limit": return limit(finding, measure);
+    case "state": return `is in the state ${isolated(finding.phrase ?? "that its limit names")}`;
     case "rare": return `shows ${measure.of(value)}, which it rarely does`;
     case "stuck": return `stuck at ${measure.of(value)} ${lasted()}`;
     case "stopped": return "the counter has stopped";

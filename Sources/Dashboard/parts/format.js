@@ -51,11 +51,18 @@ const decimalMark = () => plain(1.5)[1];
 export const exact = (value) => String(value).replace(".", decimalMark());
 
 /**
+ * Whether a value stands for a word that has no opposite (StateWord.swift).
+ * @param {number} value
+ */
+export const isStateCode = (value) => value >= 9e15 && value < 9.001e15;
+
+/**
  * Formats a measured value: two decimals, three significant digits below 1, an exponent at the extremes.
  * @param {unknown} value
  */
 export function number(value) {
   if (typeof value !== "number" || !Number.isFinite(value)) return "–";
+  if (isStateCode(value)) return "a new state";
   const size = Math.abs(value);
   if (size >= 1e9 || (size > 0 && size < 1e-4)) return exact(value.toExponential(2));
   return size < 1 ? small(value || 0) : plain(value);

@@ -1,7 +1,7 @@
 // Compares an alarm's value with its usual range, in words and in the metric's unit.
 
 import { names } from "../live/names.js";
-import { number, withUnit } from "./format.js";
+import { number } from "./format.js";
 
 const TEMPERATURE_UNIT = /^([°º] ?[CF]|℃|℉|deg ?[CF]|Cel)$/i;
 const TEMPERATURE_TYPE = /(^|[^a-z])temp(eratur[ea]?)?([^a-z]|$)/i;
@@ -12,6 +12,7 @@ const isRange = (range) => Number.isFinite(range?.low) && Number.isFinite(range?
 export class Measure {
   #value;
   #unit;
+  #written;
   #usual;
   #isOfHour;
   #isRate;
@@ -23,6 +24,7 @@ export class Measure {
    */
   constructor({ device_id, type, unit, value, usual = [], usual_now }, isRate = false) {
     this.#unit = names.unit(device_id, type) || unit || "";
+    this.#written = (/** @type {number} */ one) => names.value(device_id, isRate ? "" : type, one, this.#unit);
     this.#value = isRate ? NaN : value ?? NaN;
     this.#isRate = isRate;
     this.#isOfHour = isRange(usual_now);
@@ -32,7 +34,7 @@ export class Measure {
 
   /** @param {number | string} value */
   of(value) {
-    return withUnit(Number(value), this.#unit) + (this.#isRate ? " per hour" : "");
+    return this.#written(Number(value)) + (this.#isRate ? " per hour" : "");
   }
 
   /** @param {string} side "above" or "below" */

@@ -65,6 +65,7 @@ export function palette() {
     return getComputedStyle(probe).color;
   };
   colours = {
+    text: getComputedStyle(document.body).color,
     quiet: read("quiet"),
     line: read("line"),
     alarm: read("alarm"),

@@ -32,14 +32,16 @@ type UsualRange = { low: number; high: number };
 type AlarmAct = { by: string; at: string; note: string };
 type Session = { signed_in: boolean; scopes?: string[] };
 type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
-type MetricPatch = { name?: string | null; unit?: string | null };
+type MetricPatch = { name?: string | null; unit?: string | null; role?: string };
+/** A word and the number that stands for it. */
+type State = { value: number; state: string };
 
 interface NamedDevice {
   device_id: string;
   name?: string;
   place?: string;
   labels?: Record<string, string>;
-  metrics?: { type: string; name?: string; unit?: string }[];
+  metrics?: { type: string; name?: string; unit?: string; role?: string; states?: State[] }[];
 }
 
 interface SeriesNames {
@@ -188,7 +190,10 @@ interface BrokerReader {
   counts: Record<"messages" | "readings" | "unmapped" | "unreadable", number>;
 }
 
+type Unstored = { outcome: string; values: number; field: string; reason: string; sample?: string };
+
 interface Rejected {
+  reasons?: Unstored[];
   device_id?: string | null;
   readings: number;
   last: string;
@@ -204,6 +209,7 @@ interface StoredDevice {
   state: string;
   readings: number;
   rejected?: Rejected;
+  unstored?: Unstored[];
 }
 
 type SystemTrouble = { what: string; type: string; priority: string; text: string };

@@ -7,6 +7,7 @@ interface ValueLimit {
   place?: string | null;
   low: number | null;
   high: number | null;
+  is?: string[];
   hysteresis: number | null;
   for: string;
   priority: string;
@@ -19,6 +20,8 @@ type Bounds = { low: number | null; high: number | null };
 /** Times are in milliseconds. */
 type UsualSpan = { from: number; to: number; low: number; high: number };
 
+type Spell = State & { from: number; to: number };
+
 /** Everything that one chart shows. */
 interface ChartView {
   from: number;
@@ -29,6 +32,10 @@ interface ChartView {
   limits: Bounds[];
   unit: string;
   reasonAt(x: number): string;
+  states?: State[];
+  spells?: Spell[];
+  /** Whether the series has only words. Its points then only carry marks and tooltips. */
+  isBand?: boolean;
 }
 
 /** What the device's page shares with the panels of its metrics. */

@@ -105,6 +105,7 @@ type LineOptions = import("chart.js").ChartOptions<"line">;
 type LineScales = NonNullable<LineOptions["scales"]>;
 
 interface Palette {
+  text: string;
   quiet: string;
   line: string;
   alarm: string;
