@@ -5,6 +5,8 @@ struct DateOrderSearch {
     private var possible: [Order]
     private let isGiven: Bool
     private var last: CellTime?
+    /// Whether two rows in a row had the same date, so that a change of the date is a step of one day.
+    private var hasSeveralADay = false
     private var cache: (date: CellTime.Date, midnight: Int64)?
 
     init(given: Order?) {
@@ -23,6 +25,7 @@ struct DateOrderSearch {
     mutating func learn(_ time: CellTime, line: Int) throws -> Bool {
         if time.date.form == .certain { return midnight(time.date) != nil }
         if time.date != last?.date, try !narrow(time, line: line) { return false }
+        if time.date == last?.date { hasSeveralADay = true }
         last = time
         return true
     }
@@ -36,6 +39,21 @@ struct DateOrderSearch {
         else { return nil }
         cache = (date, midnight)
         return midnight
+    }
+
+    /// Takes the order that is customary for a date which the rows leave open.
+    /// - Parameter prefersYearLast: Whether the kind of file, or the command's purpose, speaks against a leading year.
+    /// - Returns: false if the user must say.
+    mutating func assumeCustom(for date: CellTime.Date, prefersYearLast: Bool) -> Bool {
+        let yearLast = possible.filter { $0 != .ymd }
+        guard
+            let order = date.form == .dotted && yearLast.contains(.dmy) ? .dmy : yearLast.count == 1 ? yearLast[0] : nil
+        else { return false }
+        // Files are more often recent than old.
+        let isRecent = !possible.contains(.ymd) || date.third >= date.first
+        guard prefersYearLast || date.form == .dotted && isRecent else { return false }
+        possible = [order]
+        return true
     }
 
     func question(_ date: CellTime.Date, line: Int) -> HistoryProblem {
@@ -55,7 +73,11 @@ struct DateOrderSearch {
                 "the date \(date.text) does not fit the order \(possible[0].rawValue)\(isGiven ? "" : " of the rows above"): "
                     + "correct the file, or pass another --date-order")
         }
-        if date.form == .dotted, left.contains(.dmy) { left = [.dmy] }
+        if date.form == .dotted, let last, hasSeveralADay,
+            case let steady = left.filter({ Self.passesMidnight(from: last, to: time, $0) }), !steady.isEmpty
+        {
+            left = steady
+        }
         // With two-digit years, the number that changes from one row to the next is not the year.
         if let last, left.count > 1, left.contains(.ymd) {
             if last.date.third == date.third, last.date.first != date.first {
@@ -68,5 +90,10 @@ struct DateOrderSearch {
         }
         possible = left
         return true
+    }
+
+    private static func passesMidnight(from last: CellTime, to time: CellTime, _ order: Order) -> Bool {
+        guard let before = last.date.midnight(order), let after = time.date.midnight(order) else { return false }
+        return abs(after + time.microseconds - before - last.microseconds) < CellTime.day / 2
     }
 }

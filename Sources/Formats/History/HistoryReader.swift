@@ -22,7 +22,7 @@ package struct HistoryReader: ~Copyable {
     package init(_ options: HistoryOptions, fallback: DeviceID?, catalog: SeriesCatalog = SeriesCatalog()) {
         self.options = options
         self.fallback = fallback
-        table = TableReader(separator: options.separator)
+        table = TableReader(separator: options.separator, mayBeAligned: true)
         resolver = ReadingResolver(options, catalog: catalog)
     }
 
@@ -73,7 +73,7 @@ package struct HistoryReader: ~Copyable {
     }
 
     private mutating func beginSection() throws {
-        let found = TableSample(exchange(&sample, with: []))
+        let found = TableSample(exchange(&sample, with: []), isAligned: table.isAligned)
         sampleBytesCount = 0
         guard let first = found.body.first else { return }
         guard sectionsCount == 0 || found.header != nil else {
@@ -87,13 +87,16 @@ package struct HistoryReader: ~Copyable {
             let names: [UInt8: String] = [.comma: "commas", .semicolon: "semicolons", .tab: "tabs"]
             resolver.report.form = [
                 (isWindowsText ? .windows1252 : table.encoding ?? .utf8).rawValue,
-                "separated by \(names[separator] ?? "'\(Unicode.Scalar(separator))'")",
+                table.isAligned
+                    ? "lined up by blanks" : "separated by \(names[separator] ?? "'\(Unicode.Scalar(separator))'")",
                 found.header.map { "header in line \($0.line)" } ?? "no header",
             ]
             resolver.report.columns = next.roles.description(found)
             resolver.dates = DateOrderSearch(given: options.dateOrder ?? time.order)
             resolver.decimals.assumesPoint = separator == .comma
             resolver.fallsBackToPoint = separator != .semicolon || options.purpose != .importing
+            // The weather stations that line their columns up never put the year first.
+            resolver.prefersYearLast = table.isAligned
             resolver.local.unclearZone = time.unclearZone
             resolver.catalog.isPlain = next.isPlain
             if isWindowsText, found.looksGarbled {
@@ -109,6 +112,10 @@ package struct HistoryReader: ~Copyable {
         }
         resolver.decimals.widen(to: found.columns.count)
         resolver.report.warn(next.roles.warning)
+        if let mixture = SensorSearch.mixture(in: found, next.roles) {
+            guard options.purpose != .importing else { throw mixture }
+            resolver.report.warn(mixture.description)
+        }
         sectionsCount += 1
         section = next
         for row in found.body { try row.withView { try read($0) } }

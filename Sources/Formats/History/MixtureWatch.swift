@@ -73,13 +73,17 @@ struct MixtureWatch {
             return $0.changes > 0 && 3 * $0.changesAtRestarts >= max($0.changes, restartsCount)
         }
         return found.map {
-            let number = $0.column + 1
-            return HistoryProblem(
+            HistoryProblem(
                 line: $0.firstLine,
-                "the times repeat or start again when \(sample.label($0.column)) changes, so it seems to tell series apart: pass "
-                    + "--device-column \(number), --type-column \(number), --tag-column \(number), "
-                    + "--value-column or --ignore-column \(number)")
+                "the times repeat or start again when \(sample.label($0.column)) changes, so it seems to tell series apart: "
+                    + Self.remedy(for: $0.column))
         }
+    }
+
+    static func remedy(for column: Int) -> String {
+        let number = column + 1
+        return "pass --device-column \(number), --type-column \(number), --tag-column \(number), "
+            + "--value-column or --ignore-column \(number)"
     }
 
     var warning: String? {

@@ -25,8 +25,11 @@ struct ReadingResolver {
     var readings: [HistoryReading] = []
     /// Whether `1.234` is read with a decimal point and a warning if the whole file leaves it open.
     var fallsBackToPoint = false
+    /// Whether a date that the whole file leaves open has its year last.
+    var prefersYearLast = false
     private let span: ClosedRange<Int64>
     private let missingValues: [Double]
+    private let isImport: Bool
     private var hasSeenPlaceholder = false
     private var held: [Draft] = []
 
@@ -36,6 +39,7 @@ struct ReadingResolver {
         local = LocalTimes(options)
         span = options.span.lowerBound.microseconds...options.span.upperBound.microseconds
         missingValues = options.missingValues
+        isImport = options.purpose == .importing
         self.catalog = catalog
     }
 
@@ -65,8 +69,19 @@ struct ReadingResolver {
     mutating func settle() throws {
         try release()
         while let first = held.first {
-            guard dates.midnight(first.time.date) != nil else {
-                throw dates.question(first.time.date, line: first.line)
+            if case let date = first.time.date, dates.midnight(date) == nil {
+                guard
+                    dates.assumeCustom(for: date, prefersYearLast: prefersYearLast || date.form == .dotted && !isImport)
+                else {
+                    throw dates.question(date, line: first.line)
+                }
+                if date.third < 100 {
+                    report.warn(
+                        "line \(first.line): \(date.text) is read with its year last; if it comes first, pass --date-order ymd"
+                    )
+                }
+                try release()
+                continue
             }
             guard fallsBackToPoint, !decimals.assumesPoint, first.number.mark == .point, first.time.date.form != .dotted
             else {

@@ -123,6 +123,7 @@ extension UInt8 {
     static var tab: UInt8 { 0x09 }
     static var lineFeed: UInt8 { 0x0A }
     static var carriageReturn: UInt8 { 0x0D }
+    static var unitSeparator: UInt8 { 0x1F }
     static var quote: UInt8 { 0x22 }
     static var comma: UInt8 { 0x2C }
     static var semicolon: UInt8 { 0x3B }

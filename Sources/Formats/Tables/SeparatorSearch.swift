@@ -2,6 +2,7 @@
 enum SeparatorSearch {
     static let sampleBytesCount = 64 * 1024
     private static let rowsCountMax = 500
+    private static let titlesCountMax = 5
     /// In the order that breaks a tie: text and numbers contain commas more often than tabs or semicolons.
     private static let candidates: [UInt8] = [.tab, .semicolon, .comma, UInt8(ascii: "|")]
 
@@ -16,7 +17,8 @@ enum SeparatorSearch {
     }
 
     /// The candidate that splits the longest run of rows. Title lines therefore do not decide.
-    static func best(in sample: UnsafeBufferPointer<UInt8>, isLast: Bool) -> UInt8 {
+    /// - Returns: nil if the file has no separator.
+    static func best(in sample: UnsafeBufferPointer<UInt8>, isLast: Bool) -> UInt8? {
         let splitter = RowSplitter()
         var best = (separator: UInt8.comma, score: (0, 0))
         for separator in candidates where sample.contains(separator) {
@@ -42,7 +44,9 @@ enum SeparatorSearch {
             let score = (longestRun, widths.values.max() ?? 0)
             if score > best.score { best = (separator, score) }
         }
-        return best.separator
+        // A comma in the title of a longer file separates nothing.
+        let linesCount = sample.split(maxSplits: titlesCountMax, whereSeparator: \.isLineBreak).count
+        return best.score.0 > (linesCount > titlesCountMax ? 1 : 0) ? best.separator : nil
     }
 
     private static func isPlausible(

@@ -26,6 +26,11 @@ package struct TableReader: ~Copyable {
     /// UTF-8 or UTF-16, known from the first row on. `Row.text` reads cells that are not UTF-8 as Windows-1252.
     package private(set) var encoding: TableEncoding?
 
+    /// Whether blanks line the columns up, known from the first row on.
+    package var isAligned: Bool { aligned != nil }
+
+    private let mayBeAligned: Bool
+    private var aligned: AlignedColumns?
     private let splitter = RowSplitter()
     private var buffer = UnsafeMutablePointer<UInt8>.allocate(capacity: 1)
     private var capacity = 1
@@ -38,8 +43,13 @@ package struct TableReader: ~Copyable {
     private var hasBegun = false
     private var isFinished = false
 
-    /// - Parameter separator: nil to find it in the file.
-    package init(separator: UInt8? = nil) { self.separator = separator }
+    /// - Parameters:
+    ///   - separator: nil to find it in the file.
+    ///   - mayBeAligned: Whether a file without a separator may have columns that blanks line up.
+    package init(separator: UInt8? = nil, mayBeAligned: Bool = false) {
+        self.separator = separator
+        self.mayBeAligned = mayBeAligned
+    }
 
     deinit { buffer.deallocate() }
 
@@ -71,7 +81,15 @@ package struct TableReader: ~Copyable {
             case .openQuote(let next):
                 (position, line) = (next, first + 1)
                 throw .openQuote(line: first)
-            case .row(let cellsCount, let next, let linesCount):
+            case .row(var cellsCount, let next, let linesCount):
+                if let cells = aligned?.cells(
+                    of: position..<(bytes[position..<next].firstIndex(where: \.isLineBreak) ?? next), in: bytes)
+                {
+                    for (column, cell) in cells.enumerated() {
+                        splitter.cells[column] = .init(start: cell.lowerBound, end: cell.upperBound)
+                    }
+                    cellsCount = cells.count
+                }
                 (position, line) = (next, first + linesCount)
                 var isEmpty = true
                 for column in 0..<cellsCount {
@@ -100,7 +118,10 @@ package struct TableReader: ~Copyable {
         let sample = UnsafeBufferPointer(start: buffer, count: min(count, SeparatorSearch.sampleBytesCount))
         let declared = SeparatorSearch.declared(in: sample)
         position = declared?.lineEnd ?? 0
-        if separator == nil { separator = declared?.separator ?? SeparatorSearch.best(in: sample, isLast: isWhole) }
+        separator = separator ?? declared?.separator ?? SeparatorSearch.best(in: sample, isLast: isWhole)
+        if separator == nil, mayBeAligned { aligned = AlignedColumns(in: sample) }
+        // No line of an aligned table has this separator, so the splitter only finds its end.
+        separator = separator ?? (aligned == nil ? .comma : .unitSeparator)
         hasBegun = true
     }
 

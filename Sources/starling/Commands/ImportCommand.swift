@@ -89,6 +89,7 @@ struct ImportCommand: AsyncParsableCommand {
         let server = try server()
         StandardError.bootstrapLogging(level: .info, isJSON: false)
         let units = try await ImportedUnits.missing(of: files.entries.compactMap(\.self), at: server.base)
+        await ImportedNames.warnOfLookalikes(files.entries.compactMap { $0?.series }, at: server.base)
         let run = SendingRun(label: "starling.import")
         let replay = try await run.replay(readings, of: files, isImport: true, to: [server])
         let counts = run.ledger.counts

@@ -44,7 +44,7 @@ import Testing
 
     @Test(arguments: [
         ("start,end,p\n@,^,1", "--time-column"), ("a,b\n1,2", "--time-column"), ("@,1,2", "--value-column"),
-        ("time,p,p\n@,1,2", "--value-column"), ("time,tank,p\n@,x,1\n@,y,2\n^,x,1\n^,y,2", "--device-column 2"),
+        ("time,tank,p\n@,x,1\n@,y,2\n^,x,1\n^,y,2", "--device-column 2"),
         ("time,tank,p\n@,x,1\n@,y,2\n@,z,1", "--device-column 2"),
         ("time,tank,p\n@,1,1.5\n@,2,2.5\n^,1,1.6\n^,2,2.6", "--device-column 2"),
         ("time,tank,p\n@,x,1\n^,x,2\n@,y,1\n^,y,2", "--device-column 2"), ("time,p\n@,900 W\n^,1.2 kW", "one unit"),

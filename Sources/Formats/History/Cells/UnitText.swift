@@ -10,6 +10,10 @@ enum UnitText {
         inh2o lx lux lm db dba dbm rpm min h hr d sec ft inch mph kph kn gal gpm lpm cfm lb lbs btu ph ntu bq volt \
         volts amps watt watts percent pct bytes kib mib gib count pcs
         """.words)
+    /// The beginnings of the words for a current, and for a meter's other quantities.
+    private static let currents = "current amp strom courant corrient corrent".words
+    private static let electric = "energ power volt factor freq thd wh kw kva var leistung spannung tension puissance"
+        .words
     private static let bytesCountMax = 24
 
     static func isKnown(_ text: String) -> Bool {
@@ -52,8 +56,17 @@ enum UnitText {
         }
         guard let parts, case let name = String(parts.name).tidied, !name.isEmpty else { return (text, nil, text) }
         let unit = String(parts.unit).tidied
-        let isInstance = ["[a]", "[b]", "[c]", "[d]"].contains(where: text.hasSuffix)
+        let isInstance = ["[a]", "[b]", "[c]", "[d]"].contains(where: text.hasSuffix) || isPhase(unit, of: name)
         return isKnown(unit) && !isInstance ? (name, unit, name) : (text, nil, name)
+    }
+
+    /// Whether a letter in brackets is the phase of a meter, as in `Voltage (A)`, and no ampere or degree.
+    private static func isPhase(_ letter: String, of name: String) -> Bool {
+        guard ["A", "B", "C", "N", "S", "T"].contains(letter) else { return false }
+        let words = name.lowercased().split { !$0.isLetter }
+        func has(_ starts: [String]) -> Bool { words.contains { word in starts.contains(where: word.hasPrefix) } }
+        guard !has(["temp"]) else { return false }
+        return has(currents) ? letter != "A" : has(electric)
     }
 
     /// The unit in a cell that holds nothing else, without its brackets.

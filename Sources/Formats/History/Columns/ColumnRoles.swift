@@ -79,6 +79,14 @@ struct ColumnRoles {
             status = take(["status", "quality"], sample, where: PointStatus.fills)
         }
         values = Self.named(chosen, sample)
+        if device == nil, options.device == nil,
+            let empty = free.first(where: {
+                Headings.devices.contains(sample.columns[$0].key) && sample.columns[$0].cells.isEmpty
+            })
+        {
+            warning =
+                "\(sample.label(empty)) is empty, so the device is named after the file; to name it, pass --device"
+        }
         if chosen.count == 1, let wanted = options.metric, metric == nil, measurement == nil,
             sample.columns[chosen[0]].key == Headings.key(wanted.text)
         {
@@ -164,6 +172,7 @@ struct ColumnRoles {
             // A sensor that was added later has no cells in the sample.
             let late = free.filter {
                 all[$0].cells.isEmpty && !all[$0].heading.isEmpty && !Headings.isCounter(all[$0].heading)
+                    && !Headings.devices.contains(all[$0].key)
             }
             let found = Set(numeric + late + [generic].compactMap(\.self)).sorted()
             guard !found.isEmpty else { throw Self.choice(among: [], sample) }
@@ -226,11 +235,13 @@ struct ColumnRoles {
             var (name, unit, stem) = UnitText.split(heading)
             // The brackets tell `Current (A)` from `Current (B)`, so they stay in the name.
             if stems[stem, default: []].count > 1 { (name, unit) = (heading, unit?.count == 1 ? nil : unit) }
-            // A merged cell above equal headings has its text in the first of its columns.
-            if headings[heading, default: []].count > 1, !heading.isEmpty,
-                let group = sample.titles.last?.cells.prefix(column + 1).last(where: { !$0.isEmpty })
-            {
-                name += "[\(group.tidied)]"
+            if let equal = headings[heading], equal.count > 1, !heading.isEmpty {
+                // A merged cell above equal headings has its text in the first of its columns.
+                func group(_ column: Int) -> String? {
+                    sample.titles.last?.cells.prefix(column + 1).last { !$0.isEmpty }?.tidied
+                }
+                let isApart = Set(equal.compactMap(group)).count == equal.count
+                name += "[\((isApart ? group(column) : nil) ?? "\((equal.firstIndex(of: column) ?? 0) + 1)")]"
             }
             let isGeneric = name.isEmpty || Headings.values.contains(Headings.key(name))
             return Value(

@@ -43,6 +43,8 @@ struct TableSample {
     static let bytesCountMax = 2 << 20
     /// A header, and rows of units and of statistics below it.
     private static let headRowsCountMax = 3
+    /// The rows between a header and its data that describe numbered channels.
+    private static let describingRowsCountMax = 16
 
     let titles: ArraySlice<Table.Row>
     let header: Table.Row?
@@ -50,7 +52,8 @@ struct TableSample {
     let body: ArraySlice<Table.Row>
     private(set) var columns: [Column] = []
 
-    init(_ rows: [Table.Row]) {
+    /// - Parameter isAligned: Whether blanks line the columns up. Their headings may then take two lines.
+    init(_ rows: [Table.Row], isAligned: Bool = false) {
         let kinds = rows.map { row in
             // Every row of data has digits. In other rows, words such as "No" and "On" are headings.
             let hasDigits = row.cells.contains { $0.contains(where: \.isNumber) }
@@ -70,11 +73,25 @@ struct TableSample {
                 start += 1
             }
         }
+        var headings = header?.cells ?? []
+        if let found, let data, start < data, data - start <= Self.describingRowsCountMax,
+            let names = Self.names(ofNumbered: headings, in: rows[start..<data])
+        {
+            units = units ?? rows[(found + 1)..<data].first(where: Self.hasUnits)
+            (headings, start) = (names, data)
+        } else if isAligned, let found, found > 0, rows[found - 1].line + 1 == rows[found].line,
+            rows[found - 1].cells.count(where: { !$0.isEmpty }) > 1, rows[found - 1][0].isEmpty
+        {
+            headings = headings.indices.map { rows[found - 1][$0] + " " + headings[$0] }
+        }
         self.header = header
         titles = rows[..<(found ?? 0)]
         body = rows[start...]
         let width = header?.cells.count ?? rows.dropFirst(data ?? 0).first?.cells.count ?? 0
-        columns = (0..<width).map { Column(heading: header?[$0].tidied ?? "", key: Headings.key(header?[$0] ?? "")) }
+        columns = (0..<width).map { index in
+            let heading = headings.indices.contains(index) ? headings[index] : ""
+            return Column(heading: heading.tidied, key: Headings.key(heading))
+        }
         for index in body.indices where !rows[index][0].hasPrefix("#") || kinds[index].contains(where: \.isTime) {
             // The rows below another header belong to another table.
             if index > data ?? 0, rows[index].cells.count > 1,
@@ -116,6 +133,20 @@ struct TableSample {
             line: header?.line,
             "\(option) \(name.cited) names no single column: give the name or number of one of "
                 + columns.indices.map(label).abridged)
+    }
+
+    /// Names the channels that a header only numbers, by the rows that describe them.
+    /// - Returns: nil unless such rows have texts for all of them.
+    private static func names(ofNumbered headings: [String], in rows: ArraySlice<Table.Row>) -> [String]? {
+        let numbered = headings.indices.filter { Int(headings[$0]) != nil }
+        let worded = rows.filter { row in !hasUnits(row) && numbered.allSatisfy { Kind(row[$0]) == .text } }
+        guard !numbered.isEmpty, let last = worded.last else { return nil }
+        let telling = worded.filter { row in Set(numbered.map { row[$0] }).count > 1 }
+        var names = headings
+        for column in numbered {
+            names[column] = (telling.isEmpty ? [last] : telling).map { $0[column] }.joined(separator: " ")
+        }
+        return names
     }
 
     /// The first row with a time and a number, or else the first that comes close.

@@ -117,7 +117,7 @@ struct TimeColumns {
         }
         zone = FileZone(namedIn: heading) ?? clearTitle.flatMap(FileZone.init(namedIn:))
         let words = heading.split { !$0.isLetter }.map(String.init)
-        unclearZone = title ?? words.first { TimeScanner.isZoneAbbreviation($0) || $0.lowercased() == "local" }
+        unclearZone = title ?? ZoneWords.unclear(in: heading)
         let letters = words.joined().lowercased()
         let patterns: [(String, HistoryOptions.DateOrder)] = [("ddmmyy", .dmy), ("mmddyy", .mdy), ("yymmdd", .ymd)]
         order = patterns.first { letters.contains($0.0) }?.1
