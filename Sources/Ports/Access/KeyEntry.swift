@@ -134,6 +134,7 @@ extension KeyEntry {
 
     /// Whether a text without a colon is what an entry has before its key. Anyone could guess such a key.
     private static func isStartOfEntry(_ text: Substring) -> Bool {
+        if !text.isEmpty, digestMark.hasPrefix(text) { return true }
         let head = text.prefix { $0 != "@" }
         let list = trimmed(head.firstIndex(of: "=").map { head[$0...].dropFirst() } ?? head)
         guard !list.isEmpty else {

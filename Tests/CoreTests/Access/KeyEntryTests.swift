@@ -67,6 +67,10 @@ import Testing
         #expect(KeyList(line).entries.count == 1)
     }
 
+    @Test(arguments: ["s", "sha", "sha256", "sha256:"]) func aBareDigestThatIsCutIsNoKey(_ cut: String) {
+        #expect(throws: KeyEntryError.self) { try KeyEntry.parseList(cut) }
+    }
+
     @Test(arguments: ["secret", "reader", "me@home", "a=b", "q83vEjRWeJCrze8SNFZ4kA==", "q83vEjRWeJCrze8SNFZ4kKs="])
     func aKeyAloneStillHasAllScopes(_ key: String) throws {
         #expect(try KeyEntry.parseList(key) == [KeyEntry(scopes: Set(Scope.allCases), secret: .plain(key))])
