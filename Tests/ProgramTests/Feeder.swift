@@ -28,6 +28,7 @@ final class Feeder: @unchecked Sendable {
 
     var sent: Int { state.withLock { $0.sent } }
 
+    /// Takes effect after the first accepted report, so that the nodes know every device that falls silent.
     func silence(_ devices: some Sequence<Int>) { state.withLock { $0.silent.formUnion(devices) } }
     func wake(_ devices: some Sequence<Int>) { state.withLock { $0.silent.subtract(devices) } }
 
@@ -54,7 +55,7 @@ final class Feeder: @unchecked Sendable {
     }
 
     private func report(_ round: Int) {
-        let (ports, silent) = state.withLock { ($0.ports, $0.silent) }
+        let (ports, silent) = state.withLock { ($0.ports, $0.sent > 0 ? $0.silent : []) }
         let messages = (0..<count).filter { !silent.contains($0) }.map { device in
             #"{"device_id":"d\#(device)","metrics":[{"type":"t","value":\#(20 + round % 3)}]}"#
         }

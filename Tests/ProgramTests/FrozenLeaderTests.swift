@@ -70,13 +70,18 @@ extension ProgramTests {
             let pruned = try PrunedFlock(3, Self.arguments)
             try pruned.start()
             _ = try pruned.leader()
+            try pruned.wait("d0 is stored") { try pruned.count("SELECT count(*) FROM devices WHERE name = 'd0'") == 1 }
+            // This lock stops only the deletion, so the test can hold it before the device falls silent.
+            let holder = try pruned.server.session(
+                "BEGIN; SELECT 1 FROM devices WHERE name = 'd0' FOR KEY SHARE; SELECT pg_sleep(60); COMMIT",
+                in: pruned.database)
+            try pruned.wait("d0 is locked") {
+                try pruned.count("SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'") > 0
+            }
             pruned.devices.silence([0])
             try pruned.wait("d0 is hidden") {
                 try pruned.count("SELECT count(*) FROM devices WHERE name = 'd0' AND hidden") == 1
             }
-            let holder = try pruned.server.session(
-                "BEGIN; SELECT 1 FROM devices WHERE name = 'd0' FOR UPDATE; SELECT pg_sleep(60); COMMIT",
-                in: pruned.database)
             try pruned.wait("the leader waits inside its deletion") {
                 try pruned.count(
                     """
