@@ -58,10 +58,16 @@ package struct AlarmLimit: Hashable, Sendable {
         return isSafe && (1...idBytesMax).contains(text.utf8.count) && !text.utf8.allSatisfy { $0 == UInt8(ascii: ".") }
     }
 
-    /// A state breaks no bound, and does not end the alarm of one.
+    /// A state without an opposite breaks no bound, and does not end the alarm of one.
     package func holds(_ value: Double) -> Bool {
         guard states.isEmpty else { return stateByNumber[value] == nil }
+        let value = StateWord.level(of: value)
         return StateWord.isCode(value) || value >= low ?? -.infinity && value <= high ?? .infinity
+    }
+
+    package func isAbove(_ value: Double) -> Bool {
+        let value = StateWord.level(of: value)
+        return value > high ?? .infinity && !StateWord.isCode(value)
     }
 
     /// The states as one text, for the store and the data folder.
@@ -76,6 +82,7 @@ package struct AlarmLimit: Hashable, Sendable {
     ///   so the alarm clears for a contact that rests on the bound.
     package func isBack(_ value: Double, fromAbove: Bool, usual: (mean: Double, width: Double)) -> Bool {
         guard holds(value), let bound = fromAbove ? high : low else { return holds(value) }
+        let value = StateWord.level(of: value)
         guard !StateWord.isCode(value) else { return false }
         let toMean = max(0, fromAbove ? bound - usual.mean : usual.mean - bound)
         let margin = hysteresis ?? min(Self.hysteresisPart * usual.width, toMean / 2)
@@ -87,7 +94,8 @@ package struct AlarmLimit: Hashable, Sendable {
 
     package func reason(_ value: Double) -> String {
         if let state = stateByNumber[value] { return "\(ReasonText.statePrefix)\(state) of the limit \(id)" }
-        if let high, value > high, !holds(value) {
+        let value = StateWord.level(of: value)
+        if let high, isAbove(value) {
             return "\(Self.short(value)) is above the limit \(id) of \(Self.short(high))"
         }
         if let low, value < low { return "\(Self.short(value)) is below the limit \(id) of \(Self.short(low))" }
@@ -108,7 +116,8 @@ package struct AlarmLimit: Hashable, Sendable {
     /// The score of a breach. It exceeds all model scores and grows with priority and distance, so that an alarm's
     /// highest-scoring reading shows its most severe cause.
     package func score(_ value: Double) -> Double {
-        let distance = holds(value) ? 0 : max(0, value - (high ?? .infinity), (low ?? -.infinity) - value)
+        let level = StateWord.level(of: value)
+        let distance = holds(value) ? 0 : max(0, level - (high ?? .infinity), (low ?? -.infinity) - level)
         let scale = max(1, abs(high ?? 0), abs(low ?? 0))
         return Self.scoreMin + Self.scoreStep * (Double(2 * priority.rawValue) + 1 - scale / (scale + distance))
     }

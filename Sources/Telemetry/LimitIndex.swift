@@ -56,6 +56,19 @@ package struct LimitIndex: Hashable, Sendable {
     /// - Returns: The limits, highest priority first.
     package func limits(of series: Series) -> [AlarmLimit] {
         guard !isEmpty else { return [] }
+        var found = limits(naming: series)
+        // A limit on the states of `temperature` also means those that are stored as `temperature.state`.
+        if let origin = StateWord.origin(of: series.metric) {
+            let known = Set(found.map(\.id))
+            found += limits(naming: Series(device: series.device, metric: origin)).filter {
+                !$0.states.isEmpty && !known.contains($0.id)
+            }
+        }
+        if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
+        return found
+    }
+
+    private func limits(naming series: Series) -> [AlarmLimit] {
         var found: [AlarmLimit] = []
         func consider(_ entry: Entry) {
             guard entry.limit.devices.matches(series.device.text) else { return }
@@ -70,7 +83,6 @@ package struct LimitIndex: Hashable, Sendable {
         }
         search(shared)
         if let own = ofDevice[series.device] { search(own) }
-        if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
         return found
     }
 }

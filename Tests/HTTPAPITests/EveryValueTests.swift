@@ -109,9 +109,11 @@ import Testing
         return try makeAPI(node) { $0.seriesMax = 20 }
     }
 
+    /// No drawn value is the word with which the node itself ends a state.
     private var accounted: Int {
-        let state = node.now
-        return state.batches.reduce(0) { $0 + $1.count } + state.rejections.reduce(0) { $0 + $1.readings }
+        let (state, own) = (node.now, StateWord.number(of: StateWord.measuring))
+        let stored = state.batches.reduce(0) { sum, batch in sum + (0..<batch.count).count { batch[$0].value != own } }
+        return stored + state.rejections.reduce(0) { $0 + $1.readings }
     }
 
     @Test(arguments: [

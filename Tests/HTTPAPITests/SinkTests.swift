@@ -51,11 +51,24 @@ import Testing
         #expect(answer["accepted"] as? Int == StateWord.countMax - 3 && answer["rejected"] as? Int == 11)
     }
 
-    @Test func aWordAmongNumbersGetsASeriesOfItsOwn() async throws {
-        for value in ["4.5", #""error""#, "4.6"] {
+    @Test(arguments: ["error", "offline", "open"])
+    func aWordAmongNumbersGetsASeriesOfItsOwnUntilTheNextNumber(word: String) async throws {
+        for value in ["4.5", #""\#(word)""#, "4.6"] {
             try await ask(.post, "/ingest/json", #"{"device_id":"d","t":\#(value)}"#)
         }
-        #expect(stored == ["d t=4.5", "d t.state=error", "d t=4.6"])
+        #expect(stored == ["d t=4.5", "d t.state=\(word)", "d t=4.6", "d t.state=ok"])
+    }
+
+    @Test func offContinuesASwitchButIsNoTemperature() async throws {
+        try await ask(.post, "/ingest/json", #"{"device_id":"d","pump":1,"t":"4 °C"}"#)
+        try await ask(.post, "/ingest/json", #"{"device_id":"d","pump":"off","t":"off"}"#)
+        #expect(stored.suffix(2) == ["d pump=off", "d t.state=off"])
+    }
+
+    @Test func anEntityWhoseUnitChangesKeepsItsSeries() async throws {
+        try await ask(.post, "/write", "°C,domain=sensor,entity_id=oven value=20")
+        try await ask(.post, "/write", "°F,domain=sensor,entity_id=oven value=69.8")
+        #expect(stored == ["oven °C=20.0", "oven °C=21.0"] && listed(.warning).count == 1)
     }
 
     @Test func statesAreShownAndExportedByTheirWords() async throws {

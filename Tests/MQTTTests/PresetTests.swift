@@ -93,6 +93,13 @@ struct PresetTests {
             "plant/a/s", #"[{"id":"x","ts":1797628700,"t":1},{"id":"y","ts":1797628700,"t":2}]"#,
             ["a s.x.t=1.0 2026-12-18T21:18:20.000Z", "a s.y.t=2.0 2026-12-18T21:18:20.000Z"]
         ),
+        ("plant/a/s", #"[{"id":"x","ts":1797628700,"type":"leak"}]"#, ["a s.x.type=leak 2026-12-18T21:18:20.000Z"]),
+        ("plant/a/s", #"[{"name":"y","t":2},{"name":"x","t":1}]"#, ["a s.y.t=2.0", "a s.x.t=1.0"]),
+        ("plant/a/s", #"{"t":{"value":4,"unit":"°F"}}"#, ["a s.t.value=4.0 °F"]),
+        ("plant/a/error_code", "6A", ["a error_code=6A"]), ("plant/a/fault", "E101", ["a fault=E101"]),
+        ("plant/a/current", "6A", ["a current=6.0 A"]), ("plant/a/error_code", "6", ["a error_code=6.0"]),
+        ("a/status/switch:0", #"{"errors":["overtemp"]}"#, ["a errors.0[switch:0]=overtemp"]),
+        ("a/status/switch:0", #"{"errors":[]}"#, ["a errors.0[switch:0]=none"]),
     ]
 
     @Test(arguments: examples) func aMessageBecomesReadings(topic: String, payload: String, lines: [String]) throws {
@@ -152,6 +159,12 @@ struct PresetTests {
         var interpreter = try Interpreter()
         let samples = interpreter.read("tele/a/STATE", #"{"Heap":25,"POWER":"ON","Wifi":{"Channel":6}}"#).samples
         #expect(samples.map(\.labels.role) == [.stored, nil, .stored])
+    }
+
+    @Test func aDateIsOnlyStoredAndADurationIsWatched() throws {
+        var interpreter = try Interpreter()
+        let samples = interpreter.read("zigbee2mqtt/a", #"{"lightning_time":1797628700,"cycle_time":90}"#).samples
+        #expect(samples.map(\.labels.role) == [.stored, nil])
     }
 
     @Test func aCachedStateIsNoNews() throws {

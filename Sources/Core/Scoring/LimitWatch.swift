@@ -44,7 +44,7 @@ struct LimitWatch: Hashable, Sendable {
         var left: [Breach] = []
         var gravest: Broken?
         for limit in limits where left.count < Self.countMax {
-            let isAbove = value > limit.high ?? .infinity && !StateWord.isCode(value)
+            let isAbove = limit.isAbove(value)
             let known = breaches.first { $0.limit == limit.id && ($0.isAbove == isAbove || limit.holds(value)) }
             var breach = known ?? Breach(limit: limit.id, since: time, isAbove: isAbove)
             if breach.isTold ? limit.isBack(value, fromAbove: breach.isAbove, usual: usual) : limit.holds(value) {

@@ -126,7 +126,8 @@ struct LineAssembler {
             guard let (series, placement) = collector.place(sample, index: line.index, field: "series") else {
                 continue
             }
-            note(source, of: series)
+            // A changed unit changes the measurement of Home Assistant's lines, and has a warning of its own.
+            note(source, of: series, mayWarn: placement.conversion == nil)
             collector.append(placement.value, to: series)
         }
     }
@@ -178,13 +179,13 @@ struct LineAssembler {
     }
 
     /// Reports the source of a series' first line in this body, and each change of it.
-    private mutating func note(_ source: UInt64, of series: Int) {
+    private mutating func note(_ source: UInt64, of series: Int, mayWarn: Bool = true) {
         if series == sources.count {
             sources.append(source)
         } else if exchange(&sources[series], with: source) == source {
             return
         }
-        if let warning = parser.merges?.note(source, of: collector.series[series]) { collector.warn(warning) }
+        if mayWarn, let warning = parser.merges?.note(source, of: collector.series[series]) { collector.warn(warning) }
     }
 
     private mutating func reject(_ line: LineScanner.Line, _ fault: LineFault, readings: Int = 1, of device: Int?) {

@@ -46,7 +46,7 @@ struct LineValues {
         for (field, value) in numbers {
             add(value, as: field) { sample in
                 guard field == "value" else { return sample.droppedBy = Self.attribute }
-                sample.labels = labels
+                (sample.labels, sample.isDeclaredState) = (labels, true)
                 sample.word = about["state"].flatMap { StateWord.isValid($0) && (value == 0 || value == 1) ? $0 : nil }
             }
         }

@@ -14,6 +14,10 @@ enum KeyWords {
         linkquality lqi rssi snr wifi heap uptime runtime calibration precision sensitivity timeout behavior threshold \
         interval delay action
         """.words)
+    private static let faults = Set("code err error errors errorcode fault faults alarm alarms".words)
+    private static let times = Set("time timestamp ts date".words)
+    /// The years 2001 to 2096 in seconds. No duration that a device measures is so long.
+    private static let epochs = 1e9..<4e9
     /// A longer key is judged by its end.
     private static let charactersMax = 64
 
@@ -21,6 +25,14 @@ enum KeyWords {
     static func isIdentity(_ key: String) -> Bool { ends(key, in: identities) }
 
     static func isDescription(_ key: String) -> Bool { ends(key, in: descriptions) }
+
+    /// Whether the key's texts are codes of faults, such as `E101` and `6A`.
+    static func isFault(_ key: String) -> Bool { ends(key, in: faults) }
+
+    /// Whether the number is a date in seconds or milliseconds, whose jumps mean nothing.
+    static func isDate(_ value: Double, key: String) -> Bool {
+        (epochs.contains(value) || epochs.contains(value / 1_000)) && ends(key, in: times)
+    }
 
     /// The role of a value that says nothing about what the device watches.
     static func role(at path: [String]) -> SeriesRole? {

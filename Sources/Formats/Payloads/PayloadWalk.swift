@@ -10,6 +10,8 @@ struct PayloadWalk {
         var time: Instant?
         /// The serial number of the sensor whose object holds the value.
         var serial: String?
+        /// The unit that stands beside a `value`.
+        var unit: String?
 
         func inside(_ key: String) -> Spot {
             Spot(path: path + [key], formerPath: formerPath.map { $0 + [key] }, time: time)
@@ -66,16 +68,35 @@ struct PayloadWalk {
         switch node {
         case .object(let members):
             let serial = sender.form == .tasmota && spot.path.count == 1 ? node["Id"]?.text : nil
+            let unit = node["unit"]?.text
             for member in members {
                 var inner = spot.inside(member.key)
                 inner.serial = serial
+                if member.key == "value" { inner.unit = unit }
                 visit(member.value, at: inner)
             }
         case .array(let items) where isLog(items, at: spot):
             for (index, item) in items.enumerated() { visit(entry: item, index, at: spot) }
-        case .array(let items): for (index, item) in items.enumerated() { visit(item, at: spot.inside("\(index)")) }
+        case .array([]) where spot.path.last.map(KeyWords.isFault) == true && sender.name(at: spot.path) != nil:
+            // The first fault of the list would else hold for ever.
+            take(.text("none"), at: spot.inside("0"))
+        case .array(let items):
+            let names = Self.sensors(of: items)
+            for (index, item) in items.enumerated() {
+                var inner = spot.inside("\(index)")
+                if let names {
+                    (inner.path, inner.formerPath) = (spot.path + [names[index]], inner.formerPath ?? inner.path)
+                }
+                visit(item, at: inner)
+            }
         default: take(node, at: spot)
         }
+    }
+
+    /// The names of a list's entries, if each has its own. Their order may change from one message to the next.
+    private static func sensors(of items: [JSONTree]) -> [String]? {
+        let names = items.compactMap(sensor)
+        return Set(names).count == items.count ? names : nil
     }
 
     private static func timeKey(of entry: JSONTree) -> String? {
@@ -107,9 +128,12 @@ struct PayloadWalk {
         if let sensor = Self.sensor(of: entry) {
             (spot.path, spot.formerPath) = (spot.path + [sensor], list.path + ["\(index)"])
         }
+        let isNamedByType = Self.sensorKeys.first { entry[$0]?.shown != nil } == "type"
         for member in entry.members {
             var inner = spot.inside(member.key)
-            let isKey = member.key == timeKey || spot.formerPath != nil && Self.sensorKeys.contains(member.key)
+            // Beside a sensor's name, `type` says what happened.
+            let isName = Self.sensorKeys.contains(member.key) && (member.key != "type" || isNamedByType)
+            let isKey = member.key == timeKey || spot.formerPath != nil && isName
             if member.key == "value", isNamed || spot.formerPath != nil { inner.path = spot.path }
             if isKey {
                 leave(.dropped, member.value, at: inner, Self.noMeasurement)
@@ -127,14 +151,16 @@ struct PayloadWalk {
             return leave(.unread, scalar, at: spot, "has no name, or a control character in it: give it a key")
         }
         let series = Series(device: device, metric: metric)
-        let text = ValueText(scalar, key: spot.path.last { Int($0) == nil } ?? sender.type)
+        let key = spot.path.last { Int($0) == nil } ?? sender.type
+        let text = ValueText(scalar, key: key)
         guard var sample = text.sample(of: series, at: spot.time) else {
             if let left = text.rejection(of: series, sample: scalar.shown) { values.unstored.add(left) }
             return
         }
-        let written = sample.labels.unit
+        let written = sample.labels.unit ?? spot.unit
         sample.labels = sender.labels(at: spot.path, texts: texts)
         sample.labels.device = deviceName
+        if KeyWords.isDate(sample.value, key: key) { sample.labels.role = .stored }
         if let written { (sample.labels.unit, sample.labels.isUnitImplied) = (written, false) }
         let former = spot.formerPath.flatMap(sender.metric) ?? sender.formerMetric(at: spot.path)
         sample.former = former.map { Series(device: device, metric: $0) }

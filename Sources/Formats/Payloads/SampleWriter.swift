@@ -35,8 +35,17 @@ package struct SampleWriter {
                 }
                 collector.append(placement.value, to: series)
                 heard(sample, placement.series)
+                if let words = placement.words { endState(of: words) }
             }
         }
+    }
+
+    /// Without this reading, a word such as `error` would hold, and keep its alarm, after the sensor has recovered.
+    private mutating func endState(of series: Series) {
+        var sample = Sample(series: series, word: StateWord.measuring)
+        sample.isDeclaredState = true
+        guard case (let number?, let placement) = collector.placement(of: sample) else { return }
+        collector.append(placement.value, to: number)
     }
 
     package mutating func reject(_ index: Int, _ field: String, reason: String, readings: Int, of device: DeviceID?) {

@@ -33,7 +33,6 @@ enum SenderUnits {
         switch form {
         case .tasmota where key.hasSuffix("Temperature") || key == "DewPoint": return texts["TempUnit"].map { "°" + $0 }
         case .tasmota where key.hasSuffix("Pressure"): return texts["PressureUnit"]
-        case .plain where path == ["value"]: return texts["unit"]
         default: return nil
         }
     }

@@ -20,6 +20,7 @@ package enum ValueText: Hashable, Sendable {
     ]
     /// More digits before the point make a serial number.
     private static let digitsMax = 13
+    private static let codeBytesMax = 10
 
     /// In lower case, `none` is the calm state of an error, and in any other Python's word for no value.
     static func isBlank(_ text: String) -> Bool {
@@ -35,6 +36,8 @@ package enum ValueText: Hashable, Sendable {
             self = .word(text)
         } else if KeyWords.isIdentity(key) {
             self = Self.description
+        } else if Self.isCode(text), KeyWords.isFault(key) {
+            self = .word(text)
         } else if let number = Self.number(in: text) {
             self = number
         } else if KeyWords.isDescription(key) || text.withBytes({ TimeScanner.time($0) }) != nil {
@@ -42,6 +45,11 @@ package enum ValueText: Hashable, Sendable {
         } else {
             self = StateWord.looksLikeState(text) ? .word(text) : Self.freeText
         }
+    }
+
+    private static func isCode(_ text: String) -> Bool {
+        text.utf8.count <= codeBytesMax && text.contains(where: \.isLetter)
+            && text.allSatisfy { $0.isLetter || $0.isNumber || "-_".contains($0) }
     }
 
     /// Reads `-4.5`, `20.6 °C` and `21,5`.

@@ -41,7 +41,7 @@ struct Entity: Hashable, Sendable {
             StateWord.looksLikeState(text),
             sample.word == nil || !["on", "off"].contains(text.lowercased())
         else { return }
-        (sample.value, sample.word) = (number, text)
+        (sample.value, sample.word, sample.isDeclaredState) = (number, text, true)
     }
 }
 

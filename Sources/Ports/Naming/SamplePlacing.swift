@@ -29,8 +29,8 @@ struct SamplePlacing {
         }
         if let word = sample.word {
             take(word, exists)
-        } else if let unit = sample.labels.unit, !unit.isEmpty, NameField.unit(metric).fault(of: unit) == nil {
-            take(unit: unit)
+        } else {
+            takeNumber(exists)
         }
         if device == sample.series.device {
             announce(.name, sample.labels.device)
@@ -63,6 +63,24 @@ struct SamplePlacing {
         announce(.source(metric), probe.metric.text)
     }
 
+    private mutating func takeNumber(_ exists: (Series) -> Bool) {
+        if let other = StateWord.sibling(of: metric), text(.source(other)) == metric.text {
+            placement.words = Series(device: device, metric: other)
+        }
+        guard let unit = sample.labels.unit, !unit.isEmpty, NameField.unit(metric).fault(of: unit) == nil else {
+            return
+        }
+        if metric.text == unit, !exists(placement.series), let first = metricNamedByAnotherUnit() { rename(first) }
+        take(unit: unit)
+    }
+
+    /// Home Assistant names an entity's metric after its unit, so a changed unit would else start a series unseen.
+    private func metricNamedByAnotherUnit() -> Metric? {
+        UnitConversion.alternatives(to: metric.text).lazy.compactMap(Metric.init(_:)).first {
+            text(.sentUnit($0)) == $0.text
+        }
+    }
+
     private mutating func take(unit: String) {
         let sent = text(.sentUnit(metric))
         guard !sample.labels.isUnitImplied else { return announce(.unit(metric), sent == nil ? unit : nil) }
@@ -76,19 +94,21 @@ struct SamplePlacing {
             (placement.conversion, placement.value) = (conversion, conversion(sample.value))
             return note(.warning, "now arrives in \(unit) and is converted to \(sent): \(remedy)")
         }
-        guard let other = sibling(unit) else { return note(.unread, "now arrives in \(unit), not \(sent): \(remedy)") }
+        guard let other = metric.sibling(unit) else {
+            return note(.unread, "now arrives in \(unit), not \(sent): \(remedy)")
+        }
         note(.warning, "now arrives in \(unit), not \(sent), and goes on as \(other): \(remedy)")
         rename(other)
         announce(.unit(other), unit)
     }
 
     private mutating func take(_ word: String, _ exists: (Series) -> Bool) {
-        // A code among numbers would spoil their chart and their mean.
-        if !sample.isDeclaredState, StateWord.isCode(sample.value), states.isEmpty, exists(placement.series) {
-            guard let other = sibling("state") else {
+        if isAmongNumbers(word, exists) {
+            guard let other = StateWord.sibling(of: metric) else {
                 return note(.unread, "is a word, but the series has numbers: send it under another name")
             }
             note(.warning, "has numbers, so its words are stored as \(other)")
+            announce(.source(other), metric.text)
             rename(other)
         }
         let (known, key) = (states, StateWord.key(of: word))
@@ -109,12 +129,15 @@ struct SamplePlacing {
         catalogue.states(of: placement.series).merging(told[device]?.metrics[metric]?.states ?? [:]) { $1 }
     }
 
-    /// The metric with a suffix on its family; nil if that is too long.
-    private func sibling(_ suffix: String) -> Metric? {
-        let family = metric.family ?? metric
-        let instance = String(decoding: metric.text.utf8.dropFirst(family.text.utf8.count), as: UTF8.self)
-        return Metric("\(family).\(suffix)\(instance)")
+    /// Whether the word's number would pass for a measurement, as `offline` would for 0 °C.
+    ///
+    /// Earlier releases stored `on` and `off` as plain 1 and 0, so only a unit shows that such a series measures.
+    private func isAmongNumbers(_ word: String, _ exists: (Series) -> Bool) -> Bool {
+        guard !sample.isDeclaredState, states.isEmpty, exists(placement.series) else { return false }
+        return !Self.switchWords.contains(StateWord.key(of: word)) || text(.unit(metric)) != nil
     }
+
+    private static let switchWords: Set = ["on", "off", "true", "false"]
 
     private mutating func rename(_ metric: Metric) { placement.series = Series(device: device, metric: metric) }
 

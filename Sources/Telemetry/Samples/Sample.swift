@@ -73,6 +73,8 @@ package struct Placement: Hashable, Sendable {
     package var conversion: UnitConversion?
     /// Why the sample is not stored, or a warning about it.
     package var note: Rejection?
+    /// The series of the words that this one has had among its numbers. A number ends the state that it shows.
+    package var words: Series?
 
     package init(series: Series, value: Double) {
         self.series = series

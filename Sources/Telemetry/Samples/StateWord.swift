@@ -27,6 +27,27 @@ package enum StateWord {
         return Dictionary(all.map { (String($0), $1) }) { first, _ in first }
     }()
 
+    private static let pairsByCode = Dictionary(pairs.map { (code(of: $0.key), $0.value) }) { first, _ in first }
+
+    /// The state of a series such as `temperature.state` while `temperature` has numbers.
+    package static let measuring = "ok"
+    private static let suffix = "state"
+
+    /// The series that takes the words which arrive among a metric's numbers; nil if its name is too long.
+    package static func sibling(of metric: Metric) -> Metric? { metric.sibling(suffix) }
+
+    /// The metric of which this one could be the `sibling`.
+    package static func origin(of metric: Metric) -> Metric? {
+        let family = (metric.family ?? metric).text.utf8
+        guard family.reversed().starts(with: ".\(suffix)".utf8.reversed()) else { return nil }
+        let bytes = Array(family.dropLast(suffix.utf8.count + 1)) + metric.text.utf8.dropFirst(family.count)
+        return Metric(String(decoding: bytes, as: UTF8.self))
+    }
+
+    /// 1 or 0 for a word of a pair that has a code because another word of its series has that number. Any other
+    /// value stays as it is.
+    package static func level(of value: Double) -> Double { isCode(value) ? pairsByCode[value] ?? value : value }
+
     /// Whether a value stands for a word that has no opposite.
     @inline(__always) package static func isCode(_ value: Double) -> Bool { codes.contains(value) }
 
@@ -53,5 +74,14 @@ package enum StateWord {
         isValid(text) && text.utf8.count > 1 && text.first?.isLetter == true
             && text.allSatisfy { $0.isLetter || $0.isNumber || " _-/+".contains($0) }
             && text.count(where: \.isNumber) <= digitsMax && text.split(separator: " ").count <= partsMax
+    }
+}
+
+extension Metric {
+    /// The metric with a suffix on its family; nil if that is too long.
+    package func sibling(_ suffix: String) -> Metric? {
+        let family = family ?? self
+        let instance = String(decoding: text.utf8.dropFirst(family.text.utf8.count), as: UTF8.self)
+        return Metric("\(family).\(suffix)\(instance)")
     }
 }

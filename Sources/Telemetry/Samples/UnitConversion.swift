@@ -36,6 +36,11 @@ package struct UnitConversion: Hashable, Sendable {
         (self.from, self.to) = (from, to)
     }
 
+    /// The other units of the same quantity.
+    package static func alternatives(to text: String) -> [String] {
+        unit(text).map { quantities[$0.quantity].keys.filter { $0 != text }.sorted() } ?? []
+    }
+
     package static func areSame(_ one: String, _ other: String) -> Bool { one == other || plain(one) == plain(other) }
 
     /// The result is not finite if it is beyond the range of a double.

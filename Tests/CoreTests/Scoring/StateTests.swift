@@ -71,6 +71,24 @@ import Testing
         #expect(findings.map { $0?.phrase } == [nil, "Fault", nil, "on"] && findings[1]?.limitID == "s")
     }
 
+    @Test mutating func aSecondWordForOneBreaksABoundAsOneDoes() {
+        bench.models.limits = LimitIndex([
+            AlarmLimit(id: "b", metric: SlotBench.metric, low: nil, high: 0.5, patience: 0)
+        ])
+        let verdicts = send([0, StateWord.code(of: "triggered"), StateWord.code(of: "clear")])
+        #expect(verdicts.map(\.result) == [.normal, .anomaly, .normal])
+        #expect(verdicts[1].reason?.hasPrefix("1 is above the limit b") == true)
+    }
+
+    @Test(arguments: [("t.state", ["s"]), ("t.state[a]", ["s"]), ("t", ["b", "s"]), ("tstate", []), ("u.state", [])])
+    func aLimitOnStatesCoversTheWordsOfAMetric(metric: String, ids: [String]) {
+        let index = LimitIndex([
+            AlarmLimit(id: "s", metric: Metric(unchecked: "t"), low: nil, high: nil, states: ["error"]),
+            AlarmLimit(id: "b", metric: Metric(unchecked: "t"), low: 2, high: nil),
+        ])
+        #expect(index.limits(of: Series(device: SlotBench.device, metric: Metric(unchecked: metric))).map(\.id) == ids)
+    }
+
     @Test mutating func aStoredSeriesHasLimitsAndNoLearnedAlarms() {
         bench.models.roles.set(chosen: nil, preset: .stored, of: SlotBench.series)
         bench.models.limits = LimitIndex([
