@@ -20,7 +20,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var silences: [Series: [Silence]] = [:]
         /// Every entry ever written; its position is its revision.
         var names: [NameEntry] = []
-        var mqttRecords: [MQTTRecord.Key: String] = [:]
+        var sourceRecords: [SourceRecord.Key: String] = [:]
         var isAway = false
         var answersLost = 0
         /// Makes `latest` hang until the test releases it.

@@ -1,7 +1,7 @@
 package import Ports
 package import Telemetry
 
-/// What a node knows of its log, its store, its members and its broker, and the troubles that this amounts to.
+/// What a node knows of its log, its store and its members, and the troubles that this amounts to.
 package struct NodeCondition: Sendable {
     package let node: String
     /// Why the log accepts nothing until the next start.
@@ -20,12 +20,10 @@ package struct NodeCondition: Sendable {
     package var unansweringOwners: [String] = []
     /// The address of a seed that has another cluster key.
     package var strangeSeed: String?
-    package var readers: [MQTTReaderStatus] = []
 
     /// Each outlasts a restart of what it concerns. With the time to notice and to send, an alarm takes under two minutes.
     package static let storePatience: Int64 = 40_000_000
     package static let memberPatience: Int64 = 60_000_000
-    package static let brokerPatience: Int64 = 40_000_000
 
     package init(node: String) {
         self.node = node
@@ -37,7 +35,7 @@ package struct NodeCondition: Sendable {
                 .disk, of: node + " log", .high, haltsWork: true,
                 "Node \(node) accepts no readings: \($0.withoutFullStop)")
         }
-        return [log, store, broker].compactMap(\.self) + members
+        return [log, store].compactMap(\.self) + members
     }
 
     private var store: Trouble? {
@@ -61,22 +59,6 @@ package struct NodeCondition: Sendable {
         return Trouble(
             .store, priority, after: Self.storePatience, haltsWork: true,
             "The store does not answer. \(effect). The cause: \(reason)")
-    }
-
-    private var broker: Trouble? {
-        for reader in readers {
-            let isRefused = !reader.filters.isEmpty && reader.filters.allSatisfy { $0.refusal != nil }
-            guard
-                reader.state == .connecting || reader.state == .disconnected
-                    || (reader.state == .connected && isRefused)
-            else { continue }
-            return Trouble(
-                .broker, .high, after: Self.brokerPatience, haltsWork: true,
-                "No readings come from the MQTT broker \(reader.broker), so its devices are not watched. "
-                    + "Check that it runs and can be reached"
-                    + (reader.troubles.first.map { ". The cause: \($0)" } ?? ""))
-        }
-        return nil
     }
 
     private var members: [Trouble] {

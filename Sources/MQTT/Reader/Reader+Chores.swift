@@ -1,3 +1,4 @@
+import Gate
 import MQTTCore
 import Platform
 import Ports
@@ -32,17 +33,17 @@ extension Reader {
         await every(Self.tickPeriod) {
             records.note(sleepers: exchange(&sleepers.changes, with: [:]))
             while case let written = records.nextWrite, !written.isEmpty {
-                try await service.store.put(mqttRecords: written)
+                try await host.store.put(sourceRecords: written)
                 records.noteWritten(written)
             }
             let now = clock.moment
             guard records.loadedAt < ownerSince ?? now.advanced(byMicroseconds: -Self.refreshPeriod) else { return }
-            adopt(try await service.store.mqttRecords())
+            adopt(try await host.store.sourceRecords())
             records.loadedAt = now
         }
     }
 
-    private func adopt(_ stored: [MQTTRecord.Key: String]) {
+    private func adopt(_ stored: [SourceRecord.Key: String]) {
         var (configs, filters): ([String: String], Set<String>) = ([:], [])
         for (key, value) in stored {
             if key.scope == Records.configScope { configs[key.topic] = value }
@@ -65,7 +66,7 @@ extension Reader {
             guard session.pauseReason == nil else { return }
             let reports = presence.due(at: clock.instant, clock.moment)
             guard !reports.isEmpty else { return }
-            let taken = await service.node.report(reports)
+            let taken = await host.node.report(reports)
             presence.settle(taken)
         }
     }
@@ -73,12 +74,12 @@ extension Reader {
     func publishProblems() async {
         var (wasRefused, readAt) = (false, clock.moment)
         await every(Self.problemsPeriod) {
-            guard service.settings.publishesAlarms, number == 0, session.phase == .connected else {
+            guard settings.publishesAlarms, number == 0, session.phase == .connected else {
                 readAt = clock.moment
                 return
             }
             if clock.moment.microseconds(since: readAt) > Self.problemsKept { handle(.publish(problems.goOffline())) }
-            let node = service.node
+            let node = host.node
             var devices = try await node.devices(after: nil, limit: ProblemSensors.quietDevicesMax + 1)
             if devices.count <= ProblemSensors.quietDevicesMax { devices.removeAll(where: \.isRetired) }
             var alarms = try await node.alarms(AlarmQuery(limit: ProblemSensors.alarmsMax), in: [.open, .acknowledged])

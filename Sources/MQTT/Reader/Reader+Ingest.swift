@@ -14,10 +14,10 @@ extension Reader {
     private static let execute: Sink.Executor = { step in Task { step() } }
 
     func ingest(_ messages: [MQTTMessage]) {
-        let (node, now) = (service.node, clock.moment)
+        let (node, now) = (host.node, clock.moment)
         let receivedAt = node.receiptTime()
         // A device above its rate loses its own messages, so that those of the others need not wait behind them.
-        let gate = service.sink.gate(of: .anonymous, rating: .eachMessage)
+        let gate = host.sink.gate(of: .anonymous, rating: .eachMessage)
         var writer = SampleWriter(receivedAt: receivedAt, through: gate, stamp: node.receiptTime)
         for message in messages {
             var meaning = interpreter.meaning(of: message, receivedAt: receivedAt)
@@ -30,7 +30,7 @@ extension Reader {
             if meaning.isBirth { problems.publishAllAgain() }
             writer.write(meaning.values) { sample, series in
                 // With several readers, none hears all messages of a device.
-                let isAlone = service.settings.readers == 1
+                let isAlone = settings.readers == 1
                 if isAlone { presence.expect(sensorsOf: series.device, in: interpreter.discovery, now) }
                 presence.hear(series, expiry: isAlone ? sample.labels.expiry : nil, receivedAt: receivedAt, now)
                 sleepers.hear(series.device, now)
@@ -44,14 +44,14 @@ extension Reader {
         }
         let parsed = writer.finish()
         tally.add(parsed.rejected, to: .rejected)
-        service.sink.deliver(
+        host.sink.deliver(
             parsed, through: gate, from: { "mqtt" }, execute: Self.execute, done: follow(through: gate))
     }
 
     /// Offers the readings again that the log had no room for.
     func retry() {
         guard let (gate, rest) = waiting.take() else { return post(.ingested(.done)) }
-        service.sink.resume(rest, execute: Self.execute, done: follow(through: gate))
+        host.sink.resume(rest, execute: Self.execute, done: follow(through: gate))
     }
 
     private func follow(through gate: AdmissionGate) -> @Sendable (Sink.Outcome) -> Void {
@@ -84,19 +84,8 @@ extension Reader {
     func takeRepeats() async -> Bool {
         let count = repeats.count
         guard count > 0 else { return true }
-        guard let values = await service.sink.news(among: repeats) else { return false }
-        let gate = service.sink.gate(of: .anonymous, rating: .eachMessage)
-        defer { gate.release() }
-        var writer = SampleWriter(
-            receivedAt: service.node.receiptTime(), through: gate, stamp: service.node.receiptTime)
-        writer.write(values)
-        let parsed = writer.finish()
-        let outcome = await withCheckedContinuation { continuation in
-            service.sink.deliver(parsed, through: gate, from: { "mqtt" }, execute: Self.execute) {
-                continuation.resume(returning: $0)
-            }
-        }
-        guard case .accepted(let readings) = outcome else { return false }
+        guard let values = await host.sink.news(among: repeats), let readings = await host.deliver(values, from: "mqtt")
+        else { return false }
         tally.add(readings, to: .readings)
         repeats.removeFirst(count)
         return true

@@ -1,3 +1,4 @@
+import Gate
 import Logging
 import MQTTCore
 import Platform
@@ -25,7 +26,8 @@ extension Reader {
             logger.warning("MQTT: \(trouble)")
         }
         metrics.export(status)
-        service.node.show(status)
+        host.node.show(status)
+        host.report(status.outage)
     }
 
     private var state: MQTTReaderStatus.State {

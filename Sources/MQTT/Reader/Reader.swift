@@ -14,7 +14,8 @@ actor Reader {
     /// Maximum time from the shutdown signal to the end of the reader, in microseconds.
     private static let stopTimeout: Int64 = 1_200_000
 
-    let service: MQTTService
+    let settings: MQTTSettings
+    let host: SourceHost
     let number: Int
     let flock: String
     let clientID: String
@@ -41,21 +42,22 @@ actor Reader {
     var metrics: ReaderMetrics
     var log = TroubleLog()
 
-    init(_ number: Int, flock: String, of service: MQTTService) {
-        let address = service.settings.address
-        self.service = service
+    init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost) {
+        let (address, flock) = (settings.address, String("\(host.flock)".prefix(8)))
+        self.settings = settings
+        self.host = host
         self.number = number
         self.flock = flock
         clientID = "starling\(flock)\(number)"
-        logger = service.logger
+        logger = host.logger
         logger[metadataKey: "broker"] = "\(address)"
         logger[metadataKey: "client_id"] = "\(clientID)"
         let problems = ProblemSensors(flock: flock)
         self.problems = problems
         var login = MQTTLogin(clientID: clientID, user: address.user, password: address.password)
-        if service.settings.publishesAlarms, number == 0 { login.will = problems.offline }
+        if settings.publishesAlarms, number == 0 { login.will = problems.offline }
         session = MQTTSession(login: login, seed: UInt64.random(in: 0...UInt64.max))
-        interpreter = Interpreter(rules: service.settings.rules)
+        interpreter = Interpreter(rules: settings.rules)
         metrics = ReaderMetrics(number: number)
         status = MQTTReaderStatus(number: number, broker: "\(address)", since: SystemClock().instant)
         status.clientID = clientID
@@ -86,9 +88,7 @@ actor Reader {
         repeat {
             let now = clock.moment
             if Task.isShuttingDownGracefully { stopAt = stopAt ?? now.advanced(byMicroseconds: Self.stopTimeout) }
-            let node = service.node
-            let isOwner = stopAt == nil && node.unreadiness == nil && node.owns(MQTTReaderStatus.slot(of: number))
-            ownerSince = isOwner ? ownerSince ?? now : nil
+            ownerSince = host.isOwner ? ownerSince ?? now : nil
             let isReader = ownerSince.map {
                 records.loadedAt >= $0 || $0.advanced(byMicroseconds: Self.recordsPatience) <= now
             }
@@ -106,7 +106,7 @@ actor Reader {
         for effect in session.handle(event, at: clock.moment) {
             switch effect {
             case .connect(let number):
-                link = BrokerLink(number, to: service.settings.address) { [input = events.continuation] in
+                link = BrokerLink(number, to: settings.address) { [input = events.continuation] in
                     input.yield($0)
                 }
                 link?.open()
@@ -122,7 +122,7 @@ actor Reader {
     }
 
     func subscribe() {
-        let group = service.settings.readers > 1 ? "starling\(flock)" : nil
+        let group = settings.readers > 1 ? "starling\(flock)" : nil
         handle(
             .want(
                 interpreter.rules.subscriptions(

@@ -1,7 +1,7 @@
 import Ports
 import Telemetry
 
-/// A reader's part of the `MQTTStore`: what it has read, and what it has yet to write.
+/// A reader's part of the `RecordStore`: what it has read, and what it has yet to write.
 struct Records: Sendable {
     static let configScope = "config"
     static let sleeperScope = "sleeper"
@@ -12,32 +12,32 @@ struct Records: Sendable {
     var loadedAt = Moment(microseconds: .min)
     /// The filters of the session, as stored once `unsaved` is written.
     private(set) var filters: Set<String> = []
-    private(set) var unsaved: [MQTTRecord.Key: String] = [:]
+    private(set) var unsaved: [SourceRecord.Key: String] = [:]
 
     mutating func note(filters held: Set<String>, of clientID: String) {
         for filter in held.symmetricDifference(filters) {
-            unsaved[MQTTRecord.Key(scope: clientID, topic: filter)] = held.contains(filter) ? "held" : ""
+            unsaved[SourceRecord.Key(scope: clientID, topic: filter)] = held.contains(filter) ? "held" : ""
         }
         filters = held
     }
 
     mutating func note(configs: [String: String]) {
-        for (topic, text) in configs { unsaved[MQTTRecord.Key(scope: Self.configScope, topic: topic)] = text }
+        for (topic, text) in configs { unsaved[SourceRecord.Key(scope: Self.configScope, topic: topic)] = text }
     }
 
     mutating func note(sleepers: [DeviceID: Bool]) {
         for (device, sleeps) in sleepers {
-            unsaved[MQTTRecord.Key(scope: Self.sleeperScope, topic: device.text)] = sleeps ? "sleeps" : ""
+            unsaved[SourceRecord.Key(scope: Self.sleeperScope, topic: device.text)] = sleeps ? "sleeps" : ""
         }
     }
 
     mutating func note(stored: Set<String>) { filters.formUnion(stored) }
 
-    var nextWrite: [MQTTRecord.Key: String] {
+    var nextWrite: [SourceRecord.Key: String] {
         Dictionary(unsaved.prefix(Self.writtenMax).map { ($0.key, $0.value) }) { first, _ in first }
     }
 
-    mutating func noteWritten(_ written: [MQTTRecord.Key: String]) {
+    mutating func noteWritten(_ written: [SourceRecord.Key: String]) {
         for (key, value) in written where unsaved[key] == value { unsaved[key] = nil }
     }
 }

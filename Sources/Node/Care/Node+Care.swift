@@ -91,7 +91,7 @@ extension Node {
         let room = await disks.look(logBytes: log.sizeBytes, refusing: refusing, clock: clock)
         if room.hasRoomForLog { ingest.noteRoom() }
         condition.isDiskRefusing = refusing.store
-        (condition.storeTroubles, condition.readers) = (store.troubles, mqttBoard.all)
+        condition.storeTroubles = store.troubles
         condition.deadMembers = flock?.view.all.filter { $0.status == .dead }.map(\.name) ?? []
         let (now, time, isSynchronised) = (clock.moment, clock.instant, clock.isSynchronised)
         if let seed = flock?.strangeSeed.withLock({ $0 }), now.microseconds(since: seed.at) < Self.strangeSeedKept {

@@ -12,7 +12,7 @@ package final class MQTTBoard: Sendable {
     var all: [MQTTReaderStatus] { readers.withLock { Array($0.values) } }
 }
 
-extension Node: MQTTHost {
+extension Node: SourceNode {
     /// Timeout for passing offline reports to an owner, and for asking a peer about its readers.
     private static let mqttPatience = Duration.seconds(1)
 
@@ -31,7 +31,7 @@ extension Node: MQTTHost {
         }
         let all = mqttBoard.all + answers.given.flatMap(\.answer.readers)
         return MQTTOverview(all, missing: answers.missing.map(\.name)) { number in
-            ring.withLock { $0.owner(of: MQTTReaderStatus.slot(of: number))?.name }
+            ring.withLock { $0.owner(of: Slot(ofSource: MQTTReaderStatus.name(of: number)))?.name }
         }
     }
 

@@ -284,7 +284,7 @@ enum SQLiteMigrations {
             ) WITHOUT ROWID;
             """
         ),
-        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLiteOutliner.addition,
+        shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLiteOutliner.addition,
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
         LimitTable.states,
     ]

@@ -5,7 +5,6 @@ import Gate
 import Glibc
 import HTTPAPI
 import Logging
-import MQTT
 import Node
 import Platform
 import Ports
@@ -23,13 +22,13 @@ enum NodeAssembly {
 
     static func run(_ settings: NodeSettings, version: String, logger: Logger) async throws {
         MemoryTrim.prepare()
-        let help = [NodeMetrics.help, MQTTService.metricsHelp].joined().map { ($0.key, $0.value) }
+        let sources = try SourceAssembly.sources(settings)
+        let help = ([NodeMetrics.help] + sources.map(\.metricsHelp)).joined().map { ($0.key, $0.value) }
         let metrics = PrometheusMetrics(help: HTTPAPI.metricsHelp.merging(help) { first, _ in first })
         MetricsSystem.bootstrap(metrics)
         NodeMetrics.begin()
         let scheduling = try LeaseAssembly.scheduling(settings)
         let telling = try WebhookAssembly.telling(settings, version: version)
-        let mqtt = try MQTTAssembly.settings(settings)
         let file = FlockFile(dataDirectory: settings.dataDirectory)
         let store = try await StoreAssembly.open(settings.store, hasServed: file.flock != nil, logger)
         let (log, isDamaged) = try openLog(settings, logger)
@@ -43,21 +42,20 @@ enum NodeAssembly {
         let door = try HTTPAssembly.door(settings, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
-        let sources: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care]
-        for source in sources.compactMap(\.self) { node.watch(source) }
+        let fetching = SourceService(sources, node: node, store: store, sink: http.sink, logger: logger)
+        let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching]
+        for part in parts.compactMap(\.self) { node.watch(part) }
         if isDamaged {
             node.noteLoss(
                 in: .disk,
                 "The ingest log of node \(settings.name) is damaged, so readings that were not stored yet are lost. "
                     + "The System page counts them. Check the disk of \(settings.dataDirectory)")
         }
-        let readers: [any Service] =
-            mqtt.map { [MQTTService($0, node: node, store: store, sink: http.sink, logger: logger)] } ?? []
         let roster = http.makeSeriesRosterSync()
         await roster.prepare()
         let services: [any Service] =
-            [node, MemoryTrim(), care, http.sink] + door.watches + readers
-            + [roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
+            [node, MemoryTrim(), care, http.sink] + door.watches
+            + [fetching, roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)
         configuration.maximumGracefulShutdownDuration = shutdownMax

@@ -119,7 +119,7 @@ package enum SettingValues {
         return names
     }
 
-    /// `MQTTAssembly` checks the rest of the address, and the patterns of `topics`.
+    /// `SourceAssembly` checks the rest of the address, and the patterns of `topics`.
     static func broker(_ text: String) throws(ValueError) -> Secret {
         guard text.hasPrefix("mqtt://") || text.hasPrefix("mqtts://") else {
             throw ValueError(expected: "mqtt://USER:PASSWORD@HOST:PORT, or mqtts://… for TLS")

@@ -131,12 +131,11 @@ package final class TroubleWorld {
         }
         var reader = MQTTReaderStatus(number: 0, broker: "mqtt://broker", since: wall)
         reader.state = index != sender ? .standby : has(.brokerAway) ? .disconnected : .connected
-        condition.readers = [reader]
         let isFull = has(.diskFull(index))
         nodes[index]?.disk.look(size: 1 << 36, free: isFull ? 0 : 1 << 35, after: OracleWorld.micro(Self.step))
         let disk = nodes[index]?.disk.trouble(
             of: "n\(index)", folder: "/data", uses: [], isRefusing: isFull, clock: .utc, at: wall)
-        var all = condition.troubles + [disk].compactMap(\.self)
+        var all = condition.troubles + [reader.outage, disk].compactMap(\.self)
         if fault == .noPatience { for place in all.indices { all[place].patience = 0 } }
         _ = nodes[index]?.watch.look(all, now: moment, at: wall)
     }

@@ -276,7 +276,7 @@ enum PostgresMigrations {
             )
             """
         ),
-        shelvingAuthors, keptDevices, SilenceTable.causes, MQTTTable.addition, SQLDialect.postgres.faultTables,
+        shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLDialect.postgres.faultTables,
         JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states,
     ]
 }

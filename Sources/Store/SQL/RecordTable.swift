@@ -1,7 +1,7 @@
 import Ports
 
-/// The table `mqtt_records`: the filters of each session, and the configs of Home Assistant's discovery.
-enum MQTTTable {
+/// The records of all sources. The table bears MQTT's name because released stores have it so.
+enum RecordTable {
     static let addition = (
         table: "mqtt_records", column: "value",
         script: """
@@ -16,19 +16,19 @@ enum MQTTTable {
 }
 
 extension SQLStore {
-    package func mqttRecords() async throws(StoreError) -> [MQTTRecord.Key: String] {
-        let rows = try await read("reading MQTT records", on: .search) { connection in
+    package func sourceRecords() async throws(StoreError) -> [SourceRecord.Key: String] {
+        let rows = try await read("reading the records of sources", on: .search) { connection in
             try connection.select(
-                "SELECT scope, topic, value FROM mqtt_records LIMIT $1", [.int64(Int64(MQTTRecord.countMax))]
-            ) { (MQTTRecord.Key(scope: $0.text(0), topic: $0.text(1)), $0.text(2)) }
+                "SELECT scope, topic, value FROM mqtt_records LIMIT $1", [.int64(Int64(SourceRecord.countMax))]
+            ) { (SourceRecord.Key(scope: $0.text(0), topic: $0.text(1)), $0.text(2)) }
         }
         return Dictionary(rows) { first, _ in first }
     }
 
-    package func put(mqttRecords records: [MQTTRecord.Key: String]) async throws(StoreError) {
+    package func put(sourceRecords records: [SourceRecord.Key: String]) async throws(StoreError) {
         // Every writer locks rows in the same order.
         let rows = records.map { [$0.key.scope, $0.key.topic, $0.value] }.sorted { $0.lexicographicallyPrecedes($1) }
-        try await write("writing MQTT records") { connection in
+        try await write("writing the records of sources") { connection in
             try connection.run(
                 """
                 INSERT INTO mqtt_records (scope, topic, value)

@@ -6,14 +6,14 @@ extension ConformanceCase {
     static let mqtt: [ConformanceCase] = [
         .init("MQTT records are written, replaced and removed") { store in
             let (config, filter) = (
-                MQTTRecord.Key(scope: "config", topic: "a/ü"), MQTTRecord.Key(scope: "id", topic: "a/ü")
+                SourceRecord.Key(scope: "config", topic: "a/ü"), SourceRecord.Key(scope: "id", topic: "a/ü")
             )
             let text = #"{"name":"\u0000 'Küche' \\"}"#
-            try await store.put(mqttRecords: [config: "{}", filter: "held"])
-            try await store.put(mqttRecords: [config: text])
-            #expect(try await store.mqttRecords() == [config: text, filter: "held"])
-            try await store.put(mqttRecords: [filter: "", MQTTRecord.Key(scope: "id", topic: "unknown"): ""])
-            #expect(try await store.mqttRecords() == [config: text])
+            try await store.put(sourceRecords: [config: "{}", filter: "held"])
+            try await store.put(sourceRecords: [config: text])
+            #expect(try await store.sourceRecords() == [config: text, filter: "held"])
+            try await store.put(sourceRecords: [filter: "", SourceRecord.Key(scope: "id", topic: "unknown"): ""])
+            #expect(try await store.sourceRecords() == [config: text])
         },
         .init("a silence keeps its cause") { store in
             let series = Make.series("d")

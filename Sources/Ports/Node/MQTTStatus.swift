@@ -1,41 +1,5 @@
 package import Telemetry
 
-/// What an MQTT reader needs of its node, beyond what HTTP needs.
-package protocol MQTTHost: NodeService {
-    /// The flock's id, once known.
-    var knownFlock: FlockID? { get }
-
-    /// Whether this node is ready and owns the slot.
-    func owns(_ slot: Slot) -> Bool
-
-    /// Sets what `NodeService.mqtt` says of one reader on this node.
-    func show(_ status: MQTTReaderStatus)
-}
-
-/// Keeps what one MQTT reader must know of its predecessors before it receives their queued messages.
-package protocol MQTTStore: Sendable {
-    func mqttRecords() async throws(StoreError) -> [MQTTRecord.Key: String]
-
-    /// Writes records in one transaction. An empty value removes the record.
-    func put(mqttRecords: [MQTTRecord.Key: String]) async throws(StoreError)
-}
-
-package enum MQTTRecord {
-    package struct Key: Hashable, Sendable {
-        /// A client id for the filters of its session, or the kind of the record.
-        package let scope: String
-        package let topic: String
-
-        package init(scope: String, topic: String) {
-            self.scope = scope
-            self.topic = topic
-        }
-    }
-
-    /// Maximum number of records that a store returns.
-    package static let countMax = 500_000
-}
-
 /// The state of one MQTT reader on one node.
 package struct MQTTReaderStatus: Hashable, Sendable {
     package enum State: String, Hashable, Sendable {
@@ -105,8 +69,21 @@ package struct MQTTReaderStatus: Hashable, Sendable {
         self.since = since
     }
 
-    /// The owner of this slot holds the reader's session.
-    package static func slot(of number: Int) -> Slot { Slot(of: DeviceID(unchecked: "starling/mqtt/\(number)")) }
+    /// Outlasts a restart of the broker, in microseconds.
+    private static let patience: Int64 = 40_000_000
+
+    /// The name of a reader as a source.
+    package static func name(of number: Int) -> String { "mqtt/\(number)" }
+
+    /// The system alarm of a reader that should read and cannot.
+    package var outage: Trouble? {
+        let isRefused = !filters.isEmpty && filters.allSatisfy { $0.refusal != nil }
+        guard state == .connecting || state == .disconnected || (state == .connected && isRefused) else { return nil }
+        return Trouble(
+            .broker, .high, after: Self.patience, haltsWork: true,
+            "No readings come from the MQTT broker \(broker), so its devices are not watched. "
+                + "Check that it runs and can be reached" + (troubles.first.map { ". The cause: \($0)" } ?? ""))
+    }
 }
 
 /// The data behind `GET /mqtt`.
