@@ -4,6 +4,7 @@ extension FakeNode {
     var names: NameCatalogue { now.names }
 
     func mqtt() async -> MQTTOverview { MQTTOverview([], missing: []) { _ in nil } }
+    var brokerListener: BrokerListener? { nil }
 
     func rename(_ wanted: NameChange) async throws(StoreError) -> NameChange.Outcome {
         if let error = now.storeError { throw error }

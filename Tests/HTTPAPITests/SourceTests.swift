@@ -11,6 +11,7 @@ extension FakeNode: SourceNode {
     var knownFlock: FlockID? { FlockID(high: 1, low: 2) }
     func owns(_ slot: Slot) -> Bool { slot == Slot(ofSource: "meter/1") }
     func show(_: MQTTReaderStatus) {}
+    func offer(_: @escaping BrokerListener) {}
 }
 
 /// What a source gets from its node.

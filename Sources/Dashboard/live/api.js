@@ -180,6 +180,9 @@ export const rejected = ({ device, limit } = {}) => list(`/rejected${query({ dev
 export const audit = (limit) => list(`/audit${query({ limit })}`, isDecision);
 /** @returns {Promise<Broker>} */
 export const mqtt = () => json("/mqtt");
+const LISTENING_MILLISECONDS = 60_000;
+/** @returns {Promise<TopicSurvey>} */
+export const listenToBroker = () => json("/mqtt/listen", { method: "POST", body: {}, timeout: LISTENING_MILLISECONDS + TIMEOUT_MILLISECONDS });
 /** @returns {Promise<SystemView>} */
 export async function system() {
   const view = await json("/system");

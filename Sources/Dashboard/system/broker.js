@@ -1,9 +1,11 @@
 // The MQTT panel: the connection, what is wrong with it, and the topics that were not understood.
 
 import { BrokerWatch } from "../live/broker.js";
+import { may } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { count, counted, isolated, moment, when } from "../parts/format.js";
+import { Listening } from "./listening.js";
 
 const STATES = { connecting: "is connecting to", connected: "reads from", paused: "has paused reading from", disconnected: "is not connected to" };
 
@@ -30,7 +32,8 @@ export class BrokerPanel {
   #readers = element("div");
   #heading = element("h3", { text: "Topics that were not understood" });
   #topics = element("ol.audit");
-  element = element("section.panel.wide.broker", { "aria-label": "MQTT broker", hidden: true }, element("h2", { text: "MQTT broker" }), this.#readers, this.#heading, this.#topics);
+  #listening = new Listening().element;
+  element = element("section.panel.wide.broker", { "aria-label": "MQTT broker", hidden: true }, element("h2", { text: "MQTT broker" }), this.#readers, this.#heading, this.#topics, this.#listening);
   #watch = new BrokerWatch(() => this.#show());
 
   tick() {
@@ -44,5 +47,6 @@ export class BrokerPanel {
     renew(this.#readers, view.readers.flatMap((reader) => readerLines(reader, view.broker)));
     renew(this.#topics, view.unmapped.map(topicItem));
     this.#heading.hidden = view.unmapped.length === 0;
+    this.#listening.hidden = !may("admin");
   }
 }

@@ -96,6 +96,7 @@ extension Route {
         Route("/cluster", .on(.get, .read, Handlers.getCluster)),
         Route("/system", .on(.get, .read, Handlers.getSystem)),
         Route("/mqtt", .on(.get, .read, Handlers.getMQTT)),
+        Route("/mqtt/listen", .on(.post, .admin, Handlers.postListen)),
         Route("/metrics", .on(.get, .read, Handlers.getMetrics)),
         Route("/health", .on(.get, nil, Handlers.getHealth)),
         Route("/livez", .on(.get, nil, Handlers.getLiveness)),

@@ -41,6 +41,7 @@ actor Reader {
     var status: MQTTReaderStatus
     var metrics: ReaderMetrics
     var log = TroubleLog()
+    var isListening = false
 
     init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost) {
         let (address, flock) = (settings.address, String("\(host.flock)".prefix(8)))
@@ -65,6 +66,7 @@ actor Reader {
 
     func run() async {
         subscribe()
+        if number == 0 { host.node.offer { await self.listen(seconds: $0) } }
         await withTaskGroup { group in
             group.addTask { await self.tick() }
             group.addTask { await self.followEvents() }

@@ -9,8 +9,8 @@ extension ClientPacket {
         switch self {
         case .connect(let login):
             first = PacketType.connect.rawValue << 4
-            // Clean Start stays 0, so that the broker keeps the session.
             var flags: UInt8 = (login.user == nil ? 0 : 0x80) | (login.password == nil ? 0 : 0x40)
+            if !login.keepsSession { flags |= 0x02 }
             // The will has QoS 1 and is retained.
             if login.will != nil { flags |= 0x2C }
             body = Self.string("MQTT") + [version.rawValue, flags] + Self.integer(MQTTLimits.keepAliveSeconds)

@@ -6,6 +6,7 @@ package import Telemetry
 /// The last state that each MQTT reader of this node has shown.
 package final class MQTTBoard: Sendable {
     fileprivate let readers = Mutex<[Int: MQTTReaderStatus]>([:])
+    fileprivate let listener = Mutex<BrokerListener?>(nil)
 
     package init() {}
 
@@ -23,6 +24,10 @@ extension Node: SourceNode {
         status.node = settings.name
         mqttBoard.readers.withLock { $0[status.number] = status }
     }
+
+    package func offer(_ listener: @escaping BrokerListener) { mqttBoard.listener.withLock { $0 = listener } }
+
+    package var brokerListener: BrokerListener? { mqttBoard.listener.withLock { $0 } }
 
     package func mqtt() async -> MQTTOverview {
         let peers = peers

@@ -111,6 +111,9 @@ package protocol NodeService: ModelService, OperatorService, NameService, CareSe
     /// The state of the MQTT readers on all nodes.
     func mqtt() async -> MQTTOverview
 
+    /// Nil if this node has no broker.
+    var brokerListener: BrokerListener? { get }
+
     func vitals() async -> NodeVitals
 
     /// Fetches and sums the ledgers of all live nodes.

@@ -10,6 +10,9 @@ package protocol SourceNode: NodeService {
 
     /// Sets what `NodeService.mqtt` says of one reader on this node.
     func show(_ status: MQTTReaderStatus)
+
+    /// Sets `NodeService.brokerListener`.
+    func offer(_ listener: @escaping BrokerListener)
 }
 
 /// Keeps what a source must know when another node takes it over.

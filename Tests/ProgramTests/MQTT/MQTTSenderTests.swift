@@ -117,6 +117,21 @@ import Testing
         try next.wait(for: broker.log) { broker.log.contains("Received UNSUBSCRIBE") }
     }
 
+    @Test func listeningProposesAPatternAndStoresNothing() throws {
+        let broker = try Broker()
+        try broker.publish("plant/tank/level", "3.5", "-r")
+        let node = try node(broker)
+        var answer = ""
+        try node.wait(for: "a proposal: \(answer)") {
+            answer = try node.post("/mqtt/listen?seconds=1").text
+            return answer.contains(#""trouble":null"#) && answer.contains("plant")
+        }
+        #expect(
+            answer.contains(
+                #"{"pattern":"plant/{device}/{type}","topics":1,"topic":"plant/tank/level","sample":"3.5"}"#))
+        #expect(try node.devices().isEmpty)
+    }
+
     @Test func twoReadersShareTheMessages() throws {
         let broker = try Broker()
         let node = try node(broker, "--mqtt-readers", "2")

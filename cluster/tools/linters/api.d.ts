@@ -181,6 +181,12 @@ interface Broker {
   unmapped: { topic: string; sample: string; reason: string; messages: number; last: string }[];
 }
 
+interface TopicSurvey {
+  messages: number;
+  trouble: string | null;
+  proposals: { pattern: string | null; topics: number; topic: string; sample: string }[];
+}
+
 interface BrokerReader {
   node: string;
   state: "connecting" | "connected" | "paused" | "disconnected";

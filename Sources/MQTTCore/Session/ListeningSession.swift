@@ -1,0 +1,55 @@
+/// A short connection that hears all topics, and leaves no session at the broker.
+package struct ListeningSession: Sendable {
+    package struct Step: Hashable, Sendable {
+        package var packets: [ClientPacket] = []
+        package var messages: [MQTTMessage] = []
+    }
+
+    /// Every broker speaks this version, in which a clean session ends with its connection.
+    package static let version = MQTTVersion.v3
+
+    private var login: MQTTLogin
+    private var decoder = PacketDecoder(version)
+    /// Whether the broker has granted the subscription.
+    package private(set) var isListening = false
+    /// Why the listening has ended early, with the remedy.
+    package private(set) var trouble: String?
+
+    package init(login: MQTTLogin) {
+        self.login = login
+        self.login.keepsSession = false
+    }
+
+    /// Takes the events of the connection. Each `tick` asks the broker for a sign of life.
+    package mutating func handle(_ event: SessionEvent) -> Step {
+        var step = Step()
+        switch event {
+        case .opened: step.packets = [.connect(login)]
+        case .tick where isListening: step.packets = [.pingreq]
+        case .closed(_, let cause): trouble = trouble ?? cause ?? "the broker closed the connection: see its log"
+        case .received(_, let bytes):
+            decoder.append(bytes)
+            do {
+                while trouble == nil, let packet = try decoder.next() { take(packet, &step) }
+            } catch {
+                trouble = "the broker's answer is not MQTT: check the port in --mqtt"
+            }
+        default: break
+        }
+        return step
+    }
+
+    private mutating func take(_ packet: BrokerPacket, _ step: inout Step) {
+        switch packet {
+        case .connack(let answer) where answer.code != 0: trouble = ReasonCode.refusal(answer)
+        case .connack: step.packets.append(.subscribe(id: 1, Subscription("#"), identifier: nil))
+        case .suback(_, let code) where code >= ReasonCode.failureMin:
+            trouble = "the broker refused the filter #: allow this user to subscribe to all topics while you listen"
+        case .suback: isListening = true
+        case .publish(let message):
+            step.messages.append(message)
+            if let id = message.id { step.packets.append(.puback(id: id)) }
+        default: break
+        }
+    }
+}
