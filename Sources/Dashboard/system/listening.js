@@ -27,7 +27,7 @@ export class Listening {
   #button = element("button.button.small", { type: "button", text: "Listen for a minute", data: { act: "listen" }, on: { click: () => this.#listen() } });
   #status = element("p", { role: "status", text: "Finds the topics on the broker that Starling does not read." });
   #proposals = element("ol.audit");
-  element = element("div", {}, element("h3", { text: "Other topics" }), this.#status, this.#button, this.#proposals);
+  element = element("div", {}, element("h3", { text: "Other topics" }), this.#status, element("div.buttons", {}, this.#button), this.#proposals);
 
   async #listen() {
     this.#button.toggleAttribute("disabled", true);

@@ -1,6 +1,6 @@
-import Gate
 import MQTTCore
 import Ports
+import ServiceLifecycle
 
 /// Listens to all topics of the broker, on a connection of its own, so that the reader's session stays as it is.
 extension Reader {
@@ -36,13 +36,13 @@ extension Reader {
             for message in step.messages { topics.note(message) }
             link.send(step.packets.flatMap { $0.bytes(ListeningSession.version) })
             if case .tick = event { ticks += 1 } else { link.readMore() }
-            if ticks >= seconds || session.trouble != nil || host.node.unreadiness != nil { break }
+            if ticks >= seconds || session.trouble != nil || Task.isShuttingDownGracefully { break }
         }
         var survey = topics.result
         if let trouble = session.trouble {
             survey.trouble = trouble
         } else if ticks < seconds {
-            survey.trouble = "the node is starting or stopping: listen again later"
+            survey.trouble = "the node is shutting down: listen again later"
         } else if !session.isListening {
             survey.trouble = "the broker has not answered: check that it runs"
         }
