@@ -116,7 +116,11 @@ let drivers: [Target] = [
         resources: [.copy("../Dashboard"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
     program(
-        "starling", ["Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CMemory", argumentParser, nioSSL, unixSignals],
+        "starling",
+        [
+            "Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CMemory", "CWorkbook", argumentParser, nioSSL,
+            unixSignals,
+        ],
         in: "Sources"),
 ]
 
@@ -131,6 +135,8 @@ let systemLibraries: [Target] = [
     .systemLibrary(
         name: "CDatabases", path: "Sources/C/CDatabases", pkgConfig: "libpq",
         providers: [.apt(["libpq-dev", "libsqlite3-dev", "libhiredis-dev"])]),
+    .systemLibrary(
+        name: "CWorkbook", path: "Sources/C/CWorkbook", providers: [.apt(["libminizip-dev", "libexpat1-dev"])]),
     .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
 ]
 

@@ -11,6 +11,44 @@ extension ProgramTests {
                 "/bin/sh", ["-c", #"cd "$1" && \#(command)"#, try Programs.starling(), folder.file(".")])
         }
 
+        @Test func aWorkbookIsReadSheetBySheet() throws {
+            let folder = try TemporaryFolder()
+            func sheet(_ rows: String) -> String { "<worksheet><sheetData>\(rows)</sheetData></worksheet>" }
+            let parts = [
+                "workbook.xml": #"<w xmlns:r="r"><sheet name="Tank" r:id="a"/><sheet name="Notes" r:id="b"/></w>"#,
+                "_rels/workbook.xml.rels":
+                    #"<r><Relationship Id="a" Target="a.xml"/><Relationship Id="b" Target="/xl/b.xml"/></r>"#,
+                "styles.xml": """
+                <s><numFmts><numFmt numFmtId="164" formatCode="0.0 &quot;days&quot;"/></numFmts>\
+                <cellXfs><xf numFmtId="164"/><xf numFmtId="22"/></cellXfs></s>
+                """,
+                "sharedStrings.xml":
+                    "<s><si><t>Time</t></si><si><r><t>Temp</t></r><r><t> (°C)</t></r><rPh><t>x</t></rPh></si></s>",
+                "a.xml": sheet(
+                    """
+                    <row r="2"><c t="s"><v>0</v></c><c t="s"><v>1</v></c><c t="inlineStr"><is><t>Level</t></is></c></row>
+                    <row><c s="1"><v>45292.25</v></c><c><f>1+3</f><v>4.125</v></c></row>
+                    <row><c s="1"><v>45292.2506944444</v></c><c r="C4"><v>7</v></c></row>
+                    """),
+                "b.xml": sheet(#"<row><c t="s"><v>0</v></c></row>"#),
+            ]
+            _ = try shell("mkdir -p xl/_rels", in: folder)
+            for (name, text) in parts { _ = try folder.write(text, to: "xl/" + name) }
+            _ = try shell("python3 -m zipfile -c tank.xlsx xl && head -c 400 tank.xlsx > cut.xlsx", in: folder)
+            let command = #"TZ=UTC "$0" import --dry-run"#
+            let read = try shell("\(command) --sheet tank tank.xlsx", in: folder)
+            let expected = """
+                2 readings of tank from 2024-01-01T06:00:00.000Z to 2024-01-01T06:01:00.000Z: \
+                Level 7.0 to 7.0, Temp 4.125 to 4.125 °C
+                """
+            #expect(read.output.contains(expected), "\(read.output) \(read.errors)")
+            let refusals = [("tank.xlsx", "--sheet"), ("--sheet x tank.xlsx", "'Notes'"), ("cut.xlsx", "damaged")]
+            for (arguments, remedy) in refusals {
+                let result = try shell("\(command) \(arguments)", in: folder)
+                #expect(result.exit == .code(1) && result.errors.contains(remedy), "\(result.errors)")
+            }
+        }
+
         @Test func filesAndPipesAreStoredOnceThroughARateLimit() throws {
             let folder = try TemporaryFolder()
             // The node takes a burst of ten seconds, which is 2,000 readings.

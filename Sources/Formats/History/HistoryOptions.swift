@@ -12,6 +12,8 @@ package struct HistoryOptions: Sendable {
     package var device: DeviceID?
     /// Selects one of several metrics, or names the only one.
     package var metric: Metric?
+    /// The sheet of a workbook.
+    package var sheet: String?
     package var separator: UInt8?
     package var decimalMark: DecimalMark?
     package var dateOrder: DateOrder?

@@ -10,7 +10,7 @@ package enum TableEncoding: String, Sendable {
     static let utf8Mark: [UInt8] = [0xEF, 0xBB, 0xBF]
 
     private static let signatures: [(start: [UInt8], kind: String)] = [
-        ([0x50, 0x4B, 3, 4], "a workbook (.xlsx, .ods) or a zip archive"),
+        ([0x50, 0x4B, 3, 4], "a zip archive, an .ods workbook, or an .xlsx workbook in a pipe"),
         ([0xD0, 0xCF, 0x11, 0xE0], "a workbook (.xls)"), ([0x1F, 0x8B], "a gzip archive"),
         ([0x28, 0xB5, 0x2F, 0xFD], "a zstd archive"), ([0xFD, 0x37, 0x7A, 0x58, 0x5A], "an xz archive"),
         (Array("BZh91AY".utf8), "a bzip2 archive"), (Array("%PDF-".utf8), "a PDF document"),

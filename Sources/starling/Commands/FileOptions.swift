@@ -18,6 +18,9 @@ struct FileOptions: ParsableArguments {
     @Option(help: .init("The character between cells, or 'tab'.", valueName: "character"))
     var separator: String?
 
+    @Option(help: .init("The sheet to read, if a workbook has several.", valueName: "name"))
+    var sheet: String?
+
     @Option(
         parsing: .unconditionalSingleValue,
         help: .init("A number that marks a missing value, such as -9999. Repeatable.", valueName: "number"))
@@ -72,6 +75,7 @@ struct FileOptions: ParsableArguments {
         options.decimalMark = try parse("--decimal", decimal, "point or comma") {
             HistoryOptions.DecimalMark(rawValue: [".": "point", ",": "comma"][$0] ?? $0)
         }
+        options.sheet = sheet
         options.separator = try parse("--separator", separator, "one ASCII character such as ';', or tab") {
             text -> UInt8? in
             if text == "tab" || text == "\\t" { return UInt8(ascii: "\t") }

@@ -9,7 +9,7 @@ import Telemetry
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import",
-        abstract: "Imports past readings from CSV and TSV files.",
+        abstract: "Imports past readings from CSV, TSV and .xlsx files.",
         discussion: """
             A file has a column for each metric, or columns for device, metric, time and value, and may be gzip. The \
             command recognises encoding, separator, title lines, dates and numbers. It reads all files before it sends \

@@ -19,7 +19,7 @@ struct HistoryFiles {
         let bar = StepBar(steps: 1)
         defer { bar.end() }
         for path in paths {
-            let file = try InputFile(path)
+            let file = try InputFile(path, sheet: options.sheet)
             var reader = HistoryReader(
                 options, fallback: Self.device(ofFile: path, options) ?? nameless, catalog: catalog)
             do {

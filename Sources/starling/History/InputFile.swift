@@ -1,7 +1,7 @@
 import Formats
 import Glibc
 
-/// Reads a file or standard input in chunks, and unpacks it if it is gzip.
+/// Reads a file or standard input in chunks, and unpacks it if it is gzip. A workbook comes as CSV.
 final class InputFile {
     static let standardInput = "-"
     private static let chunkBytesCount = 256 << 10
@@ -14,8 +14,10 @@ final class InputFile {
     private(set) var position = 0
     private let descriptor: Int32
     private var gzip: GzipDecoder?
+    private var sheet: Workbook.Sheet?
 
-    init(_ path: String) throws {
+    /// - Parameter sheet: The sheet to read if the file is a workbook.
+    init(_ path: String, sheet: String?) throws {
         name = path == Self.standardInput ? "standard input" : path
         descriptor = path == Self.standardInput ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else {
@@ -23,12 +25,18 @@ final class InputFile {
         }
         var status = stat()
         bytesCount = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? status.st_size : nil
+        // A zip archive has its directory at the end, so a pipe cannot be one.
+        var start = [UInt8](repeating: 0, count: ZipPart.signature.count)
+        guard path != Self.standardInput, pread(descriptor, &start, start.count, 0) > 0, start == ZipPart.signature
+        else { return }
+        self.sheet = try Workbook(path)?.sheet(named: sheet)
     }
 
     deinit { close(descriptor) }
 
     /// - Returns: nil at the end.
     func next() throws -> [UInt8]? {
+        if let sheet { return try sheet.next() }
         let chunk = try bytes(position == 0 || gzip != nil ? Self.packedChunkBytesCount : Self.chunkBytesCount)
         if position == 0, chunk.starts(with: [0x1F, 0x8B]) { gzip = GzipDecoder(limitBytes: .max) }
         position += chunk.count

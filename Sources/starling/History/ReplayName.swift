@@ -1,7 +1,7 @@
 /// Derives the default device name of a replay or import from its file name.
 package enum ReplayName {
     /// Only these extensions are stripped, so `hall.1.csv` and `hall.2.csv` become the devices `hall.1` and `hall.2`.
-    static let endings = [".csv", ".tsv", ".txt", ".csv.gz", ".tsv.gz", ".txt.gz", ".gz"]
+    static let endings = [".csv", ".xlsx", ".tsv", ".txt", ".csv.gz", ".tsv.gz", ".txt.gz", ".gz"]
 
     /// - Returns: nil if the path has no file name.
     package static func device(ofFile path: String) -> String? {
