@@ -20,15 +20,15 @@ final class ChunkManager: Sendable {
         set { state.withLock { $0.server = newValue } }
     }
 
-    /// The chunk map, reloaded once it is a minute old. Chunks created since then lie in gaps or past the end, and
-    /// enlarge a window only by their own number.
+    /// The chunk map, reloaded once it is a minute old or the number of chunks has changed. Another session may have
+    /// created thousands, and a window that covered them all would exhaust the server's locks.
     func map(_ link: Link) throws(Failure) -> ChunkMap {
         guard server.hasChunks else { return .none }
         let now = SystemClock().moment
         let known = state.withLock { state in
             now < state.readAt.advanced(byMicroseconds: PostgresLimits.chunkMapMicroseconds) ? state.map : nil
         }
-        if let known { return known }
+        if let known, try ChunkSQL.count(link) == known.chunks.count { return known }
         return try readAgain(link)
     }
 

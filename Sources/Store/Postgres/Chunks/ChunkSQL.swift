@@ -12,6 +12,12 @@ enum ChunkSQL {
         return ChunkMap(chunks: rows.indices.map { rows.time($0, 0)..<max(rows.time($0, 0), rows.time($0, 1)) })
     }
 
+    /// Counts the chunks in PostgreSQL's own catalogue, which locks none of them and is far cheaper than `read`.
+    static func count(_ link: Link) throws(Failure) -> Int {
+        let rows = try link.query("SELECT count(*) FROM pg_inherits WHERE inhparent = to_regclass('readings')")
+        return rows.count == 1 ? Int(rows.int64(0, 0)) : 0
+    }
+
     /// Creates chunks of one width in a short transaction. The server creates a chunk when a row needs one, using the
     /// current interval and truncating overlaps. So this changes the interval, inserts placeholder rows and reverts
     /// both, invisibly to other sessions.
