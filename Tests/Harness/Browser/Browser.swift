@@ -56,6 +56,8 @@ package final class Browser: Sendable {
             "--no-first-run", "--disable-background-networking", "--hide-scrollbars",
             // Chromium stops rendering a page that it considers occluded.
             "--disable-renderer-backgrounding", "--disable-backgrounding-occluded-windows", "--remote-debugging-pipe",
+            // With one raster thread, the default on two cores, Chromium now and then leaves its tiles queued for good.
+            "--num-raster-threads=4",
             "--no-proxy-server", "--host-resolver-rules=MAP \(Self.lanHost) 127.0.0.1",
             "--user-data-dir=\(profile.path)", "about:blank",
         ]
@@ -106,7 +108,7 @@ package final class Browser: Sendable {
             "Runtime.evaluate", ["expression": expression, "awaitPromise": true, "returnByValue": true])
         if let exception = answer["exceptionDetails"] as? [String: Any] {
             let thrown = (exception["exception"] as? [String: Any])?["description"]
-            throw Failure(description: "\(expression): \(thrown ?? exception)")
+            throw Failure(description: "\(thrown ?? exception)\nin: \(expression)")
         }
         return (answer["result"] as? [String: Any])?["value"]
     }
