@@ -153,7 +153,7 @@ let testTools: [Target] = [
 
 let testTargets: [Target] = [
     tests("TelemetryTests", ["Telemetry"]),
-    tests("DetectionTests", ["Detection"]),
+    tests("DetectionTests", ["Detection"], resources: [.copy("Released")]),
     tests("CoreTests", ["Core", "Simulation"]),
     tests("EvaluationTests", ["Evaluation"]),
     tests("SimulationTests", ["Simulation"]),

@@ -3,11 +3,10 @@ package import Telemetry
 /// One version of a metric's model. Scores how anomalous a reading is, given the history of its series.
 ///
 /// The raw value means little, because devices sit in different places and the daily swing exceeds most faults. Each
-/// series is therefore compared with its own forecast (`EWMAResidual`). An isolation forest over (residual, step,
-/// position in the metric's range) then down-weights residuals that were common in training, such as hourly load
-/// spikes. Runs, levels and daily or weekly patterns come from `SeriesWatch`.
+/// series is therefore compared with its own past: `SeriesPicture` holds that, and `Rules` lists what is looked for.
 ///
-/// `assess` makes the verdict. An anomaly opens an alarm (`announce`), unless it is a habit or the series is new.
+/// The model itself only tempers the error of the forecast (`EWMAResidual`): an isolation forest over (residual, step,
+/// position in the metric's range) down-weights residuals that were common in training, such as hourly load spikes.
 package struct Detector: Hashable, Sendable {
     package let id: ModelID
     package let world: MetricBaseline
@@ -37,6 +36,8 @@ package struct Detector: Hashable, Sendable {
         package internal(set) var isOfRate = false
         /// Whether an alarm is active and this reading is still far out of range.
         var isStillFar = false
+        /// The value is a sensor's error and no measurement.
+        package internal(set) var isError = false
 
         /// The reason as a verdict carries it.
         package var text: String? {
@@ -55,47 +56,25 @@ package struct Detector: Hashable, Sendable {
 
     /// Scores a reading and updates the state, unless the reading is not newer than the last one.
     ///
+    /// - Parameter isInvalid: The value is outside what a person has given as the sensor's valid range.
     /// - Returns: The assessment. A non-finite value is an anomaly and leaves the state unchanged.
-    package func assess(_ value: Double, at time: Instant, state: inout DetectorState) -> Assessment {
+    package func assess(_ value: Double, at time: Instant, isInvalid: Bool = false, state: inout DetectorState)
+        -> Assessment
+    {
         guard value.isFinite else { return Self.notFinite }
-        var found = judge(EWMAResidual.bounded(value), at: time, &state)
+        var found =
+            if let last = state.last, time <= last {
+                late(EWMAResidual.bounded(value), at: time, state)
+            } else if state.takeError(value, at: time, isInvalid: isInvalid) {
+                sensorError(value, at: time, state)
+            } else {
+                judge(EWMAResidual.bounded(value), at: time, &state)
+            }
         guard found.reason != nil else { return found }
-        found.isOfRate = state.counter.isKnown
-        if state.alarm.map({ $0.cause != .early }) ?? !state.watch.isNew(at: time) { found.usual = state.usual }
-        if case .rare = found.reason, let usual = state.routine.contact.usual { found.usual = [usual...usual] }
+        found.isOfRate = state.counter.isKnown && !found.isError
+        if !state.picture.isNew { found.usual = state.usual }
+        if case .rare = found.reason, let usual = state.picture.contact.usual { found.usual = [usual...usual] }
         return found
-    }
-
-    private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
-        if let last = state.last, time <= last {
-            return state.counter.isKnown ? Self.usual : late(reading, at: time, state)
-        }
-        guard let value = state.measure(reading, at: time) else {
-            return state.alarm.flatMap { $0.wasOut ? lasting($0, at: time, state) : nil } ?? Self.usual
-        }
-        if state.changeSetPoint(for: value, at: time) { return Self.habit }
-        if let isOut = state.goOn(value, at: time), let alarm = state.alarm {
-            if let peak = peak(value, at: time, &state) { return peak }
-            var found = isOut ? lasting(alarm, at: time, state) : Self.usual
-            found.isStillFar = alarm.cause == .far && isFar(value, state.routine.before(state.watch, at: time), state)
-            return found
-        }
-        let before = state.routine.before(state.watch, at: time)
-        let earlier = state.routine.crept(to: value, at: time, before)
-        let news = state.routine.take(value, at: time, before)
-        let found = evidence(of: value, at: time, before, &state)
-        if before.isNew, !state.counter.isKnown, state.routine.stutter.take(value, at: time, before, state.watch) {
-            let edge = state.routine.stutter.edge
-            let alarm = OpenAlarm(.early, at: time, value: value, offset: value - before.mean, anchor: before.mean)
-            return open(alarm, .unseen(value: value, edge: edge), score: Self.routineScore, before, &state)
-        }
-        if let earlier, news != .rare {
-            let crept = Assessment(score: max(found.score, Self.routineScore), reason: outside(value, earlier, state))
-            return announce(crept, value, at: time, earlier, &state)
-        }
-        let isNews = Self.result(score: found.score) == .anomaly
-        if let news, news == .rare || !isNews { return announce(news, found, value, at: time, before, &state) }
-        return isNews ? announce(found, value, at: time, before, &state) : found
     }
 
     /// Scores a reading like `assess(_:at:state:)` without changing the state. Used for late readings.
@@ -104,64 +83,96 @@ package struct Detector: Hashable, Sendable {
         return assess(value, at: time, state: &copy)
     }
 
-    /// Scores a reading without applying the alarm rules. Training uses this score.
+    private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
+        guard var seen = state.follow(reading, at: time) else { return lasting(at: time, state) }
+        if state.changeSetPoint() { return Self.usual }
+        if state.alarm != nil { return goOn(seen, &state) }
+        (seen.deviations, seen.surprise) = forecastError(of: state.picture.value, at: time, &state)
+        guard let evidence = Rules.check(seen, state.picture) else {
+            state.picture.learn(seen)
+            return Assessment(score: Self.score(raw: min(seen.surprise, Self.quietMax)), reason: nil)
+        }
+        if evidence.hasCrept { state.picture.memory.dropCreep() }
+        var alarm = OpenAlarm(evidence, seen, state.picture)
+        if evidence.cause == .early, evidence.ratio < NewSeriesLeap.sureFrom, !state.recurrence.includes(time) {
+            alarm.holdBack()
+        }
+        state.alarm = alarm
+        guard alarm.isTold else { return Self.usual }
+        return Assessment(score: alarm.score, reason: state.counter.stands ? .standing : evidence.reason)
+    }
+
+    /// Scores a reading during an alarm. The rules go on looking, and a graver fault takes the alarm over.
+    private func goOn(_ seen: SeriesPicture.Observation, _ state: inout DetectorState) -> Assessment {
+        let time = state.picture.time
+        state.continueAlarm(seen)
+        if state.picture.isNew || state.alarm == nil { _ = forecastError(of: state.picture.value, at: time, &state) }
+        guard var alarm = state.alarm else { return Self.usual }
+        let evidence = state.counter.stands ? nil : Rules.check(seen, state.picture)
+        if let evidence, alarm.yields(to: evidence, state.picture) {
+            alarm.turn(to: evidence, state.picture)
+            state.alarm = alarm
+            return Assessment(score: alarm.score, reason: evidence.reason)
+        }
+        var found = lasting(at: time, state)
+        found.isStillFar = alarm.cause == .far && evidence?.cause == .far
+        return found
+    }
+
+    /// The verdict that continues the active alarm, if the series is still out.
+    private func lasting(at time: Instant, _ state: DetectorState) -> Assessment {
+        guard let alarm = state.alarm, alarm.wasOut, alarm.isTold else { return Self.usual }
+        let reason: AnomalyReason =
+            alarm.cause == .stuck
+            ? .stuck(value: state.picture.value, microseconds: state.picture.still.length.microseconds)
+            : .stillOutside(microseconds: time.microseconds(since: alarm.start))
+        return Assessment(score: Self.score(raw: Self.lastingRaw), reason: reason)
+    }
+
+    /// A sensor's error teaches nothing and ends no alarm. It raises one only if it lasts.
+    private func sensorError(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
+        var found =
+            state.errors.lasts
+            ? Assessment(score: Self.newsLine, reason: .sensorError(value: value)) : lasting(at: time, state)
+        found.isError = true
+        return found
+    }
+
+    /// Scores a late reading. It is an anomaly only if it belongs to the active alarm or is outside all known ranges.
+    private func late(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
+        guard !state.counter.isKnown else { return Self.usual }
+        guard !SensorErrors.isCode(value, state.picture) else { return Self.error }
+        if let alarm = state.alarm, time >= alarm.start, alarm.isOut(value, state.picture) {
+            return lasting(at: time, state)
+        }
+        let picture = state.picture
+        let evidence =
+            picture.isNew ? NewSeriesLeap.check(value, picture) : OutsideRange.check(value, lasts: false, picture)
+        guard let evidence, !state.setPoints.ranges.contains(where: { $0.contains(value) }) else { return Self.usual }
+        return Assessment(score: Self.newsLine, reason: evidence.reason)
+    }
+
+    /// Scores a reading by the forecast alone, which is the part that a model changes. Training uses this score.
     func unusualness(of value: Double, at time: Instant, state: inout DetectorState) -> Assessment {
         guard value.isFinite else { return Self.notFinite }
-        let (isWarm, reach) = (state.residual.isWarm, state.reach)
-        let found = state.take(value, at: time, world: world, isForeign: world.isForeign(value, to: state.residual))
-        guard isWarm else { return assessment(.nothing, found.watched, at: state.watch.local(time)) }
-        let quick = weighted(found.alone, of: value)
-        state.learn(reached: quick)
-        return assessment(alone(found.alone, quick: quick, reach), found.watched, at: state.watch.local(time))
+        let (deviations, surprise) = forecastError(of: EWMAResidual.bounded(value), at: time, &state)
+        return Assessment(
+            score: Self.score(raw: surprise), reason: surprise > 1 ? .spike(deviations: deviations, hour: nil) : nil)
     }
 
-    private func evidence(
-        of value: Double, at time: Instant, _ before: Routine.Before, _ state: inout DetectorState
-    ) -> Assessment {
-        let (isWarm, reach) = (state.residual.isWarm, state.reach)
-        let found = state.take(value, at: time, world: world, isForeign: world.isForeign(value, to: state.residual))
-        guard isWarm else { return assessment(.nothing, found.watched, at: state.watch.local(time)) }
-        let quick = weighted(found.alone, of: value)
-        state.learn(reached: quick)
-        var alone = alone(found.alone, quick: quick, reach)
-        if alone.raw > Self.quietMax, !before.isBeyond(value, by: SeriesWatch.newsPart),
-            !isJump(value, at: time, before, state)
-        {
-            alone.raw = Self.quietMax
-        }
-        let isFound = found.watched.raw > 1 || found.watched.lasting != nil
-        let watched = isFound && isSlight(found.watched, at: time, state) ? .none : found.watched
-        return assessment(alone, watched, at: state.watch.local(time))
+    /// Updates the forecast.
+    /// - Returns: Its error in deviations, and as a multiple of what is common for the series and its metric.
+    private func forecastError(of value: Double, at time: Instant, _ state: inout DetectorState) -> (Double, Double) {
+        // The metric's baseline describes raw values and does not apply to a counter's rate.
+        let (isRaw, isWarm) = (!state.counter.isKnown, state.residual.isWarm)
+        let isForeign = isRaw && world.isForeign(value, to: state.residual)
+        let found = state.residual.take(
+            value, at: time, typical: isRaw ? world.typicalDeviation : 0, isForeign: isForeign)
+        guard isWarm else { return (0, 0) }
+        let quick = weighted(found, of: value)
+        defer { state.reach.learn(quick, line: EWMAResidual.outlyingFrom) }
+        return (found.deviations, state.reach.raw(quick, line: EWMAResidual.outlyingFrom))
     }
-
-    /// Whether a finding is improbable but harmless: noise has such runs weekly, and a standstill may recur nightly.
-    private func isSlight(_ found: SeriesWatch.Finding, at time: Instant, _ state: DetectorState) -> Bool {
-        switch found.raw > 1 ? found.reason : found.lasting {
-        case .level(let deviations): abs(deviations) < Self.slightDeviations
-        case .run(let errors, _): abs(errors) < Self.slightDeviations * SeriesWatch.deviationPerError
-        case .stuck: !state.routine.standsStill(at: time)
-        default: false
-        }
-    }
-
-    private static let slightDeviations = 0.9
-
-    /// Whether a reading is far from both the previous and the expected value. An in-range spike alarms only then.
-    private func isJump(
-        _ value: Double, at time: Instant, _ before: Routine.Before, _ state: DetectorState
-    ) -> Bool {
-        guard let last = before.last else { return false }
-        let range = before.youth * before.width
-        return abs(value - last) > max(Self.jumpPart * range, Self.stepsMin * state.watch.resolution.step)
-            && abs(value - state.watch.usual(at: time)) > Self.unusualPart * range
-    }
-
-    /// Cap on the raw score of a reading that must not alarm.
-    private static let quietMax = 0.9
-    private static let jumpPart = 0.25
-    /// Minimum jump in units of the sensor's resolution, so that one quantization step never alarms.
-    private static let stepsMin = 1.5
-    private static let unusualPart = 0.3
 
     // MARK: Scores
 
@@ -190,6 +201,12 @@ package struct Detector: Hashable, Sendable {
     /// Maps a raw score into 0..<1. The raw alarm threshold of 1 becomes 0.5.
     package static func score(raw: Double) -> Double { raw / (1 + raw) }
 
+    /// The model in the verdict on a sensor's error, which marks the reading.
+    package static let errorModel = ModelID(name: "sensor-error", version: 1)
+
+    /// The share of clean readings that a trained model may flag by default.
+    package static let falseAlarmBudget = 1e-4
+
     /// Maximum score of a model's verdict. Higher scores are reserved for operator-defined limits.
     package static let scoreMax = 0.995
 
@@ -198,38 +215,13 @@ package struct Detector: Hashable, Sendable {
         score > 0.5 ? .anomaly : .normal
     }
 
-    /// The raw score of a reading taken on its own: finite, non-negative, and 1 at the alarm threshold.
-    struct PointScore {
-        var raw: Double
-        var reason: AnomalyReason?
-
-        static let nothing = PointScore(raw: 0, reason: nil)
-    }
-
-    func assessment(_ alone: PointScore, _ found: SeriesWatch.Finding, at time: Instant) -> Assessment {
-        var raw = max(alone.raw, found.raw > 1 ? found.raw + Self.aloneMax : found.raw)
-        if found.lasting != nil { raw = max(raw, Self.lastingRaw) }
-        let score = Self.score(raw: raw)
-        guard Self.result(score: score) == .anomaly else { return Assessment(score: score, reason: nil) }
-        guard found.raw <= 1 else { return Assessment(score: score, reason: found.reason) }
-        if let lasting = found.lasting { return Assessment(score: score, reason: lasting) }
-        // Describe a spike relative to its hour's usual value if it deviates from that in the same direction.
-        if case .spike(let deviations, nil) = alone.reason, let fromHour = found.fromHour, fromHour * deviations > 0 {
-            let hour = SeriesWatch.hour(of: time)
-            return Assessment(score: score, reason: .spike(deviations: fromHour, hour: hour))
-        }
-        return Assessment(score: score, reason: alone.reason)
-    }
-
-    static let notFinite: Assessment = {
-        let raw = EWMAResidual.deviationsMax
-        return Assessment(score: score(raw: raw), reason: .notFinite)
+    private static let usual = Assessment(score: 0, reason: nil)
+    private static let notFinite = Assessment(score: score(raw: EWMAResidual.deviationsMax), reason: .notFinite)
+    private static let error: Assessment = {
+        var found = usual
+        found.isError = true
+        return found
     }()
-
-    func alone(_ found: EWMAResidual.Residual, quick: Double, _ reach: SpikeReach) -> PointScore {
-        let raw = reach.raw(quick, line: EWMAResidual.outlyingFrom)
-        return PointScore(raw: Self.tempered(raw), reason: .spike(deviations: found.deviations, hour: nil))
-    }
 
     /// The short-term residual, down-weighted if it is common for the metric.
     func weighted(_ found: EWMAResidual.Residual, of value: Double) -> Double {
@@ -242,18 +234,14 @@ package struct Detector: Hashable, Sendable {
         return quick * (1 - say * (1 - weight))
     }
 
-    /// Compresses the score of a single in-range spike so that it always ranks below the findings of `SeriesWatch`,
-    /// which also handles out-of-range readings.
-    private static func tempered(_ raw: Double) -> Double {
-        raw <= 1 ? raw : 1 + aloneMax * (1 - 1 / raw)
-    }
-
-    private static let aloneMax = 0.5
-    /// Scores from here up are `SeriesWatch` findings: readings that start or worsen an anomaly. Lower anomaly scores
-    /// are single in-range spikes and continuations of a reported anomaly.
-    package static let newsLine = (1 + aloneMax) / (2 + aloneMax)
-    /// Raw score for the continuation of a reported anomaly, just above the threshold.
-    static let lastingRaw = 1.05
+    /// The highest raw score of a reading that no rule finds fault with.
+    private static let quietMax = 0.9
+    /// The raw score of a reading that continues an alarm, just above the threshold.
+    private static let lastingRaw = 1.05
+    /// A reading that starts an alarm gets this much on top of its rule's ratio, and so ranks above those.
+    static let newsRaw = 0.5
+    /// Scores from here up start or worsen an alarm.
+    package static let newsLine = score(raw: 1 + newsRaw)
     /// Minimum raw score for evaluating the forest. 98 % of normal readings skip it, which keeps scoring cheap.
     private static let askFrom = 0.6
 }

@@ -15,6 +15,10 @@ struct StateReader {
     /// Marks the input as invalid.
     mutating func refuse() { isSound = false }
 
+    mutating func skip(_ count: Int) {
+        if count > bytes.count - place { isSound = false } else { place += count }
+    }
+
     var isAtEnd: Bool { place == bytes.count }
 
     mutating func readWord<Word: FixedWidthInteger & UnsignedInteger & BitwiseCopyable>(_: Word.Type = Word.self)
@@ -45,11 +49,10 @@ struct StateReader {
         return value
     }
 
-    /// Reads a number that is within the bounds or equals the sentinel `none`.
-    mutating func readFloat(_ bounds: ClosedRange<Float>, or none: Float) -> Float {
+    mutating func readFloat(_ bounds: ClosedRange<Float>) -> Float {
         let value = Float(bitPattern: readWord())
-        if value != none, !bounds.contains(value) { isSound = false }
-        return value
+        if !bounds.contains(value) { isSound = false }
+        return bounds.contains(value) ? value : 0
     }
 }
 

@@ -24,7 +24,6 @@ import Testing
     @Test func aNewLevelIsNormalOnceAPersonSaysSo() throws {
         var bench = Self.warmed()
         #expect(try Self.feed(&bench, [12]) == [true])
-        #expect(bench.accept(0) == .moving)
         #expect(try Self.feed(&bench, [24, 24.1, 24, 23.9]) == [true, true, true, true])
         #expect(bench.accept(0) == .done)
         #expect(bench.accept(0) == .nothing)
@@ -33,19 +32,20 @@ import Testing
         #expect(try Self.feed(&bench, [4, 4.1]).last == false)
     }
 
-    @Test func aSlowRiseCannotBeAccepted() throws {
+    @Test func anAcceptedRiseAlarmsAgainIfItGoesOn() throws {
         var bench = Self.warmed()
-        _ = try Self.feed(&bench, [12])
-        for step in 0..<600 { _ = bench.feed(12 + Double(step) / 100) }
-        #expect(bench.accept(0) == .moving)
+        _ = try Self.feed(&bench, (0..<24).map { 6 + Double($0) / 4 })
+        #expect(bench.accept(0) == .done)
+        #expect(try Self.feed(&bench, [11, 9, 7, 5]) == [false, false, false, false])
+        #expect(try Self.feed(&bench, (0..<24).map { 12 + Double($0) / 4 }).last == true)
     }
 
     @Test(arguments: [nil, 2 * 86_400_000_000] as [Int64?])
     func timeAloneAcceptsASlightChangeAndNeverAFarOne(after: Int64?) throws {
-        for (level, isFar) in [(5.4, false), (24, true)] {
+        for (level, isFar) in [(5.1, false), (24, true)] {
             var bench = Self.warmed()
             bench.states[0]?.use(0, acceptAfter: after)
-            let flags = try Self.feed(&bench, [5.4] + (0..<2_600).map { level + 0.1 * DetectorReasonTests.noise($0) })
+            let flags = try Self.feed(&bench, [5.1] + (0..<2_600).map { level + 0.1 * DetectorReasonTests.noise($0) })
             #expect(flags.prefix(570).allSatisfy { $0 })
             #expect(flags.last == (isFar || after == nil))
         }
@@ -80,7 +80,7 @@ import Testing
         var bench = DetectorBench()
         for index in 0..<7_200 { _ = bench.feed(1_450 + 15 * DetectorReasonTests.noise(index)) }
         let flagged = try (0..<40).filter { try bench.score($0 % 8 == 0 ? 1_300 : 1_450) > 0.5 }
-        #expect(flagged == [16, 24, 32])
+        #expect(flagged == [8, 16, 24, 32])
     }
 
     @Test func itCanBeTakenBack() throws {

@@ -10,7 +10,6 @@ struct DetectorBench {
     var registry = ModelRegistry()
     var states: [Int: DetectorState] = [:]
     var times: [Int: Instant] = [:]
-    private var values: [Int: Double] = [:]
 
     static func series(_ device: Int) -> Series {
         Series(device: DeviceID(unchecked: "device-\(device)"), metric: metric)
@@ -25,7 +24,6 @@ struct DetectorBench {
     mutating func feed(_ value: Double, device: Int = 0, afterSeconds seconds: Int = 1, seed: UInt64 = 1) -> Double? {
         let time = (times[device] ?? Self.start).advanced(byMicroseconds: Int64(seconds) * 1_000_000)
         times[device] = time
-        values[device] = value
         var state = states[device] ?? DetectorState()
         defer { states[device] = state }
         guard let detector else {
@@ -49,8 +47,7 @@ struct DetectorBench {
 
     /// An operator accepts the device's last value as normal.
     mutating func accept(_ device: Int) -> DetectorState.Accepted? {
-        guard let value = values[device], let time = times[device] else { return nil }
-        return states[device]?.accept(value, at: time)
+        times[device].flatMap { states[device]?.accept(at: $0) }
     }
 
     /// An operator undoes the acceptance.

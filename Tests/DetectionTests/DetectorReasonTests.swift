@@ -68,8 +68,8 @@ import Testing
             time = time.advanced(byMicroseconds: 300_000_000)
         }
         // The anomaly is reported once and shown for as long as it lasts.
-        #expect(reasons.first?.description == "stuck at 20.5 for 60 min")
-        #expect(reasons.last?.description == "stuck at 20.5 for 3 h" && reasons.count == 28)
+        #expect(reasons.first?.description == "stuck at 20.5 for 30 min")
+        #expect(reasons.last?.description == "stuck at 20.5 for 3 h" && reasons.count == 34)
         #expect(detector.assess(20.1, at: time, state: &state).reason == nil)
     }
 

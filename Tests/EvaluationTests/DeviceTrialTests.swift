@@ -16,7 +16,7 @@ import Testing
 
     @Test func aKnownEventIsFound() throws {
         let devices = RecordedDevice.devices(of: [try Self.recording(events: [Self.event])])
-        let findings = DeviceTrial.run(devices[0], NodeReplayTests.settings, seed: 1)
+        let findings = DeviceTrial.run(devices[0], on: devices[0].node(NodeReplayTests.settings), seed: 1)
         let figures = RecordingFigures([findings], seed: 1)
         #expect(figures.events.known == 1 && figures.events.found == 1)
         #expect(figures.events.delayMedian == 602_000_000, "with the second reading of the window, two seconds later")
@@ -25,7 +25,7 @@ import Testing
 
     @Test func withoutTheEventTheSameAlarmsAreFalse() throws {
         let device = RecordedDevice.devices(of: [try Self.recording(events: [])])[0]
-        let findings = DeviceTrial.run(device, NodeReplayTests.settings, seed: 1)
+        let findings = DeviceTrial.run(device, on: device.node(NodeReplayTests.settings), seed: 1)
         let figures = RecordingFigures([findings], seed: 1)
         #expect(figures.events.known == 0)
         #expect(findings.series[0].falseAlarms.contains { $0.start == NodeReplayTests.time(30_000) })
@@ -33,6 +33,7 @@ import Testing
         #expect(faults.all.inserted == 5 * InsertedFault.allCases.count)
         #expect(faults.kinds[.farReading] == .init(found: 5, inserted: 5))
         #expect(
-            findings == DeviceTrial.run(device, NodeReplayTests.settings, seed: 1), "the same seed, the same figures")
+            findings == DeviceTrial.run(device, on: device.node(NodeReplayTests.settings), seed: 1),
+            "the same seed, the same figures")
     }
 }

@@ -2,9 +2,9 @@ import Ports
 import Telemetry
 
 extension FakeNode {
-    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan] {
+    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
         if let error = now.storeError { throw error }
-        return []
+        return Usual(spans: [])
     }
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] { alarms }

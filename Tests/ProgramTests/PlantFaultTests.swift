@@ -92,6 +92,28 @@ extension ProgramTests {
             await plant.receiver.close()
         }
 
+        @Test func aValueOutsideTheValidRangeIsMarkedAndAlarmsIfItLasts() async throws {
+            let plant = try await Plant()
+            let metric = "/devices/tank/metrics/t"
+            try plant.upload("tank", -3 * day ..< -3 * day + 6 * hour, every: minute) { _ in 4 + 0.4 * plant.noise() }
+            let usual = "/usual?device_id=tank&type=t"
+            try plant.wait("the end of learning") { try plant.node.get(usual).text.contains("learns_until") }
+            for bad in ["{}", #"{"low":5,"high":5}"#, #"{"min":1}"#, #"{"low":"cold"}"#] {
+                #expect(try plant.ask("PATCH", metric, #"{"valid":\#(bad)}"#) == 400, "\(bad)")
+            }
+            #expect(try plant.ask("PATCH", metric, #"{"valid":{"low":-30,"high":50}}"#) == 200)
+            try plant.restart()
+            #expect(try plant.node.get("/names").text.contains(#""valid":{"low":-30,"high":50}"#))
+            try plant.upload("tank", -3 * day + 6 * hour ..< -hour, every: minute) {
+                $0 % (5 * hour) == 0 || $0 == -hour - minute ? 61.5 : 4 + 0.4 * plant.noise()
+            }
+            #expect(try plant.episodes().isEmpty && plant.node.get("/latest").text.contains("sensor-error@1"))
+            try plant.wait("the learned range") { try !plant.node.get(usual).text.contains("learns_until") }
+            try plant.upload("tank", -hour..<0, every: minute) { _ in 61.5 }
+            try plant.onlyAlarm(of: "tank") { $0.what == "far" && $0.reason.contains("what the sensor can measure") }
+            await plant.receiver.close()
+        }
+
         @Test func aFanThatStuttersIsOneAlarm() async throws {
             let plant = try await Plant(isLive: true)
             try plant.upload("fan", -3 * day ..< -600, every: minute) { _ in 1_450 + 15 * plant.noise() }

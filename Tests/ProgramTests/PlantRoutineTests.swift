@@ -117,6 +117,13 @@ extension ProgramTests {
             #expect(try figure("faults", "found") / figure("faults", "inserted") >= 0.73)
             #expect(try figure("faults", "open_at_end") / figure("faults", "lasting_found") >= 0.95)
             #expect(try figure("faults", "over_soon") / figure("faults", "open_at_end") >= 0.9)
+            #expect(try figure("unattended", "false_alarms", "mean") <= 0.6)
+            #expect(try figure("unattended", "false_alarms_minute", "mean") <= 1)
+            #expect(try figure("unattended", "time_in_alarm") <= 0.02)
+            #expect(try figure("unattended", "worst_time_in_alarm") <= 0.15)
+            #expect(try figure("unattended", "faults", "found") / figure("unattended", "faults", "inserted") >= 0.8)
+            let events = try figure("unattended", "events", "found")
+            #expect(try events >= 7 && events > figure("baselines", "outside_everything", "events", "found"))
         }
     }
 }

@@ -12,8 +12,6 @@ package struct Baseline: Sendable {
     private static let hour: Int64 = 3_600_000_000
 
     package init(_ detector: DetectorState, clock: LocalClock) {
-        var detector = detector
-        if let start = detector.alarmSince { detector.use(clock.offset(at: start)) }
         self.detector = detector
         self.clock = clock
     }
@@ -51,6 +49,8 @@ package struct Baseline: Sendable {
         else { return nil }
         return range
     }
+
+    package var learnsUntil: Instant? { detector.learnsUntil }
 
     package func canReopen(at time: Instant) -> Bool { detector.canReopen(at: time) }
 

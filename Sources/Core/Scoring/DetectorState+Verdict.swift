@@ -8,8 +8,12 @@ extension DetectorState {
         on reading: SeriesState.Arrival, of series: Series, isLate: Bool, _ models: inout ModelRegistry
     ) -> Verdict {
         use(models.clock.offset(at: reading.time), acceptAfter: models.acceptAfter)
+        let isInvalid = models.roles.validRange(of: series)?.contains(reading.value) == false
+        if isInvalid, isLate {
+            return Verdict(result: .normal, score: 0, model: Detector.errorModel, isLate: true)
+        }
         guard let model = models.model(for: series.metric) else {
-            if !isLate {
+            if !isLate, !isInvalid {
                 learn(reading.value, at: reading.time)
                 _ = models.observe(reading.value, at: reading.time, series: series)
             }
@@ -20,6 +24,8 @@ extension DetectorState {
         if models.hasShadows {
             models.scoreInShadow(Reading(series: series, time: reading.time, value: reading.value), frozen: self)
         }
-        return model.verdict(model.assess(reading.value, at: reading.time, state: &self), isLate: reading.isHistory)
+        return model.verdict(
+            model.assess(reading.value, at: reading.time, isInvalid: isInvalid, state: &self), isLate: reading.isHistory
+        )
     }
 }

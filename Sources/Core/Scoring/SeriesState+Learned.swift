@@ -13,7 +13,8 @@ extension SeriesState {
         }
         guard models.roles.role(of: series) == .watched else { return normal(SeriesRole.storedModel) }
         guard states != nil || StateWord.isCode(reading.value) else {
-            return (detector.verdict(on: reading, of: series, isLate: isLate, &models), false)
+            let verdict = detector.verdict(on: reading, of: series, isLate: isLate, &models)
+            return (verdict, verdict.model == Detector.errorModel)
         }
         if isLate {
             if states?.isState(reading.value) ?? true { return normal(StateWatch.model) }

@@ -61,7 +61,7 @@ extension SeriesState {
         let reason = limit.reason(value)
         return Verdict(
             result: .anomaly, score: limit.score(value), model: limit.model, isLate: isLate,
-            reason: limit.states.isEmpty ? detector.addingUsual(to: reason, at: time) : reason)
+            reason: limit.states.isEmpty ? detector.addingUsual(to: reason) : reason)
     }
 
     /// The model of a limit whose alarm may be active. An owner that crashed may have raised one that its state lacks.

@@ -211,20 +211,10 @@ package struct SeriesState: Hashable, Sendable {
         lastHeard = reading.receivedAt
     }
 
-    /// Start of the active alarm, or nil if there is none.
-    var alarmSince: Instant? { detector.alarmSince }
-
-    /// Accepts the behaviour behind the active alarm as the new normal.
-    mutating func acceptAlarm() {
-        guard let time else { return }
-        detector.acceptAsNormal(value, at: time)
-        isChanged = true
-    }
-
     /// Accepts the active alarm at an operator's request.
     mutating func acceptAlarm(_ value: Double, at time: Instant) -> DetectorState.Accepted {
         isChanged = true
-        return states?.accept(value) == true ? .done : detector.accept(value, at: time)
+        return states?.accept(value) == true ? .done : detector.accept(at: time)
     }
 
     /// Undoes an operator's acceptance.

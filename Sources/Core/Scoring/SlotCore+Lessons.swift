@@ -32,7 +32,6 @@ extension SeriesState {
         }
         return switch outcome {
         case .done: .done
-        case .moving: .moving
         case .nothing: .nothing
         }
     }

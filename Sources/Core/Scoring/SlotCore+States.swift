@@ -181,16 +181,6 @@ extension SlotCore {
         state = .open(open)
         return true
     }
-
-    /// Accepts all alarms that began before `time` as the new normal of their series.
-    package mutating func acceptAlarms(begunBefore time: Instant) {
-        guard case .open(var open) = state else { return }
-        let old = open.series.filter { $0.value.alarmSince.map { $0 < time } ?? false }.keys
-        guard !old.isEmpty else { return }
-        state = .cold
-        for name in old { open.series[name]?.acceptAlarm() }
-        state = .open(open)
-    }
 }
 
 extension SlotCore.Open {

@@ -6,7 +6,7 @@ import { spellsOf } from "../charts/state-band.js";
 import { TimeChart, hasCharts } from "../charts/time-chart.js";
 import { names } from "../live/names.js";
 import { element, mark, say } from "../parts/dom.js";
-import { counted, isStateCode, moment, number, withUnit } from "../parts/format.js";
+import { counted, isStateCode, moment, number, when, withUnit } from "../parts/format.js";
 import { Series } from "./series.js";
 
 /** The chart requests two points for each pixel, within these bounds. */
@@ -18,6 +18,7 @@ export class MetricChart {
   #note = element("p.plot-note", { hidden: true });
   element = element("div.plot", { tabindex: "0", role: "group" }, this.#note);
   legend = element("span.usual-key");
+  learning = element("span.quiet.learning-note", { hidden: true });
   /** @type {{canvas: HTMLCanvasElement, chart: TimeChart, series: Series} | null} */
   #awake = null;
   #hasGrown = false;
@@ -117,6 +118,8 @@ export class MetricChart {
     const drawn = { points: points.length, anomalies, band: usual.length, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
     for (const [name, value] of Object.entries(drawn)) mark(this.#panel.element, name, value);
     say(this.legend, usualText(usual, unit));
+    this.learning.hidden = Number.isNaN(series.learnsUntil);
+    if (!this.learning.hidden) say(this.learning, `Learning what is usual until about ${when(series.learnsUntil)}. Until then only limits, silence and sudden leaps raise alarms.`);
     const values = points.map((point) => point.y);
     const written = (/** @type {number} */ value) => names.value(id, this.#type, value);
     const extent = words.isBand ? [...new Set(values)].map(written).join(", ") : `lowest ${written(Math.min(...values))}, highest ${written(Math.max(...values))}`;

@@ -39,12 +39,16 @@ export const acceptedOf = async (device) => (await list(`/alarms${query({ device
 /** @param {string} device @param {string} type empty for all metrics */
 export const relearn = (device, type) => request(named("/devices", "device_id", device, "/relearn"), { method: "POST", body: type ? { type } : {} });
 
-/** @param {string} device @param {string} type @param {number} from @param {number} to @returns {Promise<UsualSpan[]>} */
+/**
+ * @param {string} device @param {string} type @param {number} from @param {number} to
+ * @returns {Promise<{ spans: UsualSpan[], learnsUntil: number }>} the time is NaN unless the series is new
+ */
 export async function usual(device, type, from, to) {
-  const ranges = (await json(`/usual${query(series(device, type, from, to))}`))?.ranges;
-  if (!Array.isArray(ranges)) return [];
+  const answer = await json(`/usual${query(series(device, type, from, to))}`);
+  /** @type {any[]} */
+  const ranges = Array.isArray(answer?.ranges) ? answer.ranges : [];
   const spans = ranges.map((one) => ({ from: Date.parse(one?.from), to: Date.parse(one?.to), low: one?.low, high: one?.high }));
-  return spans.filter((one) => Object.values(one).every(Number.isFinite));
+  return { spans: spans.filter((one) => Object.values(one).every(Number.isFinite)), learnsUntil: Date.parse(answer?.learns_until) };
 }
 
 /**

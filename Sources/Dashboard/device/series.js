@@ -19,6 +19,8 @@ export class Series {
   points = [];
   /** @type {UsualSpan[]} */
   usual = [];
+  /** When a new series will have learned what is usual; NaN once it has. */
+  learnsUntil = NaN;
   /** Why the readings are incomplete; empty if they are not. */
   trouble = "";
   /** Why unusual readings may lack their marks; empty if they do not. */
@@ -61,7 +63,7 @@ export class Series {
     const [found, episodes, ranges] = answers;
     if (episodes.status === "fulfilled") this.#episodes = episodes.value.filter((episode) => !isSilence(episode));
     this.marksTrouble = episodes.status === "rejected" ? episodes.reason.message : "";
-    if (ranges.status === "fulfilled") this.usual = ranges.value;
+    if (ranges.status === "fulfilled") [this.usual, this.learnsUntil] = [ranges.value.spans, ranges.value.learnsUntil];
     this.trouble = found.status === "rejected" && found.reason.status !== 404 ? found.reason.message : "";
     if (found.status === "fulfilled") this.points = this.#points(found.value.map((point) => [Date.parse(point.timestamp), point.value, Number(point.result === "anomaly")]));
     else this.points = this.points.filter((point) => point.x >= from && point.x <= to).slice(-pointsMax);

@@ -72,7 +72,7 @@ export class MetricPanel {
       if (!may("operate")) return element("span.limit-key", { text });
       return element("button.limit-key", { type: "button", text, title: "Change or remove this limit", on: { click: () => this.editLimit(limit) } });
     });
-    part.legend.replaceChildren(this.chart.legend, ...keys, ...(role ? [element("span.quiet", { text: role })] : []));
+    part.legend.replaceChildren(this.chart.legend, ...keys, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
     this.chart.draw();
   }
 

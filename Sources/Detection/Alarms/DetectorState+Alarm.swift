@@ -1,96 +1,118 @@
-package import Telemetry
+import Telemetry
 
-/// The lifecycle of an alarm: opening, continuing, ending, and acceptance as normal.
+/// The ways out of an alarm: the series comes back, it is learned, or it moves to another of its set-points.
 extension DetectorState {
+    /// An alarm inside the usual range is learned after this time. It is longer than a day, so that a fault of one day is
+    /// told to its end.
+    private static let learnedInRange: Seconds = 26 * .hour
+    /// The leap of a new series is learned when it has lasted as long as all before it, and at least this long.
+    private static let learnedEarly: Seconds = 5 * .minute
+    /// An alarm that ends by itself moves the range this part of the way to what it showed, and raises records to this
+    /// multiple at most. So the same fault is told again, and what keeps coming is learned.
+    private static let rangePart = 0.7
+    private static let recordTimes: Float = 2
+
+    /// A series that stood still has come alive once it has changed its level this often.
+    private static let movesMin: UInt8 = 10
+    /// A machine has been on standby if it never reached this part of what it shows now.
+    private static let standbyPart = 0.25
+
     /// The normal ranges of the series, the current one first.
-    var usual: [ClosedRange<Double>] { [watch.range] + setPoints.ranges }
+    var usual: [ClosedRange<Double>] { [picture.usual.range] + setPoints.ranges }
 
-    /// - Parameter before: The baseline before the triggering reading, which must not widen the normal range.
-    mutating func open(_ alarm: OpenAlarm, score: Double, _ before: Routine.Before) {
+    /// Follows the active alarm by one reading, and closes it if it is over or learned.
+    mutating func continueAlarm(_ seen: SeriesPicture.Observation) {
+        guard var alarm else { return }
+        alarm.take(seen, picture)
         self.alarm = alarm
-        self.alarm?.notePeak(score: score, distance: before.distance(of: alarm.value))
-        guard alarm.cause != .early else { return }
-        watch.lowest = before.lowest
-        watch.highest = before.highest
+        if alarm.isOver {
+            close(alarm, learning: lesson(of: alarm))
+        } else if isLearned(alarm) {
+            takeIn(alarm)
+        }
     }
 
-    /// Processes a reading during an alarm. Only a new series keeps learning.
-    /// - Returns: Whether the series is still abnormal, or nil if no alarm is active.
-    mutating func goOn(_ value: Double, at time: Instant) -> Bool? {
-        guard var alarm else { return nil }
-        let isOut = alarm.take(value, at: time, of: watch)
-        if let end = alarm.end(at: time, isNew: watch.isNew(at: time)) {
-            self.alarm = nil
-            guard alarm.cause != .early else { return nil }
-            watch.resume(at: value, time)
-            routine.resume(after: alarm, at: end, value: value)
-            if let extreme = routine.habits.end(alarm, at: end) { extend(to: extreme...extreme) }
-            return nil
-        }
-        let isUsual = acceptAfter.map { alarm.becomesUsual(at: time, after: $0, of: watch) } ?? false
-        self.alarm = alarm
-        if isUsual {
-            acceptAsNormal(value, at: time)
-            return nil
-        }
-        if alarm.cause == .early { learn(measured: value, at: time) }
-        return isOut
+    private func isLearned(_ alarm: OpenAlarm) -> Bool {
+        let length = picture.time.seconds(since: alarm.start)
+        if alarm.cause == .early { return length >= max(Self.learnedEarly, picture.memory.age) }
+        guard let patience = acceptAfter.map({ Double($0) * 1e-6 }) else { return false }
+        let soon = min(patience, Self.learnedInRange)
+        if hasOnlyRested(before: alarm) { return length >= soon }
+        guard !alarm.isKept else { return false }
+        let hangs = alarm.cause == .stuck && picture.stillRecord == .stillBetween
+        // A drift shows only from day to day, so it takes two days to see that it has stopped.
+        let days = alarm.cause == .drift ? 2.0 : 1
+        return (alarm.inRange >= days * soon && !hangs)
+            || (length >= patience && min(alarm.unchanged, alarm.notFar) >= soon)
     }
 
-    /// Accepts the active alarm as the new normal. Steady readings clear of the old range become another set-point;
-    /// otherwise they widen the range.
-    package mutating func acceptAsNormal(_ value: Double, at time: Instant) {
-        guard let alarm, value.isFinite else { return }
+    /// Whether a series in its first week has begun to work. Its range so far was that of a machine at rest.
+    private func hasOnlyRested(before alarm: OpenAlarm) -> Bool {
+        guard picture.memory.age < .week, alarm.cause == .far, !picture.contact.isTwoValued else { return false }
+        let (usual, peak) = (picture.usual, alarm.shown.peaks.high)
+        return (usual.width <= 2 * picture.quantum && alarm.inBand.ended >= Self.movesMin)
+            || (picture.isSwitchedOn(at: peak) && usual.high < Self.standbyPart * peak)
+    }
+
+    /// What the series learns from an alarm that has ended by itself. What was far outside teaches it nothing.
+    private mutating func lesson(of alarm: OpenAlarm) -> Extremes {
+        if hasOnlyRested(before: alarm) { return alarm.shown }
+        var lesson = alarm.cause == .far || alarm.cause == .early ? recurrence.take(alarm) : Extremes()
+        guard alarm.cause != .early else { return lesson }
+        let (all, shown) = (picture.memory.all, alarm.shown)
+        if all.peaks.distance(of: shown.peaks) <= all.peaks.width {
+            lesson.peaks = lesson.peaks.union(all.peaks.growth(towards: shown.peaks, part: 1))
+        }
+        guard all.held.distance(of: shown.held) <= picture.width else { return lesson }
+        lesson.held = lesson.held.union(all.held.growth(towards: shown.held, part: Self.rangePart))
+        lesson.records = pointwiseMax(lesson.records, pointwiseMin(shown.records, Self.recordTimes * all.records))
+        return lesson
+    }
+
+    private mutating func close(_ alarm: OpenAlarm, learning lesson: Extremes) {
         self.alarm = nil
-        let value = counter.isKnown ? counter.rate : EWMAResidual.bounded(value)
-        let steady = alarm.steadiness.lowest...alarm.steadiness.highest
-        routine.resume(after: alarm, at: time, value: value)
-        if alarm.cause == .stuck {
-            routine.still.allow(0)
-            routine.side = Stay()
-        }
+        picture.memory.learn(lesson)
+        (picture.restlessness, picture.oddness) = (0, 0)
+        if picture.time.seconds(since: alarm.start) > .hour { picture.days.restart() }
+    }
+
+    /// Takes what an alarm has shown as normal from now on. A level that was steady for most of the alarm and is clear
+    /// of the usual range becomes another set-point. All else joins the usual range.
+    mutating func takeIn(_ alarm: OpenAlarm) {
         // A few readings underestimate the spread, so make the new range as wide as the old one.
-        let room = max(0, watch.highest - watch.lowest - (steady.upperBound - steady.lowerBound)) / 2
-        let range = EWMAResidual.bounded(steady.lowerBound - room)...EWMAResidual.bounded(steady.upperBound + room)
-        guard range.overlaps(watch.range) else { return move(to: range, value: value, at: time) }
+        let room = max(0, picture.usual.width - alarm.band.width) / 2
+        let level = ClosedRange(between: alarm.band.low - room, alarm.band.high + room)
+        let isSteady = 2 * alarm.inBand.length >= picture.time.seconds(since: alarm.start)
+        if isSteady, alarm.cause != .early, !level.overlaps(picture.usual.range) { return move(to: level) }
+        var shown = alarm.shown
+        shown.held.take(picture.value)
+        close(alarm, learning: shown)
+        // A run that goes on is judged again only once the series has shown that it moves.
+        if alarm.cause == .stuck { picture.still.ended = 0 }
+        if alarm.cause == .stay || alarm.cause == .stuck { picture.side.ended = 0 }
+        picture.side.restart()
+        if [.far, .off, .drift].contains(alarm.cause) { picture.days.adoptLast() }
+        for range in setPoints.forget(overlapping: picture.usual.range) {
+            picture.memory.learn(Extremes(held: Extent(range), peaks: Extent(range)))
+        }
         residual = EWMAResidual()
-        watch.accept(value, at: time)
-        routine.move(to: value, mean: value)
-        extend(to: steady)
     }
 
     /// Follows the series to another of its set-points, which ends an alarm.
     /// - Returns: true while it is on its way to one.
-    mutating func changeSetPoint(for value: Double, at time: Instant) -> Bool {
+    mutating func changeSetPoint() -> Bool {
         guard !setPoints.isEmpty else { return false }
-        if !watch.range.contains(value), let range = setPoints.enter(value, at: time) {
-            alarm = nil
-            move(to: range, value: value, at: time)
+        let (value, time) = (picture.value, picture.time)
+        if picture.usual.distance(of: value) > 0, let range = setPoints.enter(value, at: time) {
+            move(to: range)
+            return true
         }
-        return setPoints.travels(value, at: time, from: watch.range) && alarm == nil
+        return setPoints.travels(value, at: time, from: picture.usual.range) && alarm == nil
     }
 
-    private mutating func move(to range: ClosedRange<Double>, value: Double, at time: Instant) {
-        setPoints.leave(watch.range, at: time)
-        residual = EWMAResidual()
-        watch.move(to: range, value: value, at: time)
-        routine.move(to: value, mean: watch.slowLevel)
-    }
-
-    private mutating func extend(to range: ClosedRange<Double>) {
-        let width = watch.width
-        watch.lowest = min(watch.lowest, range.lowerBound)
-        watch.highest = max(watch.highest, range.upperBound)
-        // The times spent on either side of the mean were learned from noise, so reset them.
-        if watch.width > 2 * width { routine.side = Stay() }
-    }
-
-    mutating func resume(_ acceptance: Acceptance) {
-        alarm = acceptance.alarm.reopened
-        setPoints.leave(watch.range, at: acceptance.time)
-        watch.place = acceptance.before
-        setPoints.forget(overlapping: watch.range)
-        setPoints.forget(overlapping: acceptance.alarm.steadiness.lowest...acceptance.alarm.steadiness.highest)
-        routine.days.move(to: acceptance.before.slowLevel)
+    private mutating func move(to range: ClosedRange<Double>) {
+        setPoints.leave(picture.usual.range, at: picture.time)
+        (alarm, residual) = (nil, EWMAResidual())
+        picture.move(to: range)
     }
 }

@@ -1,192 +1,200 @@
 import Telemetry
 
-/// An active alarm. Learning is suspended while it lasts, and it ends when the series returns to its earlier baseline.
+/// An active alarm. The series learns nothing while it lasts, so it keeps being compared with its behaviour before.
 struct OpenAlarm: Hashable, Sendable {
-    /// The trigger of an alarm. It determines when the alarm clears and whether it can be accepted automatically.
+    /// The kind of an alarm decides when it ends. A cause replaces those after it. Raw values are stored.
     enum Cause: UInt8 {
-        /// A value outside the observed range by at least that range's width. Never accepted automatically.
+        /// More than W outside the usual range, or the rare value of a contact.
         case far
-        /// A deviation from the forecast.
-        case off
         case stuck
-        /// The series stayed on one side of its mean for too long.
-        case above, notAbove
-        /// A gross change of a new series, which goes on learning meanwhile.
-        case early
-        /// The mean of a day is off.
+        /// Too high or too low, but not far.
+        case off
         case drift
+        /// Too long on one side of the mean.
+        case stay
+        case restless
+        /// A leap of a new series.
+        case early
     }
 
-    private(set) var cause: Cause
-    let start: Instant
-    /// The value that triggered the alarm.
-    let value: Double
-    /// Signed distance of that value from the expected one.
-    private(set) var offset: Double
-    /// The expected value without its seasonal component. For `above` and `notAbove`, the mean.
-    let anchor: Double
-    private var backSince = Instant.epoch
-    private var backReadings: UInt8 = 0
-    /// Time of the newest reading.
-    private(set) var last: Instant
-    private(set) var steadiness: Steadiness
-    /// The most extreme value in the alarm's direction. For a stuck series, the newest value.
-    private(set) var extreme: Double
-    /// How often the value of a stuck series has changed.
-    private var changes: UInt8 = 0
+    private(set) var cause = Cause.far
+    private(set) var start = Instant.epoch
+    /// 1 if the series is too high, -1 if it is too low.
+    private var direction = 0.0
+    /// How far the value must be from the usual ones of its hour for the alarm to go on. If stuck, that value.
+    private var line = 0.0
+    /// Whether a step has taken the series back; if stuck, how often the value has changed.
+    private var returns: UInt8 = 0
+    /// How long the series has been normal again, if it is.
+    private var back = Run()
+    private(set) var wasOut = true
+    /// For how long the days' means have not grown worse, and for how much of that the series has been inside its range.
+    private(set) var unchanged: Seconds = 0
+    private(set) var inRange: Seconds = 0
+    /// For how long the series has not been far outside.
+    private(set) var notFar: Seconds = 0
+    /// Only a return or a person ends the alarm, because it is that of a contact or was reopened.
+    private(set) var isKept = false
+    /// What the series has shown during the alarm.
+    private(set) var shown = Extremes()
+    /// The newest values that fit into a range about as wide as the usual one, and for how long they have.
+    private(set) var band = Extent()
+    private(set) var inBand = Run()
     /// The highest score so far, and how far beyond the usual range its reading was.
-    private var score: Double
+    private(set) var score = 0.5
     private var distance = 0.0
 
-    /// The off-delay: how long (in microseconds) and for how many readings the series must be normal again.
-    private static let backFor: Int64 = 600_000_000
-    private static let backReadingsMin: UInt8 = 3
-    /// The off-delay of a drift alarm, longer than a machine's rest between two runs.
-    private static let driftBackFor: Int64 = 3_600_000_000
-    /// Value changes required to clear a stuck alarm. After one, the sensor may just be stuck at another value.
+    /// The off-delay: how long and for how many readings the series must be normal again.
+    private static let backFor: (Seconds, readings: UInt8) = (10 * .minute, 3)
+    /// The off-delay of a drift, longer than a machine's rest between two runs.
+    private static let driftBackFor: Seconds = .hour
+    /// Changes that clear a stuck alarm. After one, the sensor may just be stuck at another value.
     private static let changesMin: UInt8 = 3
-    /// The change count resets when the value is constant again for this many microseconds.
-    private static let changesKept: Int64 = 1_800_000_000
-    /// The series counts as normal once it is more than halfway back.
-    private static let halfWay = 0.5
-    /// Tolerance at the edges of the range, as a fraction of its width.
+    /// The series is back when this part of its distance is left.
+    private static let leftPart = 0.5
+    /// A step back of this part of the largest usual step ends the alarm inside the range.
+    private static let stepPart = 1.1
+    /// Tolerance at the edges of the range, as a part of W.
     private static let edgePart = 0.02
-    /// An alarm whose offset is below this fraction of the range clears with the next in-range readings.
-    private static let awayPart = 0.05
-    /// Values within this fraction of the offset from the triggering value count as equal to it.
-    private static let samePart = 0.01
-    /// A new peak must exceed the previous peak's distance by this factor.
+    /// A day is worse than the one before if its mean has moved on by this part of W.
+    private static let worsePart = 0.03
+    /// The widest band, in W. Noise alone fills one W, and now and then a little more.
+    private static let bandWidths = 1.5
+    /// A new peak exceeds the distance of the last by this factor, and closes this part of the gap to the highest score.
     private static let peakTimes = 1.02
-    /// Each new peak closes this fraction of the gap to the maximum score.
     private static let peakGain = 0.01
     /// The first score leaves room for those of later peaks.
-    static let firstScoreMax = 0.99
+    private static let firstScoreMax = 0.99
 
-    init(_ cause: Cause, at start: Instant, value: Double, offset: Double, anchor: Double) {
-        (self.cause, self.start, self.value, self.offset, self.anchor) = (cause, start, value, offset, anchor)
-        (last, extreme, score) = (start, value, 0.5)
-        steadiness = Steadiness(value, at: start)
+    init() {}
+
+    init(_ evidence: Evidence, _ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) {
+        (start, shown) = (picture.time, seen.extremes)
+        band.take(picture.value)
+        if case .rare = evidence.reason { isKept = true }
+        turn(to: evidence, picture)
     }
 
-    /// This alarm after an operator reopened it. A deviation or drift is no longer accepted automatically.
+    /// Continues the alarm of an earlier release, whose score must not be passed without a new peak.
+    init(_ evidence: Evidence, since start: Instant, score: Double, shown: Extent, _ picture: borrowing SeriesPicture) {
+        self.init(evidence, SeriesPicture.Observation(held: picture.value), picture)
+        (self.start, self.score, band, self.shown.held) = (
+            start, min(max(score, self.score), Detector.scoreMax), shown, shown
+        )
+    }
+
+    /// Goes on as the alarm of another fault, with a higher score so that the new reason is told.
+    mutating func turn(to evidence: Evidence, _ picture: borrowing SeriesPicture) {
+        (cause, direction, returns, wasOut) = (evidence.cause, evidence.direction < 0 ? -1 : 1, 0, true)
+        let away = cause == .drift ? abs(evidence.direction) : rise(of: picture.value, picture)
+        line = cause == .stuck ? picture.value : Self.leftPart * away
+        distance = max(0, picture.usual.distance(of: picture.value))
+        let own = min(
+            Detector.score(raw: min(evidence.ratio, EWMAResidual.deviationsMax) + Detector.newsRaw), Self.firstScoreMax)
+        score = isTold ? score + (Detector.scoreMax - score) * Self.peakGain : own
+    }
+
+    var isTold: Bool { score > 0.5 }
+
+    /// Keeps the alarm out of the verdicts until more evidence turns it.
+    mutating func holdBack() { score = 0.5 }
+
+    /// Whether evidence tells of another, graver fault, or of a new peak of a far one.
+    func yields(to evidence: Evidence, _ picture: borrowing SeriesPicture) -> Bool {
+        let outside = picture.usual.distance(of: picture.value)
+        return switch evidence.cause {
+        case .far: cause != .far || outside > Self.peakTimes * distance
+        case .stuck: cause != .stuck && (cause != .far || !wasOut)
+        case .off: cause.rawValue > Cause.drift.rawValue && outside > 0
+        case .early: !isTold
+        case .drift, .stay, .restless: false
+        }
+    }
+
+    /// How far a value is from the opposite end of what is usual at this hour.
+    private func rise(of value: Double, _ picture: borrowing SeriesPicture) -> Double {
+        let usual = picture.hours.usual.isEmpty ? picture.usual : picture.hours.usual
+        return direction > 0 ? value - usual.low : usual.high - value
+    }
+
+    mutating func take(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) {
+        let value = picture.value
+        // Noise at the edge of the range must not bring back an alarm whose series has returned.
+        let edge = wasOut ? Self.edgePart * picture.width : picture.margin
+        // A single peak of a known size prolongs no alarm.
+        let isPeak = picture.usual.distance(of: seen.held) <= edge && picture.memory.all.peaks.distance(of: value) <= 0
+        let isOutside = picture.usual.distance(of: value) > edge && !isPeak
+        unchanged = seen.dayStep * direction > Self.worsePart * picture.width ? 0 : unchanged + seen.elapsed
+        inRange = isOutside ? 0 : min(inRange + seen.elapsed, unchanged)
+        notFar = picture.usual.distance(of: value) > picture.width ? 0 : notFar + seen.elapsed
+        shown.take(seen.extremes)
+        let fits = band.union(seen.extremes.peaks).width <= Self.bandWidths * picture.width
+        _ = inBand.take(continues: fits, after: seen.elapsed)
+        band = fits ? band.union(seen.extremes.peaks) : seen.extremes.peaks
+        if cause == .stuck {
+            countChanges(seen, picture)
+        } else if abs(seen.step) > max(Self.stepPart * picture.memory.all[.jump], line) {
+            returns = seen.step * direction < 0 ? 1 : 0
+        }
+        let isOut = isOut(value, picture) || (isOutside && cause != .early && cause != .stay)
+        _ = back.take(continues: !isOut && !wasOut, after: seen.elapsed)
+        wasOut = isOut
+    }
+
+    private mutating func countChanges(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) {
+        let value = picture.value
+        // Across the mean it has switched, however long it rests there.
+        let hasSwitched = (value > picture.mean) != (line > picture.mean)
+        if seen.step != 0 { returns = hasSwitched ? Self.changesMin : min(returns, Self.changesMin - 1) + 1 }
+        if picture.still.length >= Run.shortest, returns < Self.changesMin { (returns, line) = (0, value) }
+        // A machine that moves again is not back yet if it has also been on for longer than ever.
+        let stay = max(picture.memory.all[.above], picture.time.seconds(since: start))
+        if returns == Self.changesMin, picture.isAbove, picture.side.length > stay { (cause, direction) = (.stay, 1) }
+    }
+
+    func isOut(_ value: Double, _ picture: borrowing SeriesPicture) -> Bool {
+        switch cause {
+        case .far, .off, .drift: returns == 0 && rise(of: value, picture) > line
+        case .early: picture.memory.all.peaks.distance(of: value) > max(picture.usual.width, picture.quantum)
+        case .stuck: returns < Self.changesMin && picture.still.readings > 1
+        case .stay: picture.isAbove == (direction > 0)
+        case .restless: picture.restlessness > picture.memory.settled[.restlessness]
+        }
+    }
+
+    /// Whether the series has been back for its off-delay.
+    var isOver: Bool {
+        guard !wasOut, cause != .stay, cause != .early else { return !wasOut }
+        return back.readings >= Self.backFor.readings
+            && back.length >= (cause == .drift ? Self.driftBackFor : Self.backFor.0)
+    }
+
+    /// This alarm after a person reopened it. It no longer ends by learning.
     var reopened: OpenAlarm {
-        var alarm = OpenAlarm(
-            cause == .off || cause == .drift ? .far : cause, at: start, value: value, offset: offset, anchor: anchor)
-        alarm.last = last
+        var alarm = self
+        (alarm.isKept, alarm.wasOut) = (true, true)
         return alarm
     }
 
-    /// Whether the value has settled, so that it can be accepted as the new normal.
-    var isSteady: Bool { steadiness.isSteady(at: last) }
-
-    /// Whether the newest reading was still abnormal.
-    var wasOut: Bool { backReadings == 0 }
-
-    mutating func notePeak(score: Double, distance: Double) {
-        (self.score, self.distance) = (score, max(0, distance))
+    mutating func code(with coder: inout some StateCoder) {
+        var raw = cause.rawValue
+        coder.code(&raw)
+        cause = Cause(rawValue: raw) ?? .far
+        coder.code(&start)
+        coder.code(&direction)
+        coder.code(&line)
+        coder.code(&returns)
+        back.code(with: &coder)
+        coder.code(&wasOut)
+        coder.code(&unchanged)
+        coder.code(&inRange)
+        coder.code(&notFar)
+        coder.code(&isKept)
+        shown.code(with: &coder)
+        band.code(with: &coder)
+        inBand.code(with: &coder)
+        coder.code(&score)
+        coder.code(&distance)
+        score = min(max(score, 0.5), Detector.scoreMax)
     }
-
-    /// Records a reading far out of range and changes the cause to `far`.
-    /// - Returns: A score above all earlier ones if the reading is a new peak, otherwise nil.
-    mutating func escalate(distance: Double) -> Double? {
-        guard cause != .far || distance > Self.peakTimes * self.distance else { return nil }
-        if cause != .far, cause != .off, cause != .drift { offset = 0 }
-        cause = .far
-        backReadings = 0
-        notePeak(score: score + (Detector.scoreMax - score) * Self.peakGain, distance: distance)
-        return score
-    }
-
-    /// - Returns: Whether the reading is still abnormal.
-    mutating func take(_ value: Double, at time: Instant, of watch: SeriesWatch) -> Bool {
-        steadiness.take(value, at: time, after: last, width: cause == .early ? abs(offset) / 2 : watch.width)
-        last = max(last, time)
-        if (value - extreme) * offset > 0 { extreme = value }
-        let isOut = isOut(value, at: time, of: watch)
-        if cause == .stuck, value != extreme {
-            // Across the mean it has switched, however long it rests there.
-            let hasSwitched = (value > watch.slowLevel) != (self.value > watch.slowLevel)
-            (extreme, changes) = (value, hasSwitched ? Self.changesMin : min(changes + 1, Self.changesMin))
-        }
-        if isOut {
-            if changes < Self.changesMin || cause != .stuck { backReadings = 0 }
-            if changes < Self.changesMin, time.microseconds(since: backSince) > Self.changesKept { changes = 0 }
-        } else {
-            if backReadings == 0 { backSince = time }
-            backReadings = min(backReadings + 1, Self.backReadingsMin)
-        }
-        return isOut
-    }
-
-    /// The time the alarm ended, or nil until its off-delay has passed.
-    func end(at time: Instant, isNew: Bool) -> Instant? {
-        switch cause {
-        // These alarms end as soon as the series crosses its mean.
-        case .above, .notAbove: return backReadings > 0 ? backSince : nil
-        case .early where !isNew: return backReadings > 0 ? backSince : nil
-        case .far, .off, .stuck, .early, .drift: break
-        }
-        return backReadings >= Self.backReadingsMin
-            && time.microseconds(since: backSince) >= (cause == .drift ? Self.driftBackFor : Self.backFor)
-            ? backSince : nil
-    }
-
-    /// Whether to accept the alarm automatically: it has lasted `patience` microseconds and its last days were steady.
-    mutating func becomesUsual(at time: Instant, after patience: Int64, of watch: SeriesWatch) -> Bool {
-        let period = min(SeriesWatch.dayMicroseconds, patience / 4)
-        return steadiness.endsSteadyPeriod(period, at: time, of: watch) && cause != .far
-            && time.microseconds(since: start) >= patience
-    }
-
-    func isOut(_ value: Double, at time: Instant, of watch: SeriesWatch) -> Bool {
-        switch cause {
-        case .above: return value > anchor
-        case .notAbove: return value <= anchor
-        case .early: return abs(value - anchor) > Self.halfWay * abs(offset)
-        case .far, .off, .stuck, .drift: break
-        }
-        let edge = Self.edgePart * (watch.highest - watch.lowest)
-        if value > watch.highest + edge || value < watch.lowest - edge { return true }
-        if cause == .stuck { return value == extreme && changes < Self.changesMin }
-        // A small offset means that the alarm was about variance, not level.
-        guard cause == .drift || abs(offset) > Self.awayPart * (watch.highest - watch.lowest) else { return false }
-        if abs(value - self.value) <= abs(offset) * Self.samePart { return true }
-        let distance = value - anchor - watch.season(at: time)
-        return distance * offset > 0 && abs(distance) > Self.halfWay * abs(offset)
-    }
-
-    /// - Parameter stoodSince: When a stuck series first reported its current value.
-    func reason(at time: Instant, stoodSince: Instant) -> AnomalyReason {
-        cause == .stuck
-            ? .stuck(value: value, microseconds: time.microseconds(since: stoodSince))
-            : .stillOutside(microseconds: time.microseconds(since: start))
-    }
-}
-
-extension OpenAlarm {
-    static let encodedCount = 3 + 9 * 8 + Steadiness.encodedCount
-
-    func encode(into writer: inout ByteWriter) {
-        writer.write(cause.rawValue)
-        for time in [start, backSince, last] { writer.write(time.microseconds) }
-        for value in [value, extreme, offset, anchor, score, distance] { writer.write(value) }
-        writer.write(backReadings)
-        writer.write(changes)
-        steadiness.encode(into: &writer)
-    }
-
-    init?(_ reader: inout StateReader) {
-        guard let cause = Cause(rawValue: reader.readWord()) else { return nil }
-        let bounds = -Self.valueMax...Self.valueMax
-        self.cause = cause
-        (start, backSince, last) = (reader.readInstant(), reader.readInstant(), reader.readInstant())
-        (value, extreme) = (reader.readValue(), reader.readValue())
-        (offset, anchor) = (reader.readDouble(bounds), reader.readDouble(bounds))
-        (score, distance) = (reader.readDouble(0.5...1), reader.readDouble(bounds))
-        backReadings = min(reader.readWord(), Self.backReadingsMin)
-        changes = min(reader.readWord(), Self.changesMin)
-        steadiness = Steadiness(&reader)
-    }
-
-    private static let valueMax = 1e60
 }

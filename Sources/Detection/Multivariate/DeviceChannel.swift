@@ -25,6 +25,8 @@ struct DeviceChannel: Hashable, Sendable {
     static let presentMin = 50
     /// A channel is `still` if at least this fraction of its values are equal.
     static let stillPart = 0.9
+    /// Keeps a deviation fit to divide by.
+    static let deviationMin = 1e-12
 
     var kind: Kind
     /// The level of a settled channel, otherwise 0.
@@ -87,7 +89,7 @@ struct DeviceChannel: Hashable, Sendable {
             let middle = center
             (center, deviation) = moments(values.map { middle + EWMAResidual.clipped($0 - middle, to: bound) })
         }
-        return (center, max(deviation, abs(center) * EWMAResidual.relativeMin, SeasonForecast.deviationMin))
+        return (center, max(deviation, abs(center) * EWMAResidual.relativeMin, DeviceChannel.deviationMin))
     }
 
     private static func moments(_ values: [Double]) -> (center: Double, deviation: Double) {

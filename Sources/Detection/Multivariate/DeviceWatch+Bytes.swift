@@ -93,7 +93,7 @@ extension DeviceWatch {
                 continue
             }
             let center = reader.readDouble(-EWMAResidual.magnitudeMax...EWMAResidual.magnitudeMax)
-            let deviation = reader.readDouble(SeasonForecast.deviationMin...EWMAResidual.magnitudeMax * 2)
+            let deviation = reader.readDouble(DeviceChannel.deviationMin...EWMAResidual.magnitudeMax * 2)
             let persistence = reader.readDouble(DeviceChannel.persistenceMin...DeviceChannel.persistenceMax)
             channels.append(DeviceChannel(kind: kind, center: center, deviation: deviation, persistence: persistence))
         }

@@ -17,7 +17,7 @@ extension DeviceWatch {
     /// - Returns: nil for fewer than `rowsCountMin` rows, no metrics or more than `metricsCountMax`, or only constant
     ///   metrics.
     package init?(
-        fit rows: [Double], metrics: [Metric], times: [Instant], budget: Double = SeriesWatch.falseAlarmBudget
+        fit rows: [Double], metrics: [Metric], times: [Instant], budget: Double = Detector.falseAlarmBudget
     ) {
         let width = metrics.count
         guard (1...Self.metricsCountMax).contains(width), rows.count == times.count * width,

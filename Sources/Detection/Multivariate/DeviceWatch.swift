@@ -68,7 +68,7 @@ package struct DeviceWatch: Hashable, Sendable {
     package mutating func assess(_ row: [Double], at time: Instant) -> Finding {
         precondition(row.count == metrics.count, "\(row.count) values of \(metrics.count) metrics")
         let intervals = intervals(from: lastTime, to: time)
-        if intervals >= SeriesWatch.gapFrom { levels?.fade(missed: min(intervals, SeriesWatch.gapMax)) }
+        if intervals >= EWMAResidual.gapFrom { levels?.fade(missed: min(intervals, EWMAResidual.gapMax)) }
         let standard = standardised(row, at: time)
         lastTime = max(lastTime, time)
         let level = levels?.take(settled.map { standard[$0] }) ?? 0
@@ -105,7 +105,7 @@ package struct DeviceWatch: Hashable, Sendable {
         for (place, index) in active.enumerated() where row[index].isFinite {
             let value = EWMAResidual.bounded(row[index])
             let intervals = intervals(from: lastTimes[place], to: time)
-            let widening = intervals < SeriesWatch.gapFrom ? 1 : min(intervals, SeriesWatch.gapMax).squareRoot()
+            let widening = intervals < EWMAResidual.gapFrom ? 1 : min(intervals, EWMAResidual.gapMax).squareRoot()
             standard[place] = channels[index].standardised(value, last: last[place], widening: widening)
             (last[place], lastTimes[place]) = (value, max(time, lastTimes[place]))
         }

@@ -39,12 +39,14 @@ package enum Model: Hashable, Sendable {
     /// is activated later.
     ///
     /// - Parameter time: Must be later than the series' last reading. Use `assess(_:at:frozen:)` for late ones.
-    package func assess(_ value: Double, at time: Instant, state: inout DetectorState) -> Detector.Assessment {
+    package func assess(_ value: Double, at time: Instant, isInvalid: Bool = false, state: inout DetectorState)
+        -> Detector.Assessment
+    {
         switch self {
         case .detector(let detector):
-            return detector.assess(value, at: time, state: &state)
+            return detector.assess(value, at: time, isInvalid: isInvalid, state: &state)
         case .forest(let forest):
-            state.learn(value, at: time)
+            if !isInvalid { state.learn(value, at: time) }
             return forest.assess(value)
         }
     }
@@ -76,7 +78,8 @@ package enum Model: Hashable, Sendable {
     /// Converts an assessment to a verdict. Only a score strictly above the threshold is an anomaly.
     package func verdict(_ found: Detector.Assessment, isLate: Bool) -> Verdict {
         Verdict(
-            result: Detector.result(score: found.score), score: min(found.score, Detector.scoreMax), model: id,
+            result: Detector.result(score: found.score), score: min(found.score, Detector.scoreMax),
+            model: found.isError ? Detector.errorModel : id,
             isLate: isLate, reason: found.text)
     }
 }

@@ -61,7 +61,7 @@ package struct ModelTrial: Hashable, Sendable {
     ///   - seed: The same samples and seed give the same candidate.
     /// - Returns: nil if the training parts hold fewer than `readingsCountMin` finite readings.
     package init?(
-        training samples: [Sample], id: ModelID, serving: Model?, budget: Double = SeriesWatch.falseAlarmBudget,
+        training samples: [Sample], id: ModelID, serving: Model?, budget: Double = Detector.falseAlarmBudget,
         seed: UInt64
     ) {
         let share = max(1, Self.readingsCountMax / max(1, samples.count))
@@ -78,7 +78,7 @@ package struct ModelTrial: Hashable, Sendable {
 
     /// Evaluates an existing model, such as an imported one.
     package init(
-        trying candidate: Model, on samples: [Sample], serving: Model?, budget: Double = SeriesWatch.falseAlarmBudget
+        trying candidate: Model, on samples: [Sample], serving: Model?, budget: Double = Detector.falseAlarmBudget
     ) {
         self.candidate = candidate
         self.budget = budget

@@ -9,14 +9,18 @@ package import Telemetry
 /// and `LiveEpisodes` and `AlertCore` decide what is sent. It has no alarm rules of its own.
 ///
 /// Copies continue independently, so one recording can be replayed with many different faults.
-package struct NodeReplay: Sendable {
+package struct NodeReplay: AlarmReplay {
     /// The alarms sent so far.
     package var alarms: [ReplayedAlarm] { alerts.alarms }
     /// Whether silence detection is on. Trials that do not need it run faster without.
     package var listens = true
 
-    /// Microseconds after which a simulated operator accepts an alarm as normal, or nil for never.
-    package var acceptAfter: Int64?
+    /// Whether a simulated operator says "this is normal" to each alarm once a day, from its second day on. The operator
+    /// knows no labels, and the node may refuse.
+    private var hasOperator: Bool
+    /// When the operator last tried, for each metric.
+    private var triedAt: [Metric: Instant] = [:]
+    private static let operatorEvery: Int64 = 86_400_000_000
 
     private let series: [Series]
     private var slot: SlotCore
@@ -41,6 +45,10 @@ package struct NodeReplay: Sendable {
         training = ModelReplay(series, every: settings.trainEvery)
         alerts = AlertReplay(settings.filter, at: start)
         now = start
+        hasOperator = settings.hasOperator
+        if let model = settings.fleetModel {
+            for metric in metrics { models.activate(model, for: models.modelName(of: metric)) }
+        }
         // Assign the slot to this node and warm it up from an empty store.
         for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] {
             _ = slot.handle(event, now: Moment(start), models: &models)
@@ -73,7 +81,7 @@ package struct NodeReplay: Sendable {
             }
         }
         tell(news)
-        if let acceptAfter { slot.acceptAlarms(begunBefore: time.advanced(byMicroseconds: -acceptAfter)) }
+        if hasOperator { acceptOldAlarms() }
         training.train(&models, at: now)
     }
 
@@ -91,8 +99,19 @@ package struct NodeReplay: Sendable {
         alerts.wait(until: now)
     }
 
-    /// Drops ended alarms, so that a copy reports only active and future ones.
-    package mutating func forgetAlarms() { alerts.forgetAlarms() }
+    package mutating func beginTrial() {
+        (listens, hasOperator) = (false, false)
+        alerts.forgetAlarms()
+    }
+
+    private mutating func acceptOldAlarms() {
+        for alarm in alarms where alarm.end == nil && alarm.kind == .unusual {
+            let since = max(alarm.start, triedAt[alarm.metric] ?? .distantPast)
+            guard now.microseconds(since: since) >= Self.operatorEvery else { continue }
+            triedAt[alarm.metric] = now
+            _ = slot.take(.accept, of: series[0].device, alarm.metric, at: now)
+        }
+    }
 
     private mutating func tell(_ news: [LiveReading]) {
         let changed = episodes.take(news, at: now)

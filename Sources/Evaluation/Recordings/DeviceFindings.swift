@@ -25,7 +25,9 @@ package struct DeviceFindings: Hashable, Sendable {
             SeriesFindings(
                 name: one.0.name, interval: one.0.interval, quiet: one.0.quiet,
                 alarms: alarms.filter { $0.kind == .unusual && $0.metric == one.1 },
-                faults: trials.filter { $0.recording == index }.map { FaultOutcome($0.trial, without: unusual) })
+                faults: trials.filter { $0.recording == index }.map {
+                    FaultOutcome($0.trial, without: unusual.filter { $0.kind == .disagreement || $0.metric == one.1 })
+                })
         }
         self.init(
             name: device.name, quiet: device.quiet, series: series, alarms: alarms.filter { $0.kind != .unusual })
@@ -76,19 +78,30 @@ package struct FaultOutcome: Hashable, Sendable {
     /// Applies to lasting faults only. See `FaultTrial`.
     package let isOpenAtEnd: Bool
     package let isOverSoon: Bool
+    /// From the first faulty reading to the message, in microseconds; nil if the fault was not found.
+    package let delay: Int64?
+    /// Whether the same span of the unmodified recording holds the start of an alarm.
+    package let isHitByChance: Bool
 
-    package init(fault: InsertedFault, isFound: Bool, isOpenAtEnd: Bool, isOverSoon: Bool) {
+    package init(
+        fault: InsertedFault, isFound: Bool, isOpenAtEnd: Bool, isOverSoon: Bool, delay: Int64? = nil,
+        isHitByChance: Bool = false
+    ) {
         self.fault = fault
         self.isFound = isFound
         self.isOpenAtEnd = isOpenAtEnd
         self.isOverSoon = isOverSoon
+        self.delay = delay
+        self.isHitByChance = isHitByChance
     }
 
     /// - Parameter alarms: The alarms of the unmodified recording.
     init(_ trial: FaultTrial, without alarms: [ReplayedAlarm]) {
         let known = Set(alarms.map(\.start))
-        let isFound = trial.alarms.contains { !known.contains($0.start) }
+        let told = trial.alarms.filter { !known.contains($0.start) }.map(\.told).min()
         self.init(
-            fault: trial.fault, isFound: isFound, isOpenAtEnd: trial.isOpenAtEnd, isOverSoon: trial.isOverSoon)
+            fault: trial.fault, isFound: told != nil, isOpenAtEnd: trial.isOpenAtEnd, isOverSoon: trial.isOverSoon,
+            delay: told?.microseconds(since: trial.span.lowerBound),
+            isHitByChance: known.contains(where: trial.span.contains))
     }
 }

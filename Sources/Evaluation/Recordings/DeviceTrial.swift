@@ -2,25 +2,22 @@ import Telemetry
 
 /// Replays a device's recordings: once unmodified, and again from each point where a fault is injected.
 package enum DeviceTrial {
-    /// A simulated operator accepts any alarm that lasts this long outside known events, in microseconds.
-    package static let acceptedAfter: Int64 = 86_400_000_000
-
-    /// - Parameter seed: Determines where faults are injected.
-    package static func run(_ device: RecordedDevice, _ settings: ReplaySettings, seed: UInt64) -> DeviceFindings {
+    /// - Parameters:
+    ///   - node: Has heard nothing yet.
+    ///   - seed: Determines where faults are injected.
+    package static func run(_ device: RecordedDevice, on node: some AlarmReplay, seed: UInt64) -> DeviceFindings {
         var faults: [Int: [(recording: Int, place: FaultPlaces.Place)]] = [:]
         for (index, recording) in device.recordings.enumerated() where recording.quiet.events.isEmpty {
             for place in FaultPlaces.places(in: recording, seed: seed) {
                 faults[place.rows.lowerBound, default: []].append((index, place))
             }
         }
-        var node = device.node(settings)
-        let quiet = device.quiet
+        var node = node
         var trials: [(recording: Int, trial: FaultTrial)] = []
         for row in device.times.indices {
             for (recording, place) in faults[row] ?? [] {
                 trials.append((recording, FaultTrial(of: place, in: recording, of: device, heardBy: node)))
             }
-            node.acceptAfter = quiet.contains(device.times[row]) ? acceptedAfter : nil
             node.hear(device.message(row), at: device.times[row])
         }
         // The last alarm may still be held back when the recording ends.

@@ -18,10 +18,18 @@ package struct FaultFigures: Hashable, Sendable {
     package let lastingFound: Int
     package let openAtEnd: Int
     package let overSoon: Int
+    /// How many faults lie where the unmodified recording starts an alarm too.
+    package let byChance: Int
+    /// The median microseconds from the start of a found fault to its message, by kind.
+    package let delays: [InsertedFault: Double]
 
     package init(_ outcomes: [FaultOutcome]) {
         all = Self.part(of: outcomes)
         kinds = Dictionary(grouping: outcomes, by: \.fault).mapValues(Self.part)
+        byChance = outcomes.count { $0.isHitByChance }
+        delays = Dictionary(grouping: outcomes, by: \.fault).compactMapValues {
+            Quantile.median(of: $0.compactMap(\.delay).map(Double.init).sorted())
+        }
         let lasting = outcomes.filter { $0.isFound && $0.fault.isLasting }
         lastingFound = lasting.count
         openAtEnd = lasting.count { $0.isOpenAtEnd }

@@ -24,12 +24,11 @@ struct FaultPlaces {
     /// Returns up to `count` positions per kind of fault. There are fewer if the recording is too short or the fault
     /// would change nothing, such as switching off a device that is already off.
     static func places(in recording: Recording, seed: UInt64) -> [Place] {
-        let usual = UsualRange(recording.values)
         let interval = recording.interval
         // Seed from the recording's name, so that other recordings in the folder do not affect its positions.
         var random = SeededGenerator(seed: DeviceHash.hash(recording.name, seed: seed))
         return InsertedFault.allCases.flatMap { fault in
-            places(for: fault, in: recording, usual, interval, &random)
+            places(for: fault, in: recording, recording.usual, interval, &random)
         }
     }
 

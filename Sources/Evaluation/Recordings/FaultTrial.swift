@@ -16,13 +16,11 @@ struct FaultTrial: Hashable, Sendable {
     static let soon: Int64 = 3_600_000_000
 
     /// - Parameter node: The node just before the first faulty reading. The trial continues on a copy.
-    init(of place: FaultPlaces.Place, in recording: Int, of device: RecordedDevice, heardBy node: NodeReplay) {
+    init(of place: FaultPlaces.Place, in recording: Int, of device: RecordedDevice, heardBy node: some AlarmReplay) {
         let times = device.times
         let span = times[place.rows.lowerBound]...times[place.rows.upperBound - 1]
         var node = node
-        node.listens = false
-        node.acceptAfter = nil
-        node.forgetAlarms()
+        node.beginTrial()
         let metric = device.metrics[recording]
         func begun() -> [ReplayedAlarm] {
             node.alarms.filter {

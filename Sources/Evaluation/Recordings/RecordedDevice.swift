@@ -37,7 +37,7 @@ package struct RecordedDevice: Hashable, Sendable {
     package var times: [Instant] { recordings[0].times }
 
     package var quiet: QuietTime {
-        QuietTime(recordings[0].quiet.span, but: recordings.flatMap(\.quiet.events))
+        QuietTime(recordings[0].quiet.span, but: recordings.flatMap(\.quiet.events), gaps: recordings[0].quiet.gaps)
     }
 
     /// The metrics, named after their files.

@@ -11,6 +11,8 @@ package struct RecordingFigures: Hashable, Sendable {
     package let quickFalseAlarms: Rate
     /// The fraction of all series' event-free time that was spent in alarm.
     package let timeInAlarm: Double
+    /// The same for the series with the largest fraction.
+    package let worstTimeInAlarm: Double
     /// False silence alarms per device.
     package let falseSilences: Rate
     /// False multivariate alarms, over the devices with enough metrics for a panel.
@@ -29,6 +31,7 @@ package struct RecordingFigures: Hashable, Sendable {
         quickFalseAlarms = Self.falseAlarms(of: series.filter { $0.interval <= Self.quickInterval })
         let quiet = series.reduce(0) { $0 + Double($1.quiet.length) }
         timeInAlarm = quiet > 0 ? series.reduce(0) { $0 + Double($1.quietInAlarm) } / quiet : 0
+        worstTimeInAlarm = series.map { Double($0.quietInAlarm) / Double(max(1, $0.quiet.length)) }.max() ?? 0
         falseSilences = Self.rate(of: .silence, in: devices)
         falseDisagreements = Self.rate(
             of: .disagreement, in: devices.filter { $0.series.count >= DevicePanel.metricsMin })

@@ -6,13 +6,13 @@ import Telemetry
 extension Handlers {
     func getUsual(_ call: Call) async throws -> Answer {
         let range = try range(of: call.query())
-        let spans = try await asking { () async throws(StoreError) in
+        let usual = try await asking { () async throws(StoreError) in
             try await node.usual(of: range.series, from: range.from, to: range.to)
         }
-        var json = JSONWriter(capacity: 64 + spans.count * 128)
+        var json = JSONWriter(capacity: 64 + usual.spans.count * 128)
         json.object { json in
             json.key("ranges")
-            json.array(spans) { json, span in
+            json.array(usual.spans) { json, span in
                 json.object { json in
                     json.key("from")
                     json.value(span.from)
@@ -20,6 +20,10 @@ extension Handlers {
                     json.value(span.to)
                     json.writeBounds(of: span.values)
                 }
+            }
+            if let until = usual.learnsUntil {
+                json.key("learns_until")
+                json.value(until)
             }
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])

@@ -34,10 +34,11 @@ extension Handlers {
     func patchMetric(_ call: Call) async throws -> Answer {
         let (device, metric) = (try Self.device(of: call), try Self.metric(of: call))
         let patch = try await patch(
-            call, members: ["name", "unit", "role"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
+            call, members: ["name", "unit", "role", "valid"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
         let role = try roleField(of: Series(device: device, metric: metric), in: patch)
-        let values = try Self.values(
+        var values = try Self.values(
             of: [("name", .metricName(metric)), ("unit", .unit(metric)), ("role", role)], in: patch)
+        values[.valid(metric)] = try Self.validRange(in: patch)
         try await rename(NameChange(by: .person(call.caller.name), [device: values]))
         var json = JSONWriter()
         json.object { json in
@@ -45,6 +46,15 @@ extension Handlers {
             json.writeSettings(of: Series(device: device, metric: metric), in: node.names)
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// - Returns: The stored text, which is empty for a removal; nil if the patch leaves the range as it is.
+    private static func validRange(in patch: JSONObject) throws(Problem) -> String? {
+        guard let bounds = try patch.object("valid") else { return patch.names.contains("valid") ? "" : nil }
+        guard bounds.names.allSatisfy(["low", "high"].contains),
+            let range = ValidRange(low: try bounds.number("low"), high: try bounds.number("high"))
+        else { throw JSONObject.bad("valid", "must have a low, a high above it or both, and nothing else") }
+        return range.text
     }
 
     func rename(_ change: NameChange) async throws(Problem) {

@@ -31,6 +31,13 @@ extension JSONWriter {
         writeMembers(of: series.metric, in: catalogue[series.device])
         let role = catalogue.roles.role(of: series)
         if role != .watched || catalogue.roles.chosenRole(of: series) != nil { member("role", role.rawValue) }
+        if let valid = catalogue.roles.validRange(of: series) {
+            key("valid")
+            object { json in
+                if valid.low.isFinite { json.member("low", valid.low) }
+                if valid.high.isFinite { json.member("high", valid.high) }
+            }
+        }
         let states = catalogue.states(of: series)
         guard !states.isEmpty else { return }
         key("states")

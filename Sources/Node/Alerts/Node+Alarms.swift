@@ -49,6 +49,7 @@ extension Node {
         // Update the owner first, so that only actions that took effect are stored.
         switch try await teach(lesson, about: known.alert) {
         case .done: return try await store.act(act, on: alarm)
+        // Only an owner of an earlier release answers so.
         case .moving: return .refused("the value is still changing: wait until it is steady, or shelve the alarm")
         case .nothing where lesson == .accept && known.alert.what == .together:
             return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")

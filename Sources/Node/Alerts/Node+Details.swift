@@ -11,8 +11,11 @@ extension Node {
     /// Maximum number of alarms searched for the episodes of one answer.
     private static let linkedAlarmsMax = 10_000
 
-    package func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan] {
-        try await baselines(of: [series])[series]?.spans(from: from, to: to) ?? []
+    package func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
+        let baseline = try await baselines(of: [series])[series]
+        let isWatched = names.roles.role(of: series) == .watched
+        return Usual(
+            spans: baseline?.spans(from: from, to: to) ?? [], learnsUntil: isWatched ? baseline?.learnsUntil : nil)
     }
 
     package func detailed(_ alarms: [Alarm]) async -> [Alarm] {

@@ -9,6 +9,7 @@ package struct DeviceNames: Hashable, Sendable {
         package var states: [Double: String] = [:]
         var role: String?
         var presetRole: String?
+        var valid: String?
     }
 
     package private(set) var name: String?
@@ -31,7 +32,7 @@ package struct DeviceNames: Hashable, Sendable {
         for (field, value) in notes { all.append((field, value)) }
         for (metric, own) in metrics {
             all += [(.metricName(metric), own.name), (.unit(metric), own.unit)]
-            all += [(.role(metric), own.role), (.presetRole(metric), own.presetRole)]
+            all += [(.role(metric), own.role), (.presetRole(metric), own.presetRole), (.valid(metric), own.valid)]
             for (number, word) in own.states { all.append((.state(metric, Int64(number)), word)) }
         }
         return all
@@ -47,6 +48,7 @@ package struct DeviceNames: Hashable, Sendable {
         case .state(let metric, let number): metrics[metric]?.states[Double(number)]
         case .role(let metric): metrics[metric]?.role
         case .presetRole(let metric): metrics[metric]?.presetRole
+        case .valid(let metric): metrics[metric]?.valid
         case .roleRule, .sentUnit, .source, .alias: notes[field]
         }
     }
@@ -63,6 +65,7 @@ package struct DeviceNames: Hashable, Sendable {
         case .state(let metric, let number): swap(&metrics[metric, default: OfMetric()].states[Double(number)], &text)
         case .role(let metric): swap(&metrics[metric, default: OfMetric()].role, &text)
         case .presetRole(let metric): swap(&metrics[metric, default: OfMetric()].presetRole, &text)
+        case .valid(let metric): swap(&metrics[metric, default: OfMetric()].valid, &text)
         case .roleRule, .sentUnit, .source, .alias: swap(&notes[field], &text)
         }
         if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }

@@ -21,6 +21,8 @@ package enum NameField: Hashable, Sendable {
     case state(Metric, Int64)
     case role(Metric)
     case presetRole(Metric)
+    /// The values that the sensor can measure, as the text of a `ValidRange`.
+    case valid(Metric)
     /// The role of a `RoleRule`, whose patterns take the places of device and metric.
     case roleRule(Metric)
     /// The unit that the sender stated first, which is that of the stored values.
@@ -44,6 +46,7 @@ package enum NameField: Hashable, Sendable {
         case .state(let metric, let number): (metric.text, Self.statePrefix + String(number))
         case .role(let metric): (metric.text, "role")
         case .presetRole(let metric): (metric.text, "preset role")
+        case .valid(let metric): (metric.text, "valid")
         case .roleRule(let metric): (metric.text, "role rule")
         case .sentUnit(let metric): (metric.text, "sent unit")
         case .source(let metric): (metric.text, "source")
@@ -60,6 +63,7 @@ package enum NameField: Hashable, Sendable {
         case (let metric?, "unit"): self = .unit(metric)
         case (let metric?, "role"): self = .role(metric)
         case (let metric?, "preset role"): self = .presetRole(metric)
+        case (let metric?, "valid"): self = .valid(metric)
         case (let metric?, "role rule"): self = .roleRule(metric)
         case (let metric?, "sent unit"): self = .sentUnit(metric)
         case (let metric?, "source"): self = .source(metric)
@@ -81,7 +85,7 @@ package enum NameField: Hashable, Sendable {
         case .name, .place, .label: nil
         case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
             .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
-            .alias(let metric):
+            .alias(let metric), .valid(let metric):
             metric
         }
     }

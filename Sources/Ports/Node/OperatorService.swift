@@ -3,7 +3,7 @@ package import Telemetry
 /// The operations that explain alarms to an operator, and that overrule the pruner.
 package protocol OperatorService: Sendable {
     /// What the detector takes as usual during `from..<to`; empty while that is unknown.
-    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> [UsualSpan]
+    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual
 
     /// Adds `usualAtPeak` and `members` to the first alarms and `deliveries` to all, as far as the store answers.
     func detailed(_ alarms: [Alarm]) async -> [Alarm]

@@ -12,3 +12,15 @@ package struct UsualSpan: Hashable, Sendable {
         self.values = values
     }
 }
+
+/// What a series takes as usual, and whether it is still finding that out.
+package struct Usual: Hashable, Sendable {
+    package let spans: [UsualSpan]
+    /// When a new series will have learned enough for all rules, if it goes on reporting; nil once it has.
+    package let learnsUntil: Instant?
+
+    package init(spans: [UsualSpan], learnsUntil: Instant? = nil) {
+        self.spans = spans
+        self.learnsUntil = learnsUntil
+    }
+}

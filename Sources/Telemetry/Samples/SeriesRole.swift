@@ -32,11 +32,12 @@ package struct RoleRule: Hashable, Sendable {
     private var length: Int { (devices.text + metrics.text).utf8.count { $0 != UInt8(ascii: "*") } }
 }
 
-/// The roles of all series. A person's choice for one series wins over a rule, and a rule over a preset.
+/// The roles and valid ranges of all series. A person's choice for one series wins over a rule, and a rule over a preset.
 package struct SeriesRoles: Hashable, Sendable {
     private struct Given: Hashable, Sendable {
         var chosen: SeriesRole?
         var preset: SeriesRole?
+        var valid: ValidRange?
     }
 
     private var given = DeviceMap<[Metric: Given]>()
@@ -48,9 +49,20 @@ package struct SeriesRoles: Hashable, Sendable {
     package var isEmpty: Bool { given.isEmpty && rules.isEmpty }
 
     package mutating func set(chosen: SeriesRole?, preset: SeriesRole?, of series: Series) {
+        change(series) { ($0.chosen, $0.preset) = (chosen, preset) }
+    }
+
+    package mutating func set(valid: ValidRange?, of series: Series) { change(series) { $0.valid = valid } }
+
+    private mutating func change(_ series: Series, _ body: (inout Given) -> Void) {
         var own = given.removeValue(forKey: series.device) ?? [:]
-        own[series.metric] = chosen == nil && preset == nil ? nil : Given(chosen: chosen, preset: preset)
+        body(&own[series.metric, default: Given()])
+        if own[series.metric] == Given() { own[series.metric] = nil }
         if !own.isEmpty { given[series.device] = own }
+    }
+
+    package func validRange(of series: Series) -> ValidRange? {
+        given.isEmpty ? nil : given[series.device]?[series.metric]?.valid
     }
 
     package func role(of series: Series) -> SeriesRole {

@@ -20,7 +20,8 @@ struct EvaluateCommand: AsyncParsableCommand {
             The family 'recordings' runs only on request and takes a minute or two. It replays recordings of real \
             devices through a node with default settings and counts the alerts. DIR holds MANIFEST.csv, with the \
             columns file, unit and known_events (start/end;start/end), and the files it lists, with the columns \
-            timestamp and value. An alarm outside the known events counts as false.
+            timestamp and value. An alarm outside the known events counts as false. The report begins with a node that \
+            nobody attends, and compares it with an attended one and with three simple rules.
 
             Examples:
               starling evaluate --data ./data
@@ -45,12 +46,19 @@ struct EvaluateCommand: AsyncParsableCommand {
     @Flag(help: "With --family recordings: list each false alarm with its time and reason.")
     var list = false
 
+    @Flag(help: "With --family recordings: add error codes, a warm start and dropouts to every recording.")
+    var glitches = false
+
+    @Flag(help: "With --family recordings: judge all recordings by one model, as if they were one metric of a fleet.")
+    var mixed = false
+
     @Flag(help: "Print one JSON object.")
     var json = false
 
     func validate() throws {
-        guard list, family != .recordings else { return }
-        throw ValidationError("--list needs --family recordings")
+        let flags = [("--list", list), ("--glitches", glitches), ("--mixed", mixed)]
+        guard family != .recordings, let flag = flags.first(where: \.1) else { return }
+        throw ValidationError("\(flag.0) needs --family recordings")
     }
 
     func run() async throws {
@@ -92,9 +100,9 @@ struct EvaluateCommand: AsyncParsableCommand {
             }
             report.points = models
         case .recordings:
-            let devices = try RecordingFiles(data).devices()
-            let findings = await RecordingTrials.findings(of: devices)
-            report.recordings = RecordingsReport(findings, seed: RecordingTrials.seed, isListed: list)
+            var devices = try RecordingFiles(data).devices()
+            if glitches { devices = devices.map { Glitches.added(to: $0, seed: RecordingTrials.seed) } }
+            report.recordings = await RecordingTrials.report(on: devices, isMixed: mixed, isListed: list)
         }
     }
 }

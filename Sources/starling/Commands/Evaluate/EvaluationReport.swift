@@ -35,7 +35,7 @@ struct EvaluationReport: Encodable {
     var skab: SKAB?
     var wsn: Ranking?
     var points: [String: Ranking]?
-    var recordings: RecordingsReport?
+    var recordings: RecordingsComparison?
 
     func json() throws -> [UInt8] {
         let encoder = JSONEncoder()
@@ -46,6 +46,7 @@ struct EvaluationReport: Encodable {
 
     /// The report as text, with one line per family.
     var text: ShownText {
+        if let recordings { return recordings.text }
         var rows: [[String]] = []
         if let nab {
             let (standard, told) = ((nab.standard * 10).rounded() / 10, (nab.told * 10).rounded() / 10)
@@ -59,8 +60,7 @@ struct EvaluationReport: Encodable {
         for (model, accuracy) in (points ?? [:]).sorted(by: { $0.key < $1.key }) {
             rows.append(["points \(model)", accuracy.text])
         }
-        if let recordings { rows += recordings.rows }
-        return TextTable.text(rows: rows) + (recordings?.listText ?? "")
+        return TextTable.text(rows: rows)
     }
 
     static func percent(_ share: Double) -> String { "\((share * 1000).rounded() / 10) %" }

@@ -9,12 +9,27 @@ extension RecordingsReport {
             ["false alarms", falseAlarms.text, falseAlarms.source("series")],
             ["  of medium or high priority", falseAlarmsGrave.text, falseAlarmsGrave.source("series")],
             ["  a reading a minute or faster", falseAlarmsMinute.text, falseAlarmsMinute.source("series")],
-            ["  quiet time in alarm", EvaluationReport.percent(timeInAlarm)],
+            [
+                "  quiet time in alarm", EvaluationReport.percent(timeInAlarm),
+                "the worst series \(EvaluationReport.percent(worstTimeInAlarm))",
+            ],
             ["false silences", falseSilences.text, falseSilences.source("device")],
             ["metrics that disagree", falseDisagreements.text, falseDisagreements.source("device")],
             ["known events found", "\(events.found) of \(events.known)", eventsSource],
-            ["inserted faults found", faults.text, "\(faults.found) of \(faults.inserted)"],
+            [
+                "inserted faults found", faults.text,
+                "\(faults.found) of \(faults.inserted); \(faults.byChance) by chance",
+            ],
         ] + faults.kindRows + faults.lastingRows
+    }
+
+    static let summaryHeadings = ["", "false alarms a week", "time in alarm", "known events", "inserted faults"]
+
+    func summary(named name: String) -> [String] {
+        [
+            name, Self.hundredths(falseAlarms.mean), EvaluationReport.percent(timeInAlarm),
+            "\(events.found) of \(events.known)", faults.text,
+        ]
     }
 
     private var eventsSource: String {
@@ -33,7 +48,7 @@ extension RecordingsReport {
 
     static func hundredths(_ value: Double) -> String { "\((value * 100).rounded() / 100)" }
 
-    private static func span(_ seconds: Double) -> String { "\(SpanText(microseconds: Int64(seconds * 1e6)))" }
+    fileprivate static func span(_ seconds: Double) -> String { "\(SpanText(microseconds: Int64(seconds * 1e6)))" }
 }
 
 extension RecordingsReport.Listed {
@@ -56,7 +71,11 @@ extension RecordingsReport.Faults {
     fileprivate var kindRows: [[String]] {
         InsertedFault.allCases.compactMap { fault in
             kinds[fault.rawValue].map { kind in
-                ["  \(fault.name)", Self.share(kind.found, of: kind.inserted), "\(kind.found) of \(kind.inserted)"]
+                let delay = kind.delayMedian.map { "; told after \(RecordingsReport.span($0))" } ?? ""
+                return [
+                    "  \(fault.name)", Self.share(kind.found, of: kind.inserted),
+                    "\(kind.found) of \(kind.inserted)" + delay,
+                ]
             }
         }
     }

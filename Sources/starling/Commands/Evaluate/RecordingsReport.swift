@@ -2,7 +2,7 @@ import Evaluation
 import Ports
 import Telemetry
 
-/// The results of `starling evaluate --family recordings`.
+/// The figures of one replay of all recordings.
 struct RecordingsReport: Encodable {
     /// A rate of occurrences per week.
     struct Weekly: Encodable {
@@ -32,10 +32,13 @@ struct RecordingsReport: Encodable {
         struct Kind: Encodable {
             let found: Int
             let inserted: Int
+            /// The median of the seconds until notification. Nil if none was found.
+            let delayMedian: Double?
         }
 
         let found: Int
         let inserted: Int
+        let byChance: Int
         let lastingFound: Int
         let openAtEnd: Int
         let overSoon: Int
@@ -59,6 +62,7 @@ struct RecordingsReport: Encodable {
     let falseAlarmsMinute: Weekly
     /// The fraction of event-free time spent in alarm, from 0 to 1.
     let timeInAlarm: Double
+    let worstTimeInAlarm: Double
     let falseSilences: Weekly
     let falseDisagreements: Weekly
     let events: Events
@@ -70,7 +74,7 @@ struct RecordingsReport: Encodable {
         falseAlarms = Weekly(figures.falseAlarms)
         falseAlarmsGrave = Weekly(figures.graveFalseAlarms)
         falseAlarmsMinute = Weekly(figures.quickFalseAlarms)
-        timeInAlarm = figures.timeInAlarm
+        (timeInAlarm, worstTimeInAlarm) = (figures.timeInAlarm, figures.worstTimeInAlarm)
         falseSilences = Weekly(figures.falseSilences)
         falseDisagreements = Weekly(figures.falseDisagreements)
         let events = figures.events
@@ -79,11 +83,15 @@ struct RecordingsReport: Encodable {
             delayMedian: events.delayMedian.map { $0 / 1e6 }, delayMost: events.delayMost.map { $0 / 1e6 })
         let faults = figures.faults
         self.faults = Faults(
-            found: faults.all.found, inserted: faults.all.inserted, lastingFound: faults.lastingFound,
+            found: faults.all.found, inserted: faults.all.inserted, byChance: faults.byChance,
+            lastingFound: faults.lastingFound,
             openAtEnd: faults.openAtEnd, overSoon: faults.overSoon,
             kinds: Dictionary(
                 uniqueKeysWithValues: faults.kinds.map {
-                    ($0.key.rawValue, .init(found: $0.value.found, inserted: $0.value.inserted))
+                    let delay = faults.delays[$0.key].map { $0 / 1e6 }
+                    return (
+                        $0.key.rawValue, .init(found: $0.value.found, inserted: $0.value.inserted, delayMedian: delay)
+                    )
                 }))
         list = isListed ? Self.list(devices) : nil
     }

@@ -1,0 +1,70 @@
+import Telemetry
+
+/// Versioned bytes for hand-over and for the store. Never renumber a version.
+extension DetectorState {
+    private static let version: UInt8 = 4
+    private static let headCount = 1 + EWMAResidual.encodedCount + SpikeReach.encodedCount
+
+    /// No state of any version is larger.
+    package static let encodedCountMax = 3_072
+
+    private static let emptyCount = DetectorState().encoded().count
+    private static let alarmCount = count { writer in
+        var alarm = OpenAlarm()
+        alarm.code(with: &writer)
+    }
+    private static let acceptanceCount = count { writer in
+        var acceptance = Acceptance()
+        acceptance.code(with: &writer)
+    }
+
+    private static func count(_ write: (inout ByteWriter) -> Void) -> Int {
+        var writer = ByteWriter()
+        write(&writer)
+        return writer.count
+    }
+
+    package var encodedCount: Int {
+        Self.emptyCount + picture.hours.encodedCount + setPoints.encodedCount + (alarm == nil ? 0 : Self.alarmCount)
+            + (acceptance == nil ? 0 : Self.acceptanceCount)
+    }
+
+    package func encoded() -> [UInt8] {
+        var (state, writer) = (self, ByteWriter(reserving: Self.encodedCountMax / 2))
+        writer.write(bytes: [Self.version] + residual.encoded() + reach.encoded())
+        state.code(with: &writer)
+        return writer.bytes
+    }
+
+    /// - Returns: nil unless the bytes are a state of a version known here; the series then starts anew.
+    package init?(decoding bytes: some Collection<UInt8>) {
+        // Warm-up decodes thousands of states, so check the length before copying anything.
+        guard bytes.count > Self.headCount, bytes.count <= Self.encodedCountMax, let version = bytes.first,
+            let residual = EWMAResidual(decoding: bytes.dropFirst().prefix(EWMAResidual.encodedCount)),
+            let reach = SpikeReach(
+                decoding: bytes.dropFirst(1 + EWMAResidual.encodedCount).prefix(SpikeReach.encodedCount))
+        else { return nil }
+        self.init()
+        (self.residual, self.reach) = (residual, reach)
+        var reader = StateReader(bytes.dropFirst(Self.headCount))
+        if version == Self.version { code(with: &reader) } else { convert(version: version, &reader) }
+        guard reader.isSound, reader.isAtEnd else { return nil }
+    }
+
+    private mutating func code(with coder: inout some StateCoder) {
+        picture.code(with: &coder)
+        counter.code(with: &coder)
+        setPoints.code(with: &coder)
+        recurrence.code(with: &coder)
+        errors.code(with: &coder)
+        coder.code(&lastTime)
+        var index = resolution.index
+        coder.code(&index)
+        resolution = Resolution(decoding: index) ?? .coarsest
+        let has = coder.code(flags: alarm != nil, acceptance != nil, false, false)
+        if has.0, alarm == nil { alarm = OpenAlarm() }
+        if has.1, acceptance == nil { acceptance = Acceptance() }
+        alarm?.code(with: &coder)
+        acceptance?.code(with: &coder)
+    }
+}

@@ -1,0 +1,112 @@
+import Telemetry
+
+/// Recognises a series that only rises, such as a meter or a shift's part count, and converts it to a rate.
+///
+/// A drop to near zero is a reset and a single jump is a replaced meter; neither yields a rate. A series with repeated
+/// smaller drops is not a counter.
+struct Counter: Hashable, Sendable {
+    enum Step: Hashable {
+        /// The series is not a counter, so its value is scored.
+        case plain
+        /// The rise per hour since the last rate.
+        case rate(Double)
+        /// Too early for the next rate, or a reset, a jump or a gap lies in between.
+        case wait
+        /// The series became a counter or stopped being one, so the learned state has the wrong unit.
+        case changed
+    }
+
+    private(set) var isKnown = false
+    private(set) var rate = 0.0
+    private(set) var lastTime = Instant.epoch
+    private var last: Double?
+    /// Where the next rate is measured from; before the counter is known, where it began to rise.
+    private var base = 0.0
+    private var baseTime = Instant.epoch
+    private var rateMax = 0.0
+    /// Number of rises since the last drop that was not a reset, and since the last reset.
+    private var rises: UInt8 = 0
+    private var risesOfRun: UInt8 = 0
+    private var hasJumped = false
+    /// Number of drops, other than resets, before the counter was recognised.
+    private var falls: UInt8 = 0
+
+    /// Minimum number and duration (in microseconds) of rises for a counter. No daily cycle rises for that long.
+    private static let risesMin: UInt8 = 20
+    private static let risenFor: Int64 = 23 * 3_600_000_000
+    /// A series with more drops than this is not a counter. If it rises for days, it is drifting.
+    private static let fallsMax: UInt8 = 3
+    /// A reset must follow this many rises and drop below `resetPart` of the last value.
+    private static let risesOfRunMin: UInt8 = 4
+    private static let resetPart = 0.25
+    /// A rate above this multiple of the maximum means a replaced meter, unless the next rate is as high.
+    private static let jumpTimes = 50.0
+    /// A rate is discarded as stale if it spans a gap of more than an hour and this many usual intervals.
+    private static let gapIntervals = 4.0
+    private static let hour = 3.6e9
+    /// The least time for one rate, in microseconds: five minutes, less a margin for jitter.
+    private static let beat: Int64 = 290_000_000
+
+    /// Whether the series has behaved like a counter so far, if only for minutes.
+    var isLikely: Bool { falls <= Self.fallsMax && rises >= Self.risesOfRunMin }
+
+    var stands: Bool { isKnown && rate == 0 }
+
+    /// - Parameters:
+    ///   - interval: the usual time between two rates, in microseconds; 0 while unknown.
+    ///   - mayBegin: false during an alarm, such as that of an error count that began to climb.
+    mutating func take(_ value: Double, at time: Instant, interval: Double, mayBegin: Bool) -> Step {
+        defer { (last, lastTime) = (value, time) }
+        guard let last else { return restart(at: value, time, .plain) }
+        if value < last { return fall(from: last, to: value, at: time) }
+        if value > last { (rises, risesOfRun) = (min(rises, .max - 1) + 1, min(risesOfRun, .max - 1) + 1) }
+        let passed = time.microseconds(since: baseTime)
+        guard isKnown else {
+            guard mayBegin, falls <= Self.fallsMax, rises >= Self.risesMin, passed >= Self.risenFor else {
+                return .plain
+            }
+            (isKnown, rate, rateMax) = (true, 0, 0)
+            return restart(at: value, time, .changed)
+        }
+        guard passed >= Self.beat else { return .wait }
+        // Single precision drops the rounding of the subtraction, so equal rises give equal rates.
+        let new = EWMAResidual.bounded(Double(Float((value - base) / Double(passed) * Self.hour)))
+        hasJumped = !hasJumped && rateMax > 0 && new > Self.jumpTimes * rateMax
+        let pause = Double(time.microseconds(since: lastTime))
+        let isGap = interval > 0 && pause > max(Self.hour, Self.gapIntervals * interval) && new <= rateMax
+        guard !hasJumped, !isGap else { return restart(at: value, time, .wait) }
+        (rate, rateMax) = (new, max(rateMax, new))
+        return restart(at: value, time, .rate(new))
+    }
+
+    private mutating func fall(from last: Double, to value: Double, at time: Instant) -> Step {
+        let isReset = value >= 0 && value < Self.resetPart * last && (isKnown || risesOfRun >= Self.risesOfRunMin)
+        risesOfRun = 0
+        if isReset { return isKnown ? restart(at: value, time, .wait) : .plain }
+        defer { rises = 0 }
+        if !isKnown { falls = min(falls, Self.fallsMax) + 1 }
+        guard isKnown else { return restart(at: value, time, .plain) }
+        isKnown = rises >= Self.risesMin
+        return restart(at: value, time, isKnown ? .wait : .changed)
+    }
+
+    private mutating func restart(at value: Double, _ time: Instant, _ step: Step) -> Step {
+        (base, baseTime) = (value, time)
+        return step
+    }
+
+    mutating func code(with coder: inout some StateCoder) {
+        var value = last ?? 0
+        coder.code(&rate)
+        coder.code(&value)
+        coder.code(&base)
+        coder.code(&rateMax)
+        coder.code(&lastTime)
+        coder.code(&baseTime)
+        coder.code(&rises)
+        coder.code(&risesOfRun)
+        coder.code(&falls)
+        let flags = coder.code(flags: isKnown, hasJumped, last != nil, false)
+        (isKnown, hasJumped, last) = (flags.0, flags.1, flags.2 ? value : nil)
+    }
+}

@@ -1,0 +1,28 @@
+/// How long a condition has held without a break, such as one value or one side of the mean.
+struct Run: Hashable, Sendable {
+    private(set) var length: Seconds = 0
+    private(set) var readings: UInt8 = 1
+    /// How many runs have ended. A record counts only after enough of them.
+    var ended: UInt8 = 0
+
+    /// A shorter run never alarms.
+    static let shortest: Seconds = 30 * .minute
+
+    /// - Returns: The length of the run that this reading ends, or 0.
+    mutating func take(continues: Bool, after pause: Seconds) -> Seconds {
+        length += pause
+        readings = min(readings, .max - 1) + 1
+        guard !continues else { return 0 }
+        defer { restart() }
+        ended = min(ended, .max - 1) + 1
+        return length
+    }
+
+    mutating func restart() { (length, readings) = (0, 1) }
+
+    mutating func code(with coder: inout some StateCoder) {
+        coder.code(&length)
+        coder.code(&readings)
+        coder.code(&ended)
+    }
+}

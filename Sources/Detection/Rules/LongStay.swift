@@ -1,0 +1,25 @@
+/// The series has stayed on one side of its mean for much longer than ever before, such as a compressor that never stops.
+enum LongStay: Rule {
+    /// The multiple of the longest stay on that side.
+    private static let times = 2.2
+    /// The series must be this many times as old as its longest stay. A few cycles, or spells of weather, show no rhythm.
+    private static let agesMin = 15.0
+    /// So many crossings of the mean show how long a stay usually is.
+    private static let crossingsMin: UInt8 = 20
+    /// A series whose mean is within this part of W of its lowest value is nearly always down there.
+    private static let floorPart = 0.1
+
+    static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
+        let (run, all) = (picture.side, picture.memory.all)
+        guard run.length >= Run.shortest, run.ended >= crossingsMin,
+            run.length > times * picture.youth * all[picture.sideRecord],
+            picture.memory.age > agesMin * max(all[.above], all[.notAbove])
+        else { return nil }
+        guard picture.isAbove || picture.mean - picture.usual.low > floorPart * picture.width else { return nil }
+        // A contact that rests is a case for `Stuck`.
+        guard !picture.contact.isTwoValued || picture.value != picture.contact.usual else { return nil }
+        let reason = AnomalyReason.staying(
+            above: picture.isAbove, value: picture.mean, microseconds: run.length.microseconds)
+        return Evidence(cause: .stay, reason: reason, direction: picture.isAbove ? 1 : -1)
+    }
+}

@@ -1,0 +1,37 @@
+/// A new series leaps far out of its own noise. No other rule applies yet, because each needs to know a whole day.
+enum NewSeriesLeap: Rule {
+    /// So many readings show the noise.
+    private static let readingsMin: UInt16 = 20
+    /// The least distance from all earlier readings, in W.
+    private static let widths = 2.0
+    /// Below this multiple of that distance, one reading may be a peak of the series' own. It takes a second to alarm.
+    static let sureFrom = 2.5
+
+    static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
+        // After a gap the series may be anywhere in its day.
+        seen.pause > 0 ? check(picture.value, picture) : nil
+    }
+
+    static func check(_ value: Double, _ picture: borrowing SeriesPicture) -> Evidence? {
+        let peaks = picture.memory.all.peaks
+        let line = max(widths * picture.usual.width, SeriesPicture.stepsMin * picture.quantum)
+        guard picture.readings > readingsMin, peaks.distance(of: value) > line, !picture.isSwitchedOn(at: value) else {
+            return nil
+        }
+        let edge = peaks.edge(near: value)
+        return Evidence(
+            cause: .early, reason: .unseen(value: value, edge: edge), ratio: peaks.distance(of: value) / line,
+            direction: value - edge)
+    }
+}
+
+extension SeriesPicture {
+    /// A series rests if its lowest value is below this part of the value in question, and within so many W of zero.
+    private static let restPart = 0.05
+    private static let restWidths = 3.0
+
+    /// Whether a value looks like that of a machine or a tap that goes on after resting at about zero.
+    func isSwitchedOn(at value: Double) -> Bool {
+        usual.low >= 0 && usual.low < Self.restPart * value && usual.low <= Self.restWidths * width
+    }
+}
