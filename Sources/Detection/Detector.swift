@@ -143,7 +143,9 @@ package struct Detector: Hashable, Sendable {
         guard !state.counter.isKnown else { return Self.usual }
         guard !SensorErrors.isCode(value, state.picture) else { return Self.error }
         if let alarm = state.alarm, time >= alarm.start, alarm.isOut(value, state.picture) {
-            return lasting(at: time, state)
+            let found = lasting(at: time, state)
+            // The series may be back by now, which says nothing about this reading.
+            if found.reason != nil { return found }
         }
         let picture = state.picture
         let evidence =

@@ -174,6 +174,20 @@ import Testing
         #expect(life.live(hours: 0.01) { _, _ in 2_000 }.isEmpty == (level == 0))
     }
 
+    @Test func aLateFarReadingIsFoundWhileItsAlarmIsEnding() {
+        var life = SeriesLife(every: 60)
+        life.live(hours: 72, SeriesLife.coldRoom)
+        life.live(hours: 1) { 12 + 0.1 * $1 }
+        let late = life.time.advanced(byMicroseconds: -90_000_000)
+        // It comes back in steps too small to count as a step back.
+        while life.state.alarm?.wasOut == true {
+            life.live(hours: 1.0 / 60) { hours, _ in max(4, 12 - 2 * (hours - 73)) }
+        }
+        #expect(life.state.alarm?.wasOut == false)
+        let detector = DetectorTrainer().train(name: "m", version: 1, seed: 1)
+        #expect(detector.assess(12, at: late, frozen: life.state).reason != nil)
+    }
+
     @Test func dailyAcceptsCalmALivelySeries() {
         var life = SeriesLife()
         life.live(hours: 48) { 40 + 0.02 * $1 }

@@ -28,7 +28,7 @@ struct Recurrence: Hashable, Sendable {
         punctual = isPunctual ? min(punctual, Self.punctualMin - 1) + 1 : 0
         guard !earlier.isEmpty else { return Extremes() }
         if punctual == Self.punctualMin { return alarm.shown }
-        // What two occasions have reached no longer alarms in a single reading. It still does in the second.
+        // What two occasions have reached alarms from now on only if it lasts.
         var spikes = Extremes()
         spikes.peaks = earlier.clamping(peaks)
         spikes[.jump] = min(alarm.shown[.jump], spikes.peaks.width)
