@@ -34,7 +34,9 @@ struct FaultTrial: Hashable, Sendable {
         }
         node.wait(until: span.upperBound.advanced(byMicroseconds: NodeReplay.heldBack))
         isOpenAtEnd = begun().contains { $0.isActive(at: span.upperBound) }
-        let followedUntil = span.upperBound.advanced(byMicroseconds: FaultPlaces.followed)
+        // No alarm can end during a gap, so the time counts from the next reading.
+        let followedUntil = times[min(place.rows.upperBound, times.count - 1)].advanced(
+            byMicroseconds: FaultPlaces.followed)
         for row in place.rows.upperBound..<times.count {
             guard place.fault.isLasting, times[row] <= followedUntil,
                 begun().contains(where: { $0.isActive(at: times[row - 1]) })
