@@ -45,7 +45,7 @@ function changed(device, row) {
   // The fleet's size is unknown until the first snapshot is complete.
   if ((!site.isKnown || fleet.size > REMEMBERED_FLEET_MAX) && !history.has(device.id)) return;
   if (device.metrics.size > REMEMBERED_METRICS_MAX && history.points(device.id, row.type).length === 0) return;
-  history.add(device.id, row.type, row.time, row.value, isUnusual(row), row.expected);
+  if (!row.isError) history.add(device.id, row.type, row.time, row.value, isUnusual(row), row.expected);
 }
 
 const feed = new Feed({

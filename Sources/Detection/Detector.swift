@@ -65,8 +65,8 @@ package struct Detector: Hashable, Sendable {
         var found =
             if let last = state.last, time <= last {
                 late(EWMAResidual.bounded(value), at: time, state)
-            } else if state.takeError(value, at: time, isInvalid: isInvalid) {
-                sensorError(value, at: time, state)
+            } else if let error = state.takeError(value, at: time, isInvalid: isInvalid) {
+                error.reason == nil ? keepingAlarm(at: time, state) : error
             } else {
                 judge(EWMAResidual.bounded(value), at: time, &state)
             }
@@ -86,7 +86,7 @@ package struct Detector: Hashable, Sendable {
     private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
         guard var seen = state.follow(reading, at: time) else { return lasting(at: time, state) }
         if state.changeSetPoint() { return Self.usual }
-        if state.alarm != nil { return goOn(seen, &state) }
+        if state.hasAlarm { return goOn(seen, &state) }
         (seen.deviations, seen.surprise) = forecastError(of: state.picture.value, at: time, &state)
         guard let evidence = Rules.check(seen, state.picture) else {
             state.picture.learn(seen)
@@ -129,19 +129,16 @@ package struct Detector: Hashable, Sendable {
         return Assessment(score: Self.score(raw: Self.lastingRaw), reason: reason)
     }
 
-    /// A sensor's error teaches nothing and ends no alarm. It raises one only if it lasts.
-    private func sensorError(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
-        var found =
-            state.errors.lasts
-            ? Assessment(score: Self.newsLine, reason: .sensorError(value: value)) : lasting(at: time, state)
-        found.isError = true
-        return found
+    /// A sensor's error ends no alarm.
+    private func keepingAlarm(at time: Instant, _ state: DetectorState) -> Assessment {
+        let found = lasting(at: time, state)
+        return .error(score: found.score, reason: found.reason)
     }
 
     /// Scores a late reading. It is an anomaly only if it belongs to the active alarm or is outside all known ranges.
     private func late(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
         guard !state.counter.isKnown else { return Self.usual }
-        guard !SensorErrors.isCode(value, state.picture) else { return Self.error }
+        guard !SensorErrors.isCode(value, state.picture) else { return .error() }
         if let alarm = state.alarm, time >= alarm.start, alarm.isOut(value, state.picture) {
             let found = lasting(at: time, state)
             // The series may be back by now, which says nothing about this reading.
@@ -219,11 +216,6 @@ package struct Detector: Hashable, Sendable {
 
     private static let usual = Assessment(score: 0, reason: nil)
     private static let notFinite = Assessment(score: score(raw: EWMAResidual.deviationsMax), reason: .notFinite)
-    private static let error: Assessment = {
-        var found = usual
-        found.isError = true
-        return found
-    }()
 
     /// The short-term residual, down-weighted if it is common for the metric.
     func weighted(_ found: EWMAResidual.Residual, of value: Double) -> Double {

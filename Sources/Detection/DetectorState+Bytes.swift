@@ -58,6 +58,7 @@ extension DetectorState {
         recurrence.code(with: &coder)
         errors.code(with: &coder)
         coder.code(&lastTime)
+        coder.code(&lastMeasurement)
         var index = resolution.index
         coder.code(&index)
         resolution = Resolution(decoding: index) ?? .coarsest

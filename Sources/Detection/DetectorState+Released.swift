@@ -9,6 +9,9 @@ extension DetectorState {
     private enum Place: Int {
         case lowest = 7, highest, mean
         case readings = 22
+        /// The longest standstill in readings, and how many readings changed the value.
+        case longestStill = 27
+        case changes = 29
         case end = 45
     }
 
@@ -25,7 +28,7 @@ extension DetectorState {
         if version == 3 { convertRoutine(&extremes, &reader) }
         let age = picture.time.seconds(since: picture.firstTime)
         if picture.readings > 0 { picture.memory = Memory(extremes, age: age) }
-        (picture.time, lastTime) = (residual.lastTime, residual.lastTime)
+        (picture.time, lastTime, lastMeasurement) = (residual.lastTime, residual.lastTime, residual.last)
         guard version == 3 else { return }
         counter.code(with: &reader)
         setPoints.code(with: &reader)
@@ -57,7 +60,9 @@ extension DetectorState {
         let range = Extent(.init(between: number(.lowest), number(.highest)))
         var extremes = Extremes(held: range, peaks: range)
         for record in [Record.jump, .restlessness, .oddness] { extremes[record] = Self.unknownPart * range.width }
-        for record in [Record.stillAtEdge, .stillBetween, .above, .notAbove] { extremes[record] = .day }
+        for record in [Record.stillAtEdge, .above, .notAbove] { extremes[record] = .day }
+        extremes[.stillBetween] = max(0, number(.longestStill)) * picture.interval
+        picture.still.ended = UInt8(min(max(number(.changes), 0), Double(UInt8.max)))
         return extremes
     }
 

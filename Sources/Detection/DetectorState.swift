@@ -19,6 +19,8 @@ package struct DetectorState: Hashable, Sendable {
     var errors = SensorErrors()
     /// The time of the newest reading of any kind.
     var lastTime = Instant.epoch
+    /// The newest reading that was no sensor's error.
+    var lastMeasurement = 0.0
 
     /// The node's settings, which are set before each reading and not stored. Local time is `offset` microseconds ahead
     /// of UTC. An alarm that is not far is learned after `acceptAfter` microseconds; never if that is nil.
@@ -28,6 +30,9 @@ package struct DetectorState: Hashable, Sendable {
 
     /// Creates the state of a series without readings.
     package init() {}
+
+    /// Unlike a comparison with nil, this copies no alarm.
+    var hasAlarm: Bool { !_alarm.box.isEmpty }
 
     /// Start of the active alarm, or nil if there is none.
     package var alarmSince: Instant? { alarm?.start }
@@ -45,7 +50,7 @@ package struct DetectorState: Hashable, Sendable {
 
     /// Time of the newest reading; nil before the first.
     @inline(__always) var last: Instant? {
-        picture.readings > 0 || counter.isKnown || errors.count > 0 ? lastTime : nil
+        picture.readings > 0 || counter.isKnown || !errors.values.isEmpty ? lastTime : nil
     }
 
     package mutating func use(_ offset: Int64, acceptAfter: Int64? = acceptAfterUsual) {
@@ -53,22 +58,16 @@ package struct DetectorState: Hashable, Sendable {
         self.acceptAfter = acceptAfter
     }
 
-    /// Counts a reading if it is the sensor's error. A code that lasts is judged like any value, since it may be real.
-    /// - Returns: Whether the reading is to be left out.
-    mutating func takeError(_ value: Double, at time: Instant, isInvalid: Bool) -> Bool {
-        let isError = isInvalid || (!counter.isKnown && SensorErrors.isCode(value, picture))
-        errors.take(isError, after: time.seconds(since: lastTime))
-        lastTime = time
-        return isInvalid || (isError && !errors.lasts)
-    }
-
     /// Brings the picture up to date with a measurement: its value, or its rate if the series is a counter.
     /// - Returns: nil if no new rate is available yet.
     mutating func follow(_ reading: Double, at time: Instant) -> SeriesPicture.Observation? {
         resolution.refine(with: reading)
+        lastMeasurement = reading
         var value = reading
-        let mayBegin = (alarm?.cause ?? .early) == .early
-        switch counter.take(reading, at: time, interval: picture.interval * 1e6, mayBegin: mayBegin) {
+        let mayBegin = !hasAlarm || alarm?.cause == .early
+        switch counter.take(
+            reading, at: time, interval: picture.interval * 1e6, mayBegin: mayBegin, quantum: resolution.step)
+        {
         case .plain: picture.quantum = resolution.step
         case .rate(let rate):
             value = rate
@@ -83,10 +82,16 @@ package struct DetectorState: Hashable, Sendable {
     }
 
     /// Learns from a reading whose metric has no model yet, so that the series is warm when the model arrives.
-    package mutating func learn(_ value: Double, at time: Instant) {
-        guard value.isFinite, last.map({ time > $0 }) ?? true, !takeError(value, at: time, isInvalid: false),
-            let seen = follow(EWMAResidual.bounded(value), at: time)
-        else { return }
+    /// - Returns: The assessment if the reading is a sensor's error, which needs no model.
+    @discardableResult
+    package mutating func learn(_ value: Double, at time: Instant, isInvalid: Bool = false) -> Detector.Assessment? {
+        guard value.isFinite, last.map({ time > $0 }) ?? true else { return nil }
+        if let error = takeError(value, at: time, isInvalid: isInvalid) { return error }
+        if let seen = follow(EWMAResidual.bounded(value), at: time) { learn(seen, at: time) }
+        return nil
+    }
+
+    private mutating func learn(_ seen: SeriesPicture.Observation, at time: Instant) {
         let isWarm = residual.isWarm
         let found = residual.take(picture.value, at: time, typical: 0)
         if isWarm { reach.learn(found.quick, line: EWMAResidual.outlyingFrom) }

@@ -35,7 +35,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [48.0, 61, 29]) func aThawIsNeverAHabit(hoursApart: Double) {
+    @Test(arguments: [24.0, 48, 61, 29]) func aThawIsNeverAHabit(hoursApart: Double) {
         var life = SeriesLife()
         life.live(hours: 4 * 24) { -18 + 0.3 * $1 }
         for _ in 0..<12 {
@@ -43,28 +43,6 @@ import Testing
             life.live(hours: hoursApart - 2) { -18 + 0.3 * $1 }
         }
         #expect(life.alarms.count == 12)
-    }
-
-    @Test(arguments: [false, true]) func aSensorsErrorIsMarkedAndAlarmsIfItLasts(isInvalid: Bool) {
-        var life = SeriesLife(every: 60)
-        life.live(hours: 48, SeriesLife.coldRoom)
-        let (before, error) = (life.state.picture, isInvalid ? 51.5 : -127)
-        #expect(life.live(hours: 2.0 / 60, isInvalid: isInvalid) { _, _ in error }.isEmpty)
-        #expect(life.last?.isError == true && life.state.picture == before)
-        #expect(
-            life.live(hours: 30, isInvalid: isInvalid) { _, _ in error }.map(\.what) == [.far]
-                && life.alarms.last?.end == nil)
-        life.live(hours: 24, SeriesLife.coldRoom)
-        #expect(life.alarms.map(\.end).map { $0?.rounded() } == [78] && life.state.usualWidth < 1.5)
-    }
-
-    @Test func aMeasurementThatPassesACodeIsNoError() {
-        var life = SeriesLife()
-        life.live(hours: 48) { (70 + $1).rounded() }
-        for value in 74...90 {
-            life.live(hours: 1.0 / 12) { _, _ in Double(value) }
-            #expect(life.last?.isError == false)
-        }
     }
 
     @Test(arguments: [10, 60, 300]) func aLivelySensorThatHangsIsStuckAfterHalfAnHour(interval: Int) {

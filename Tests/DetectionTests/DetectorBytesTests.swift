@@ -63,15 +63,15 @@ import Testing
     }
 
     /// A state of version 3, after ten days of `SeriesLife.coldRoom`. "warm" has had two hours at 24 °C since, and an
-    /// accept after two hours at 14 °C before those.
+    /// accept after two hours at 14 °C before those. "first" is of version 2.
     private static func released(_ name: String) throws -> [UInt8] {
         let file = try #require(Bundle.module.url(forResource: name, withExtension: "state", subdirectory: "Released"))
         return Array(try Data(contentsOf: file))
     }
 
-    @Test func aReleasedStateGoesOnWithoutABlindDayOrABurst() throws {
+    @Test(arguments: ["first", "cold"]) func aReleasedStateGoesOnWithoutABlindDayOrABurst(name: String) throws {
         var life = SeriesLife()
-        life.state = try #require(DetectorState(decoding: try Self.released("cold")))
+        life.state = try #require(DetectorState(decoding: try Self.released(name)))
         life.seconds = 10 * 86_400
         #expect(life.state.learnsUntil == nil)
         var (warm, hung) = (life, life)

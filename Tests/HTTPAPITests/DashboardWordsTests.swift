@@ -26,7 +26,6 @@ struct DashboardWordsTests {
     private static let warm = "18 °C warmer than usual: 24 °C, usually 3.5 to 6"
     private static let reasons: [(AnomalyReason, String)] = [
         (.spike(deviations: 12.4, hour: 21), warm), (.spike(deviations: 9, hour: nil), warm),
-        (.run(deviations: 3, hour: 4), warm), (.run(deviations: 3, hour: nil), warm), (.level(deviations: 5), warm),
         (.unseen(value: 24, edge: 6.2), warm), (.beyond(value: 24, edge: 6.2), warm),
         (.stillOutside(microseconds: 600_000_000), warm), (.isolated(score: 0.8, line: 0.6), warm),
         (.rare(value: 24), "shows 24 °C, which it rarely does"),
@@ -45,6 +44,12 @@ struct DashboardWordsTests {
         (.unsteady(flow, times: 1.4), "flow fluctuates more than usual"),
     ]
 
+    /// Reasons that only earlier releases wrote, and that stores still hold.
+    private static let releasedReasons = [
+        "for a while now above its usual 04:00 values", "for a while now above what was expected",
+        "5 σ above its usual level",
+    ]
+
     /// The finding of a reason, as the API gives it but without its words.
     private static func found(_ reason: String) -> String {
         var json = JSONWriter()
@@ -55,7 +60,7 @@ struct DashboardWordsTests {
     /// The texts come from the node's own code, so a reworded reason fails here.
     private static let texts: [(reason: String, words: String)] = {
         let limit = AlarmLimit(id: "cold", metric: flow, low: 2, high: 8)
-        return reasons.map { ($0.description, $1) } + [
+        return reasons.map { ($0.description, $1) } + releasedReasons.map { ($0, warm) } + [
             (ReasonText.stillFarPrefix + AnomalyReason.stillOutside(microseconds: 1).description, warm),
             (limit.reason(9.5), "9.5 °C, above the limit of 8 °C"),
             (limit.reason(-1), "-1 °C, below the limit of 2 °C"),

@@ -67,6 +67,17 @@ struct ExpectedRangeTests {
         #expect(live == changes)
     }
 
+    @Test func theEndOfLearningComesThrough() throws {
+        var rows = [Self.row(expecting: 1...2), Self.row()]
+        rows[1].metric.learnsUntil = Self.now
+        let changes = LiveReply(cursor: 9, readings: rows)
+        #expect(try ByteReader.read(all: try Self.bytes(changes), LiveReply.init(decoding:)) == changes)
+        let device = LatestDevice(
+            device: Self.series.device, time: Self.now, isSilent: false, metrics: rows.map(\.metric))
+        let reply = LatestReply(devices: [device], warm: SlotSet(), version: 7, validFor: 1)
+        #expect(try ByteReader.read(all: try Self.bytes(reply), LatestReply.init(decoding:)) == reply)
+    }
+
     @Test(arguments: [
         (Double.nan, 1.0), (1, .nan), (-.infinity, 1), (1, .infinity), (1.5, 1), (.infinity, -.infinity), (.nan, .nan),
         (1, -.greatestFiniteMagnitude),
@@ -182,7 +193,7 @@ struct ExpectedRangeTests {
         var asked: [Instant] = []
         let reply = feed.changes(since: cursor, now: now) { reading in
             asked.append(reading.metric.time)
-            return 1...2
+            reading.metric.expected = 1...2
         }
         #expect(asked == [times[3]])
         // The anomaly, the reading that ends it, and the newest.
@@ -193,7 +204,7 @@ struct ExpectedRangeTests {
         silent.metric = LatestMetric(
             metric: silent.metric.metric, value: 20, verdict: silent.metric.verdict, time: times[3], isSilent: true)
         feed.note(silent: silent)
-        let next = feed.changes(since: reply.cursor, now: now) { _ in 1...2 }
+        let next = feed.changes(since: reply.cursor, now: now) { $0.metric.expected = 1...2 }
         #expect(next.readings == [silent], "whose next reading is late already")
     }
 

@@ -52,6 +52,9 @@ package struct Baseline: Sendable {
 
     package var learnsUntil: Instant? { detector.learnsUntil }
 
+    /// The codes that cannot be measurements of this series.
+    package var errorCodes: [Double] { ErrorCode.all.filter(detector.isErrorCode) }
+
     package func canReopen(at time: Instant) -> Bool { detector.canReopen(at: time) }
 
     private func localHour(of time: Instant) -> (start: Instant, passed: Int64) {

@@ -13,9 +13,15 @@ extension DetectorState {
             return Verdict(result: .normal, score: 0, model: Detector.errorModel, isLate: true)
         }
         guard let model = models.model(for: series.metric) else {
-            if !isLate, !isInvalid {
-                learn(reading.value, at: reading.time)
-                _ = models.observe(reading.value, at: reading.time, series: series)
+            let error = isLate ? nil : learn(reading.value, at: reading.time, isInvalid: isInvalid)
+            if let error, let reason = error.text {
+                return Verdict(
+                    result: .anomaly, score: error.score, model: Detector.errorModel, isLate: reading.isHistory,
+                    reason: reason)
+            }
+            // An error must not spoil the first model, nor delay it.
+            if !isLate, let value = error == nil ? reading.value : measurement {
+                _ = models.observe(value, at: reading.time, series: series)
             }
             return Verdict(result: .learning, score: 0, model: .none, isLate: isLate || reading.isHistory)
         }

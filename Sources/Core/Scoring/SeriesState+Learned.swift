@@ -1,5 +1,5 @@
-import Detection
-import Telemetry
+package import Detection
+package import Telemetry
 
 /// Chooses what judges a reading besides its limits: the detector, the watch of states, or nothing.
 extension SeriesState {
@@ -28,6 +28,12 @@ extension SeriesState {
         let measured = detector.verdict(on: reading, of: series, isLate: isLate, &models)
         // Only a normal reading ends the alarm of a rare state.
         return measured.result == .learning ? normal(StateWatch.model) : (measured, true)
+    }
+
+    /// When the detector will have learned what is usual. Nil once it has, and if it does not judge the series.
+    package func learnsUntil(as series: Series, _ models: ModelRegistry) -> Instant? {
+        guard let until = detector.learnsUntil, states == nil else { return nil }
+        return models.roles.role(of: series) == .watched ? until : nil
     }
 
     /// Whether the detector may learn from a reading of the past.

@@ -22,6 +22,8 @@ struct Vigil: Hashable, Sendable {
     /// The reason of the series' own silence, once that is reported.
     var silence: String?
     var late: Late?
+    /// Whether the last late reading was a sensor's error.
+    var wasLateError = false
     /// The first late reading that may come from a node whose clock is behind.
     var behind: Receipt?
     /// The newest time before a clock went back. Stored readings up to then say nothing about the present.
@@ -64,15 +66,29 @@ extension SeriesState {
             reason: limit.states.isEmpty ? detector.addingUsual(to: reason) : reason)
     }
 
-    /// The model of a limit whose alarm may be active. An owner that crashed may have raised one that its state lacks.
-    func limitToEnd(of series: Series, _ index: LimitIndex) -> ModelID? {
+    /// The value that limits take as the present one. A passing error of the sensor neither breaks nor mends a limit.
+    var heldValue: Double { time.flatMap(detector.standIn) ?? value }
+
+    /// Whether limits leave out a late reading, because it is the first of a sensor's errors.
+    mutating func passesOver(late verdict: Verdict) -> Bool {
+        let isError = verdict.model == Detector.errorModel && detector.knowsErrors
+        guard isError != (vigil?.wasLateError == true) else { return false }
+        keepVigil { $0.wasLateError = isError }
+        return isError
+    }
+
+    /// The model that ends an alarm which may be active. An owner that crashed may have raised one that its state lacks.
+    func modelToEnd(of series: Series, _ index: LimitIndex) -> ModelID? {
+        if verdict.model == Detector.errorModel { return ModelID.none }
         if AlarmLimit.priority(of: verdict.model) != nil { return verdict.model }
         return isAwaited ? index.limits(of: series).first?.model : nil
     }
 
     /// Checks the reading that becomes the newest. Call it before the state takes that reading.
+    /// - Parameter held: The value that has held until this reading.
     mutating func check(
-        _ reading: Arrival, of series: Series, _ index: LimitIndex, _ watched: inout Watched, _ now: Moment
+        _ reading: Arrival, after held: Double, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
+        _ now: Moment
     ) -> LimitWatch.Broken? {
         if vigil != nil {
             keepVigil {
@@ -89,7 +105,7 @@ extension SeriesState {
         if verdict.isLate { broken?.isNew = true }
         guard !reading.isHistory else { return broken }
         if let time, !verdict.isLate, before.isBreached,
-            let fault = fault(holding: value, from: time, until: reading.time, in: series, before, known),
+            let fault = fault(holding: held, from: time, until: reading.time, in: series, before, known),
             broken.map({ $0.limit.priority < AlarmLimit.priority(of: fault.model) ?? .low }) ?? true
         {
             watched.faults.append(fault)
@@ -174,7 +190,7 @@ extension SeriesState {
         watchClock(now, at: wall)
         let until = time.advanced(byMicroseconds: waited).advanced(
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
-        let before = limits
+        let (before, value) = (limits, heldValue)
         var watched = Watched()
         if let broken = limits.take(value, at: time, until: until, known, usual: usual), broken.isNew {
             amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))

@@ -85,7 +85,8 @@ extension SeriesState {
     ///   - isCut: Whether the store has more.
     /// - Returns: The faults that are over and that no owner may have seen.
     mutating func recheck(
-        _ points: [HistoryPoint], isCut: Bool, in series: Series, _ known: [AlarmLimit], _ now: Moment
+        _ points: [HistoryPoint], isCut: Bool, in series: Series, _ known: [AlarmLimit], valid: ValidRange?,
+        _ now: Moment
     ) -> [AnomalyEpisode] {
         guard var span = vigil?.rechecks.first, let time else { return [] }
         let seen = span.isBeforeStep ? points[...] : points.prefix { $0.time <= time }
@@ -93,7 +94,7 @@ extension SeriesState {
         let newest = seen.last?.time ?? span.from
         let waited = span.stored.map { now.microseconds(since: $0.moment) >= Self.settleFor } == true
         let settled = isCut ? newest : waited ? span.stored?.receivedAt : nil
-        var replay = replay(seen, of: span, markAt: settled, in: series, known)
+        var replay = replay(withoutPassingErrors(seen, valid), of: span, markAt: settled, in: series, known)
         let hasMissed = span.missedThrough != nil || seen.contains { $0.result == .unscored }
         let before = limits
         if span.isBeforeStep, !isCut, let last = seen.last, last.time > time {
@@ -127,9 +128,19 @@ extension SeriesState {
         return faults
     }
 
+    /// Leaves out the first of each run of a sensor's errors, as the owner does.
+    private func withoutPassingErrors(_ points: ArraySlice<HistoryPoint>, _ valid: ValidRange?) -> [HistoryPoint] {
+        var wasError = !detector.knowsErrors
+        return points.filter { point in
+            let isError = valid?.contains(point.value) == false || detector.isErrorCode(point.value)
+            defer { wasError = isError || !detector.knowsErrors }
+            return !isError || wasError
+        }
+    }
+
     /// - Returns: The faults, and the breaches at `mark` and at the last reading.
     private func replay(
-        _ points: ArraySlice<HistoryPoint>, of span: Recheck, markAt mark: Instant?, in series: Series,
+        _ points: [HistoryPoint], of span: Recheck, markAt mark: Instant?, in series: Series,
         _ known: [AlarmLimit]
     ) -> (faults: [AnomalyEpisode], atMark: LimitWatch, last: LimitWatch) {
         var (faults, atMark, watch) = ([AnomalyEpisode](), span.limits, span.limits)

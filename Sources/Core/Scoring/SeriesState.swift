@@ -69,7 +69,7 @@ package struct SeriesState: Hashable, Sendable {
     /// A reading as it reaches its owner.
     package struct Arrival: Hashable, Sendable {
         let time: Instant
-        let value: Double
+        var value: Double
         let receivedAt: Instant
         var isHistory: Bool
         /// The owner's wall clock, if the driver supplies it.
@@ -121,20 +121,23 @@ package struct SeriesState: Hashable, Sendable {
         var watched = Watched()
         if isLate {
             let verdict = judge(late: reading, of: series, &models, now)
-            let broken = check(late: reading, of: series, models.limits, &watched, now)
+            let broken =
+                passesOver(late: verdict) ? nil : check(late: reading, of: series, models.limits, &watched, now)
             return Judged(verdict: broken ?? verdict, isNewest: false, watched: watched)
         }
         if reading.isHistory || past != nil { followImport(&reading) }
-        let broken = check(reading, of: series, models.limits, &watched, now)
+        let held = limits.isBreached ? heldValue : value
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
-        if let broken {
+        var measured = reading
+        if let standIn = detector.standIn(at: reading.time) { measured.value = standIn }
+        if let broken = check(measured, after: held, of: series, models.limits, &watched, now) {
             verdict = self.verdict(
-                on: reading.value, at: reading.time, breaking: broken.limit, isLate: reading.isHistory)
+                on: measured.value, at: reading.time, breaking: broken.limit, isLate: reading.isHistory)
             if broken.isNew, !reading.isHistory {
-                watched.faults.append(AnomalyEpisode(broken, in: series, reading.value, at: reading.time, verdict))
+                watched.faults.append(AnomalyEpisode(broken, in: series, measured.value, at: reading.time, verdict))
             }
-        } else if verdict.result == .learning, let model = limitToEnd(of: series, models.limits) {
-            // The metric has no model yet that could return `normal`, so end the limit alarm here.
+        } else if verdict.result == .learning, let model = modelToEnd(of: series, models.limits) {
+            // The metric has no model yet that could return `normal`, so end the alarm here.
             verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
         hear(reading, now)

@@ -25,7 +25,8 @@ extension SlotCore {
         if open.series[name]?.recheckAfter == after {
             let isCut = points.count >= Self.pointsMax
             let breaches = open.series[name]?.limits
-            let found = open.series[name]?.recheck(points, isCut: isCut, in: name, known, now)
+            let valid = models.roles.validRange(of: name)
+            let found = open.series[name]?.recheck(points, isCut: isCut, in: name, known, valid: valid, now)
             // A due timer has the whole slot checked, which must not happen for each of its series.
             let due = open.series[name]?.limits == breaches ? nil : now
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))

@@ -30,7 +30,7 @@ export class TimeChart {
   /** @type {LineChart | null} */
   #chart = null;
   /** @type {ChartView} */
-  #view = { from: 0, to: 1, points: [], usual: [], limits: [], unit: "", reasonAt: () => "" };
+  #view = { from: 0, to: 1, points: [], errors: [], usual: [], limits: [], unit: "", reasonAt: () => "" };
 
   /** @param {HTMLCanvasElement} canvas */
   constructor(canvas) {
@@ -68,8 +68,8 @@ export class TimeChart {
 
   #draw() {
     if (!hasCharts) return;
-    const datasets = this.#datasets();
     const scale = this.#valueScale();
+    const datasets = [...this.#datasets(), this.#errors(scale)];
     if (!this.#chart) {
       this.#chart = new globalThis.Chart(this.#canvas, { type: "line", data: { datasets }, options: this.#options(scale), plugins: [guides(() => this.#view)] });
       return;
@@ -116,6 +116,18 @@ export class TimeChart {
         order: 0,
       },
     ];
+  }
+
+  /**
+   * Draws the sensor's errors as crosses at the nearer edge.
+   * @param {{min: number, max: number}} scale
+   * @returns {LineDataset}
+   */
+  #errors({ min, max }) {
+    const { quiet, rem } = palette();
+    const inset = ((max - min) * MARGIN) / 3;
+    const data = this.#view.errors.map((point) => ({ ...point, y: Math.min(max - inset, Math.max(min + inset, point.y)) }));
+    return { label: "error", data, showLine: false, pointStyle: "crossRot", pointRadius: rem * 0.3, pointHitRadius: 6, pointBorderColor: quiet, pointBorderWidth: rem * 0.12, order: 0 };
   }
 
   /** @param {number} rem */
@@ -183,7 +195,7 @@ export class TimeChart {
       plugins: {
         legend: { display: false },
         tooltip: {
-          filter: (item) => item.dataset.label === "value" && item.parsed.y !== null,
+          filter: (item) => item.dataset.label !== "anomaly" && item.parsed.y !== null,
           displayColors: false,
           callbacks: { title: (items) => (items.length ? moment(items[0].parsed.x) : ""), label: (item) => this.#tip(item) },
         },
@@ -222,6 +234,8 @@ export class TimeChart {
   #tip(item) {
     const { x, y } = item.parsed;
     const { usual, unit, reasonAt, spells = [], states = [], isBand } = this.#view;
+    const { error } = /** @type {LinePoint} */ (item.raw);
+    if (error !== undefined) return [withUnit(error, unit), "a sensor error"];
     const begun = spells.filter((one) => one.from <= x);
     const word = (isBand ? begun.at(-1) : states.find((one) => one.value === y))?.state;
     const ranges = usual.filter((one) => one.from <= x && x < one.to).map((one) => `usually ${withUnit(one.low, "")} to ${withUnit(one.high, unit)}`);

@@ -2,7 +2,7 @@
 
 import { names } from "../live/names.js";
 import { element } from "../parts/dom.js";
-import { isolated } from "../parts/format.js";
+import { exact, isolated, parseNumber } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { button, field, input, mistake, select } from "./editor.js";
 import { relearn } from "./requests.js";
@@ -63,16 +63,32 @@ export function deviceForm(id) {
   };
 }
 
+/** @param {HTMLInputElement[]} bounds the fields for the lowest and the highest valid value @returns {MetricPatch} */
+function validPatch(bounds) {
+  if (bounds.every((one) => one.value === one.defaultValue)) return {};
+  const [low, high] = bounds.map((control) => {
+    const value = control.value.trim() ? parseNumber(control.value.trim()) : undefined;
+    if (Number.isNaN(value)) throw mistake(control, `type a number, such as ${exact(7.5)}`);
+    return value;
+  });
+  if ((low ?? -Infinity) >= (high ?? Infinity)) throw mistake(bounds[1], "type a number above the first");
+  return { valid: low === undefined && high === undefined ? null : { low, high } };
+}
+
 /** @param {string} id @param {string} type */
 export function metricForm(id, type) {
   const name = input("name", names.metric(id, type) === type ? "" : names.metric(id, type), { placeholder: type });
   const unit = input("unit", names.unit(id, type), { size: "8", autocapitalize: "off" });
   const before = names.role(id, type) || "watched";
   const role = select("role", before, ROLES);
+  const valid = names.valid(id, type);
+  const bounds = [input("valid-low", exact(valid.low ?? ""), { size: "6" }), input("valid-high", exact(valid.high ?? ""), { size: "6" })];
+  const range = element("div.editor-pair", {}, field("Sensor measures from", bounds[0]), field("up to", bounds[1]));
+  const hint = element("p.editor-hint", { text: "A value outside counts as a sensor error: it raises an alarm only if it lasts. For an alarm level, add a limit." });
   return {
     title: `Name, unit and role of ${type}`,
-    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS), field("Role", role)],
-    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }) }),
+    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS), field("Role", role), range, hint],
+    save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds) }),
   };
 }
 

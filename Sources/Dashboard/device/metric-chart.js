@@ -18,6 +18,7 @@ export class MetricChart {
   #note = element("p.plot-note", { hidden: true });
   element = element("div.plot", { tabindex: "0", role: "group" }, this.#note);
   legend = element("span.usual-key");
+  errors = element("span.quiet.error-key", { hidden: true });
   learning = element("span.quiet.learning-note", { hidden: true });
   /** @type {{canvas: HTMLCanvasElement, chart: TimeChart, series: Series} | null} */
   #awake = null;
@@ -111,13 +112,17 @@ export class MetricChart {
     const unit = names.unit(id, this.#type);
     const usual = series.usual.filter((one) => one.to > from && one.from < to);
     const limits = this.#panel.limits();
-    const words = this.#words(series.points);
-    chart.show({ from, to, usual, limits, unit, reasonAt: (x) => series.reasonAt(x), ...words });
-    const points = series.points.filter((point) => point.x >= from && point.x <= to);
+    const measured = series.points.filter((point) => point.error === undefined);
+    const errors = series.points.filter((point) => point.error !== undefined && point.x >= from && point.x <= to);
+    const words = this.#words(measured);
+    chart.show({ from, to, errors, usual, limits, unit, reasonAt: (x) => series.reasonAt(x), ...words });
+    const points = measured.filter((point) => point.x >= from && point.x <= to);
     const anomalies = points.filter((point) => point.isAnomaly).length;
-    const drawn = { points: points.length, anomalies, band: usual.length, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
+    const drawn = { points: points.length, anomalies, errors: errors.length, band: usual.length, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
     for (const [name, value] of Object.entries(drawn)) mark(this.#panel.element, name, value);
     say(this.legend, usualText(usual, unit));
+    this.errors.hidden = errors.length === 0;
+    say(this.errors, `✕ Sensor error, last ${withUnit(errors.at(-1)?.y, unit)}`);
     this.learning.hidden = Number.isNaN(series.learnsUntil);
     if (!this.learning.hidden) say(this.learning, `Learning what is usual until about ${when(series.learnsUntil)}. Until then only limits, silence and sudden leaps raise alarms.`);
     const values = points.map((point) => point.y);
@@ -125,7 +130,7 @@ export class MetricChart {
     const extent = words.isBand ? [...new Set(values)].map(written).join(", ") : `lowest ${written(Math.min(...values))}, highest ${written(Math.max(...values))}`;
     const facts = `${extent}, last ${written(values.at(-1) ?? NaN)}, ${counted(anomalies, "unusual reading")}`;
     canvas.setAttribute("aria-label", `${names.metric(id, this.#type)} from ${moment(from)} to ${moment(to)}: ${values.length > 0 ? facts : "no readings"}`);
-    let note = points.length === 0 ? "No readings in this period." : series.marksTrouble && `Unusual readings may be unmarked: ${series.marksTrouble}.`;
+    let note = points.length === 0 ? `No ${errors.length > 0 ? "measurements" : "readings"} in this period.` : series.marksTrouble && `Unusual readings may be unmarked: ${series.marksTrouble}.`;
     if (series.trouble) note = `${points.length > 0 ? "Readings may be missing" : "No history"}: ${series.trouble}.`;
     if (!hasCharts) note = "Charts are off: the charting library is not on this node (Debian package libjs-chart.js).";
     this.#note.hidden = note === "";

@@ -65,7 +65,7 @@ export class Series {
     this.marksTrouble = episodes.status === "rejected" ? episodes.reason.message : "";
     if (ranges.status === "fulfilled") [this.usual, this.learnsUntil] = [ranges.value.spans, ranges.value.learnsUntil];
     this.trouble = found.status === "rejected" && found.reason.status !== 404 ? found.reason.message : "";
-    if (found.status === "fulfilled") this.points = this.#points(found.value.map((point) => [Date.parse(point.timestamp), point.value, Number(point.result === "anomaly")]));
+    if (found.status === "fulfilled") this.points = this.#stored(found.value);
     else this.points = this.points.filter((point) => point.x >= from && point.x <= to).slice(-pointsMax);
     this.isLoaded = true;
     this.#catchUp(Infinity);
@@ -73,6 +73,12 @@ export class Series {
     const isLive = range.following !== null || to > site.feed.now;
     this.#dueAt = performance.now() + (hasFailed ? RETRY_MILLISECONDS : isLive ? pause : Infinity);
     return true;
+  }
+
+  /** @param {StoredPoint[]} stored @returns {ChartPoint[]} */
+  #stored(stored) {
+    const points = this.#points(stored.map((point) => [Date.parse(point.timestamp), point.value, Number(point.result === "anomaly")]));
+    return points.map((point, place) => (stored[place].error ? { ...point, error: point.y } : point));
   }
 
   /**
@@ -107,7 +113,7 @@ export class Series {
   take(row, reason) {
     if (!this.isLoaded || !this.#isNext(row.time)) return false;
     this.#catchUp(row.time);
-    this.points.push({ x: row.time, y: row.value, isAnomaly: row.result === "anomaly" && !isTogether(row), reason });
+    this.points.push({ x: row.time, y: row.value, isAnomaly: row.result === "anomaly" && !isTogether(row), reason, ...(row.isError && { error: row.value }) });
     this.#added += 1;
     return true;
   }

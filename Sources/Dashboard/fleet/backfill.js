@@ -76,7 +76,7 @@ export class Backfill {
     try {
       let stored = await askHistory(device, type, from, to, POINTS);
       if (!gap && stored.length < ENOUGH) stored = await askHistory(device, type, to - SLOW_MILLISECONDS, to, POINTS);
-      const points = stored.map((point) => [Date.parse(point.timestamp), point.value, point.result === "anomaly" ? 1 : 0]);
+      const points = stored.filter((point) => !point.error).map((point) => [Date.parse(point.timestamp), point.value, point.result === "anomaly" ? 1 : 0]);
       if (gap) this.#history.addBetween(device, type, points);
       else this.#history.addBefore(device, type, points);
       done();

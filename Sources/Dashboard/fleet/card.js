@@ -68,7 +68,7 @@ export class Card {
     for (const [type, row] of this.#rows) {
       // In a large fleet or device, the history follows a series only once it has a first point.
       const newest = metrics.get(type);
-      if (newest) this.#history.add(id, type, newest.time, newest.value, isUnusual(newest));
+      if (newest && !newest.isError) this.#history.add(id, type, newest.time, newest.value, isUnusual(newest));
       row.draw(this.#history.points(id, type));
     }
   }

@@ -40,6 +40,8 @@ function wordFor(row, priority) {
   if (row.isSilent) return "silent";
   if (priority !== "none") return "alarm";
   if (isUnusual(row)) return "unusual";
+  if (row.isError) return "sensor error";
+  if (row.isLearning) return "learning";
   return { learning: "learning", unscored: "not checked" }[row.result] ?? "";
 }
 

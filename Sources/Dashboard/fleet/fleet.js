@@ -8,6 +8,8 @@ const TRAIL_MAX = 32;
 const ALARM_STAYS_MILLISECONDS = 15000;
 
 const RESULTS = new Set(["normal", "anomaly", "learning", "unscored"]);
+/** The model in the verdict on a value that is no measurement. */
+const ERROR_MODEL = "sensor-error@";
 
 export class Device {
   id;
@@ -44,18 +46,21 @@ export class Device {
     // A reading streamed since the last snapshot wins over this snapshot. Otherwise the snapshot wins even if it is
     // older, as after a deletion or a device clock that was ahead.
     const isLate = row !== undefined && (isWhole ? row.round === round && time <= row.time : time < row.time);
-    if (row && isWhole) row.seen = round;
+    if (row && isWhole) this.#confirm(row, metric, now, round);
     // A silence always comes after its reading, and a hidden tab learns of it only from a snapshot.
     if (isLate && !(metric.silent && time === row?.time)) return false;
     if (row && time === row.time && sameVerdict(row, metric)) return false;
     if (!row) {
-      row = /** @type {MetricRow} */ ({ type: metric.type, time: -Infinity, trail: /** @type {number[]} */ ([]) });
+      row = /** @type {MetricRow} */ ({ type: metric.type, time: -Infinity, isLearning: false, trail: /** @type {number[]} */ ([]) });
       this.#add(row);
     }
     row.seen = round;
     if (!isWhole) row.round = round;
     if (time < row.time) row.trail = [];
-    if (time !== row.time) {
+    row.model = typeof metric.model === "string" ? metric.model : "none";
+    row.isError = row.model.startsWith(ERROR_MODEL);
+    if (metric.learns_until) row.isLearning = true;
+    if (time !== row.time && !row.isError) {
       row.trail.push(metric.value);
       if (row.trail.length > TRAIL_MAX) row.trail.shift();
     }
@@ -64,12 +69,25 @@ export class Device {
     row.result = RESULTS.has(metric.result) ? metric.result : "unscored";
     row.confidence = metric.confidence;
     row.score = metric.score;
-    row.model = typeof metric.model === "string" ? metric.model : "none";
     row.isSilent = metric.silent === true;
     row.finding = metric.finding;
     row.expected = range(metric.expected);
     this.judge(now);
     return true;
+  }
+
+  /**
+   * Only a snapshot ends a series' learning, because the stream leaves `learns_until` out of some readings.
+   * @param {MetricRow} row
+   * @param {LatestMetric} metric
+   * @param {number} now
+   * @param {number} round
+   */
+  #confirm(row, metric, now, round) {
+    row.seen = round;
+    if (row.isLearning === Boolean(metric.learns_until)) return;
+    row.isLearning = !row.isLearning;
+    this.judge(now);
   }
 
   /**
@@ -101,7 +119,7 @@ export class Device {
       this.time = Math.max(this.time, row.time);
       if (!row.isSilent) this.isSilent = false;
       if (row.result === "anomaly") this.isAnomalous = true;
-      if (row.result === "learning") this.isLearning = true;
+      if (row.result === "learning" || row.isLearning) this.isLearning = true;
     }
     if (this.isAnomalous) this.alarmedAt = now;
     this.revision += 1;

@@ -89,6 +89,11 @@ export class Names {
     return text(this.#metric(id, type)?.role);
   }
 
+  /** @param {string} id @param {string} type @returns {Partial<UsualRange>} what the sensor can measure */
+  valid(id, type) {
+    return this.#metric(id, type)?.valid ?? {};
+  }
+
   /** @param {string} id @param {string} type @returns {State[]} */
   states(id, type) {
     const states = this.#metric(id, type)?.states;

@@ -26,6 +26,7 @@ export class MetricPanel {
   /** @type {LimitForm | null} */
   #limitForm = null;
   #settings = "";
+  #valid = "";
 
   /** @param {DeviceContext} context @param {string} type */
   constructor(context, type) {
@@ -57,6 +58,10 @@ export class MetricPanel {
     const [name, unit, own] = [names.metric(id, this.#type), names.unit(id, this.#type), limits.of(this.#type)];
     const role = ROLE_NOTES[names.role(id, this.#type)];
     const settings = JSON.stringify([name, unit, role, names.states(id, this.#type), own, isChosen, may("operate")]);
+    const valid = JSON.stringify(names.valid(id, this.#type));
+    // The node marks errors by the valid range, so a new one changes the chart's data.
+    if (this.#valid && valid !== this.#valid) this.chart.load();
+    this.#valid = valid;
     if (settings === this.#settings) return;
     this.#settings = settings;
     const part = this.#part;
@@ -72,7 +77,7 @@ export class MetricPanel {
       if (!may("operate")) return element("span.limit-key", { text });
       return element("button.limit-key", { type: "button", text, title: "Change or remove this limit", on: { click: () => this.editLimit(limit) } });
     });
-    part.legend.replaceChildren(this.chart.legend, ...keys, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
+    part.legend.replaceChildren(this.chart.legend, ...keys, this.chart.errors, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
     this.chart.draw();
   }
 
@@ -80,7 +85,7 @@ export class MetricPanel {
   show(row, alarm) {
     const part = this.#part;
     const result = !row ? "unscored" : row.isSilent ? "silent" : isTogether(row) ? "normal" : row.result;
-    const reason = row && (result === "anomaly" || result === "learning") ? explainRow(this.#context.id, row) : "";
+    const reason = row && (result === "anomaly" || result === "learning" || row.isError) ? explainRow(this.#context.id, row) : "";
     mark(this.element, "result", result);
     mark(this.element, "alarm", alarm?.priority ?? "");
     mark(part.alarm, "priority", alarm?.priority ?? "");

@@ -46,9 +46,10 @@ export function valueAndUsual(alarm) {
 }
 
 /** @param {string} id @param {MetricRow} row the newest reading of a metric */
-export function explainRow(id, { type, value, finding, result, isSilent, time }) {
+export function explainRow(id, { type, value, finding, result, isSilent, isError, time }) {
   if (isSilent) return `no readings since ${when(time)}`;
   if (result === "anomaly") return explain({ device_id: id, type, value, finding });
+  if (isError) return "a sensor error, no measurement";
   return result === "normal" ? "normal" : result === "learning" ? "still learning" : "not checked";
 }
 

@@ -26,6 +26,10 @@ extension DetectorState {
 
     /// Takes all that the active alarm has shown as normal. A value that goes on rising raises a new alarm.
     package mutating func accept(at time: Instant) -> Accepted {
+        if errors.isFault {
+            errors.accept(at: time)
+            return .done
+        }
         guard let alarm else { return .nothing }
         acceptance = Acceptance(alarm: alarm, time: time, memory: picture.memory)
         takeIn(alarm)
@@ -33,12 +37,18 @@ extension DetectorState {
     }
 
     package func canReopen(at time: Instant) -> Bool {
-        acceptance.map { time.microseconds(since: $0.time) <= Self.reopenWithin } ?? false
+        acceptedAt.map { time.microseconds(since: $0) <= Self.reopenWithin } ?? false
     }
+
+    private var acceptedAt: Instant? { [acceptance?.time, errors.acceptedAt].compactMap(\.self).max() }
 
     /// Undoes an acceptance: restores what was usual and reactivates the alarm.
     package mutating func reopen(at time: Instant) -> Accepted {
-        guard let acceptance, canReopen(at: time) else { return .nothing }
+        guard canReopen(at: time) else { return .nothing }
+        guard let acceptance, errors.acceptedAt != acceptedAt else {
+            errors.reopen()
+            return .done
+        }
         let before = acceptance.memory.all.held.range
         setPoints.leave(picture.usual.range, at: acceptance.time)
         setPoints.forget(overlapping: before)

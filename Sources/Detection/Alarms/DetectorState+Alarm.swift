@@ -12,6 +12,11 @@ extension DetectorState {
     private static let rangePart = 0.7
     private static let recordTimes: Float = 2
 
+    /// An excursion on a timetable may last this many times as long as the one that showed the timetable.
+    private static let routineTimes = 1.5
+    /// Work that is taken up again may exceed its former range by this part.
+    private static let formerPart = 0.1
+
     /// A series that stood still has come alive once it has changed its level this often.
     private static let movesMin: UInt8 = 10
     /// A machine has been on standby if it never reached this part of what it shows now.
@@ -37,7 +42,7 @@ extension DetectorState {
         if alarm.cause == .early { return length >= max(Self.learnedEarly, picture.memory.age) }
         guard let patience = acceptAfter.map({ Double($0) * 1e-6 }) else { return false }
         let soon = min(patience, Self.learnedInRange)
-        if hasOnlyRested(before: alarm) { return length >= soon }
+        if picture.memory.age < .week, hasRested(before: alarm) { return length >= soon }
         guard !alarm.isKept else { return false }
         let hangs = alarm.cause == .stuck && picture.stillRecord == .stillBetween
         // A drift shows only from day to day, so it takes two days to see that it has stopped.
@@ -46,18 +51,27 @@ extension DetectorState {
             || (length >= patience && min(alarm.unchanged, alarm.notFar) >= soon)
     }
 
-    /// Whether a series in its first week has begun to work. Its range so far was that of a machine at rest.
-    private func hasOnlyRested(before alarm: OpenAlarm) -> Bool {
-        guard picture.memory.age < .week, alarm.cause == .far, !picture.contact.isTwoValued else { return false }
+    /// Whether a series has begun to work. Its range so far was that of a machine at rest.
+    private func hasRested(before alarm: OpenAlarm) -> Bool {
+        guard alarm.cause == .far, !picture.contact.isTwoValued else { return false }
         let (usual, peak) = (picture.usual, alarm.shown.peaks.high)
         return (usual.width <= 2 * picture.quantum && alarm.inBand.ended >= Self.movesMin)
             || (picture.isSwitchedOn(at: peak) && usual.high < Self.standbyPart * peak)
     }
 
-    /// What the series learns from an alarm that has ended by itself. What was far outside teaches it nothing.
+    /// What the series learns from an alarm that has ended by itself. A far one teaches its range only if the
+    /// series has begun to work.
     private mutating func lesson(of alarm: OpenAlarm) -> Extremes {
-        if hasOnlyRested(before: alarm) { return alarm.shown }
-        var lesson = alarm.cause == .far || alarm.cause == .early ? recurrence.take(alarm) : Extremes()
+        let isAsBefore = recurrence.isRecent(at: alarm.start) && isAsBefore(alarm)
+        var (lesson, period) = alarm.cause == .far || alarm.cause == .early ? recurrence.take(alarm) : (Extremes(), nil)
+        let worksNow = isAsBefore || (hasRested(before: alarm) && (picture.memory.age < .week || period != nil))
+        if worksNow || period.map({ recurrence.isOriginal(period: $0, of: picture) }) == true {
+            picture.days = DayMean()
+            if worksNow { return alarm.shown }
+            // The usual range stays narrow, so that a fault between the two levels is still far.
+            picture.routineLength = Self.routineTimes * picture.time.seconds(since: alarm.start)
+            return Extremes(peaks: alarm.shown.peaks, records: alarm.shown.records)
+        }
         guard alarm.cause != .early else { return lesson }
         let (all, shown) = (picture.memory.all, alarm.shown)
         if all.peaks.distance(of: shown.peaks) <= all.peaks.width {
@@ -67,6 +81,13 @@ extension DetectorState {
         lesson.held = lesson.held.union(all.held.growth(towards: shown.held, part: Self.rangePart))
         lesson.records = pointwiseMax(lesson.records, pointwiseMin(shown.records, Self.recordTimes * all.records))
         return lesson
+    }
+
+    /// Whether the series has taken up again what was usual months ago, as after a closure or in a new season.
+    private func isAsBefore(_ alarm: OpenAlarm) -> Bool {
+        let former = picture.memory.former
+        return alarm.cause == .far && !former.isEmpty
+            && former.distance(of: alarm.shown.peaks) <= Self.formerPart * former.width
     }
 
     private mutating func close(_ alarm: OpenAlarm, learning lesson: Extremes) {

@@ -147,9 +147,11 @@ struct OpenAlarm: Hashable, Sendable {
         let hasSwitched = (value > picture.mean) != (line > picture.mean)
         if seen.step != 0 { returns = hasSwitched ? Self.changesMin : min(returns, Self.changesMin - 1) + 1 }
         if picture.still.length >= Run.shortest, returns < Self.changesMin { (returns, line) = (0, value) }
-        // A machine that moves again is not back yet if it has also been on for longer than ever.
-        let stay = max(picture.memory.all[.above], picture.time.seconds(since: start))
-        if returns == Self.changesMin, picture.isAbove, picture.side.length > stay { (cause, direction) = (.stay, 1) }
+        // A machine that moves again is not back yet if it has been on all the time. A sensor that hung for longer than
+        // the machine was ever on says nothing about that.
+        let hasHung = max(shown[.stillBetween], shown[.stillAtEdge]) > picture.memory.all[.above]
+        let isStillOn = picture.isAbove && picture.side.length > picture.time.seconds(since: start)
+        if returns == Self.changesMin, isStillOn, !hasHung { (cause, direction) = (.stay, 1) }
     }
 
     func isOut(_ value: Double, _ picture: borrowing SeriesPicture) -> Bool {

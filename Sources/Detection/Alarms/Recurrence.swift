@@ -3,6 +3,8 @@ import Telemetry
 /// The last occasion on which a series went far out and came back. It tells a timetable from a fault that returns.
 struct Recurrence: Hashable, Sendable {
     private var start = Instant.distantPast
+    /// The start of the first occasion of all.
+    private var first = Instant.distantFuture
     /// How many occasions in a row came a day or a week after the one before.
     private var punctual: UInt8 = 0
     private var peaks = Extent()
@@ -18,27 +20,37 @@ struct Recurrence: Hashable, Sendable {
     /// Whether a leap of a new series at this time belongs to the last occasion.
     func includes(_ time: Instant) -> Bool { time.seconds(since: start) <= Self.apartWhileNew }
 
-    /// - Returns: What the series may learn from the alarm that has ended.
-    mutating func take(_ alarm: OpenAlarm) -> Extremes {
+    /// Whether the last occasion began within a week, and is another than the one at this time.
+    func isRecent(at time: Instant) -> Bool { (Self.apart...Seconds.week).contains(time.seconds(since: start)) }
+
+    /// Whether a timetable has held since the series began. One that begins later may be a fault that returns.
+    func isOriginal(period: Seconds, of picture: borrowing SeriesPicture) -> Bool {
+        let shownAfter = Double(Self.punctualMin + 1) * period + .day
+        return first.seconds(since: picture.firstTime) <= period + .day
+            && start.seconds(since: picture.firstTime) <= max(shownAfter, .week)
+    }
+
+    /// - Returns: What the series may learn from the alarm that has ended, and the period of its timetable if it has one.
+    mutating func take(_ alarm: OpenAlarm) -> (spikes: Extremes, period: Seconds?) {
         let gap = alarm.start.seconds(since: start)
-        guard gap > (alarm.cause == .early ? Self.apartWhileNew : Self.apart) else { return Extremes() }
-        let isPunctual = min(abs(gap - .day), abs(gap - .week)) <= Self.tolerance
+        guard gap > (alarm.cause == .early ? Self.apartWhileNew : Self.apart) else { return (Extremes(), nil) }
+        let period = [Seconds.day, .week].first { abs(gap - $0) <= Self.tolerance }
         let earlier = peaks
-        (start, peaks) = (alarm.start, alarm.shown.peaks)
-        punctual = isPunctual ? min(punctual, Self.punctualMin - 1) + 1 : 0
-        guard !earlier.isEmpty else { return Extremes() }
-        if punctual == Self.punctualMin { return alarm.shown }
+        (first, start, peaks) = (min(first, alarm.start), alarm.start, alarm.shown.peaks)
+        punctual = period == nil ? 0 : min(punctual, Self.punctualMin - 1) + 1
+        guard !earlier.isEmpty else { return (Extremes(), nil) }
         // What two occasions have reached alarms from now on only if it lasts.
         var spikes = Extremes()
         spikes.peaks = earlier.clamping(peaks)
         spikes[.jump] = min(alarm.shown[.jump], spikes.peaks.width)
         // A new series is still showing what it does.
         if alarm.cause == .early { spikes.held = spikes.peaks.clamping(alarm.shown.held) }
-        return spikes
+        return (spikes, punctual == Self.punctualMin ? period : nil)
     }
 
     mutating func code(with coder: inout some StateCoder) {
         coder.code(&start)
+        coder.code(&first)
         coder.code(&punctual)
         peaks.code(with: &coder)
     }

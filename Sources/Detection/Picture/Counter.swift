@@ -3,7 +3,7 @@ import Telemetry
 /// Recognises a series that only rises, such as a meter or a shift's part count, and converts it to a rate.
 ///
 /// A drop to near zero is a reset and a single jump is a replaced meter; neither yields a rate. A series with repeated
-/// smaller drops is not a counter.
+/// smaller drops is not a counter, unless they are only errors of rounding.
 struct Counter: Hashable, Sendable {
     enum Step: Hashable {
         /// The series is not a counter, so its value is scored.
@@ -39,6 +39,8 @@ struct Counter: Hashable, Sendable {
     /// A reset must follow this many rises and drop below `resetPart` of the last value.
     private static let risesOfRunMin: UInt8 = 4
     private static let resetPart = 0.25
+    /// A drop of one digit, or of this part of the total, is an error of rounding: the total has stayed the same.
+    private static let roundingPart = 1e-5
     /// A rate above this multiple of the maximum means a replaced meter, unless the next rate is as high.
     private static let jumpTimes = 50.0
     /// A rate is discarded as stale if it spans a gap of more than an hour and this many usual intervals.
@@ -55,9 +57,13 @@ struct Counter: Hashable, Sendable {
     /// - Parameters:
     ///   - interval: the usual time between two rates, in microseconds; 0 while unknown.
     ///   - mayBegin: false during an alarm, such as that of an error count that began to climb.
-    mutating func take(_ value: Double, at time: Instant, interval: Double, mayBegin: Bool) -> Step {
+    ///   - quantum: the smallest step that the sensor can show.
+    mutating func take(_ reading: Double, at time: Instant, interval: Double, mayBegin: Bool, quantum: Double) -> Step {
+        var value = reading
         defer { (last, lastTime) = (value, time) }
         guard let last else { return restart(at: value, time, .plain) }
+        let rounding = max(SeriesPicture.stepsMin * quantum, Self.roundingPart * last)
+        if value < last, value > Self.resetPart * last, last - value <= rounding { value = last }
         if value < last { return fall(from: last, to: value, at: time) }
         if value > last { (rises, risesOfRun) = (min(rises, .max - 1) + 1, min(risesOfRun, .max - 1) + 1) }
         let passed = time.microseconds(since: baseTime)

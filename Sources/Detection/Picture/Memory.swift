@@ -9,6 +9,8 @@ struct Memory: Hashable, Sendable {
     private(set) var settled = Extremes()
     private var settling = Extremes()
     private var period = Extremes()
+    /// The widest range that was usual in a period of full length, such as the last season's.
+    private(set) var former = Extent()
     /// The time for which the series has been learning. Alarms and most of a long gap do not count.
     private(set) var age: Seconds = 0
 
@@ -16,6 +18,9 @@ struct Memory: Hashable, Sendable {
     private static let firstEnds: [Seconds] = [2 * .hour, 4 * .hour, .day, 4 * .day]
     private static let periodLength: Seconds = 4 * .week
     private static let lag: Seconds = 6 * .hour
+
+    /// The age without the first period, once that is over.
+    var settledAge: Seconds { age > Self.firstEnds[0] ? age - Self.firstEnds[0] : age }
 
     init() {}
 
@@ -35,7 +40,9 @@ struct Memory: Hashable, Sendable {
         // Periods end at full hours of age, so nearly all readings return here.
         guard (age / .hour).rounded(.down) > before / .hour else { return }
         if (age / Self.lag).rounded(.down) > before / Self.lag { (settled, settling) = (settling, all) }
-        if Self.periodsEnded(at: age) > Self.periodsEnded(at: before) { (all, period) = (period, now) }
+        guard Self.periodsEnded(at: age) > Self.periodsEnded(at: before) else { return }
+        if age > Self.periodLength, period.held.width > former.width { former = period.held }
+        (all, period) = (period, now)
     }
 
     private static func periodsEnded(at age: Seconds) -> Double {
@@ -63,6 +70,7 @@ struct Memory: Hashable, Sendable {
 
     mutating func code(with coder: inout some StateCoder) {
         change { $0.code(with: &coder) }
+        former.code(with: &coder)
         coder.code(&age)
     }
 }

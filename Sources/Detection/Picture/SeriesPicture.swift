@@ -29,6 +29,8 @@ struct SeriesPicture: Hashable, Sendable {
     var days = DayMean()
     var contact = Contact()
     var mean = 0.0
+    /// How long an excursion may last, if the series makes them on a timetable, as a tank does that is washed.
+    var routineLength: Seconds = 0
     /// The smallest step that the sensor can show.
     var quantum = 0.0
 
@@ -45,6 +47,8 @@ struct SeriesPicture: Hashable, Sendable {
         /// The values and the finished records of this reading.
         var extremes = Extremes()
         var isRare = false
+        /// A gap has cut a standstill short.
+        var isCut = false
         /// At the end of a day, how far its mean is from the days before, and from the one day before.
         var drift: Double?
         var dayStep = 0.0
@@ -99,15 +103,24 @@ struct SeriesPicture: Hashable, Sendable {
         let pause = now.seconds(since: time)
         let isMissing = interval > 0 && pause > Self.intervalsMax * interval
         var seen = Observation(held: max(min(new, value), min(max(new, value), previous)))
-        if isMissing, pause > .hour {
-            breakRuns()
+        let isGap = isMissing && pause > .hour
+        (seen.pause, seen.elapsed) = isGap ? (0, min(pause, Self.gapMax)) : (pause, pause)
+        let (isSame, isOnSide) = (new == value, isAbove == (new > mean))
+        if isGap {
+            seen.isCut = !still.beganAfterGap
+            seen.extremes[stillRecord] = still.take(continues: isSame, afterGap: seen.elapsed)
+            seen.extremes[sideRecord] = side.take(continues: isOnSide, afterGap: seen.elapsed)
         } else if readings > 0 {
-            seen.pause = pause
-            seen.extremes[stillRecord] = still.take(continues: new == value, after: pause)
-            seen.extremes[sideRecord] = side.take(continues: isAbove == (new > mean), after: pause)
+            seen.extremes[stillRecord] = still.take(continues: isSame, after: pause)
+            seen.extremes[sideRecord] = side.take(continues: isOnSide, after: pause)
         }
-        seen.elapsed = max(seen.pause, min(pause, Self.gapMax))
         _ = outside.take(continues: isOutside(new) && isOutside(value), after: seen.elapsed)
+        // What a timetable explains must not move the means.
+        if routineLength > 0, outside.length < routineLength, isOutside(seen.held),
+            memory.all.peaks.distance(of: seen.held) <= 0
+        {
+            seen.held = mean
+        }
         seen.step = isMissing ? 0 : new - value
         interval += interval <= 0 ? pause : Self.intervalGain * (min(pause, Self.intervalsMax * interval) - interval)
         (time, previous, value, isAbove) = (now, value, new, new > mean)
@@ -117,7 +130,7 @@ struct SeriesPicture: Hashable, Sendable {
         oddness += Self.gain(seen.pause, Self.oddSpan) * (odd - oddness)
         restlessness += Self.gain(seen.pause, Self.restlessSpan) * (abs(seen.step) - restlessness)
         seen.isRare = contact.take(new, at: now)
-        if let day = days.take(seen.held, after: seen.pause) { (seen.dayStep, seen.drift) = day }
+        if let day = days.take(seen.held, after: pause, isGap: isGap) { (seen.dayStep, seen.drift) = day }
         // The first readings have no median yet.
         if readings > 2 { seen.extremes.held.take(seen.held) }
         seen.extremes.peaks.take(new)
@@ -134,17 +147,12 @@ struct SeriesPicture: Hashable, Sendable {
         if isOutside(seen.held), !isNew, !contact.isCommon, memory.all.peaks.distance(of: seen.held) <= 0 {
             extremes.held = Extent()
         }
+        // A device often hangs before it falls silent.
+        if seen.isCut { (extremes[.stillAtEdge], extremes[.stillBetween]) = (0, 0) }
         if let drift = seen.drift { days.learn(drift, width: width) }
         memory.take(extremes, after: seen.elapsed)
-        mean += min(1, seen.pause / min(max(memory.age, 1), Self.meanSpan)) * (seen.held - mean)
+        mean += min(1, seen.pause / min(max(memory.settledAge, 1), Self.meanSpan)) * (seen.held - mean)
         if memory.age >= .day { hours.take(seen.held) }
-    }
-
-    /// Begins everything anew that counts an unbroken time.
-    mutating func breakRuns() {
-        still.restart()
-        side.restart()
-        days.restart()
     }
 
     /// Moves to another set-point, keeping the course of the day.
@@ -155,10 +163,11 @@ struct SeriesPicture: Hashable, Sendable {
         mean = EWMAResidual.bounded(mean + distance)
         days = DayMean(level: mean, days: days.days)
         (restlessness, oddness, previous) = (0, 0, value)
-        breakRuns()
+        still.restart()
+        side.restart()
     }
 
-    private static func gain(_ pause: Seconds, _ span: (Seconds, readings: Double)) -> Double {
+    static func gain(_ pause: Seconds, _ span: (Seconds, readings: Double)) -> Double {
         min(pause / span.0, 1 / span.readings)
     }
 
@@ -180,6 +189,7 @@ struct SeriesPicture: Hashable, Sendable {
         days.code(with: &coder)
         contact.code(with: &coder)
         coder.code(&mean)
+        coder.code(&routineLength)
         coder.code(&quantum)
     }
 }

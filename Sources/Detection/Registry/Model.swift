@@ -46,8 +46,7 @@ package enum Model: Hashable, Sendable {
         case .detector(let detector):
             return detector.assess(value, at: time, isInvalid: isInvalid, state: &state)
         case .forest(let forest):
-            if !isInvalid { state.learn(value, at: time) }
-            return forest.assess(value)
+            return state.learn(value, at: time, isInvalid: isInvalid) ?? forest.assess(value)
         }
     }
 

@@ -4,10 +4,6 @@ package import Telemetry
 package enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
     /// One reading is off its forecast, in signed deviations. `hour` is set if that hour's usual value was used.
     case spike(deviations: Double, hour: Int?)
-    /// Several consecutive readings were each slightly off the forecast, in the direction of `deviations`.
-    case run(deviations: Double, hour: Int?)
-    /// The series left the level it had for hundreds of readings.
-    case level(deviations: Double)
     /// The value is outside the observed range, whose nearest bound is `edge`.
     case unseen(value: Double, edge: Double)
     /// Like `unseen`, but by less than the width of the usual range.
@@ -46,10 +42,6 @@ package enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
         case .spike(let deviations, let hour?):
             "\(Self.sigmas(deviations)) its usual \(Self.clock(hour)) value"
         case .spike(let deviations, nil): "\(Self.sigmas(deviations)) what was expected"
-        case .run(let deviations, let hour?):
-            "for a while now \(Self.side(deviations)) its usual \(Self.clock(hour)) values"
-        case .run(let deviations, nil): "for a while now \(Self.side(deviations)) what was expected"
-        case .level(let deviations): "\(Self.sigmas(deviations)) its usual level"
         case .unseen(let value, let edge): "outside everything seen so far: \(Self.past(edge, value))"
         case .beyond(let value, let edge): "outside its usual range: \(Self.past(edge, value))"
         case .rare(let value): "a rare value: \(Self.short(value))"

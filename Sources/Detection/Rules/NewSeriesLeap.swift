@@ -1,7 +1,7 @@
 /// A new series leaps far out of its own noise. No other rule applies yet, because each needs to know a whole day.
 enum NewSeriesLeap: Rule {
     /// So many readings show the noise.
-    private static let readingsMin: UInt16 = 20
+    static let readingsMin: UInt16 = 20
     /// The least distance from all earlier readings, in W.
     private static let widths = 2.0
     /// Below this multiple of that distance, one reading may be a peak of the series' own. It takes a second to alarm.

@@ -2,11 +2,11 @@
 enum OutsideRange: Rule {
     /// The margin for a single reading grows by this part of how far peaks have left the usual range.
     private static let spikePart = 0.3
-    /// A value that earlier peaks have reached alarms when it lasts this long.
+    /// A value that earlier peaks have reached alarms when it lasts this long, and longer than the series' routine.
     private static let peakLength: Seconds = 5 * .minute
 
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
-        check(picture.value, lasts: picture.outside.length >= peakLength, picture)
+        check(picture.value, lasts: picture.outside.length >= max(peakLength, picture.routineLength), picture)
     }
 
     static func check(_ value: Double, lasts: Bool, _ picture: borrowing SeriesPicture) -> Evidence? {

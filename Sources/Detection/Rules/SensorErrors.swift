@@ -1,37 +1,56 @@
-/// Recognises the numbers that sensors send instead of a measurement, and counts how many came in a row.
-struct SensorErrors: Hashable, Sendable {
-    private(set) var count: UInt8 = 0
-    private var length: Seconds = 0
+import Telemetry
 
-    /// The DS18B20's values for "disconnected" and "just powered on", the rows of nines of data loggers, and the ends of
-    /// 8, 16 and 32 bits, also in tenths and hundredths.
-    private static let codes: [Double] = [
-        -127, 85, -99, -99.9, -999, -999.9, 999.9, -9_999, 9_999, 255, 327.67, -327.68, 655.35, 3_276.7, -3_276.8,
-        6_553.5,
-        32_767, -32_767, -32_768, 65_535, 2_147_483_647, -2_147_483_648, 4_294_967_295,
-    ]
-    /// A series comes to a real measurement in steps below this part of the value.
-    private static let stepPart = 0.1
+/// Recognises the numbers that sensors send instead of a measurement, and follows how long and how often they come.
+struct SensorErrors: Hashable, Sendable {
+    /// The errors since the last measurement, and the time from the first to the newest.
+    private(set) var values = Extent()
+    private var length: Seconds = 0
+    /// The part of the recent readings that were errors.
+    private var share = 0.0
+    /// The errors that a person has accepted, such as that of an inverter at night. They raise no alarm.
+    private var accepted = Extent()
+    private(set) var acceptedAt: Instant?
+
     /// Errors last if there are two, and this much time lies between the first and the newest.
     private static let lengthMin: Seconds = 2 * .minute
+    /// Errors between measurements are frequent above this share of the last hour, or of so many readings.
+    private static let shareMax = 0.25
+    private static let shareSpan: (Seconds, readings: Double) = (.hour, 20)
 
     var lasts: Bool { length >= Self.lengthMin }
+    var isAccepted: Bool { !accepted.isEmpty && accepted.distance(of: values) <= 0 }
+    /// Whether the newest reading is an error that raises an alarm.
+    var isFault: Bool { !values.isEmpty && !isAccepted && (lasts || share > Self.shareMax) }
 
-    mutating func take(_ isError: Bool, after pause: Seconds) {
-        length = isError && count > 0 ? length + pause : 0
-        count = isError ? min(count, .max - 1) + 1 : 0
+    mutating func take(_ error: Double?, after pause: Seconds) {
+        length = error != nil && !values.isEmpty ? length + pause : 0
+        if let error { values.take(error) } else { values = Extent() }
+        share += SeriesPicture.gain(pause, Self.shareSpan) * ((error == nil || isAccepted ? 0 : 1) - share)
+        // A share that decays for ever reaches numbers that processors compute slowly.
+        if share < .ulpOfOne { share = 0 }
     }
+
+    mutating func accept(at time: Instant) { (accepted, acceptedAt) = (accepted.union(values), time) }
+
+    mutating func reopen() { (accepted, acceptedAt) = (Extent(), nil) }
 
     mutating func code(with coder: inout some StateCoder) {
-        coder.code(&count)
+        var time = acceptedAt ?? .epoch
+        values.code(with: &coder)
+        accepted.code(with: &coder)
         coder.code(&length)
+        coder.code(&share)
+        coder.code(&time)
+        acceptedAt = accepted.isEmpty ? nil : time
     }
 
-    /// Whether the value is a code to which the series has leapt as it never does otherwise.
-    static func isCode(_ value: Double, _ picture: borrowing SeriesPicture) -> Bool {
+    /// Whether the value is a code to which the series has leapt as it never does otherwise. A probe may be unplugged from
+    /// the start, whereas a large first value may be a setting.
+    @inline(__always) static func isCode(_ value: Double, _ picture: borrowing SeriesPicture) -> Bool {
+        guard picture.readings > 0 else { return value < 0 && ErrorCode.all.contains(value) }
+        guard ErrorCode.isLeap(to: value, from: picture.value) else { return false }
         let step = abs(value - picture.value)
-        guard picture.readings > 0, step > stepPart * abs(value) else { return false }
-        let all = picture.memory.all
-        return (all.peaks.distance(of: value) > 0 || step > all[.jump]) && codes.contains(value)
+        return (picture.memory.all.peaks.distance(of: value) > 0 || step > picture.memory.all[.jump])
+            && ErrorCode.all.contains(value)
     }
 }

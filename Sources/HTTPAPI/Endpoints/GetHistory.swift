@@ -100,6 +100,8 @@ extension Handlers {
                 for point in page { reducer.add(point) }
             }
         }
+        let kept = reducer.finish()
+        let marked = zip(kept, await errors(among: kept, of: range))
         var json = JSONWriter(capacity: 16_384)
         let states = node.names.states(of: range.series)
         json.object { json in
@@ -109,9 +111,26 @@ extension Handlers {
             json.value(range.series.metric.text)
             json.writeSeriesNames(node.names[range.series.device], range.series.metric)
             json.key("points")
-            json.array(reducer.finish()) { $0.write($1, states: states) }
+            json.array(marked) { $0.write($1.0, states: states, isError: $1.1) }
         }
         return json
+    }
+
+    /// Which points are errors of the sensor, by what is known of the series now. That also covers readings which were
+    /// stored before the series had a valid range.
+    private func errors(among points: [HistoryPoint], of range: Range) async -> [Bool] {
+        let valid = node.names.roles.validRange(of: range.series)
+        let hasCodes = points.contains { ErrorCode.all.contains($0.value) }
+        let usual = hasCodes ? try? await node.usual(of: range.series, from: range.to, to: range.to) : nil
+        let codes = usual?.errorCodes ?? []
+        var measured: Double?
+        return points.map { point in
+            let value = point.value
+            if valid?.contains(value) == false, !StateWord.isCode(value) { return true }
+            if codes.contains(value), measured.map({ ErrorCode.isLeap(to: value, from: $0) }) ?? true { return true }
+            measured = value
+            return false
+        }
     }
 
     // MARK: Export
@@ -148,8 +167,13 @@ extension Handlers {
 }
 
 extension JSONWriter {
-    mutating func write(_ point: HistoryPoint, states: [Double: String]) {
-        object { $0.writeMembers(of: point, states: states) }
+    mutating func write(_ point: HistoryPoint, states: [Double: String], isError: Bool = false) {
+        object { json in
+            json.writeMembers(of: point, states: states)
+            guard isError else { return }
+            json.key("error")
+            json.value(true)
+        }
     }
 
     mutating func writeMembers(of point: HistoryPoint, states: [Double: String]) {

@@ -123,5 +123,9 @@ extension JSONWriter {
             key("expected")
             array([expected.lowerBound, expected.upperBound]) { $0.value($1) }
         }
+        if let until = metric.learnsUntil {
+            key("learns_until")
+            value(until)
+        }
     }
 }

@@ -14,8 +14,10 @@ extension Node {
     package func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
         let baseline = try await baselines(of: [series])[series]
         let isWatched = names.roles.role(of: series) == .watched
-        return Usual(
+        var usual = Usual(
             spans: baseline?.spans(from: from, to: to) ?? [], learnsUntil: isWatched ? baseline?.learnsUntil : nil)
+        usual.errorCodes = baseline?.errorCodes ?? []
+        return usual
     }
 
     package func detailed(_ alarms: [Alarm]) async -> [Alarm] {

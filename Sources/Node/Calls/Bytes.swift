@@ -36,6 +36,11 @@ extension ByteWriter {
         write(range.upperBound)
     }
 
+    mutating func write(optional time: Instant?) {
+        write(time != nil)
+        if let time { write(time.microseconds) }
+    }
+
     mutating func write(_ verdict: Verdict) {
         write(verdict.result.rawValue)
         write(verdict.score)
@@ -60,6 +65,10 @@ extension ByteReader {
         _ body: (inout ByteReader) throws(FormatError) -> Value
     ) throws(FormatError) -> Value? {
         try readFlag() ? try body(&self) : nil
+    }
+
+    mutating func readOptionalInstant() throws(FormatError) -> Instant? {
+        try readFlag() ? Instant(microseconds: try readInt64()) : nil
     }
 
     mutating func readVerdict() throws(FormatError) -> Verdict {

@@ -137,9 +137,11 @@ package struct LatestReply: Hashable, Sendable, WireValue {
             for metric in row.metrics { Self.write(metric, into: &writer) }
         }
         for row in devices { for metric in row.metrics { writer.write(metric.expected) } }
+        guard devices.contains(where: { $0.metrics.contains { $0.learnsUntil != nil } }) else { return }
+        for row in devices { for metric in row.metrics { writer.write(optional: metric.learnsUntil) } }
     }
 
-    /// Omits `expected`, which was added later. It follows all rows, where older versions stop reading and writing.
+    /// Omits `expected` and `learnsUntil`, which were added later. They follow all rows, where older versions stop reading and writing.
     static func write(_ metric: LatestMetric, into writer: inout ByteWriter) {
         writer.write(string: metric.metric.text)
         writer.write(metric.value)
@@ -175,13 +177,16 @@ package struct LatestReply: Hashable, Sendable, WireValue {
             }
             devices.append(LatestDevice(device: device, time: time, isSilent: isSilent, metrics: metrics))
         }
-        if !reader.isAtEnd {
+        func amend(_ read: (inout LatestMetric, inout ByteReader) throws(FormatError) -> Void) throws(FormatError) {
+            guard !reader.isAtEnd else { return }
             for row in devices.indices {
-                for place in devices[row].metrics.indices {
-                    devices[row].metrics[place].expected = try reader.readRange()
-                }
+                var metrics = devices[row].metrics
+                for place in metrics.indices { try read(&metrics[place], &reader) }
+                devices[row].metrics = metrics
             }
         }
+        try amend { (metric, reader) throws(FormatError) in metric.expected = try reader.readRange() }
+        try amend { (metric, reader) throws(FormatError) in metric.learnsUntil = try reader.readOptionalInstant() }
         self.devices = devices
     }
 }

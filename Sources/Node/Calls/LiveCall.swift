@@ -38,6 +38,8 @@ package struct LiveReply: Hashable, Sendable, WireValue {
             LatestReply.write(reading.metric, into: &writer)
         }
         for reading in readings { writer.write(reading.metric.expected) }
+        guard readings.contains(where: { $0.metric.learnsUntil != nil }) else { return }
+        for reading in readings { writer.write(optional: reading.metric.learnsUntil) }
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
@@ -49,6 +51,9 @@ package struct LiveReply: Hashable, Sendable, WireValue {
         }
         if !reader.isAtEnd {
             for index in readings.indices { readings[index].metric.expected = try reader.readRange() }
+        }
+        if !reader.isAtEnd {
+            for index in readings.indices { readings[index].metric.learnsUntil = try reader.readOptionalInstant() }
         }
         self.readings = readings
     }

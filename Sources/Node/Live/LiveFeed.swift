@@ -85,9 +85,9 @@ struct LiveFeed {
 
     /// - Parameters:
     ///   - cursor: the cursor from the previous reply; nil starts from now.
-    ///   - expected: returns a series' expected range after its newest buffered reading.
+    ///   - complete: adds what the owner knows of a series after its newest buffered reading.
     mutating func changes(
-        since cursor: UInt64?, now: Moment, expected: (LiveReading) -> ClosedRange<Double>? = { _ in nil }
+        since cursor: UInt64?, now: Moment, complete: (inout LiveReading) -> Void = { _ in }
     ) -> LiveReply {
         if !isWatched(now) {
             forget(kept.count)
@@ -112,7 +112,7 @@ struct LiveFeed {
         let readings = wanted.sorted().map { index in
             var reading = kept[index].reading
             let saysMore = newest[reading.series] == index && !reading.metric.isSilent
-            if saysMore { reading.metric.expected = expected(reading) }
+            if saysMore { complete(&reading) }
             return reading
         }
         return LiveReply(cursor: end, readings: readings)

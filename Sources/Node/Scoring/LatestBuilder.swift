@@ -64,7 +64,8 @@ struct LatestBuilder {
                     metric: LatestMetric(
                         metric: series.metric, value: state.value, verdict: state.verdict, time: time,
                         isSilent: isSilent,
-                        expected: isSilent ? nil : models.model(for: series.metric)?.expected(after: state.detector)),
+                        expected: isSilent ? nil : models.model(for: series.metric)?.expected(after: state.detector),
+                        learnsUntil: state.learnsUntil(as: series, models)),
                     lastHeard: state.lastHeard, rhythm: state.rhythm,
                     changedAt: state.lastHeard.advanced(byMicroseconds: isSilent ? state.silentAfter : 0)))
         }

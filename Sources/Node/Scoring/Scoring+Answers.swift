@@ -87,15 +87,16 @@ extension Scoring {
 
     /// The readings scored here since the call's cursor.
     package distributed func changes(_ call: LiveCall) async throws -> LiveReply {
-        feed.changes(since: call.cursor, now: clock.moment) { expected(after: $0) }
+        feed.changes(since: call.cursor, now: clock.moment) { complete(&$0) }
     }
 
-    /// The expected range of the series' next reading, if `reading` is still its newest.
-    private func expected(after reading: LiveReading) -> ClosedRange<Double>? {
+    /// Adds the expected range of the series' next reading and the end of its learning, if `reading` is still its newest.
+    private func complete(_ reading: inout LiveReading) {
         guard let state = slots[Int(Slot(of: reading.device).number)].series?[reading.series],
             state.time == reading.metric.time
-        else { return nil }
-        return models.model(for: reading.metric.metric)?.expected(after: state.detector)
+        else { return }
+        reading.metric.expected = models.model(for: reading.metric.metric)?.expected(after: state.detector)
+        reading.metric.learnsUntil = state.learnsUntil(as: reading.series, models)
     }
 
     package var devicesCount: Int {

@@ -79,6 +79,7 @@ package struct LatestDevice: Hashable, Sendable {
         hasher.combine(time)
         for metric in metrics {
             hasher.combine(metric.expected)
+            hasher.combine(metric.learnsUntil)
             hasher.combine(metric.verdict.reason)
         }
         fingerprint = UInt64(truncatingIfNeeded: hasher.finalize())
@@ -95,10 +96,12 @@ package struct LatestMetric: Hashable, Sendable {
     /// model gives no range, or the answering node has no state for it. Excluded from the answer's revision because it
     /// adds nothing about received readings.
     package var expected: ClosedRange<Double>?
+    /// When a new series will have learned what is usual. Like `expected`, only its owner knows that.
+    package var learnsUntil: Instant?
 
     package init(
         metric: Metric, value: Double, verdict: Verdict, time: Instant, isSilent: Bool,
-        expected: ClosedRange<Double>? = nil
+        expected: ClosedRange<Double>? = nil, learnsUntil: Instant? = nil
     ) {
         self.metric = metric
         self.value = value
@@ -106,6 +109,7 @@ package struct LatestMetric: Hashable, Sendable {
         self.time = time
         self.isSilent = isSilent
         self.expected = expected
+        self.learnsUntil = learnsUntil
     }
 }
 

@@ -18,6 +18,8 @@ package struct Usual: Hashable, Sendable {
     package let spans: [UsualSpan]
     /// When a new series will have learned enough for all rules, if it goes on reporting; nil once it has.
     package let learnsUntil: Instant?
+    /// The error codes that cannot be measurements of the series.
+    package var errorCodes: [Double] = []
 
     package init(spans: [UsualSpan], learnsUntil: Instant? = nil) {
         self.spans = spans

@@ -11,6 +11,7 @@ interface LatestMetric {
   silent?: boolean;
   finding?: Finding;
   expected?: number[];
+  learns_until?: string;
 }
 
 interface LatestDevice {
@@ -26,13 +27,14 @@ interface StoredPoint {
   timestamp: string;
   value: number;
   result: string;
+  error?: boolean;
 }
 
 type UsualRange = { low: number; high: number };
 type AlarmAct = { by: string; at: string; note: string };
 type Session = { signed_in: boolean; scopes?: string[] };
 type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
-type MetricPatch = { name?: string | null; unit?: string | null; role?: string };
+type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null };
 /** A word and the number that stands for it. */
 type State = { value: number; state: string };
 
@@ -41,7 +43,7 @@ interface NamedDevice {
   name?: string;
   place?: string;
   labels?: Record<string, string>;
-  metrics?: { type: string; name?: string; unit?: string; role?: string; states?: State[] }[];
+  metrics?: { type: string; name?: string; unit?: string; role?: string; valid?: Partial<UsualRange>; states?: State[] }[];
 }
 
 interface SeriesNames {

@@ -28,6 +28,8 @@ interface ChartView {
   to: number;
   /** Oldest first. */
   points: ChartPoint[];
+  /** The sensor's errors, which are no part of the line. */
+  errors: ChartPoint[];
   usual: UsualSpan[];
   limits: Bounds[];
   unit: string;

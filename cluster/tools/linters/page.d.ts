@@ -46,6 +46,8 @@ interface MetricRow {
   score: number;
   model: string;
   isSilent: boolean;
+  isError: boolean;
+  isLearning: boolean;
   finding?: Finding;
   expected: number[] | null;
   seen: number;
@@ -96,9 +98,9 @@ type WorkerMessage =
 
 // Charts
 
-type ChartPoint = { x: number; y: number; isAnomaly: boolean; reason?: string };
+type ChartPoint = { x: number; y: number; isAnomaly: boolean; reason?: string; error?: number };
 /** A null `y` is a gap in the line. */
-type LinePoint = { x: number; y: number | null; isAnomaly?: boolean };
+type LinePoint = { x: number; y: number | null; isAnomaly?: boolean; error?: number };
 type LineChart = import("chart.js").Chart<"line", LinePoint[]>;
 type LineDataset = import("chart.js").ChartDataset<"line", LinePoint[]>;
 type LineOptions = import("chart.js").ChartOptions<"line">;

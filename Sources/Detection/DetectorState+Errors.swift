@@ -1,0 +1,46 @@
+package import Telemetry
+
+/// Keeps a sensor's errors apart from its measurements.
+extension DetectorState {
+    /// Counts a reading if it is the sensor's error. A doubtful code that lasts is judged like any value.
+    /// - Returns: nil for a measurement.
+    mutating func takeError(_ value: Double, at time: Instant, isInvalid: Bool) -> Detector.Assessment? {
+        let isError = isInvalid || (!counter.isKnown && SensorErrors.isCode(value, picture))
+        errors.take(isError ? EWMAResidual.bounded(value) : nil, after: time.seconds(since: lastTime))
+        lastTime = time
+        guard isError else { return nil }
+        if errors.lasts, !isInvalid, ErrorCode.doubtful.contains(value) {
+            errors.take(nil, after: 0)
+            return nil
+        }
+        return errors.isFault ? .error(score: Detector.newsLine, reason: .sensorError(value: value)) : .error()
+    }
+
+    /// The newest reading that was no error.
+    package var measurement: Double? { picture.readings > 0 || counter.isKnown ? lastMeasurement : nil }
+
+    /// Whether value limits may pass over the series' errors. A series of a few readings cannot tell a code from a leap.
+    package var knowsErrors: Bool { picture.readings > NewSeriesLeap.readingsMin }
+
+    /// The last measurement, if the reading at this time is an error that has not lasted. Value limits take it instead.
+    package func standIn(at time: Instant) -> Double? {
+        let isPassing = !errors.values.isEmpty && (!errors.lasts || errors.isAccepted)
+        return isPassing && time == lastTime && knowsErrors ? lastMeasurement : nil
+    }
+
+    /// Whether a past value is a code that lies outside all that the series has shown.
+    package func isErrorCode(_ value: Double) -> Bool {
+        ErrorCode.all.contains(value) && !counter.isKnown && picture.memory.all.peaks.distance(of: value) > 0
+            && ErrorCode.isLeap(to: value, from: picture.memory.all.peaks.edge(near: value))
+            && !setPoints.ranges.contains { $0.contains(value) }
+    }
+}
+
+extension Detector.Assessment {
+    /// The assessment of a sensor's error.
+    package static func error(score: Double = 0, reason: AnomalyReason? = nil) -> Self {
+        var found = Self(score: score, reason: reason)
+        found.isError = true
+        return found
+    }
+}
