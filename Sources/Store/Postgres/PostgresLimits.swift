@@ -157,6 +157,4 @@ enum PostgresLimits {
     static let lookMicroseconds: Int64 = 60_000_000
     /// Chunks older than this are compressed.
     static let compressAfter = "7 days"
-    /// How far back the averages are kept up to date with readings that come late.
-    static let aggregatedAgain = "3 days"
 }

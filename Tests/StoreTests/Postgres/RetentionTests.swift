@@ -151,6 +151,7 @@ struct RetentionTests {
 
     @Test(.enabled(if: Server.hasTimescale, .noTimescale)) func averagesGoWithTheReadings() async throws {
         let (server, database, store) = try await prepared(.community)
+        try server.addReleasedAverages(in: database)
         let days: [Int64] = [-400, -399, 0]
         let readings = days.map { Reading(series: Self.series, time: Self.time($0 * 1_440), value: 1) }
         try await append(readings, to: store)

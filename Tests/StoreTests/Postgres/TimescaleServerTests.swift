@@ -22,6 +22,7 @@ struct TimescaleServerTests {
         let server = try PostgresServer(programs, settings: Mode.community.settings)
         let database = try server.database()
         let (store, recorder) = try await Self.recorded(server, database)
+        try server.addReleasedAverages(in: database)
         let work = PostgresWork()
         _ = try await work.store(until: LogPosition(800), step: 400, on: store)
         try server.compress(in: database)
@@ -54,7 +55,7 @@ struct TimescaleServerTests {
         #expect(store.kind.timescale == .community)
         #expect(!store.troubles.contains { $0.cause == .license })
         let views = "SELECT count(*) FROM timescaledb_information.continuous_aggregates"
-        #expect(try server.run(views, in: database) == "2")
+        #expect(try server.run(views, in: database) == "0")
         #expect(try await log.add([.epoch], of: "old") == 1)
         #expect(try await work.storedCount(store) == 800)
         await store.close()
@@ -65,6 +66,7 @@ struct TimescaleServerTests {
         let server = try Server.shared(.community)
         let database = try server.database()
         let (store, recorder) = try await Self.recorded(server, database)
+        try server.addReleasedAverages(in: database)
         try server.run("SELECT _timescaledb_functions.stop_background_workers()", in: database)
         func setJobs(succeeded: Bool) throws {
             try server.run(

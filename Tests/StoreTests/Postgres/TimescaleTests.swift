@@ -30,7 +30,7 @@ struct TimescaleTests {
         let isCompressed = try mode == .community && server.compressesReadings(database)
         #expect(made == "readings|\(isCompressed ? "t" : "f")")
         let views = try server.run("SELECT count(*) FROM timescaledb_information.continuous_aggregates", in: database)
-        #expect(views == (mode == .community ? "2" : "0"))
+        #expect(views == "0")
     }
 
     /// If the extension is installed after the table was created, only an operator converts the table.
@@ -60,6 +60,7 @@ struct TimescaleTests {
         let server = try Server.shared(.community)
         let database = try server.database()
         let store = try await prepared(server, database)
+        try server.addReleasedAverages(in: database)
         let work = PostgresWork()
         _ = try await work.store(until: LogPosition(800), step: 800, on: store)
         let device = work.series(0).device
@@ -126,9 +127,11 @@ struct TimescaleTests {
         await store.close()
     }
 
-    @Test func theAveragesAddUp() async throws {
+    @Test func averagesOfAnEarlierReleaseStayUntilTheyAreDropped() async throws {
         let server = try Server.shared(.community)
         let database = try server.database()
+        await (try prepared(server, database)).close()
+        try server.addReleasedAverages(in: database)
         let store = try await prepared(server, database)
         _ = try await PostgresWork().store(until: LogPosition(2_000), step: 2_000, on: store)
         let sums = "SELECT sum(readings), sum(sum) FROM"
@@ -139,6 +142,9 @@ struct TimescaleTests {
                 try server.run("CALL refresh_continuous_aggregate('\(view)', NULL, NULL)", in: database)
             }
         }
+        try server.run(
+            "DROP MATERIALIZED VIEW readings_by_hour; DROP MATERIALIZED VIEW readings_by_minute", in: database)
+        #expect(try await PostgresWork().store(until: LogPosition(4_000), step: 2_000, on: store).stored == 4_000)
         await store.close()
     }
 }

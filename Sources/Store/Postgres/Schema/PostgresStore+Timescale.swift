@@ -78,8 +78,7 @@ extension PostgresStore {
             log.warning(
                 """
                 timescaledb.license is apache now, which blocks inserts while continuous aggregates exist, so the \
-                views readings_by_minute and readings_by_hour are dropped. They are recreated when the licence is \
-                timescale again
+                views readings_by_minute and readings_by_hour are dropped
                 """)
             return .dropped
         } catch {

@@ -3,7 +3,7 @@ import Ports
 
 /// The optional TimescaleDB features. Query results are the same with and without them.
 ///
-/// The community edition compresses old chunks and maintains averages; the Apache edition has only chunks. The table
+/// The community edition compresses old chunks; the Apache edition has only chunks. The table
 /// layout is chosen once, in an empty database. If the extension is added later, an operator must convert the table.
 enum Timescale {
     /// Creates the extension in an empty database if the server preloaded it, as shown by the loader's setting. Without
@@ -75,7 +75,7 @@ enum Timescale {
         ).bool(0, 0)
     }
 
-    /// Enables compression and averages. It runs at every start because the server may gain the licence later. Failures
+    /// Enables compression. It runs at every start because the server may gain the licence later. Failures
     /// are logged and lose no readings.
     static func keepSmall(_ server: TimescaleServer, _ link: Link, log: Logger) throws(Failure) {
         do throws(Failure) {
@@ -86,14 +86,11 @@ enum Timescale {
                 } else {
                     try link.query(pauseCompressing)
                 }
-                for step in [minutes, hours] where try !PostgresOpening.hasTable(step.name, link) {
-                    try link.script(step.sql)
-                }
             }
         } catch {
             guard case .server = error else { throw error }
             log.warning(
-                "old readings are not compressed or averaged; no readings are lost",
+                "old readings are not compressed; no readings are lost",
                 metadata: ["error": "\(error.storeError(doing: "setting TimescaleDB up").message)"])
         }
         if !server.compressesWell {

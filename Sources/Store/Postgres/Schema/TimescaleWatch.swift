@@ -80,8 +80,8 @@ struct TimescaleWatch {
         return [
             StoreTrouble(
                 .jobs,
-                "jobs of TimescaleDB fail (\(names): \(failed.text(0, 2))), so old readings are not compressed and "
-                    + "averages become stale: \(advice)")
+                "jobs of TimescaleDB fail (\(names): \(failed.text(0, 2))), so old readings are not compressed: "
+                    + advice)
         ]
     }
 }
