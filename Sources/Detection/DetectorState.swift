@@ -117,6 +117,9 @@ package struct DetectorState: Hashable, Sendable {
         return ReasonText.adding(usual, to: reason, number: AnomalyReason.short)
     }
 
+    /// Whether the series has only risen so far, apart from resets.
+    package var isCounter: Bool { counter.isKnown || counter.isLikely }
+
     package var usualMean: Double { picture.mean }
 
     /// How wide the range is in which the series' values usually are; 0 for a counter, which has none.

@@ -96,6 +96,8 @@ package enum HTTPLimits {
     package static let pointsMax = 10_000
     /// Rows fetched from the store per page of a streamed response.
     package static let historyPageMax = 5_000
+    /// The list of `POST /history/remove`: about 20,000 readings.
+    static let removalBytesMax = 1 << 20
     package static let devicesPageMax = 1_000
     /// The number of series in one JSON answer of `/history`. Exports have no such limit.
     package static let chartsDefault = 100

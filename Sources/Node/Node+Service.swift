@@ -49,6 +49,8 @@ extension Node: NodeService {
         try await store.history(of: series, from: from, to: to, after: after, limit: limit)
     }
 
+    package var localClock: LocalClock { settings.wallClock }
+
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? {

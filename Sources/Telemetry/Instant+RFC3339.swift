@@ -68,6 +68,12 @@ extension Instant: CustomStringConvertible {
         }
     }
 
+    /// Midnight on the first day of this time's month, in UTC.
+    var startOfMonth: Instant {
+        let (days, _) = Self.floorDivide(microseconds, Self.microsecondsPerDay)
+        return Instant(microseconds: (days - Self.civil(fromDays: days).day + 1) &* Self.microsecondsPerDay)
+    }
+
     /// Days since 1970-01-01 of a proleptic Gregorian date (Hinnant, "chrono-Compatible Low-Level Date Algorithms").
     private static func days(fromCivil year: Int64, _ month: Int64, _ day: Int64) -> Int64 {
         let shifted = month <= 2 ? year - 1 : year

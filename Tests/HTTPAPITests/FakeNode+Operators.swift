@@ -4,7 +4,20 @@ import Telemetry
 extension FakeNode {
     func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
         if let error = now.storeError { throw error }
-        return Usual(spans: [])
+        var usual = Usual(spans: [])
+        (usual.isCounter, usual.errorCodes) = (series.metric.text == "energy", [-127])
+        return usual
+    }
+
+    var localClock: LocalClock { LocalClock(first: 3_600_000_000) }
+
+    func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int {
+        let (from, to) = (choice.range.lowerBound, choice.range.upperBound)
+        let chosen = try await history(of: choice.series, from: from, to: to, after: nil, limit: .max).filter {
+            choice.keys?.contains(ReadingChoice.Key(time: $0.time, value: $0.value)) ?? true
+        }
+        change { $0.history[choice.series]?.removeAll(where: chosen.contains) }
+        return chosen.count
     }
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] { alarms }

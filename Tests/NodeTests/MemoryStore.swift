@@ -158,6 +158,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
     ) async throws(StoreError) -> [HistoryPoint] { [] }
 
+    func deletePart(of choice: ReadingChoice) -> DeletedPart? { nil }
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] { [] }
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] { [] }
     func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? { nil }

@@ -52,6 +52,8 @@ package struct Baseline: Sendable {
 
     package var learnsUntil: Instant? { detector.learnsUntil }
 
+    package var isCounter: Bool { detector.isCounter }
+
     /// The codes that cannot be measurements of this series.
     package var errorCodes: [Double] { ErrorCode.all.filter(detector.isErrorCode) }
 

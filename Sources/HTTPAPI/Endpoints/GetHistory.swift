@@ -16,6 +16,7 @@ extension Handlers {
 
     func getHistory(_ call: Call) async throws -> Answer {
         let query = try call.query()
+        if query.text("every") != nil { return try await getSummaries(query) }
         let points = try query.integer("points", in: 1...HTTPLimits.pointsMax) ?? HTTPLimits.pointsDefault
         let offered = [MediaType.json, "text/csv", MediaType.ndjson]
         let type =
@@ -59,10 +60,12 @@ extension Handlers {
         return (start, end)
     }
 
-    func page(of range: Range, after: HistoryPoint?) async throws(Problem) -> [HistoryPoint] {
+    func page(of range: Range, after: HistoryPoint? = nil, limit: Int = HTTPLimits.historyPageMax) async throws(Problem)
+        -> [HistoryPoint]
+    {
         do {
             return try await node.history(
-                of: range.series, from: range.from, to: range.to, after: after, limit: HTTPLimits.historyPageMax)
+                of: range.series, from: range.from, to: range.to, after: after, limit: limit)
         } catch {
             throw problem(of: error)
         }
@@ -116,21 +119,11 @@ extension Handlers {
         return json
     }
 
-    /// Which points are errors of the sensor, by what is known of the series now. That also covers readings which were
-    /// stored before the series had a valid range.
     private func errors(among points: [HistoryPoint], of range: Range) async -> [Bool] {
-        let valid = node.names.roles.validRange(of: range.series)
         let hasCodes = points.contains { ErrorCode.all.contains($0.value) }
         let usual = hasCodes ? try? await node.usual(of: range.series, from: range.to, to: range.to) : nil
-        let codes = usual?.errorCodes ?? []
-        var measured: Double?
-        return points.map { point in
-            let value = point.value
-            if valid?.contains(value) == false, !StateWord.isCode(value) { return true }
-            if codes.contains(value), measured.map({ ErrorCode.isLeap(to: value, from: $0) }) ?? true { return true }
-            measured = value
-            return false
-        }
+        var sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual?.errorCodes ?? [])
+        return points.map { sieve.isError($0.value) }
     }
 
     // MARK: Export

@@ -35,7 +35,8 @@ extension Route {
 
     private static let ofReadings: [Route] = [
         Route("/latest", .on(.get, .read, Handlers.getLatest)),
-        Route("/history", .on(.get, .read, Handlers.getHistory)),
+        Route("/history", .on(.get, .read, Handlers.getHistory), .on(.delete, .admin, Handlers.deleteHistory)),
+        Route("/history/remove", .on(.post, .admin, Handlers.postRemove)),
         Route("/stream", .on(.get, .read, Handlers.getStream)),
         Route("/usual", .on(.get, .read, Handlers.getUsual)),
         Route("/anomalies", .on(.get, .read, Handlers.getAnomalies)),

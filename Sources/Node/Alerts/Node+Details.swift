@@ -17,6 +17,7 @@ extension Node {
         var usual = Usual(
             spans: baseline?.spans(from: from, to: to) ?? [], learnsUntil: isWatched ? baseline?.learnsUntil : nil)
         usual.errorCodes = baseline?.errorCodes ?? []
+        usual.isCounter = baseline?.isCounter == true
         return usual
     }
 

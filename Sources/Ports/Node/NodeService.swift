@@ -48,6 +48,13 @@ package protocol NodeService: ModelService, OperatorService, NameService, CareSe
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]?
 
+    /// Deletes readings of one series, and notes that in the audit.
+    /// - Returns: their number.
+    func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int
+
+    /// The plant's time zone.
+    var localClock: LocalClock { get }
+
     /// Episodes that overlap the range, newest first.
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode]
 

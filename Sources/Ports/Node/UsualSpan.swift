@@ -20,6 +20,8 @@ package struct Usual: Hashable, Sendable {
     package let learnsUntil: Instant?
     /// The error codes that cannot be measurements of the series.
     package var errorCodes: [Double] = []
+    /// Whether the series only rises, as a meter does.
+    package var isCounter = false
 
     package init(spans: [UsualSpan], learnsUntil: Instant? = nil) {
         self.spans = spans

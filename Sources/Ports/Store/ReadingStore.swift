@@ -78,6 +78,11 @@ package protocol ReadingStore: Sendable {
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]?
 
+    /// Deletes the oldest of the chosen readings, as many as suit one transaction.
+    /// - Returns: nil if the choice's range has no readings.
+    /// - Throws: `.unknownSeries` if the store never saw the series.
+    func deletePart(of choice: ReadingChoice) async throws(StoreError) -> DeletedPart?
+
     /// Anomalous readings in `from..<to`, newest first, at most `limit`, by device and metric if given.
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow]
 
@@ -94,6 +99,7 @@ package protocol ReadingStore: Sendable {
 
     /// Removes the rows of deleted devices for about `microseconds`, and at least one batch. The next `prepare`,
     /// `flush` or `sweep` on any node continues. Errors are ignored, since the rows are already invisible.
+    /// The embedded store then gives its free room back to the disk.
     func sweep(for microseconds: Int64) async
 
     /// A counter that increases whenever any node deletes or retires a device.

@@ -1,5 +1,7 @@
 /// The limits of the statements that both stores share.
 enum SQLLimits {
+    /// Readings of a span that one transaction deletes.
+    static let deletedReadingsMax = 5_000
     /// Maximum number of rows that one call returns, regardless of the requested limit.
     static let answerRowsMax = 100_000
     /// The length of a list of names in one statement. Shorter lists are filled with NULL, so that it is prepared once.

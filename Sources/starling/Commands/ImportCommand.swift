@@ -22,6 +22,7 @@ struct ImportCommand: AsyncParsableCommand {
               starling import --dry-run cold-room.csv
               starling import --device tank-1 --time-zone Europe/Berlin 2026-*.csv.gz
               starling import --value-column 'Temp=temperature' cold-room.csv
+              starling import --undo --device tank-1 wrong.csv
               unzip -p export.zip | starling import --device press-7 -
             """)
 
@@ -30,6 +31,9 @@ struct ImportCommand: AsyncParsableCommand {
 
     @Flag(help: "Show how the files are understood, and send nothing.")
     var dryRun = false
+
+    @Flag(help: "Delete the readings of these files from the node. Give the options of the import, and an admin key.")
+    var undo = false
 
     @Option(
         help: .init(
@@ -77,7 +81,17 @@ struct ImportCommand: AsyncParsableCommand {
                 "\(name): more than a tenth cannot be read, so nothing was sent. Correct the file or the options, or pass --skip-bad-rows"
             )
         }
-        if !dryRun { try await send(sorter.finish(), of: files) }
+        guard !dryRun else { return }
+        if undo { try await remove(sorter.finish(), of: files) } else { try await send(sorter.finish(), of: files) }
+    }
+
+    private func remove(_ readings: SortedReadings, of files: HistoryFiles) async throws {
+        let done = try await ImportUndo(readings, of: files, at: server().base)
+        StandardOutput.put("Deleted \(done.deletedCount) of the \(done.listedCount) readings in the files.")
+        guard done.deletedCount > 0 else {
+            throw Failure("the node has none of them. Give the same options as for the import, also --time-zone")
+        }
+        StandardError.put("If a series has learned from them, relearn it on its device's page.")
     }
 
     private func server() throws -> ServerAddress {

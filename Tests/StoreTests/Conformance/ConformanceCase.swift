@@ -54,5 +54,5 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
         + models + naming
         + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + reach + mutes
         + names
-        + mqtt + care
+        + mqtt + care + spans
 }

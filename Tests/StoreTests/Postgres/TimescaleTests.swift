@@ -91,6 +91,21 @@ struct TimescaleTests {
         await store.close()
     }
 
+    @Test func aSpanIsDeletedFromManyCompressedChunks() async throws {
+        let server = try Server.shared(.community)
+        let database = try server.database()
+        let store = try await prepared(server, database)
+        let (series, hour): (_, Int64) = (Make.series("d"), 3_600)
+        try await store.append((-2_400..<0).map { Make.reading(series, $0 * hour) })
+        try server.compress(in: database)
+        let keys = (-2_000..<0).map { ReadingChoice.Key(time: Make.time($0 * hour), value: $0 < -1_000 ? 1 : 2) }
+        #expect(try await store.delete(ReadingChoice(series, keys: Set(keys))) == 1_000)
+        let span = Make.time(-2_390 * hour)..<Make.time(-5 * hour)
+        #expect(try await store.delete(ReadingChoice(series, in: span)) == 1_385)
+        #expect(try await store.wholeHistory(of: series).count == 15)
+        await store.close()
+    }
+
     /// Late readings, exact duplicates and deletions reach into chunks that are compressed already.
     @Test func compressedChunksTakeWhatComesLate() async throws {
         let server = try Server.shared(.community)

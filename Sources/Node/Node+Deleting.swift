@@ -1,0 +1,18 @@
+package import Ports
+import Telemetry
+
+/// Deletes readings of one series.
+extension Node {
+    /// The audit comes first, so that it also tells of a deletion that a crash cut short.
+    package func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int {
+        let (series, from, to) = (choice.series, choice.range.lowerBound, choice.range.upperBound)
+        guard try await !store.history(of: series, from: from, to: to, after: nil, limit: 1).isEmpty else { return 0 }
+        let which = choice.keys.map { "\($0.count) listed" } ?? "all"
+        try await store.note(
+            .drop, of: series.device,
+            reason: "\(name): deletes \(which) readings of \(series.metric) from \(from) to \(to)")
+        let count = try await store.delete(choice)
+        await store.sweep(for: Self.sweepOnDelete)
+        return count
+    }
+}

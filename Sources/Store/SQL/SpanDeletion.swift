@@ -1,0 +1,37 @@
+import Ports
+import Telemetry
+
+/// One transaction's part of a `ReadingChoice`.
+struct SpanDeletion: Sendable {
+    let series: Series
+    /// From the first reading of the part to just after its last.
+    var span: Range<Instant>
+    /// The chosen readings of the span; nil for all.
+    let keys: [ReadingChoice.Key]?
+
+    /// - Returns: nil if the choice's range has no readings.
+    init?(_ choice: ReadingChoice, in store: some ReadingStore) async throws(StoreError) {
+        let points = try await store.history(
+            of: choice.series, from: choice.range.lowerBound, to: choice.range.upperBound, after: nil,
+            limit: SQLLimits.deletedReadingsMax)
+        guard let first = points.first, let last = points.last else { return nil }
+        let span = first.time..<last.time.advanced(byMicroseconds: 1)
+        (series, self.span, keys) = (choice.series, span, choice.keys?.filter { span.contains($0.time) }.map(\.self))
+    }
+
+    static let rows = "WHERE series = $1 AND time >= $2 AND time < $3"
+
+    /// The arguments of `rows`.
+    func values(_ id: Int64) -> [SQLValue] { [.int64(id), .time(span.lowerBound), .time(span.upperBound)] }
+
+    /// The arguments of `rows` for the whole stretches that the span touches.
+    func stretches(_ id: Int64) -> [SQLValue] {
+        let end = Stretch.start(of: Stretch.first(from: span.upperBound))
+        return [.int64(id), .time(Stretch.start(holding: span.lowerBound)), .time(end)]
+    }
+
+    func id<Connection: SQLConnection>(_ connection: Connection) throws(Connection.Fault) -> Int64 {
+        try HistoryQuery(series: series, from: span.lowerBound, to: span.upperBound, after: nil, limit: 0).id(
+            connection)
+    }
+}

@@ -1,0 +1,75 @@
+import Foundation
+import HTTPTypes
+import Ports
+import Telemetry
+import Testing
+
+/// Summaries and deletions of `/history`, on a node whose clocks are an hour ahead of UTC.
+@Suite struct SummaryTests {
+    /// A local midnight.
+    private static let start: Int64 = 1_793_487_600
+
+    private func node(_ type: String, _ readings: [(hour: Double, value: Double)]) -> FakeNode {
+        let node = FakeNode()
+        let points = readings.map {
+            let time = Instant(microseconds: Self.start * 1_000_000 + Int64($0.hour * 3.6e9))
+            return HistoryPoint(time: time, value: $0.value, score: 0, result: .normal)
+        }
+        node.change { $0.history[Series(device: DeviceID(unchecked: "d"), metric: Metric(unchecked: type))] = points }
+        return node
+    }
+
+    private func path(_ type: String, hours: Range<Int64>) -> String {
+        "/history?device_id=d&type=\(type)&from=\(Self.start + 3_600 * hours.lowerBound)"
+            + "&to=\(Self.start + 3_600 * hours.upperBound)"
+    }
+
+    private func uses(_ readings: [(hour: Double, value: Double)], hours: Range<Int64> = 0..<96) async throws
+        -> [Double?]
+    {
+        let response = try await answer(node("energy", readings), .get, path("energy", hours: hours) + "&every=1d")
+        return try #require(try response.object["periods"] as? [[String: Any]]).map { $0["use"] as? Double }
+    }
+
+    @Test func daysAreLocalAndLeaveOutErrors() async throws {
+        let node = node("t", [(-1, 9), (0, 4), (5, -127), (6, 2), (23.5, 3), (50, 1.5e308), (51, 1.5e308)])
+        #expect(
+            try await answer(node, .get, path("t", hours: 0..<96) + "&every=1d").text == #"""
+                {"device_id":"d","type":"t","periods":[\#
+                {"start":"2026-10-31T23:00:00.000Z","count":3,"min":2,"mean":3,"max":4,"first":4,"last":3},\#
+                {"start":"2026-11-02T23:00:00.000Z","count":2,"min":1.5e+308,"mean":1.5e+308,"max":1.5e+308,\#
+                "first":1.5e+308,"last":1.5e+308}]}
+                """#)
+    }
+
+    @Test func aRiseIsSplitWherePeriodsAndTheRangeEnd() async throws {
+        let steady = stride(from: -6.0, through: 90, by: 8).map { (hour: $0, value: 1_000 + 2 * $0) }
+        #expect(try await uses(steady, hours: 0..<72) == [48, 48, 48])
+        #expect(try await uses(steady, hours: 12..<36) == [24, 24])
+        #expect(try await uses([(0, 100), (96, 196)], hours: 0..<200) == [24, 72], "across days without readings")
+    }
+
+    @Test func resetsDipsAndNewMetersAddNoUse() async throws {
+        #expect(try await uses([(1, 5_000), (2, 5_010), (3, 3), (4, 7)]) == [17])
+        #expect(try await uses([(1, 5_000), (2, 4_999.5), (3, 5_000), (4, 4_999.5), (5, 5_002)]) == [2])
+        #expect(try await uses([(1, 5_000), (2, 5_010), (3, 3_000), (4, 3_004)]) == [14])
+    }
+
+    @Test func moreThanAPageIsSummedUpAndTooManyPeriodsAreRefused() async throws {
+        let node = node("t", (0..<12_000).map { (Double($0), 1) })
+        let months = try await answer(node, .get, path("t", hours: 0..<12_000) + "&every=1mo").object["periods"]
+        let counts = try #require(months as? [[String: Any]]).compactMap { $0["count"] as? Int }
+        #expect(counts.prefix(4) == [720, 744, 744, 672] && counts.reduce(0, +) == 12_000)
+        for every in ["1h", "1w"] {
+            try expectProblem(
+                try await answer(node, .get, path("t", hours: 0..<12_000) + "&every=\(every)"), .badRequest)
+        }
+    }
+
+    @Test func aDeletionNeedsBothEnds() async throws {
+        let node = node("t", [(0, 1), (1, 2), (2, 3)])
+        try expectProblem(try await answer(node, .delete, "/history?device_id=d&type=t&from=0"), .badRequest)
+        try expectProblem(try await answer(node, .delete, path("other", hours: 0..<2)), .notFound)
+        #expect(try await answer(node, .delete, path("t", hours: 0..<2)).text == #"{"deleted":2}"#)
+    }
+}
