@@ -19,6 +19,7 @@ enum SQLiteOpening {
                 PRAGMA journal_size_limit = \(SQLiteLimits.walBytesKept);
                 PRAGMA mmap_size = \(SQLiteLimits.memoryMapBytes)
                 """)
+            if try connection.int64("PRAGMA page_count") == 0 { try connection.execute(FreeRoom.keepingMap) }
             try startWriteAheadLog(connection, place)
             // NORMAL would lose the last transactions in a power cut.
             try connection.execute("PRAGMA synchronous = FULL")

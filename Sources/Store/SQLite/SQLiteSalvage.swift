@@ -34,7 +34,7 @@ package struct SQLiteSalvage {
             throw StoreError(.unusable, "\(path) is the store of a newer release: salvage it with that one")
         }
         let copy = try SQLiteConnection(place, as: .keeper, clock: clock)
-        try copy.execute("PRAGMA journal_mode = MEMORY; BEGIN")
+        try copy.execute("\(FreeRoom.keepingMap); PRAGMA journal_mode = MEMORY; BEGIN")
         var generator = SystemRandomNumberGenerator()
         _ = try SQLiteOpening.migrate(copy, fresh: FlockID(using: &generator), place)
         try copyTables(from: source, to: copy)

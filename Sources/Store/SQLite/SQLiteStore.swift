@@ -123,6 +123,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
         let deadline = SystemClock().moment.advanced(byMicroseconds: microseconds)
         do {
             while try await writer.sweep(), SystemClock().moment < deadline {}
+            while try await writer.giveRoomBack(), SystemClock().moment < deadline {}
         } catch {
             log.warning(
                 "could not remove deleted readings from the file; will retry later", metadata: ["error": "\(error)"])

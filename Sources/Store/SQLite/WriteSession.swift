@@ -13,6 +13,10 @@ final class WriteSession {
     /// Nil after `close`.
     private var connection: SQLiteConnection?
     private var reserve: DiskReserve
+    /// Whether room was given back since the file was last cut.
+    private var isUncut = false
+    /// A rewrite that failed is tried again only after a restart.
+    private var mayRewrite = true
 
     enum Purpose {
         /// Readings and what derives from them. They wait while the disk is full.
@@ -87,6 +91,28 @@ final class WriteSession {
         }
     }
 
+    /// Gives a part of the file's free room back to the disk.
+    /// - Returns: true if there may be more.
+    func giveRoomBack() throws(StoreError) -> Bool {
+        guard let connection else { throw StoreError.closed }
+        let room = try FreeRoom(connection)
+        if room.canGiveBack, try transaction("giving free room back", { try FreeRoom($1).giveBack($1) }) {
+            isUncut = true
+            return true
+        }
+        let rewrites = mayRewrite && room.needsRewrite
+        guard isUncut || rewrites else { return false }
+        try turn.take()
+        defer { turn.release() }
+        if rewrites {
+            mayRewrite = false
+            try FreeRoom.rewrite(connection)
+        }
+        FreeRoom.cut(connection)
+        isUncut = false
+        return false
+    }
+
     /// Clears the ID caches, which a rollback or another process's deletion may have invalidated.
     func forget() {
         series.removeAll()
@@ -100,7 +126,7 @@ final class WriteSession {
         defer { if hasTurn { turn.release() } }
         // SQLite checkpoints when the last connection closes, but that one is read-only. Do not wait for other
         // processes, which checkpoint on their own.
-        try? connection?.execute("PRAGMA busy_timeout = 0; PRAGMA wal_checkpoint(TRUNCATE)")
+        if let connection { FreeRoom.cut(connection) }
         connection = nil
         readers.close()
     }

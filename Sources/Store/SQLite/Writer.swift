@@ -70,6 +70,9 @@ actor Writer {
         }
     }
 
+    /// See `WriteSession.giveRoomBack`.
+    func giveRoomBack() throws(StoreError) -> Bool { try session?.giveRoomBack() ?? false }
+
     /// A barrier: returns once all running and queued transactions have committed or failed.
     /// It cannot be an empty method of the actor, because the optimiser would remove its hop to the executor.
     nonisolated func settle() async { await executor.run {} }
