@@ -83,11 +83,11 @@ export function metricForm(id, type) {
   const role = select("role", before, ROLES);
   const valid = names.valid(id, type);
   const bounds = [input("valid-low", exact(valid.low ?? ""), { size: "6" }), input("valid-high", exact(valid.high ?? ""), { size: "6" })];
-  const range = element("div.editor-pair", {}, field("Sensor measures from", bounds[0]), field("up to", bounds[1]));
-  const hint = element("p.editor-hint", { text: "A value outside counts as a sensor error: it raises an alarm only if it lasts. For an alarm level, add a limit." });
+  const range = [field("Valid from", bounds[0]), field("Valid up to", bounds[1])];
+  const hint = element("p.editor-hint", { text: "A value outside the valid range counts as a sensor error, and raises an alarm only if it lasts. For an alarm level, add a limit." });
   return {
     title: `Name, unit and role of ${type}`,
-    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS), field("Role", role), range, hint],
+    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS), field("Role", role), ...range, hint],
     save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds) }),
   };
 }
