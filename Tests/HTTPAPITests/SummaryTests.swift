@@ -49,6 +49,15 @@ import Testing
         #expect(try await uses([(0, 100), (96, 196)], hours: 0..<200) == [24, 72], "across days without readings")
     }
 
+    @Test(arguments: [0.0, 10]) func aCounterThatTheDetectorDoesNotKnowYetHasItsUse(fall: Double) async throws {
+        var readings: [(hour: Double, value: Double)] = (0...48).map { (Double($0), Double(100 + $0)) }
+        readings[30].value -= fall
+        let response = try await answer(node("water", readings), .get, path("water", hours: 0..<48) + "&every=1d")
+        let days = try #require(try response.object["periods"] as? [[String: Any]])
+        let expected: [Double?] = fall == 0 ? [24, 24] : [nil, nil]
+        #expect(days.map { $0["use"] as? Double } == expected)
+    }
+
     @Test func resetsDipsAndNewMetersAddNoUse() async throws {
         #expect(try await uses([(1, 5_000), (2, 5_010), (3, 3), (4, 7)]) == [17])
         #expect(try await uses([(1, 5_000), (2, 4_999.5), (3, 5_000), (4, 4_999.5), (5, 5_002)]) == [2])

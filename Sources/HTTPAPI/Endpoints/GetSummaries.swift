@@ -7,7 +7,7 @@ import Telemetry
 extension Handlers {
     /// Without `from`, an answer goes back this many periods.
     private static let periodsDefault: Int64 = 24
-    /// How far before the range a counter's last reading is searched, step by step, in microseconds.
+    /// How far before the range the last reading is searched, step by step, in microseconds.
     private static let lookBacks: [Int64] = [1, 30, 900, 27_000, 810_000].map { $0 * 1_000_000 }
 
     func getSummaries(_ query: Query) async throws -> Answer {
@@ -34,12 +34,14 @@ extension Handlers {
             guard summariser.periods.count > HTTPLimits.pointsMax else { return }
             throw .badParameter("every", "gives more than \(HTTPLimits.pointsMax) periods: ask for a shorter range")
         }
-        if usual.isCounter { try add(try await lastPoint(before: range)) }
+        try add(try await lastPoint(before: range))
         try await forEachPage(of: range, from: first) { try add($0) }
-        if usual.isCounter {
+        // The detector knows a series only some seconds after its import.
+        let isCounter = usual.isCounter || summariser.isCounter
+        if isCounter {
             try add(try await page(of: Range(series: range.series, from: range.to, to: .distantFuture), limit: 1))
         }
-        var answer = Answer(json: json(of: summariser.periods, range.series, withUse: usual.isCounter))
+        var answer = Answer(json: json(of: summariser.periods, range.series, withUse: isCounter))
         answer.headers[.cacheControl] = "no-store"
         return answer
     }

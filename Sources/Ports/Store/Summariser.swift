@@ -39,6 +39,12 @@ package struct Summariser {
     /// The newest reading's time, and the total from which the next rise counts.
     private var total: (time: Instant, value: Double)?
 
+    private var rises = 0
+    private var resets = 0
+    private var hasFallen = false
+
+    /// A counter rises at least this often, and as often for each reset.
+    private static let risesMin = 20
     /// A counter was reset if it drops below this part of its value. It has then counted up from 0.
     private static let resetPart = 0.25
     /// A counter that drops by less than this part has only dipped, and rises again once it is past its old value. After a
@@ -48,6 +54,9 @@ package struct Summariser {
     package init(_ range: Range<Instant>, by unit: CalendarUnit, on clock: LocalClock) {
         (self.range, self.unit, self.clock) = (range, unit, clock)
     }
+
+    /// Whether the readings are those of a counter, by themselves. A fall that is no dip or reset rules that out.
+    package var isCounter: Bool { !hasFallen && rises >= Self.risesMin * max(1, resets) }
 
     /// Takes the readings oldest first. One before the range and one after it complete the use at its ends.
     package mutating func add(_ value: Double, at time: Instant) {
@@ -77,7 +86,10 @@ package struct Summariser {
         let last = total?.value ?? value
         let hasDipped = value < last && last - value <= Self.dipPart * abs(last)
         total = (time, hasDipped ? last : value)
-        if value >= last { return min(value - last, .greatestFiniteMagnitude) }
-        return value >= 0 && value < Self.resetPart * last ? value : 0
+        if value > last { rises += 1 }
+        if value >= last || hasDipped { return min(max(0, value - last), .greatestFiniteMagnitude) }
+        let isReset = value >= 0 && value < Self.resetPart * last
+        if isReset { resets += 1 } else { hasFallen = true }
+        return isReset ? value : 0
     }
 }
