@@ -22,6 +22,9 @@ extension DetectorState {
     /// Whether value limits may pass over the series' errors. A series of a few readings cannot tell a code from a leap.
     package var knowsErrors: Bool { picture.readings > NewSeriesLeap.readingsMin }
 
+    /// Whether the newest reading is an error that a person has accepted.
+    package var isErrorAccepted: Bool { errors.isAccepted }
+
     /// The last measurement, if the reading at this time is an error that has not lasted. Value limits take it instead.
     package func standIn(at time: Instant) -> Double? {
         let isPassing = !errors.values.isEmpty && (!errors.lasts || errors.isAccepted)

@@ -66,7 +66,8 @@ package struct DetectorState: Hashable, Sendable {
         var value = reading
         let mayBegin = !hasAlarm || alarm?.cause == .early
         switch counter.take(
-            reading, at: time, interval: picture.interval * 1e6, mayBegin: mayBegin, quantum: resolution.step)
+            reading, at: time, interval: picture.interval * 1e6, age: picture.memory.age, mayBegin: mayBegin,
+            quantum: resolution.step)
         {
         case .plain: picture.quantum = resolution.step
         case .rate(let rate):

@@ -33,6 +33,27 @@ import Testing
         #expect(ReasonText.sign(of: try #require(reasons.first)) == .stuck)
     }
 
+    @Test func aCounterThatRunsBackwardsAlarms() {
+        let reasons = Self.reasons { Self.total(2_999) - 3 * Double($0 - 2_999) }
+        #expect(reasons.count >= 99 && reasons.first.map(ReasonText.sign) == .far)
+    }
+
+    /// It is read every minute and reset every fourth, so no five minutes pass without a reset.
+    @Test(arguments: [1.0, 10]) func resetsThatKeepComingHideNoLeak(flow: Double) {
+        var (life, total) = (SeriesLife(every: 60), 0.0)
+        life.live(hours: 10 * 24) { _, noise in
+            total += 1 + 0.1 * noise
+            return total
+        }
+        var minute = 0
+        let alarms = life.live(hours: 3) { _, noise in
+            total = minute % 4 == 0 ? 0 : total + flow + 0.1 * noise
+            minute += 1
+            return total
+        }
+        #expect(alarms.map(\.what) == (flow == 1 ? [] : [.far]))
+    }
+
     @Test func aTemperatureThatRisesForDaysIsNoCounter() {
         var (detector, state, time) = DetectorReasonTests.warm { 20 + DetectorReasonTests.noise($0) }
         var last: Detector.Assessment?

@@ -51,6 +51,9 @@ extension SeriesState {
     /// The time for which the rest of a backlog is awaited before its last value counts as held, in microseconds.
     static let backlogGrace: Int64 = 5_000_000
 
+    /// The least time for which limits pass over a sensor's error that no reading follows, in microseconds.
+    private static let errorPatienceMin: Int64 = 120_000_000
+
     mutating func keepVigil(_ change: (inout Vigil) -> Void) {
         var next = vigil ?? Vigil()
         change(&next)
@@ -68,6 +71,12 @@ extension SeriesState {
 
     /// The value that limits take as the present one. A passing error of the sensor neither breaks nor mends a limit.
     var heldValue: Double { time.flatMap(detector.standIn) ?? value }
+
+    /// A device that reports only changes may really be at a code, so an error counts once the next reading is overdue.
+    private func heldValue(after waited: Int64) -> Double {
+        let patience = max(Self.errorPatienceMin, rhythm.isRegular ? 2 * rhythm.interval : 0)
+        return waited < patience || detector.isErrorAccepted ? heldValue : value
+    }
 
     /// Whether limits leave out a late reading, because it is the first of a sensor's errors.
     mutating func passesOver(late verdict: Verdict) -> Bool {
@@ -190,7 +199,7 @@ extension SeriesState {
         watchClock(now, at: wall)
         let until = time.advanced(byMicroseconds: waited).advanced(
             byMicroseconds: waited < Self.backlogGrace ? 0 : heldFor)
-        let (before, value) = (limits, heldValue)
+        let (before, value) = (limits, heldValue(after: waited))
         var watched = Watched()
         if let broken = limits.take(value, at: time, until: until, known, usual: usual), broken.isNew {
             amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))

@@ -3,7 +3,8 @@ import Telemetry
 /// Recognises a series that only rises, such as a meter or a shift's part count, and converts it to a rate.
 ///
 /// A drop to near zero is a reset and a single jump is a replaced meter; neither yields a rate. A series with repeated
-/// smaller drops is not a counter, unless they are only errors of rounding.
+/// smaller drops is not a counter, unless they are only errors of rounding, or it has been one for a week: then it runs
+/// backwards, which is a fault.
 struct Counter: Hashable, Sendable {
     enum Step: Hashable {
         /// The series is not a counter, so its value is scored.
@@ -36,6 +37,8 @@ struct Counter: Hashable, Sendable {
     private static let risenFor: Int64 = 23 * 3_600_000_000
     /// A series with more drops than this is not a counter. If it rises for days, it is drifting.
     private static let fallsMax: UInt8 = 3
+    /// A series that rose for less time may be a level that now falls again.
+    private static let provenAfter: Seconds = .week
     /// A reset must follow this many rises and drop below `resetPart` of the last value.
     private static let risesOfRunMin: UInt8 = 4
     private static let resetPart = 0.25
@@ -56,15 +59,20 @@ struct Counter: Hashable, Sendable {
 
     /// - Parameters:
     ///   - interval: the usual time between two rates, in microseconds; 0 while unknown.
+    ///   - age: for how long the series' rates have been learned.
     ///   - mayBegin: false during an alarm, such as that of an error count that began to climb.
     ///   - quantum: the smallest step that the sensor can show.
-    mutating func take(_ reading: Double, at time: Instant, interval: Double, mayBegin: Bool, quantum: Double) -> Step {
+    mutating func take(
+        _ reading: Double, at time: Instant, interval: Double, age: Seconds, mayBegin: Bool, quantum: Double
+    ) -> Step {
         var value = reading
         defer { (last, lastTime) = (value, time) }
         guard let last else { return restart(at: value, time, .plain) }
         let rounding = max(SeriesPicture.stepsMin * quantum, Self.roundingPart * last)
         if value < last, value > Self.resetPart * last, last - value <= rounding { value = last }
-        if value < last { return fall(from: last, to: value, at: time) }
+        if value < last, let step = fall(from: last, to: value, at: time, isProven: age >= Self.provenAfter) {
+            return step
+        }
         if value > last { (rises, risesOfRun) = (min(rises, .max - 1) + 1, min(risesOfRun, .max - 1) + 1) }
         let passed = time.microseconds(since: baseTime)
         guard isKnown else {
@@ -85,13 +93,19 @@ struct Counter: Hashable, Sendable {
         return restart(at: value, time, .rate(new))
     }
 
-    private mutating func fall(from last: Double, to value: Double, at time: Instant) -> Step {
+    /// - Returns: nil if the counter runs backwards, which its rate is to show.
+    private mutating func fall(from last: Double, to value: Double, at time: Instant, isProven: Bool) -> Step? {
         let isReset = value >= 0 && value < Self.resetPart * last && (isKnown || risesOfRun >= Self.risesOfRunMin)
         risesOfRun = 0
-        if isReset { return isKnown ? restart(at: value, time, .wait) : .plain }
+        if isReset {
+            // Only this step is left out of the next rate. Otherwise frequent resets would leave no rate at all.
+            let start = baseTime.advanced(byMicroseconds: time.microseconds(since: lastTime))
+            return isKnown ? restart(at: EWMAResidual.bounded(value - (last - base)), start, .wait) : .plain
+        }
         defer { rises = 0 }
         if !isKnown { falls = min(falls, Self.fallsMax) + 1 }
         guard isKnown else { return restart(at: value, time, .plain) }
+        if isProven, rises < Self.risesMin { return nil }
         isKnown = rises >= Self.risesMin
         return restart(at: value, time, isKnown ? .wait : .changed)
     }
