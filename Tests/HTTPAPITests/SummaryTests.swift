@@ -35,7 +35,7 @@ import Testing
         let node = node("t", [(-1, 9), (0, 4), (5, -127), (6, 2), (23.5, 3), (50, 1.5e308), (51, 1.5e308)])
         #expect(
             try await answer(node, .get, path("t", hours: 0..<96) + "&every=1d").text == #"""
-                {"device_id":"d","type":"t","periods":[\#
+                {"device_id":"d","type":"t","left_out":1,"periods":[\#
                 {"start":"2026-10-31T23:00:00.000Z","count":3,"min":2,"mean":3,"max":4,"first":4,"last":3},\#
                 {"start":"2026-11-02T23:00:00.000Z","count":2,"min":1.5e+308,"mean":1.5e+308,"max":1.5e+308,\#
                 "first":1.5e+308,"last":1.5e+308}]}

@@ -27,9 +27,14 @@ extension Handlers {
         }
         var sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual.errorCodes)
         var summariser = Summariser(range.from..<range.to, by: unit, on: clock)
+        var leftOut = 0
         func add(_ points: some Sequence<HistoryPoint>) throws(Problem) {
-            for point in points where !StateWord.isCode(point.value) && !sieve.isError(point.value) {
-                summariser.add(point.value, at: point.time)
+            for point in points {
+                if !StateWord.isCode(point.value), !sieve.isError(point.value) {
+                    summariser.add(point.value, at: point.time)
+                } else if (range.from..<range.to).contains(point.time) {
+                    leftOut += 1
+                }
             }
             guard summariser.periods.count > HTTPLimits.pointsMax else { return }
             throw .badParameter("every", "gives more than \(HTTPLimits.pointsMax) periods: ask for a shorter range")
@@ -41,7 +46,7 @@ extension Handlers {
         if isCounter {
             try add(try await page(of: Range(series: range.series, from: range.to, to: .distantFuture), limit: 1))
         }
-        var answer = Answer(json: json(of: summariser.periods, range.series, withUse: isCounter))
+        var answer = Answer(json: json(of: summariser.periods, range.series, withUse: isCounter, leftOut: leftOut))
         answer.headers[.cacheControl] = "no-store"
         return answer
     }
@@ -56,12 +61,14 @@ extension Handlers {
         return last.map { [$0] } ?? []
     }
 
-    private func json(of periods: [PeriodSummary], _ series: Series, withUse: Bool) -> JSONWriter {
+    private func json(of periods: [PeriodSummary], _ series: Series, withUse: Bool, leftOut: Int) -> JSONWriter {
         var json = JSONWriter(capacity: 16_384)
         json.object { json in
             json.member("device_id", series.device.text)
             json.member("type", series.metric.text)
             json.writeSeriesNames(node.names[series.device], series.metric)
+            json.key("left_out")
+            json.value(leftOut)
             json.key("periods")
             json.array(periods) { json, period in
                 json.object { json in
