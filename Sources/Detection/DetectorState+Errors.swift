@@ -31,8 +31,11 @@ extension DetectorState {
         return isPassing && time == lastTime && knowsErrors ? lastMeasurement : nil
     }
 
+    /// The codes that cannot be measurements of this series.
+    package var errorCodes: [Double] { ErrorCode.all.filter(isErrorCode) }
+
     /// Whether a past value is a code that lies outside all that the series has shown.
-    package func isErrorCode(_ value: Double) -> Bool {
+    func isErrorCode(_ value: Double) -> Bool {
         ErrorCode.all.contains(value) && !counter.isKnown && picture.memory.all.peaks.distance(of: value) > 0
             && ErrorCode.isLeap(to: value, from: picture.memory.all.peaks.edge(near: value))
             && !setPoints.ranges.contains { $0.contains(value) }

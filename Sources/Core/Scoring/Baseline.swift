@@ -54,8 +54,7 @@ package struct Baseline: Sendable {
 
     package var isCounter: Bool { detector.isCounter }
 
-    /// The codes that cannot be measurements of this series.
-    package var errorCodes: [Double] { ErrorCode.all.filter(detector.isErrorCode) }
+    package var errorCodes: [Double] { detector.errorCodes }
 
     package func canReopen(at time: Instant) -> Bool { detector.canReopen(at: time) }
 

@@ -130,11 +130,11 @@ extension SeriesState {
 
     /// Leaves out the first of each run of a sensor's errors, as the owner does.
     private func withoutPassingErrors(_ points: ArraySlice<HistoryPoint>, _ valid: ValidRange?) -> [HistoryPoint] {
-        var wasError = !detector.knowsErrors
+        guard detector.knowsErrors else { return Array(points) }
+        var (sieve, wasError) = (ErrorSieve(valid: valid, codes: detector.errorCodes), false)
         return points.filter { point in
-            let isError = valid?.contains(point.value) == false || detector.isErrorCode(point.value)
-            defer { wasError = isError || !detector.knowsErrors }
-            return !isError || wasError
+            let isError = sieve.isError(point.value)
+            return exchange(&wasError, with: isError) || !isError
         }
     }
 

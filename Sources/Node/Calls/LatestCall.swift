@@ -30,7 +30,7 @@ package struct LatestCall: Hashable, Sendable, WireValue {
         try writer.write(optional: query.after) { (writer, device) throws(FormatError) in
             try device.encode(into: &writer)
         }
-        try writer.write(optional: query.since) { (writer, time) throws(FormatError) in try time.encode(into: &writer) }
+        writer.write(optional: query.since)
         try writer.write(optional: known) { (writer, version) throws(FormatError) in writer.write(version) }
     }
 
@@ -47,7 +47,7 @@ package struct LatestCall: Hashable, Sendable, WireValue {
             Int(clamping: try reader.readVarint())
         }
         query.after = try reader.readOptional { (reader) throws(FormatError) in try DeviceID(decoding: &reader) }
-        query.since = try reader.readOptional { (reader) throws(FormatError) in try Instant(decoding: &reader) }
+        query.since = try reader.readOptionalInstant()
         known = try reader.readOptional { (reader) throws(FormatError) in try reader.readUInt64() }
         self.query = query
     }
@@ -141,7 +141,8 @@ package struct LatestReply: Hashable, Sendable, WireValue {
         for row in devices { for metric in row.metrics { writer.write(optional: metric.learnsUntil) } }
     }
 
-    /// Omits `expected` and `learnsUntil`, which were added later. They follow all rows, where older versions stop reading and writing.
+    /// Omits `expected` and `learnsUntil`, which were added later. They follow all rows, where older versions stop
+    /// reading and writing.
     static func write(_ metric: LatestMetric, into writer: inout ByteWriter) {
         writer.write(string: metric.metric.text)
         writer.write(metric.value)

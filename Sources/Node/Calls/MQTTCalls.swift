@@ -20,9 +20,7 @@ package struct OfflineCall: Hashable, Sendable, WireValue {
             try report.device.encode(into: &writer)
             writer.write(report.cause.rawValue)
             try report.time.encode(into: &writer)
-            try writer.write(optional: report.after) { (writer, time) throws(FormatError) in
-                try time.encode(into: &writer)
-            }
+            writer.write(optional: report.after)
         }
         guard reports.contains(where: { $0.metric != nil }) else { return }
         for report in reports { writer.write(string: report.metric?.text ?? "") }
@@ -34,7 +32,7 @@ package struct OfflineCall: Hashable, Sendable, WireValue {
             guard let cause = Silence.Cause(rawValue: try reader.readUInt8()) else { throw .invalid(what: "cause") }
             return OfflineReport(
                 device: device, cause: cause, time: try Instant(decoding: &reader),
-                after: try reader.readOptional { (reader) throws(FormatError) in try Instant(decoding: &reader) })
+                after: try reader.readOptionalInstant())
         }
         let hasMetrics = !reader.isAtEnd
         reports = try ofDevices.map { report throws(FormatError) in

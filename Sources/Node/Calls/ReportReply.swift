@@ -19,9 +19,7 @@ package struct ReportReply: Hashable, Sendable, WireValue {
         try report.time.encode(into: &writer)
         writer.write(report.hasLookedAround)
         writer.write(report.makesBackups)
-        try writer.write(optional: report.lastBackup) { (writer, time) throws(FormatError) in
-            try time.encode(into: &writer)
-        }
+        writer.write(optional: report.lastBackup)
         let troubles = report.troubles.prefix(Self.listedMax)
         writer.writeVarint(troubles.count)
         for trouble in troubles {
@@ -41,7 +39,7 @@ package struct ReportReply: Hashable, Sendable, WireValue {
         func text() throws(FormatError) -> String { try reader.readString("text", utf8CountMax: Self.textBytesMax) }
         var report = try NodeReport(node: text(), time: Instant(decoding: &reader))
         (report.hasLookedAround, report.makesBackups) = try (reader.readFlag(), reader.readFlag())
-        report.lastBackup = try reader.readOptional { (reader) throws(FormatError) in try Instant(decoding: &reader) }
+        report.lastBackup = try reader.readOptionalInstant()
         for _ in 0..<(try reader.readCount(of: "troubles", max: Self.listedMax)) {
             let (key, words) = try (Metric(unchecked: text()), text())
             var trouble = Trouble(key: key, try AlarmPriority(rawValue: reader.readUInt8()) ?? .high, words)

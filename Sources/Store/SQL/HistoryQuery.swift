@@ -17,12 +17,7 @@ struct HistoryQuery: Sendable {
     }
 
     func id<Connection: SQLConnection>(_ connection: Connection) throws(Connection.Fault) -> Int64 {
-        guard let id = try connection.int64(SeriesLookUp.sql, [.text(series.device.text), .text(series.metric.text)])
-        else {
-            throw connection.fault(
-                StoreError(.unknownSeries, "no reading of \(series.metric) by \(series.device) was ever stored"))
-        }
-        return id
+        try SeriesLookUp.id(of: series, connection)
     }
 
     /// The readings in one window of the range.
@@ -49,4 +44,15 @@ enum SeriesLookUp {
         SELECT series.id FROM devices JOIN series ON series.device = devices.id
         WHERE devices.name = $1 AND series.metric = $2
         """
+
+    static func id<Connection: SQLConnection>(of series: Series, _ connection: Connection) throws(Connection.Fault)
+        -> Int64
+    {
+        guard let id = try connection.int64(sql, [.text(series.device.text), .text(series.metric.text)])
+        else {
+            throw connection.fault(
+                StoreError(.unknownSeries, "no reading of \(series.metric) by \(series.device) was ever stored"))
+        }
+        return id
+    }
 }

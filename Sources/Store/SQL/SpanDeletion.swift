@@ -29,9 +29,4 @@ struct SpanDeletion: Sendable {
         let end = Stretch.start(of: Stretch.first(from: span.upperBound))
         return [.int64(id), .time(Stretch.start(holding: span.lowerBound)), .time(end)]
     }
-
-    func id<Connection: SQLConnection>(_ connection: Connection) throws(Connection.Fault) -> Int64 {
-        try HistoryQuery(series: series, from: span.lowerBound, to: span.upperBound, after: nil, limit: 0).id(
-            connection)
-    }
 }

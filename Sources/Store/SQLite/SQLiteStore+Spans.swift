@@ -5,7 +5,7 @@ extension SQLiteStore {
     package func deletePart(of choice: ReadingChoice) async throws(StoreError) -> DeletedPart? {
         guard let part = try await SpanDeletion(choice, in: self) else { return nil }
         let count = try await write("deleting readings") { connection in
-            let id = try part.id(connection)
+            let id = try SeriesLookUp.id(of: part.series, connection)
             func delete(from table: String) throws(StoreError) -> Int {
                 guard let keys = part.keys else {
                     return try connection.run("DELETE FROM \(table) \(SpanDeletion.rows)", part.values(id))

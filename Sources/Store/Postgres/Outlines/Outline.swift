@@ -36,12 +36,12 @@ enum Outline {
             stretches.append(start)
         }
         guard !series.isEmpty else { return ([], []) }
-        let statements: [Link.Statement] = [
-            // Keeps other sessions from saving outlines that miss this transaction's uncommitted rows.
-            .init("SELECT 1 FROM (SELECT pg_advisory_xact_lock_shared($1)) AS turn", [AdvisoryLock.outlining]),
-            removal(of: series, stretches),
-        ]
-        return (Set(series), statements)
+        return (Set(series), [turn, removal(of: series, stretches)])
+    }
+
+    /// Keeps other sessions from saving outlines that miss this transaction's uncommitted changes.
+    static var turn: Link.Statement {
+        .init("SELECT 1 FROM (SELECT pg_advisory_xact_lock_shared($1)) AS turn", [AdvisoryLock.outlining])
     }
 
     /// Deletes the outlines given as parallel arrays of series and stretch starts.

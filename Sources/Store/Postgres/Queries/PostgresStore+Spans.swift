@@ -10,15 +10,14 @@ extension PostgresStore {
             let start = part.span.lowerBound
             let end = try chunks.map(link).end(ofChunks: PostgresLimits.sweptChunksMax, from: start)
             part.span = start..<min(end, part.span.upperBound)
-            let id = try part.id(link)
+            let id = try SeriesLookUp.id(of: part.series, link)
             if chunks.server.limitsUnpacking { try link.script(chunks.server.settings) }
             var count = 0
             for table in try part.tables(of: id, chunks.server, link) {
                 count += try part.delete(from: table, id, link)
             }
             _ = try part.delete(from: "shadow_scores", id, link)
-            // Like a commit, this keeps other sessions from saving outlines that still have the rows.
-            try link.query("SELECT 1 FROM (SELECT pg_advisory_xact_lock_shared($1)) AS turn", [AdvisoryLock.outlining])
+            _ = try link.pipeline([Outline.turn])
             try link.run(
                 "DELETE FROM outlines WHERE series = $1 AND stretch >= $2 AND stretch < $3", part.stretches(id))
             _ = try link.pipeline(ReadingCounts.statements([id: -Int64(count)]))
