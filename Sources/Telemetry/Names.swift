@@ -9,6 +9,9 @@ extension ByteText {
 
     package func hash(into hasher: inout Hasher) { ByteOrder.hash(text, into: &hasher) }
 
+    /// `Dictionary` and `Set` call this, and every reading passes several of them.
+    package func _rawHashValue(seed: Int) -> Int { NameHash.of(text, seed: seed) }
+
     package static func < (lhs: Self, rhs: Self) -> Bool { ByteOrder.precedes(lhs.text, rhs.text) }
 
     package var description: String { text }
@@ -76,8 +79,25 @@ package struct Series: Hashable, Comparable, Sendable {
         self.metric = metric
     }
 
+    /// See `ByteText`. Unlike `hashValue`, this costs no SipHash.
+    package func _rawHashValue(seed: Int) -> Int {
+        NameHash.of(metric.text, seed: NameHash.of(device.text, seed: seed))
+    }
+
+    /// A hash that stands for the series in this process.
+    package var key: SeriesKey { SeriesKey(hash: _rawHashValue(seed: 0)) }
+
     package static func < (lhs: Series, rhs: Series) -> Bool {
         if lhs.device == rhs.device { return lhs.metric < rhs.metric }
         return lhs.device < rhs.device
+    }
+}
+
+/// Eight bytes in place of a series' names, for tables that can bear a rare collision.
+package struct SeriesKey: Hashable, Sendable {
+    fileprivate let hash: Int
+
+    package func _rawHashValue(seed: Int) -> Int {
+        Int(truncatingIfNeeded: SeededGenerator.mixed(UInt64(truncatingIfNeeded: hash &+ seed)))
     }
 }

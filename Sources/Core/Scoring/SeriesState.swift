@@ -129,7 +129,7 @@ package struct SeriesState: Hashable, Sendable {
         let held = limits.isBreached ? heldValue : value
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
         var measured = reading
-        if let standIn = detector.standIn(at: reading.time) { measured.value = standIn }
+        detector.replaceError(&measured)
         if let broken = check(measured, after: held, of: series, models.limits, &watched, now) {
             verdict = self.verdict(
                 on: measured.value, at: reading.time, breaking: broken.limit, isLate: reading.isHistory)

@@ -1,7 +1,7 @@
 package import Telemetry
 
 /// One version of a model that scores a metric.
-package enum Model: Hashable, Sendable {
+package indirect enum Model: Hashable, Sendable {
     /// A streaming model that scores a reading against its series' history. Starling trains these itself.
     case detector(Detector)
     /// A stateless, imported model that scores each value on its own.

@@ -29,14 +29,14 @@ package final class SumRates: Sendable {
     /// The longest span between two totals that gives a rate, in microseconds.
     private static let spanMax: Int64 = 7_200_000_000
 
-    /// The newest total and its rate, by the hash of their series.
-    private let newest = Mutex<[Int: (point: Point, rate: Double?)]>([:])
+    /// The newest total of each series, and its rate.
+    private let newest = Mutex<[SeriesKey: (point: Point, rate: Double?)]>([:])
 
     package init() {}
 
     /// - Returns: nil if there is no earlier total to compare with.
     func rate(at point: Point, of series: Series) -> Double? {
-        let key = series.hashValue
+        let key = series.key
         return newest.withLock { newest in
             let known = newest[key]
             if let known, point.time <= known.point.time { return point.time == known.point.time ? known.rate : nil }

@@ -1,3 +1,5 @@
+import Telemetry
+
 /// The tags that can name a device, in order of precedence. Names are compared as bytes.
 struct DeviceTags: Hashable, Sendable {
     private let names: [String]

@@ -6,8 +6,8 @@ package final class MergeWatch: Sendable {
     /// The watch starts afresh after this many series, which take 8 MB.
     private static let seriesMax = 390_000
 
-    /// The last `TagRules.source` by the hash of its series.
-    private let sources = Mutex<[Int: UInt64]>([:])
+    /// The last `TagRules.source` of each series.
+    private let sources = Mutex<[SeriesKey: UInt64]>([:])
 
     package init() {}
 
@@ -15,7 +15,7 @@ package final class MergeWatch: Sendable {
     /// - Parameter label: The one label that makes up the source, if the protocol has such.
     /// - Returns: A warning if the series had another source before. It rejects no readings.
     func note(_ source: UInt64, of series: Series, differingIn label: String? = nil) -> Rejection? {
-        let key = series.hashValue
+        let key = series.key
         let before = sources.withLock { sources in
             if sources.count >= Self.seriesMax { sources.removeAll(keepingCapacity: true) }
             return sources.updateValue(source, forKey: key)

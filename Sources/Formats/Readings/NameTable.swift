@@ -152,37 +152,3 @@ struct OpenTable {
         places[place] = value
     }
 }
-
-/// A keyed hash of names, so that clients cannot craft collisions.
-struct NameHash {
-    /// A random per-process key. It affects only table layout, never results.
-    static let processSecret = UInt64.random(in: .min ... .max)
-
-    let secret: UInt64
-
-    func callAsFunction(_ name: UnsafeRawBufferPointer) -> UInt64 {
-        var hash = secret ^ UInt64(truncatingIfNeeded: name.count)
-        var offset = 0
-        while offset + 8 <= name.count {
-            hash = step(hash, name.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
-            offset += 8
-        }
-        // The last word of a long name overlaps the one before it.
-        guard name.count < 8 else {
-            return SeededGenerator.mixed(
-                step(hash, name.loadUnaligned(fromByteOffset: name.count - 8, as: UInt64.self)))
-        }
-        var tail: UInt64 = 0
-        while offset < name.count {
-            tail = tail << 8 | UInt64(name[offset])
-            offset += 1
-        }
-        return SeededGenerator.mixed(step(hash, tail))
-    }
-
-    /// Folds a word in by the 128-bit product.
-    private func step(_ hash: UInt64, _ word: UInt64) -> UInt64 {
-        let product = (hash ^ word).multipliedFullWidth(by: 0x9E37_79B9_7F4A_7C15 ^ (secret | 1))
-        return product.high ^ product.low &+ secret
-    }
-}
