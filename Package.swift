@@ -27,7 +27,8 @@ let sanitizers = ["-sanitize=fuzzer,address"]
 /// program, and so the libraries that it has compiled.
 let fuzzedName = Dictionary(
     uniqueKeysWithValues: [
-        "Telemetry", "Detection", "Ports", "Core", "MQTTCore", "Platform", "Formats", "Transport", "CSimdjson",
+        "Telemetry", "Detection", "Ports", "Core", "MQTTCore", "Platform", "Formats", "Blocks", "Transport",
+        "CSimdjson",
     ].map { ($0, "Fuzzed\($0)") })
 let aliases = fuzzedName.filter { $0.key != "CSimdjson" }.sorted(by: <).flatMap { ["-module-alias", "\($0)=\($1)"] }
 let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + aliases + ["-assert-config", "Debug"])] : [])
@@ -37,6 +38,8 @@ let cxx: [CXXSetting] = isFuzzing ? [.unsafeFlags(["-fsanitize=fuzzer-no-link,ad
 let unoptimised = swift + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
 /// Tests of these targets use `@testable import`, which an optimised build allows only with this flag.
 let testedInside: Set = ["Detection", "MQTT", "Node", "Store", "Transport", "starling"]
+/// Other targets may inline a core's small functions and specialise its generic ones.
+let inlinedByOthers: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
 
 func settings(of target: String) -> [SwiftSetting] {
     swift + (testedInside.contains(target) ? [.unsafeFlags(["-enable-testing"], .when(configuration: .release))] : [])
@@ -77,7 +80,7 @@ func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Re
 }
 
 func core(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
-    .target(name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name))
+    .target(name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name) + inlinedByOthers)
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], in folder: String) -> Target {
@@ -101,15 +104,17 @@ let pure: [Target] = [
 
 let platform = library("Platform", ["Telemetry", "CCrypto", "CKernel"])
 let formats = library("Formats", ["Detection", "CSimdjson", "CSnappy", "CZlib"])
+let blocks = library("Blocks", ["Ports", "CZlib", "CZstd"])
 
 let drivers: [Target] = [
     platform,
     formats,
+    blocks,
     library("Transport", ["Core", "Platform", logging, nioCore, nioPosix, lifecycle]),
     library("HTTPClient", ["Platform", "CCurl"]),
     library("Gate", ["Ports", "Platform", "Formats", logging, metrics, lifecycle]),
     library("Node", ["Core", "Formats", "Transport", "HTTPClient", "CCurl", metrics]),
-    library("Store", ["Ports", "Platform", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
+    library("Store", ["Ports", "Platform", "Blocks", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
     library(
         "HTTPAPI", ["Ports", "Formats", "Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
@@ -138,6 +143,7 @@ let systemLibraries: [Target] = [
     .systemLibrary(
         name: "CWorkbook", path: "Sources/C/CWorkbook", providers: [.apt(["libminizip-dev", "libexpat1-dev"])]),
     .systemLibrary(name: "CZlib", path: "Sources/C/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+    .systemLibrary(name: "CZstd", path: "Sources/C/CZstd", providers: [.apt(["libzstd-dev"])]),
 ]
 
 let testTools: [Target] = [
@@ -159,6 +165,7 @@ let testTargets: [Target] = [
     tests("SimulationTests", ["Simulation"]),
     tests("PlatformTests", ["Platform"]),
     tests("FormatsTests", ["Formats"], resources: [.copy("Models/Parity")]),
+    tests("BlocksTests", ["Blocks"]),
     tests("TransportTests", ["Transport"]),
     tests("GateTests", ["Gate"]),
     tests("NodeTests", ["Node", "Harness", nioSSL]),
@@ -168,7 +175,7 @@ let testTargets: [Target] = [
     tests("MQTTTests", ["MQTT"]),
     tests("CommandTests", ["starling"]),
     // These tests run the built program. With STARLING_ONLY, run `swift build --product starling` first.
-    tests("ProgramTests", ["Harness", "Platform", "CDatabases"]),
+    tests("ProgramTests", ["Harness", "Platform", "Blocks", "CDatabases"]),
     tests("TidyTests", []),
 ]
 
@@ -190,6 +197,7 @@ let fuzzers: [Target] = [
     .target(
         name: "Settings", dependencies: ["Core", "Formats", "Platform", logging], path: "Sources/starling/Settings",
         swiftSettings: swift),
+    fuzzer("BlockFuzz", ["Blocks"]),
     fuzzer("CallFuzz", ["Transport"]),
     fuzzer("DatagramFuzz", ["Core"]),
     fuzzer("FrameFuzz", ["Transport"]),
@@ -206,7 +214,7 @@ let fuzzers: [Target] = [
     fuzzer("TextFuzz", ["Settings"]),
 ]
 
-let fuzzed = pure + [platform, formats] + systemLibraries
+let fuzzed = pure + [platform, formats, blocks] + systemLibraries
 
 func renamedForFuzzing(_ target: Target) -> Target {
     target.path = target.path ?? "Sources/\(target.name)"

@@ -16,7 +16,7 @@ FROM ${BUILD_IMAGE} AS build
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         binutils g++ git libcurl4-openssl-dev libhiredis-dev libpq-dev libsimdjson-dev libsnappy-dev libsqlite3-dev \
-        libexpat1-dev libminizip-dev libssl-dev pkg-config zlib1g-dev \
+        libexpat1-dev libminizip-dev libssl-dev libzstd-dev pkg-config zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY Package.swift ./
@@ -37,7 +37,7 @@ FROM ${RUNTIME_IMAGE} AS runtime
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ca-certificates libcurl4 libhiredis0.14 libjs-chart.js libpq5 libsimdjson14 libsnappy1v5 libsqlite3-0 libssl3 \
-        libexpat1 libminizip1 libstdc++6 zlib1g \
+        libexpat1 libminizip1 libstdc++6 libzstd1 zlib1g \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log /usr/share/doc/* /usr/share/man/* \
     # A new volume inherits the owner of its mount point.
     && install -d -o 10001 -g 10001 -m 750 /data

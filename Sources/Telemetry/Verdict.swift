@@ -77,7 +77,8 @@ package struct Verdict: Hashable, Sendable {
     /// Maximum length of a reason in bytes, enough for one sentence.
     package static let reasonUTF8CountMax = 200
 
-    private static func bounded(_ reason: String) -> String {
+    /// The reason, cut to `reasonUTF8CountMax` bytes.
+    package static func bounded(_ reason: String) -> String {
         guard reason.utf8.count > reasonUTF8CountMax else { return reason }
         var short = reason
         while short.utf8.count > reasonUTF8CountMax { short.removeLast() }

@@ -51,6 +51,10 @@ package enum StateWord {
     /// Whether a value stands for a word that has no opposite.
     @inline(__always) package static func isCode(_ value: Double) -> Bool { codes.contains(value) }
 
+    package static func hasCode(from low: Double, through high: Double) -> Bool {
+        low < codes.upperBound && high >= codes.lowerBound
+    }
+
     package static func code(of word: String) -> Double {
         let hash = SeededGenerator.mixed(FNV1a.hash(key(of: word)))
         return codes.lowerBound + Double(hash % UInt64(codes.upperBound - codes.lowerBound))

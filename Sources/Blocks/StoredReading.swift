@@ -1,0 +1,96 @@
+package import Ports
+package import Telemetry
+
+/// A reading and its verdict, with the store's numbers in place of names.
+package struct StoredReading: Hashable, Sendable {
+    package var series: Int64
+    /// Microseconds since 1970.
+    package var time: Int64
+    package var value: Double
+    package var score: Double
+    package var model: Int64
+    package var result: ScoreResult
+    package var isLate: Bool
+    package var reason: String?
+
+    package init(
+        series: Int64, time: Int64, value: Double, score: Double = 0, model: Int64 = 0, result: ScoreResult = .normal,
+        isLate: Bool = false, reason: String? = nil
+    ) {
+        (self.series, self.time, self.value, self.score) = (series, time, value, score)
+        (self.model, self.result, self.isLate, self.reason) = (model, result, isLate, reason)
+    }
+
+    package var point: HistoryPoint {
+        HistoryPoint(time: Instant(microseconds: time), value: value, score: score, result: result)
+    }
+
+    /// The order of readings is by series, time and value. Of two duplicates, neither precedes the other.
+    package func precedes(_ other: StoredReading) -> Bool {
+        if series != other.series { return series < other.series }
+        return time != other.time ? time < other.time : value < other.value
+    }
+}
+
+/// These work on readings that are in order.
+extension ArraySlice<StoredReading> {
+    /// The index of the first reading that is not `isBefore`, by bisection.
+    @inline(__always) package func firstIndex(past isBefore: (StoredReading) -> Bool) -> Int {
+        var (low, high) = (startIndex, endIndex)
+        while low < high {
+            let middle = low + (high - low) / 2
+            if isBefore(self[middle]) { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+
+    /// The readings of one series.
+    package func of(_ series: Int64) -> Self {
+        let rest = self[firstIndex(past: { $0.series < series })...]
+        return rest[..<rest.firstIndex(past: { $0.series == series })]
+    }
+
+    /// Those of a series' readings that lie in a span of time.
+    package func within(_ times: ClosedRange<Int64>) -> Self {
+        let rest = self[firstIndex(past: { $0.time < times.lowerBound })...]
+        return rest[..<rest.firstIndex(past: { $0.time <= times.upperBound })]
+    }
+
+    /// Sums up the readings of one series; nil if there are none.
+    package var digest: SpanDigest? {
+        guard let first else { return nil }
+        var digest = SpanDigest(first.value, at: Instant(microseconds: first.time))
+        for index in indices.dropFirst() { digest.add(self[index].value, at: Instant(microseconds: self[index].time)) }
+        return digest
+    }
+
+    /// The indices of each series' readings.
+    package var segments: [Range<Int>] {
+        var (segments, start): ([Range<Int>], Int) = ([], startIndex)
+        for index in indices where index + 1 == endIndex || self[index + 1].series != self[index].series {
+            segments.append(start..<index + 1)
+            start = index + 1
+        }
+        return segments
+    }
+
+    /// The readings of both, in order. Of two duplicates, the one in `self` stays.
+    package func merged(with other: Self) -> [StoredReading] {
+        var all: [StoredReading] = []
+        all.reserveCapacity(count + other.count)
+        var (left, right) = (startIndex, other.startIndex)
+        while left < endIndex, right < other.endIndex {
+            if other[right].precedes(self[left]) {
+                all.append(other[right])
+                right += 1
+            } else {
+                if !self[left].precedes(other[right]) { right += 1 }
+                all.append(self[left])
+                left += 1
+            }
+        }
+        all += self[left...]
+        all += other[right...]
+        return all
+    }
+}
