@@ -51,6 +51,10 @@ extension Node: NodeService {
 
     package var localClock: LocalClock { settings.wallClock }
 
+    package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+        try await store.summarise(series, with: summariser)
+    }
+
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? {

@@ -24,7 +24,8 @@ struct Starling: AsyncParsableCommand {
             TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self, AlarmsCommand.self,
             AlertsCommand.self,
             LimitsCommand.self, NamesCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
-            BackupCommand.self, RestoreCommand.self, SalvageCommand.self, JoinCommand.self,
+            BackupCommand.self, RestoreCommand.self, SalvageCommand.self, ConvertStoreCommand.self,
+            MoveStoreCommand.self, JoinCommand.self,
         ])
 
     /// The one source of the version: `cluster/package` asks the program for it.

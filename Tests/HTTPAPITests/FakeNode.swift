@@ -160,6 +160,15 @@ final class FakeNode: NodeService {
         return try answer.get()
     }
 
+    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+        var summariser = summariser
+        let range = summariser.range
+        try await summariser.add { last throws(StoreError) in
+            try await history(of: series, from: range.lowerBound, to: range.upperBound, after: last, limit: 1_000)
+        }
+        return summariser
+    }
+
     func outline(
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? {

@@ -1,7 +1,9 @@
+import Blocks
 import CDatabases
 import Harness
+import Telemetry
 
-/// Reads or locks a node's SQLite file from outside the node, using only the C API.
+/// Reads or locks a node's SQLite file from outside the node, without the code of the store.
 final class Database {
     private var connection: OpaquePointer?
 
@@ -43,31 +45,49 @@ final class Database {
         return value
     }
 
-    /// A checksum of all stored readings. The table's key makes rows unique, so it counts distinct readings.
+    /// Every reading in rows, blocks and runs, with the names of its series.
+    func readings() throws -> [(device: String, metric: String, stored: StoredReading)] {
+        try execute("SAVEPOINT look")
+        defer { try? execute("RELEASE look") }
+        var all: [StoredReading] = []
+        try rows("SELECT series, time, value, score, result FROM readings") { row in
+            all.append(
+                StoredReading(
+                    series: sqlite3_column_int64(row, 0), time: sqlite3_column_int64(row, 1),
+                    value: sqlite3_column_double(row, 2), score: sqlite3_column_double(row, 3),
+                    result: ScoreResult(rawValue: UInt8(sqlite3_column_int(row, 4))) ?? .unscored))
+        }
+        var blocks: [(data: [UInt8], merged: Int64)] = []
+        try rows(
+            "SELECT data, 0 FROM blocks UNION ALL SELECT data, merged_through FROM run_parts JOIN runs ON runs.id = run"
+        ) { row in
+            let data = UnsafeRawBufferPointer(
+                start: sqlite3_column_blob(row, 0), count: Int(sqlite3_column_bytes(row, 0)))
+            blocks.append((Array(data), sqlite3_column_int64(row, 1)))
+        }
+        let codec = BlockCodec()
+        for block in blocks { all += try codec.readings(of: block.data).filter { $0.series > block.merged } }
+        var names: [Int64: (String, String)] = [:]
+        try rows("SELECT series.id, name, metric FROM series JOIN devices ON devices.id = series.device") {
+            names[sqlite3_column_int64($0, 0)] = (Self.text($0, 1), Self.text($0, 2))
+        }
+        return all.compactMap { stored in names[stored.series].map { ($0, $1, stored) } }
+    }
+
+    /// A checksum of all stored readings. One that is stored twice counts twice.
     func keys() throws -> KeySum {
-        let sql = """
-            SELECT devices.name, series.metric, readings.time, readings.value FROM readings
-            JOIN series ON series.id = readings.series JOIN devices ON devices.id = series.device
-            """
         var sum = KeySum()
-        try rows(sql) { row in
-            sum.add(
-                device: Self.text(row, 0), metric: Self.text(row, 1), time: sqlite3_column_int64(row, 2),
-                value: sqlite3_column_double(row, 3))
+        for (device, metric, stored) in try readings() {
+            sum.add(device: device, metric: metric, time: stored.time, value: stored.value)
         }
         return sum
     }
 
     /// Every reading's score and result, keyed by device and time.
     func verdicts() throws -> [String: String] {
-        let sql = """
-            SELECT devices.name, readings.time, readings.score, readings.result FROM readings
-            JOIN series ON series.id = readings.series JOIN devices ON devices.id = series.device
-            """
         var verdicts: [String: String] = [:]
-        try rows(sql) { row in
-            let key = "\(Self.text(row, 0)) \(sqlite3_column_int64(row, 1))"
-            verdicts[key] = "\(sqlite3_column_double(row, 2)) \(sqlite3_column_int64(row, 3))"
+        for (device, _, stored) in try readings() {
+            verdicts["\(device) \(stored.time)"] = "\(stored.score) \(stored.result.rawValue)"
         }
         return verdicts
     }

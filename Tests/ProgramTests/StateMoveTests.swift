@@ -19,6 +19,8 @@ extension ProgramTests {
         }
 
         static func train(_ node: NodeProcess, _ database: String) throws {
+            // Rows keep every digit of a score.
+            try Database(database).execute("UPDATE layout SET keeps_rows = 1")
             try send(0..<1, to: node)
             let deadline = Deadline(in: .seconds(30))
             while try Database(database).int("SELECT count(*) FROM models") == 0 {

@@ -15,14 +15,22 @@ package struct PruneRules: Hashable, Sendable {
     package let deleteAfter: Int64?
     /// How long readings are kept, by their own timestamps; nil keeps every reading.
     package let retention: Int64?
+    /// The size in bytes beyond which the store's oldest readings are dropped; nil sets no limit.
+    package let diskLimit: Int64?
+
+    /// The disk limit never drops readings younger than this, since what fills the store may be something else.
+    package static let diskLimitSpares: Int64 = 3_600_000_000
 
     /// Silences that begin within this multiple of `patience` count as simultaneous.
     package static let crowdWindows: Int64 = 2
     /// A backlog up to this age is always tolerated, however short the period.
     package static let backlogMin: Int64 = 2_000_000
 
-    package init(period: Int64, inactiveAfter: Int64, retireAfter: Int64? = nil, deleteAfter: Int64?, retention: Int64?)
-    {
+    package init(
+        period: Int64, inactiveAfter: Int64, retireAfter: Int64? = nil, deleteAfter: Int64?, retention: Int64?,
+        diskLimit: Int64? = nil
+    ) {
+        self.diskLimit = diskLimit
         self.retireAfter = retireAfter.map { max(0, $0) }
         self.period = max(1, period)
         self.inactiveAfter = max(0, inactiveAfter)

@@ -32,6 +32,10 @@ package struct Pruner: Sendable {
     private var began: Instant?
     /// The present run drops the readings before this time; nil keeps all.
     private var cutOff: Instant?
+    /// The disk limit drops no readings from this time on.
+    private var sparedFrom = Instant.distantPast
+    /// The cut-off that the disk limit has asked for, until all readings before it are dropped.
+    private var diskCutOff: Instant?
     /// Where the next run resumes dropping readings.
     private var dropCursor: RetentionCursor?
 
@@ -81,6 +85,7 @@ package struct Pruner: Sendable {
         let began = began ?? start.time
         self.began = began
         cutOff = rules.retention.map { start.steadyTime.advanced(byMicroseconds: -$0) }
+        sparedFrom = start.steadyTime.advanced(byMicroseconds: -PruneRules.diskLimitSpares)
         let report = await flock.report()
         let returned = report.returned(of: start.approved)
         if !returned.isEmpty {
@@ -203,23 +208,26 @@ package struct Pruner: Sendable {
     }
 
     private mutating func drop(_ counts: inout PruneCounts) async throws(StoreError) -> Bool {
-        guard let cutOff else { return true }
-        for _ in 0..<rules.dropsMax {
-            guard await mayAct() else { return false }
-            let part: RetentionPart
-            do throws(StoreError) {
-                part = try await store.dropReadings(before: cutOff, after: dropCursor, token)
-            } catch {
-                // A retention failure must not block device pruning. The next run retries from the start.
-                if case .fenced = error.code { throw error }
-                counts.dropFailure = error.message
-                dropCursor = nil
-                return true
+        do throws(StoreError) {
+            if let limit = rules.diskLimit, diskCutOff == nil, let needed = try await store.cutOff(toFit: limit) {
+                (diskCutOff, dropCursor) = (min(needed, sparedFrom), nil)
+                counts.isOverLimit = needed > sparedFrom
             }
-            counts.dropped += part.dropped
-            dropCursor = part.next
-            if dropCursor == nil { break }
+            guard let cutOff = [cutOff, diskCutOff].compactMap(\.self).max() else { return true }
+            // A store that is too large gets more than a run's usual share of time.
+            for _ in 0..<(diskCutOff == nil ? rules.dropsMax : Int(PruneRules.dropsMost)) {
+                guard await mayAct() else { return false }
+                let part = try await store.dropReadings(before: cutOff, after: dropCursor, token)
+                counts.dropped += part.dropped
+                dropCursor = part.next
+                if dropCursor == nil { break }
+            }
+        } catch {
+            // A retention failure must not block device pruning. The next run retries from the start.
+            if case .fenced = error.code { throw error }
+            (counts.dropFailure, dropCursor) = (error.message, nil)
         }
+        if dropCursor == nil { diskCutOff = nil }
         return true
     }
 
@@ -231,7 +239,7 @@ package struct Pruner: Sendable {
         lives = nil
         var counts = PruneCounts()
         guard try await drop(&counts), await mayAct() else { return .stopped }
-        let failure = counts.dropFailure == nil ? "" : "; \(counts)"
+        let failure = counts.dropFailure == nil && !counts.isOverLimit ? "" : "; \(counts)"
         try await store.endRun("waits: \(waiting.reason)\(failure)", waiting: waiting, token)
         return .waited(waiting)
     }
@@ -253,29 +261,4 @@ package protocol PrunedFlock: Sendable {
     func settle(_ report: FleetReport) async -> [String]
     /// Has all owners drop the state of devices that were deleted from the store.
     func forget(_ tombstones: [Tombstone]) async
-}
-
-package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
-    package var hidden = 0
-    package var retired = 0
-    package var deleted = 0
-    /// Devices due for deletion but kept, because more than half of the fleet may be cut off.
-    package var held = 0
-    /// The number of readings, or chunks, dropped.
-    package var dropped = 0
-    /// Why old readings could not be dropped.
-    package var dropFailure: String?
-
-    package init() {}
-
-    package var description: String {
-        var parts: [String] = []
-        if hidden > 0 { parts.append("hid \(hidden)") }
-        if retired > 0 { parts.append("retired \(retired)") }
-        if deleted > 0 { parts.append("deleted \(deleted)") }
-        if dropped > 0 { parts.append("dropped \(dropped)") }
-        if let dropFailure { parts.append("old readings are kept, since they could not be dropped: \(dropFailure)") }
-        if held > 0 { parts.append("kept \(held) back, since more than half of the devices are late") }
-        return parts.isEmpty ? "nothing to do" : parts.joined(separator: ", ")
-    }
 }

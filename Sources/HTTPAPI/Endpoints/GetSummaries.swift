@@ -18,47 +18,38 @@ extension Handlers {
         let early = asked.to.advanced(byMicroseconds: -Self.periodsDefault * unit.length)
         let from = query.text("from") == nil ? unit.period(around: early, on: clock).lowerBound : asked.from
         let range = Range(series: asked.series, from: from, to: asked.to)
-        let first = try await page(of: range, after: nil)
-        let usual: Usual
+        let before = try await lastPoint(before: range)
+        var summariser: Summariser
         do {
-            usual = try await node.usual(of: range.series, from: range.to, to: range.to)
+            let usual = try await node.usual(of: range.series, from: range.to, to: range.to)
+            let sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual.errorCodes)
+            summariser = Summariser(
+                range.from..<range.to, by: unit, on: clock, sieve: sieve, isCounter: usual.isCounter,
+                periodsMax: HTTPLimits.pointsMax)
+            if let before { summariser.add(before.value, at: before.time) }
+            summariser = try await node.summarise(range.series, with: summariser)
         } catch {
             throw problem(of: error)
         }
-        var sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual.errorCodes)
-        var summariser = Summariser(range.from..<range.to, by: unit, on: clock)
-        var leftOut = 0
-        func add(_ points: some Sequence<HistoryPoint>) throws(Problem) {
-            for point in points {
-                if !StateWord.isCode(point.value), !sieve.isError(point.value) {
-                    summariser.add(point.value, at: point.time)
-                } else if (range.from..<range.to).contains(point.time) {
-                    leftOut += 1
-                }
-            }
-            guard summariser.periods.count > HTTPLimits.pointsMax else { return }
-            throw .badParameter("every", "gives more than \(HTTPLimits.pointsMax) periods: ask for a shorter range")
+        guard !summariser.isOverfull else {
+            throw Problem.badParameter(
+                "every", "gives more than \(HTTPLimits.pointsMax) periods: ask for a shorter range")
         }
-        try add(try await lastPoint(before: range))
-        try await forEachPage(of: range, from: first) { try add($0) }
-        // The detector knows a series only some seconds after its import.
-        let isCounter = usual.isCounter || summariser.isCounter
-        if isCounter {
-            try add(try await page(of: Range(series: range.series, from: range.to, to: .distantFuture), limit: 1))
-        }
-        var answer = Answer(json: json(of: summariser.periods, range.series, withUse: isCounter, leftOut: leftOut))
+        let (isCounter, rest) = (summariser.isCounter, Range(series: range.series, from: range.to, to: .distantFuture))
+        if isCounter, let next = try await page(of: rest, limit: 1).first { summariser.add(next.value, at: next.time) }
+        var answer = Answer(
+            json: json(of: summariser.periods, range.series, withUse: isCounter, leftOut: summariser.leftOut))
         answer.headers[.cacheControl] = "no-store"
         return answer
     }
 
-    /// - Returns: One point or none.
-    private func lastPoint(before range: Range) async throws -> [HistoryPoint] {
+    private func lastPoint(before range: Range) async throws -> HistoryPoint? {
         var last: HistoryPoint?
         for back in Self.lookBacks where last == nil {
             let earlier = Range(series: range.series, from: range.from.advanced(byMicroseconds: -back), to: range.from)
             try await forEachPage(of: earlier, from: try await page(of: earlier)) { last = $0.last ?? last }
         }
-        return last.map { [$0] } ?? []
+        return last
     }
 
     private func json(of periods: [PeriodSummary], _ series: Series, withUse: Bool, leftOut: Int) -> JSONWriter {

@@ -20,6 +20,11 @@ extension Node {
             storeTroubles: store.troubles, ledger: ledger)
     }
 
+    /// The names of the members that have not left, this node's included.
+    package var memberNames: [String] {
+        [settings.name] + (flock?.view.all ?? []).filter { $0.status != .left }.map(\.name)
+    }
+
     /// The pruner's leader, according to the nodes' last known statuses.
     var leader: (token: FencingToken, name: String)? {
         var leaders = statuses.withLock { $0.compactMap { owner, status in status.token.map { ($0, owner.name) } } }

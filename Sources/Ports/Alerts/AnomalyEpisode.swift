@@ -15,7 +15,7 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package let start: Instant
     package let peak: Instant
     /// Nil while the episode is ongoing.
-    package let end: Instant?
+    package var end: Instant?
     package let score: Double
     package let value: Double
     package let reason: String

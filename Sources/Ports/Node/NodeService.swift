@@ -43,6 +43,9 @@ package protocol NodeService: ModelService, OperatorService, NameService, CareSe
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
     ) async throws(StoreError) -> [HistoryPoint]
 
+    /// See `ReadingStore.summarise`.
+    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser
+
     /// See `ReadingStore.outline`.
     func outline(
         of series: Series, from: Instant, to: Instant, points: Int

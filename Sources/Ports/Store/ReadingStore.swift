@@ -78,6 +78,10 @@ package protocol ReadingStore: Sendable {
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]?
 
+    /// Gives the summariser the readings of a series in its range.
+    /// - Throws: `.unknownSeries` if the store never saw the series.
+    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser
+
     /// Deletes the oldest of the chosen readings, as many as suit one transaction.
     /// - Returns: nil if the choice's range has no readings.
     /// - Throws: `.unknownSeries` if the store never saw the series.
@@ -121,6 +125,15 @@ extension ReadingStore {
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]? { nil }
+
+    package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+        var summariser = summariser
+        let (range, pageMax) = (summariser.range, 10_000)
+        try await summariser.add { last throws(StoreError) in
+            try await history(of: series, from: range.lowerBound, to: range.upperBound, after: last, limit: pageMax)
+        }
+        return summariser
+    }
 
     package func delete(_ device: DeviceID) async throws(StoreError) -> Instant? {
         try await delete(device, isKnown: false)

@@ -34,6 +34,17 @@ extension PostgresStore: SQLStore {
         }
     }
 
+    func faults(where chosen: String, _ values: [SQLValue], _ link: Link) throws -> [AnomalyEpisode] {
+        let results = FaultTable.endingResults.map { "\($0.rawValue)" }.joined(separator: ", ")
+        let end = """
+            (SELECT time FROM readings WHERE readings.series = (
+                SELECT series.id FROM devices JOIN series ON series.device = devices.id
+                WHERE devices.name = fault.device AND series.metric = fault.metric)
+            AND time > fault.start AND (fault.kind = 'silence' OR result IN (\(results))) ORDER BY time LIMIT 1)
+            """
+        return try link.select(FaultTable.select(chosen, end: end), values, FaultTable.row)
+    }
+
     /// One transaction in one round trip; its last statement selects the row.
     func changeCheckpoint(
         of log: LogID, _ doing: String, _ statements: @escaping @Sendable (SQLDialect) -> [SQLStatement]

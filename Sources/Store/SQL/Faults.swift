@@ -35,7 +35,7 @@ extension SQLStore {
                 values.add(.text($0))
             }
             let chosen = "start >= $1 AND start < $2\(conditions) ORDER BY start DESC, id LIMIT $3"
-            return try connection.select(FaultTable.select(chosen), values, FaultTable.row)
+            return try self.faults(where: chosen, values, connection)
                 .sorted { ($1.start, $0.id) < ($0.start, $1.id) }
         }
     }
@@ -44,8 +44,7 @@ extension SQLStore {
         try await read("reading new faults") { connection in
             // Planning the search for ends takes long on a table with many chunks, and there is seldom a new fault.
             guard try connection.int64("SELECT taken FROM faults WHERE taken = 0 LIMIT 1") != nil else { return [] }
-            let sql = FaultTable.select("taken = 0 ORDER BY score DESC LIMIT $1")
-            return try connection.select(sql, [.limit(limit)], FaultTable.row)
+            return try self.faults(where: "taken = 0 ORDER BY score DESC LIMIT $1", [.limit(limit)], connection)
                 .sorted { ($1.score, $0.id) < ($0.score, $1.id) }
         }
     }
@@ -67,22 +66,16 @@ extension SQLStore {
     }
 }
 
-private enum FaultTable {
+enum FaultTable {
     static let columns =
         "id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version"
 
-    /// Selects faults with their ends. Any reading ends a silence. A broken limit ends with one that was scored and is
-    /// no anomaly.
-    static func select(_ chosen: String) -> String {
-        let results = [ScoreResult.normal, .learning].map { "\($0.rawValue)" }.joined(separator: ", ")
-        return """
-            SELECT fault.*, (
-                SELECT time FROM readings WHERE readings.series = (
-                    SELECT series.id FROM devices JOIN series ON series.device = devices.id
-                    WHERE devices.name = fault.device AND series.metric = fault.metric)
-                AND time > fault.start AND (fault.kind = 'silence' OR result IN (\(results))) ORDER BY time LIMIT 1)
-            FROM (SELECT \(columns) FROM faults WHERE \(chosen)) AS fault
-            """
+    /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.
+    static let endingResults: [ScoreResult] = [.normal, .learning]
+
+    /// - Parameter end: The expression for the end of a `fault`.
+    static func select(_ chosen: String, end: String) -> String {
+        "SELECT fault.*, \(end) FROM (SELECT \(columns) FROM faults WHERE \(chosen)) AS fault"
     }
 
     static func row(_ row: some SQLRow) -> AnomalyEpisode? {

@@ -16,6 +16,7 @@ protocol SQLRow {
 extension SQLRow {
     func bits(_ column: Int32) -> UInt64 { UInt64(bitPattern: int64(column)) }
     func bool(_ column: Int32) -> Bool { int64(column) != 0 }
+    func int64IfAny(_ column: Int32) -> Int64? { isNull(column) ? nil : int64(column) }
     func doubleIfAny(_ column: Int32) -> Double? { isNull(column) ? nil : double(column) }
     func textIfAny(_ column: Int32) -> String? { isNull(column) ? nil : text(column) }
     func timeIfAny(_ column: Int32) -> Instant? { isNull(column) ? nil : time(column) }

@@ -25,6 +25,9 @@ protocol SQLStore: Sendable {
         of log: LogID, _ doing: String, _ statements: @escaping @Sendable (SQLDialect) -> [SQLStatement]
     ) async throws(StoreError) -> Checkpoint?
 
+    /// The rows of `faults` that `chosen` selects, with the ends that the readings give them.
+    func faults(where chosen: String, _ values: [SQLValue], _ connection: Connection) throws -> [AnomalyEpisode]
+
     /// One transaction of `SilenceStore.note`.
     func notePart(_ silences: ArraySlice<Silence>, ended: ArraySlice<SilenceEnd>) async throws(StoreError) -> [Series]
 

@@ -1,6 +1,6 @@
 import Telemetry
 
-/// The ten-minute steps in which both stores keep outlines and drop old readings, numbered from the epoch.
+/// The ten-minute steps in which both stores drop old readings and PostgreSQL keeps outlines, numbered from the epoch.
 enum Stretch {
     static let microseconds: Int64 = 600_000_000
 

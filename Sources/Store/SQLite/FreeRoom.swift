@@ -20,13 +20,15 @@ struct FreeRoom {
         hasMap = try connection.int64("SELECT auto_vacuum FROM pragma_auto_vacuum") != 0
     }
 
+    var usedBytes: Int64 { (pages - free) * pageBytes }
+
     /// The free pages beyond those that the next readings will fill anyway.
     private var spare: Int64 { free - pages / SQLiteLimits.freeShareKept }
     private var isWorthIt: Bool { spare * pageBytes >= SQLiteLimits.returnedBytesMin }
 
     /// Whether the file is of a release without the map, mostly free, and quick to write anew.
     var needsRewrite: Bool {
-        !hasMap && isWorthIt && 2 * free >= pages && (pages - free) * pageBytes <= SQLiteLimits.rewrittenBytesMax
+        !hasMap && isWorthIt && 2 * free >= pages && usedBytes <= SQLiteLimits.rewrittenBytesMax
     }
 
     var canGiveBack: Bool { hasMap && isWorthIt }

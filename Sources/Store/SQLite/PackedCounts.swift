@@ -12,8 +12,12 @@ struct PackedCounts {
 
     /// - Precondition: ids come in ascending order, as the sorted rows do.
     mutating func append(_ readings: Int64, to id: Int64) {
-        precondition(series.last.map { $0.id < id } ?? true, "series \(id) after \(series.last?.id ?? 0)")
-        series.append((id, readings))
+        precondition(series.last.map { $0.id <= id } ?? true, "series \(id) after \(series.last?.id ?? 0)")
+        if series.last?.id == id {
+            series[series.count - 1].readings += readings
+        } else {
+            series.append((id, readings))
+        }
     }
 
     var bytes: [UInt8] {

@@ -1,7 +1,8 @@
+import Blocks
 import Ports
 import Telemetry
 
-/// One reading as a row of the table `readings`.
+/// One reading of a commit.
 struct SQLiteCommitRow {
     var series: Int64
     var time: Int64
@@ -11,14 +12,13 @@ struct SQLiteCommitRow {
     /// The reading's batch and its index there, needed to quarantine it.
     var batch: Int32
     var index: Int32
-    var result: UInt8
+    var result: ScoreResult
     var isLate: Bool
     /// An index into `SQLiteCommitRows.reasons`, or -1. A row without references is cheap to sort.
     var reason: Int32
 }
 
-/// A transaction's readings in primary key order. Adjacent rows share a B-tree page, so SQLite seeks once per page
-/// instead of once per row, and each series' count is written once.
+/// A transaction's readings, which it puts in the store's order.
 struct SQLiteCommitRows {
     private(set) var rows: [SQLiteCommitRow] = []
     private(set) var reasons: [String] = []
@@ -47,24 +47,47 @@ struct SQLiteCommitRows {
             }
             let reason = verdicts.reasons.isEmpty ? nil : verdicts.reasons[index]
             if let reason { reasons.append(reason) }
+            // Adding 0 to the value turns −0 into 0.
             rows.append(
                 SQLiteCommitRow(
-                    series: id, time: readings.times[index].microseconds, value: readings.values[index],
+                    series: id, time: readings.times[index].microseconds, value: readings.values[index] + 0,
                     score: verdicts.scores[index], model: models[Int(verdicts.modelIndices[index])],
                     batch: number, index: Int32(truncatingIfNeeded: index),
-                    result: verdicts.results[index].rawValue, isLate: verdicts.isLate[index],
+                    result: verdicts.results[index], isLate: verdicts.isLate[index],
                     reason: reason == nil ? -1 : Int32(truncatingIfNeeded: reasons.count - 1)))
         }
         return leftOut
     }
 
-    /// Sorts by series, time and arrival, so that the first of two duplicates is kept.
-    mutating func sort() {
-        rows.sort { one, other in
-            if one.series != other.series { return one.series < other.series }
-            if one.time != other.time { return one.time < other.time }
-            if one.batch != other.batch { return one.batch < other.batch }
-            return one.index < other.index
+    /// Removes the rows that no layout can hold.
+    mutating func takeUnstorable() -> [(row: SQLiteCommitRow, reason: String)] {
+        func isUnstorable(_ row: SQLiteCommitRow) -> Bool { !row.value.isFinite || row.score.isNaN }
+        let taken = rows.filter(isUnstorable)
+        if !taken.isEmpty { rows.removeAll(where: isUnstorable) }
+        return taken.map { ($0, $0.value.isFinite ? "the score is not a number" : "the value is not finite") }
+    }
+
+    /// Sorts by series, time and value. The sort is stable, so the first of two duplicates stays.
+    mutating func sortWithoutDuplicates() {
+        rows.sort { ($0.series, $0.time, $0.value) < ($1.series, $1.time, $1.value) }
+        remove(
+            rows.indices.dropFirst().filter { index in
+                let (one, other) = (rows[index - 1], rows[index])
+                return (one.series, one.time, one.value) == (other.series, other.time, other.value)
+            })
+    }
+
+    mutating func remove(_ indices: [Int]) {
+        if !indices.isEmpty { rows.removeSubranges(RangeSet(indices, within: rows)) }
+    }
+
+    /// The rows as blocks hold them. A normal reading's score keeps two places, which takes a byte instead of eight.
+    var readings: [StoredReading] {
+        rows.map { row in
+            StoredReading(
+                series: row.series, time: row.time, value: row.value,
+                score: row.result == .normal ? ScoreColumn.cut(row.score) : row.score, model: row.model,
+                result: row.result, isLate: row.isLate, reason: row.reason < 0 ? nil : reasons[Int(row.reason)])
         }
     }
 }

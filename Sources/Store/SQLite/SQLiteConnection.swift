@@ -1,3 +1,4 @@
+import Blocks
 import CDatabases
 import Ports
 import Telemetry
@@ -13,6 +14,7 @@ final class SQLiteConnection {
     }
 
     let pointer: OpaquePointer
+    let codec = BlockCodec()
     private let role: Role
     private let clock: @Sendable () -> Instant
     private var statements: [String: PreparedStatement] = [:]
@@ -76,7 +78,19 @@ extension SQLiteConnection: SQLConnection {
     func select<T>(
         _ sql: String, _ values: [SQLValue], _ decode: (PreparedStatement) throws(StoreError) -> T?
     ) throws(StoreError) -> [T] {
-        let statement = role == .writer ? try statement(sql) : try prepare(sql)
+        try select(role == .writer ? try statement(sql) : try prepare(sql), values, decode)
+    }
+
+    /// A `select` whose statement every connection keeps compiled. `sql` must be one of a fixed set of texts.
+    func selectOften<T>(
+        _ sql: String, _ values: [SQLValue] = [], _ decode: (PreparedStatement) throws(StoreError) -> T?
+    ) throws(StoreError) -> [T] {
+        try select(try statement(sql), values, decode)
+    }
+
+    private func select<T>(
+        _ statement: PreparedStatement, _ values: [SQLValue], _ decode: (PreparedStatement) throws(StoreError) -> T?
+    ) throws(StoreError) -> [T] {
         defer { statement.reset() }
         try statement.bind(values, clock: clock)
         var rows: [T] = []

@@ -1,5 +1,9 @@
 /// All size limits, timeouts and counts of this adapter.
 enum SQLiteLimits {
+    /// The page size of a new file. A usual block is 1 to 2 KiB: SQLite fills overflow pages of this size completely,
+    /// while such blocks leave more than a quarter of a 4 KiB page empty.
+    static let pageBytes = 1_024
+
     // MARK: Memory. An idle node uses under 60 MB, and under 250 MB with ten million readings stored.
 
     /// The writer's page cache. A transaction visits each page once, in order, so a larger cache measured no faster.
@@ -13,10 +17,9 @@ enum SQLiteLimits {
 
     // MARK: The write-ahead log
 
-    /// WAL pages that trigger a checkpoint: 32 MiB. Each series' rightmost leaf is logged many times but checkpointed
-    /// once, so a longer log writes less. At the default of 1,000, a thousand series would cause a checkpoint after
-    /// every transaction. Crash recovery rereads this much, in about 50 ms.
-    static let walPagesBeforeCheckpoint = 8_000
+    /// The log's size that triggers a checkpoint. A page is logged many times but checkpointed once, so a longer log
+    /// writes less. Crash recovery rereads this much, in about 50 ms.
+    static let walBytesBeforeCheckpoint: Int64 = 32 << 20
     /// The size to which an overgrown write-ahead log is truncated.
     static let walBytesKept = 64 << 20
 
@@ -62,6 +65,8 @@ enum SQLiteLimits {
 
     /// Rows of deleted series that are removed in one transaction.
     static let sweptRowsPerTransaction = 10_000
+    /// The same for readings in blocks.
+    static let sweptPackedMax = 1_000_000
     /// How long `prepare` spends resuming a sweep that a crash interrupted.
     static let sweepOnPrepareMicroseconds: Int64 = 2_000_000
 
@@ -76,18 +81,38 @@ enum SQLiteLimits {
     /// Rows per INSERT. One statement per row costs 40 % more.
     static let rowsPerInsert = 32
 
-    // MARK: Outlines
+    // MARK: Blocks and runs
 
-    /// A series is outlined once it has received this many readings within `outlineCountedFor` microseconds. The charts
-    /// of slower series are quick without an outline.
-    static let outlinedEvery: Int64 = 10_000
-    static let outlineCountedFor: Int64 = 86_400_000_000
-    /// The age at which readings are outlined, in microseconds. Late readings are rarely older.
-    static let outlinedAfter: Int64 = 3_600_000_000
-    /// A chart chooses among all anomalies up to this number, and beyond it among the worst of each stretch.
-    static let chartAnomaliesMax = 20_000
-    /// A commit outlines up to this many readings, plus twice as many as it stores.
-    static let outlinedPerCommitMin = 20_000
+    /// The readings of a full block, and of a part of a run.
+    static let blockReadings = 1_024
+    /// A series' readings move from runs to its blocks once a commit or a merge has this many of them. Fewer would rewrite
+    /// its last block too often.
+    static let blockReadingsMin = 256
+    /// A power of two. More runs per merge rewrite a reading less often, but a query looks into each run.
+    static let runsPerMerge = 16
+    /// The runs of this many newest commits are not merged, so that other nodes can learn from them (`NewestTimes`).
+    static let commitsUnmerged: Int64 = 4
+    static let mergedPerTransaction = 65_536
+    /// A commit goes on merging until it has moved this many readings for each that it stored.
+    static let mergedPerStored = 6
+    /// Series with higher numbers are always searched for duplicates. Each takes 8 bytes.
+    static let newestTimesMax: Int64 = 1 << 24
+    /// The rows that a scan fetches at first, and at most.
+    static let pageRowsMin = 4
+    static let pageRowsMax = 1_024
+    /// A summary takes the readings of an unpacked block in pieces of this size.
+    static let digestedReadings = 64
+    /// A chart with fewer readings for each point chooses among all of them.
+    static let outlinedPerPointMin = 20
+
+    // MARK: Conversion
+
+    /// In microseconds: how long a file stays open to older releases after its last node was upgraded, and how long if a
+    /// node that is away was of an older release.
+    static let convertedAfter: Int64 = 60_000_000
+    static let olderNodeAwaitedFor: Int64 = 3_600_000_000
+    static let convertedAtReadings: Int64 = 20_000
+    static let convertedPerTransaction: Int64 = 20_480
 
     // MARK: Pruning
 
@@ -95,8 +120,12 @@ enum SQLiteLimits {
     static let hiddenAtOnceMax = 1_000
     static let deletedAtOnceMax = 200
 
+    /// A store beyond its disk limit drops readings until it has this share of the limit.
+    static let diskLimitFilled = 0.9
+
     /// Limits for one retention transaction.
     static let retentionSeriesMax = 1_000
+    static let retentionPartsMax = 16
     static let retentionRowsMax = 5_000
     static let retentionSilencesMax: Int64 = 5_000
 }

@@ -7,6 +7,8 @@ enum SQLiteMigrations {
     static let all: [String] = [first, second, third, fourth, fifth]
 
     static var newest: Int64 { Int64(all.count) }
+    /// The version of a file that may hold blocks. It has the tables of `newest`, but older releases refuse it.
+    static let withBlocks: Int64 = 6
 
     /// Names are TEXT with BINARY collation, so they compare as bytes. Times are microseconds since 1970. `readings`
     /// has no rowid, so each series is stored contiguously in time order. `result` is `ScoreResult`'s raw value; the
@@ -284,8 +286,8 @@ enum SQLiteMigrations {
             ) WITHOUT ROWID;
             """
         ),
-        shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLiteOutliner.addition,
+        shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition,
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
-        LimitTable.states,
+        LimitTable.states, ReadingTables.addition,
     ]
 }

@@ -6,6 +6,8 @@ import Telemetry
 /// Opens the connections and migrates the schema. The caller must hold the write lock: if two nodes opened a new file
 /// at once, one would get "locked" while the other switches it to write-ahead logging.
 enum SQLiteOpening {
+    private static let newFile = "PRAGMA page_size = \(SQLiteLimits.pageBytes); \(FreeRoom.keepingMap)"
+
     static func writer(_ place: DatabaseLocation, clock: @escaping @Sendable () -> Instant) throws(StoreError)
         -> SQLiteConnection
     {
@@ -15,11 +17,12 @@ enum SQLiteOpening {
             try connection.execute(
                 """
                 PRAGMA cache_size = -\(SQLiteLimits.writerCacheKibibytes);
-                PRAGMA wal_autocheckpoint = \(SQLiteLimits.walPagesBeforeCheckpoint);
                 PRAGMA journal_size_limit = \(SQLiteLimits.walBytesKept);
                 PRAGMA mmap_size = \(SQLiteLimits.memoryMapBytes)
                 """)
-            if try connection.int64("PRAGMA page_count") == 0 { try connection.execute(FreeRoom.keepingMap) }
+            if try connection.int64("PRAGMA page_count") == 0 { try connection.execute(newFile) }
+            let pageBytes = max(1, try connection.int64("PRAGMA page_size") ?? 0)
+            try connection.execute("PRAGMA wal_autocheckpoint = \(SQLiteLimits.walBytesBeforeCheckpoint / pageBytes)")
             try startWriteAheadLog(connection, place)
             // NORMAL would lose the last transactions in a power cut.
             try connection.execute("PRAGMA synchronous = FULL")
@@ -70,10 +73,10 @@ enum SQLiteOpening {
         let isNew = try connection.int64(tablesCount(where: "1")) == 0
         let version = isNew ? 0 : try connection.int64("SELECT schema_version FROM flock WHERE id = 1") ?? -1
         guard version >= 0 else { throw .damaged("\(place.path) has no flock row") }
-        guard version <= SQLiteMigrations.newest else {
+        guard version <= SQLiteMigrations.withBlocks else {
             throw StoreError(
                 .unusable,
-                "\(place.path) has schema \(version), this program knows up to \(SQLiteMigrations.newest): "
+                "\(place.path) has schema \(version), this program knows up to \(SQLiteMigrations.withBlocks): "
                     + "start a newer starling, or another store")
         }
         for step in SQLiteMigrations.all.dropFirst(Int(version)) { try connection.execute(step) }
@@ -82,7 +85,6 @@ enum SQLiteOpening {
             if try connection.int64(has) == 0 { try connection.execute(addition.script) }
         }
         try SQLiteMigrations.fillSlots(connection)
-        try SQLiteOutliner.forgetOrphans(connection)
         if isNew {
             let insert = try connection.prepare("INSERT INTO flock (id, uuid, schema_version) VALUES (1, ?, ?)")
             try insert.bind(fresh.description, 1)

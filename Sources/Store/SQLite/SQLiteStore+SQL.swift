@@ -22,8 +22,11 @@ extension SQLiteStore: SQLStore {
         of log: LogID, _ doing: String, _ statements: @escaping @Sendable (SQLDialect) -> [SQLStatement]
     ) async throws(StoreError) -> Checkpoint? {
         try await write(doing) { connection in
+            let before = try connection.checkpoint(of: log)
             for (sql, values) in statements(connection.dialect) { try connection.run(sql, values) }
-            return try connection.checkpoint(of: log)
+            let row = try connection.checkpoint(of: log)
+            if let row { try NodeReleases.note(row, after: before, connection) }
+            return row
         }
     }
 

@@ -16,12 +16,12 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
         var flock: FlockID?
         var isClosed = false
         var isReachable = false
-        var damage: StoreTrouble?
     }
 
     let path: String
-    private let log: Logger
+    let log: Logger
     let writer: Writer
+    let conversionWait = Mutex(ConversionWait())
     private let state = Mutex(State())
 
     /// - Parameters:
@@ -42,12 +42,16 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
 
     package var isReachable: Bool { state.withLock { $0.isReachable } }
 
-    package var troubles: [StoreTrouble] { state.withLock { $0.damage.map { [$0] } ?? [] } }
+    var damage: DamageNote { writer.damage }
+
+    package var troubles: [StoreTrouble] { damage.error.map { [StoreTrouble(damage: $0)] } ?? [] }
 
     /// Reads the whole file, so that damage shows in `troubles` before a query meets it. It blocks for as long as that takes.
     package func check() {
         do throws(StoreError) {
-            try SQLiteOpening.reader(DatabaseLocation(unchecked: path), clock: writer.clock).check(as: path)
+            let connection = try SQLiteOpening.reader(DatabaseLocation(unchecked: path), clock: writer.clock)
+            try connection.check(as: path)
+            if let place = try BlockCheck.damaged(in: connection).first { throw place.damage }
         } catch {
             if error.cause == .damage { note(damage: error) }
         }
@@ -82,7 +86,9 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
     // MARK: Writing
 
     package func commit(_ transaction: StoreTransaction) async throws(StoreError) -> Checkpoint {
-        try await reaching { () async throws(StoreError) in try await self.writer.commit(transaction) }
+        let done = try await reaching { () async throws(StoreError) in try await self.writer.commit(transaction) }
+        if done.isMergeDue { await merge(after: transaction.readingsCount) }
+        return done.row
     }
 
     package func rehearse(_ batches: [ScoredBatch]) async throws(StoreError) -> Int {
@@ -158,25 +164,6 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
         return try await read("reading tombstones") { connection in try search.run(connection) }
     }
 
-    package func history(
-        of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
-    ) async throws(StoreError) -> [HistoryPoint] {
-        let query = HistoryQuery(series: series, from: from, to: to, after: after, limit: limit)
-        return try await read("reading history") { connection in
-            try query.points(of: try query.id(connection), in: query.range, limit: limit, connection)
-        }
-    }
-
-    package func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] {
-        try await read("reading anomalies") { connection in
-            try SQLiteAnomalySearch(query: query).run(connection)
-        }
-    }
-
-    package func sample(_ query: SampleQuery) async throws(StoreError) -> [SampledSeries] {
-        try await read("reading a sample of \(query.metric)") { try SQLiteSampleSearch(query: query).run($0) }
-    }
-
     package func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] {
         try await read("reading devices") { connection in
             try SQLiteDeviceListing.page(after: after, limit: limit, connection)
@@ -199,7 +186,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
         }
     }
 
-    func note(damage error: StoreError) { state.withLock { $0.damage = $0.damage ?? StoreTrouble(damage: error) } }
+    func note(damage error: StoreError) { damage.note(error) }
 
     func note(isReachable: Bool) {
         state.withLock { $0.isReachable = isReachable && !$0.isClosed }

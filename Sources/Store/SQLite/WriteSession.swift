@@ -9,7 +9,7 @@ final class WriteSession {
     let turn: FairWriteLock
     var series = SeriesCache()
     var models = ModelIDCache()
-    var outliner = SQLiteOutliner()
+    var newest = NewestTimes()
     /// Nil after `close`.
     private var connection: SQLiteConnection?
     private var reserve: DiskReserve
@@ -113,10 +113,11 @@ final class WriteSession {
         return false
     }
 
-    /// Clears the ID caches, which a rollback or another process's deletion may have invalidated.
+    /// Clears the caches, which a rollback or another process's deletion may have invalidated.
     func forget() {
         series.removeAll()
         models.removeAll()
+        newest = NewestTimes()
     }
 
     /// Waits for readers, then closes all connections. It takes the write lock because closing checkpoints the

@@ -1,3 +1,4 @@
+import Blocks
 import CDatabases
 import Logging
 import Ports
@@ -5,7 +6,7 @@ import Telemetry
 
 extension Writer {
     /// Atomically stores readings and advances a log's checkpoint; see `ReadingStore.commit`.
-    func commit(_ transaction: StoreTransaction) throws(StoreError) -> Checkpoint {
+    func commit(_ transaction: StoreTransaction) throws(StoreError) -> (row: Checkpoint, isMergeDue: Bool) {
         let count = transaction.readingsCount
         if let error = transaction.imbalance { throw error }
         let now = clock()
@@ -14,9 +15,8 @@ extension Writer {
             guard var row, row.position == transaction.start, row.writer == transaction.writer else {
                 throw transaction.conflict(with: row)
             }
-            var step = SQLiteCommitStep(session: session, connection: connection, now: now)
+            var step = SQLiteCommitStep(session: session, tables: ReadingTables(connection, damage: damage), now: now)
             try step.store(transaction)
-            try session.outliner.update(after: step.runs, now: now, connection)
             row.position = transaction.end
             row.accepted = transaction.accepted
             row.stored &+= step.stored
@@ -25,14 +25,14 @@ extension Writer {
             row.damaged &+= transaction.damaged
             let update = CheckpointTable.write(row)
             try connection.run(update.sql, update.values)
-            return (row: row, refusals: step.refusals)
+            return (row: row, refusals: step.refusals, isMergeDue: step.isMergeDue)
         }
         if let first = done.refusals.first {
             log.warning(
                 "the store refused readings; they are in its quarantine table",
                 metadata: ["count": "\(done.refusals.count)", "first": "\(first.reason)"])
         }
-        return done.row
+        return (done.row, done.isMergeDue)
     }
 
     /// A dry run of `commit` that is rolled back; see `ReadingStore.rehearse`.
@@ -41,7 +41,7 @@ extension Writer {
         let now = clock()
         return try self.transaction("trying \(transaction.readingsCount) readings", for: .trial) {
             session, connection in
-            var step = SQLiteCommitStep(session: session, connection: connection, now: now)
+            var step = SQLiteCommitStep(session: session, tables: ReadingTables(connection, damage: damage), now: now)
             try step.store(transaction)
             return Int(clamping: step.stored)
         }
@@ -67,15 +67,17 @@ private struct SQLiteCommitStep {
     }
 
     let session: WriteSession
-    let connection: SQLiteConnection
+    let tables: ReadingTables
     let now: Instant
     var stored: UInt64 = 0
     var duplicates: UInt64 = 0
     var discarded: UInt64 = 0
     var refusals: [Refusal] = []
-    var runs: [StoredRun] = []
+    var isMergeDue = false
     /// The error for the last row that a constraint or trigger rejected.
     var refusedByTable: String?
+
+    private var connection: SQLiteConnection { tables.connection }
 
     mutating func store(_ transaction: StoreTransaction) throws(StoreError) {
         guard let oldest = transaction.batches.map(\.readings.receivedAt).min() else { return }
@@ -104,8 +106,7 @@ private struct SQLiteCommitStep {
             discarded += rows.append(
                 batch, number: Int32(truncatingIfNeeded: number), series: series, models: models, aside: aside)
         }
-        rows.sort()
-        try insert(rows.rows, reasons: rows.reasons)
+        try insert(&rows)
         // If every row was rejected, the table may be at fault rather than the rows; the caller decides.
         if stored == 0, let refusedByTable { throw StoreError(.refused, refusedByTable) }
         if !refusals.isEmpty { try moveToQuarantine(transaction) }
@@ -120,25 +121,48 @@ private struct SQLiteCommitStep {
         return isStored
     }
 
-    private mutating func insert(_ rows: [SQLiteCommitRow], reasons: [String]) throws(StoreError) {
-        try ReadingInserts(connection, reasons: reasons).insert(rows) { row, outcome in
+    private mutating func insert(_ rows: inout SQLiteCommitRows) throws(StoreError) {
+        refusals += rows.takeUnstorable().map { Refusal(row: $0.row, reason: $0.reason) }
+        let count = rows.rows.count
+        rows.sortWithoutDuplicates()
+        let layout = try tables.layout(beforeStoring: count)
+        var counts = PackedCounts()
+        if layout.writesBlocks {
+            var readings = rows.readings
+            try session.newest.catchUp(with: layout.commits, tables)
+            let known = try tables.duplicates(among: readings, newest: &session.newest, withRows: try tables.hasRows())
+            if !known.isEmpty { readings.removeSubranges(RangeSet(known, within: readings)) }
+            for segment in readings[...].segments {
+                counts.append(Int64(segment.count), to: readings[segment.lowerBound].series)
+            }
+            (stored, duplicates) = (UInt64(readings.count), UInt64(count - readings.count))
+            if !readings.isEmpty {
+                session.newest.commit = try tables.append(readings, after: layout.commits)
+                isMergeDue = MergePlan(try tables.runs(), commit: session.newest.commit) != nil
+            }
+        } else {
+            var unknown = NewestTimes()
+            if layout.isClosedToOlder {
+                rows.remove(try tables.duplicates(among: rows.readings, newest: &unknown, withRows: false))
+            }
+            duplicates = UInt64(count - rows.rows.count)
+            try insertAsRows(rows, &counts)
+        }
+        try PendingCounts.write(counts, connection)
+    }
+
+    private mutating func insertAsRows(_ rows: SQLiteCommitRows, _ counts: inout PackedCounts) throws(StoreError) {
+        try ReadingInserts(connection, reasons: rows.reasons).insert(rows.rows) { row, outcome in
             switch outcome {
             case .stored:
                 stored += 1
-                if runs.last?.series == row.series {
-                    runs[runs.count - 1].count += 1
-                } else {
-                    runs.append(StoredRun(series: row.series, oldest: row.time, count: 1))
-                }
+                counts.append(1, to: row.series)
             case .duplicate: duplicates += 1
             case .refused(let reason):
                 refusals.append(Refusal(row: row, reason: reason))
-                if row.value.isFinite { refusedByTable = reason }
+                refusedByTable = reason
             }
         }
-        var counts = PackedCounts()
-        for run in runs { counts.append(run.count, to: run.series) }
-        try PendingCounts.write(counts, connection)
     }
 
     private mutating func moveToQuarantine(_ transaction: StoreTransaction) throws(StoreError) {

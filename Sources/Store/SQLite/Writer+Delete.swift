@@ -84,21 +84,15 @@ extension Writer {
             let series = try next.step() ? next.int64(0) : nil
             next.reset()
             guard let series else { return false }
-            // Delete up to the key of the n-th row. With fewer rows this matches none, and all are deleted below.
-            let part = try connection.statement(
-                """
-                DELETE FROM readings WHERE series = ?1 AND (time, value) <=
-                    (SELECT time, value FROM readings WHERE series = ?1 ORDER BY time, value LIMIT 1 OFFSET ?2)
-                """)
-            try part.bind(series, 1)
-            try part.bind(Int64(SQLiteLimits.sweptRowsPerTransaction - 1), 2)
-            try part.run()
-            if sqlite3_changes(connection.pointer) > 0 { return true }
-            for table in ["readings", "outline_points", "outlined", "deleted_series"] {
-                let rest = try connection.statement("DELETE FROM \(table) WHERE series = ?")
-                try rest.bind(series, 1)
-                try rest.run()
+            let tables = ReadingTables(connection, damage: damage)
+            try tables.removeFromRuns(deleted: series)
+            let countMax = try tables.hasRows() ? SQLiteLimits.sweptRowsPerTransaction : SQLiteLimits.sweptPackedMax
+            guard try tables.remove(of: series, .always, countMax: countMax, fromRuns: false) < countMax else {
+                return true
             }
+            try connection.run(
+                "DELETE FROM damaged_blocks WHERE first_series = $1 AND last_series = $1", [.int64(series)])
+            try connection.run("DELETE FROM deleted_series WHERE series = $1", [.int64(series)])
             return true
         }
     }

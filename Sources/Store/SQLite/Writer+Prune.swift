@@ -73,14 +73,13 @@ extension Writer {
             if cursor == nil { try SQLiteSilences.forget(endedBefore: time, connection) }
             let cut = Stretch.start(holding: time).microseconds
             let series = try Self.series(after: cursor?.series ?? 0, connection)
+            let tables = ReadingTables(connection, damage: damage)
             var left = SQLiteLimits.retentionRowsMax
+            left -= try tables.removeFromRuns(before: cut, countMax: left)
             var done = cursor?.series ?? 0
-            for one in series {
-                left -= try Self.drop(before: cut, of: one, max: left, connection)
-                guard left > 0 else { break }
-                try connection.run(
-                    "DELETE FROM outline_points WHERE series = $1 AND time < $2", [.int64(one), .int64(cut)])
-                done = one
+            for one in series where left > 0 && cut > .min {
+                left -= try tables.remove(of: one, Int64.min...cut - 1, countMax: left, fromRuns: false)
+                if left > 0 { done = one }
             }
             let dropped = SQLiteLimits.retentionRowsMax - left
             let isTold = cursor?.isTold == true
@@ -106,29 +105,5 @@ extension Writer {
         var found: [Int64] = []
         while try select.step() { found.append(select.int64(0)) }
         return found
-    }
-
-    /// - Returns: The number of deleted rows. If it equals `max`, there may be more.
-    private static func drop(
-        before cut: Int64, of series: Int64, max: Int, _ connection: SQLiteConnection
-    ) throws(StoreError) -> Int {
-        // Delete up to the key of the n-th row. With fewer rows this matches none, and all are deleted below.
-        let part = try connection.statement(
-            """
-            DELETE FROM readings WHERE series = ?1 AND time < ?2 AND (time, value) <=
-                (SELECT time, value FROM readings WHERE series = ?1 AND time < ?2
-                 ORDER BY time, value LIMIT 1 OFFSET ?3)
-            """)
-        try part.bind(series, 1)
-        try part.bind(cut, 2)
-        try part.bind(Int64(max - 1), 3)
-        try part.run()
-        let dropped = Int(sqlite3_changes(connection.pointer))
-        guard dropped == 0 else { return dropped }
-        let rest = try connection.statement("DELETE FROM readings WHERE series = ? AND time < ?")
-        try rest.bind(series, 1)
-        try rest.bind(cut, 2)
-        try rest.run()
-        return Int(sqlite3_changes(connection.pointer))
     }
 }

@@ -12,6 +12,7 @@ actor Writer {
     let path: String
     let clock: @Sendable () -> Instant
     let log: Logger
+    nonisolated let damage = DamageNote()
     private let reserveBytes: Int64
     private var session: WriteSession?
     private var isClosed = false

@@ -14,7 +14,7 @@ enum LeaseAssembly {
             rules: PruneRules(
                 period: settings.pruneEvery.microseconds, inactiveAfter: settings.inactiveAfter.microseconds,
                 retireAfter: settings.retireAfter?.microseconds, deleteAfter: settings.deleteAfter?.microseconds,
-                retention: settings.retention?.microseconds),
+                retention: settings.retention?.microseconds, diskLimit: settings.diskLimitBytes),
             limits: limits, trainEvery: settings.trainEvery?.microseconds,
             makeKeeper: try keeper(settings.lease, limits))
     }

@@ -9,6 +9,7 @@ import Node
 import Platform
 import Ports
 import ServiceLifecycle
+import Store
 import Telemetry
 import UnixSignals
 
@@ -53,8 +54,9 @@ enum NodeAssembly {
         }
         let roster = http.makeSeriesRosterSync()
         await roster.prepare()
+        let conversion = (store as? SQLiteStore).map { [StoreConversion(store: $0, node: node, logger: logger)] }
         let services: [any Service] =
-            [node, MemoryTrim(), care, http.sink] + door.watches
+            [node, MemoryTrim(), care, http.sink] + (conversion ?? []) + door.watches
             + [fetching, roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)

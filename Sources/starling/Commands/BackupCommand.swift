@@ -66,4 +66,19 @@ struct BackedUpStore: ParsableArguments {
             throw UsageError.told(error.message, command: command)
         }
     }
+
+    /// The file of an embedded store that exists and that the user may change.
+    /// - Parameter otherwise: Advice for a user of PostgreSQL.
+    func embeddedFile(command: String, otherwise: String) throws -> String {
+        guard case .sqlite(let path) = try found(command: command).address else {
+            throw Failure("'starling \(command)' works only on the embedded store; \(otherwise)")
+        }
+        guard access(path, R_OK | W_OK) == 0 else {
+            throw Failure(
+                errno == EACCES
+                    ? "you may not open \(path); run this command with sudo, or as the nodes' user"
+                    : "there is no \(path); name the store's file with --store sqlite:PATH")
+        }
+        return path
+    }
 }

@@ -34,15 +34,7 @@ struct SalvageCommand: AsyncParsableCommand {
     ]
 
     func run() async throws {
-        guard case .sqlite(let path) = try option.found(command: "salvage").address else {
-            throw Failure("only the embedded store can be salvaged; for PostgreSQL, restore a backup")
-        }
-        guard access(path, R_OK | W_OK) == 0 else {
-            throw Failure(
-                errno == EACCES
-                    ? "you may not open \(path); run this command with sudo, or as the nodes' user"
-                    : "there is no \(path); name the store's file with --store sqlite:PATH")
-        }
+        let path = try option.embeddedFile(command: "salvage", otherwise: "for PostgreSQL, restore a backup")
         guard !FileManager.default.fileExists(atPath: file) else {
             throw Failure("\(file) exists; choose another name, or remove it first")
         }

@@ -40,6 +40,8 @@ package struct NodeSettings: Hashable, Sendable {
     package var pruneEvery = Duration.seconds(60)
     /// Nil keeps every reading.
     package var retention: Duration?
+    /// Nil lets the embedded store grow.
+    package var diskLimitBytes: Int64?
     /// The interval of automatic retraining. Nil disables it.
     package var trainEvery: Duration? = .seconds(86_400)
     /// Readings per second for each device. Nil means unlimited.

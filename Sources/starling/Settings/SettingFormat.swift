@@ -47,6 +47,10 @@ extension SettingFormat {
         .init("duration", SettingValues.pruneEvery, text: DurationText.text)
     }
 
+    static var diskLimit: SettingFormat<Int64?> {
+        .init("size", SettingValues.diskLimit) { $0.map(SizeText.text) ?? "none" }
+    }
+
     static var durationOrNever: SettingFormat<Duration?> {
         .init("duration", DurationText.parseOrNever) { $0.map(DurationText.text) ?? "never" }
     }

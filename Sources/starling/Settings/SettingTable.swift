@@ -60,6 +60,9 @@ package struct SettingTable: Sendable {
     package let retention = Setting(
         "retention", \.retention, .durationOrNever,
         help: "Delete readings at this age, or `never`.")
+    package let diskLimit = Setting(
+        "disk-limit", \.diskLimitBytes, .diskLimit,
+        help: "Delete the oldest readings when the embedded store exceeds this size, at least 1MiB, or `none`.")
     package let trainEvery = Setting(
         "train-every", \.trainEvery, .durationOrNever,
         help: "Retrain a metric's model on a sample of the fleet when it reaches this age, or `never`.")

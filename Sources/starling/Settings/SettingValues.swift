@@ -35,6 +35,8 @@ package enum SettingValues {
 
     /// A smaller limit could not hold one full log segment.
     package static let logLimitSmallest: Int64 = 16 << 20
+    /// An empty store takes a third of this.
+    private static let diskLimitSmallest: Int64 = 1 << 20
 
     static func interval(_ text: String) throws(ValueError) -> Duration {
         let duration = try DurationText.parse(text)
@@ -47,6 +49,13 @@ package enum SettingValues {
     static func logLimit(_ text: String) throws(ValueError) -> Int64 {
         let bytes = try SizeText.parse(text)
         guard bytes >= logLimitSmallest else { throw ValueError(expected: "at least 16MiB") }
+        return bytes
+    }
+
+    static func diskLimit(_ text: String) throws(ValueError) -> Int64? {
+        guard text != "none" else { return nil }
+        let bytes = try SizeText.parse(text)
+        guard bytes >= diskLimitSmallest else { throw ValueError(expected: "at least 1MiB, or none") }
         return bytes
     }
 

@@ -33,6 +33,10 @@ enum SettingsCheck {
             throw SettingsError(
                 "--store and --data-dir name the same path; the store must be a file and --data-dir a folder")
         }
+        if settings.diskLimitBytes != nil, case .postgres = settings.store {
+            throw SettingsError(
+                "\(source(\.diskLimit, given)) limits only the embedded store; on PostgreSQL, use --retention")
+        }
         if !settings.http.isLoopback, settings.apiKeys.isEmpty, !settings.isInsecureOpen {
             throw SettingsError(
                 "\(source(\.http, given)): \(settings.http) can be reached from other machines, and any "

@@ -41,7 +41,8 @@ import starling
                 "--lease-ttl 3s",
                 "--data-dir ./data/host", "--log-limit 1GiB", "--backup-dir none", "--inactive-after 1m",
                 "--retire-after 7d", "--delete-after never",
-                "--prune-every 1m", "--retention never", "--train-every 1d", "--device-rate none", "--key-rate none",
+                "--prune-every 1m", "--retention never", "--disk-limit none", "--train-every 1d", "--device-rate none",
+                "--key-rate none",
                 "--series-max 200000",
                 "--device-tags device_id,dev_eui,entity_id,host,hostname,device,device_name,instance,sensor_id,id,name",
                 "--ignored-tags application_name,device_name,domain,dr,f_port,"

@@ -1,3 +1,4 @@
+import Blocks
 import Foundation
 import Harness
 
@@ -133,11 +134,11 @@ extension NodeProcess {
     /// - Returns: the number of its rows.
     func rows(afterStoring count: Int) throws -> Int {
         let store = try Database(place.database)
-        let rows = "FROM readings JOIN series ON series.id = readings.series WHERE metric = 'n'"
-        func stored() throws -> Int { try store.int("SELECT count(DISTINCT value) \(rows)") }
+        func values() throws -> [Double] { try store.readings().filter { $0.metric == "n" }.map(\.stored.value) }
+        func stored() throws -> Int { Set(try values()).count }
         try wait(for: "\(try stored()) of \(count) stored, \(try get("/mqtt").text)") { try stored() == count }
         _ = try waitForLedger { $0.pending == 0 }
-        return try store.int("SELECT count(*) \(rows)")
+        return try values().count
     }
 }
 

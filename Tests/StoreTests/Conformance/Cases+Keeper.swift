@@ -5,7 +5,9 @@ import Testing
 extension ConformanceCase {
     /// Operator queries and changes on a store while its nodes are down.
     static let keepers: [ConformanceCase] = [
-        .init(stores: "a store without a flock has none to tell of, and gets none by being asked", noFlock),
+        .init(
+            stores: "a store without a flock has none to tell of, and gets none by being asked", needsNoFlock: true,
+            noFlock),
         .init(stores: "a flock gets another id, and keeps all else", renamed),
         .init(stores: "nodes that have the store open are seen", openElsewhere),
         .init(stores: "the last sign of a node is that of a device or of the pruner", signs),

@@ -28,6 +28,8 @@ struct StorePlace: Sendable {
 struct ConformanceCase: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let run: @Sendable (StorePlace) async throws -> Void
+    /// Whether the case must find the place as it is before the first node.
+    let needsNoFlock: Bool
 
     /// A case with one store.
     init(_ description: String, _ run: @escaping @Sendable (any Store) async throws -> Void) {
@@ -43,8 +45,12 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
         }
     }
 
-    init(stores description: String, _ run: @escaping @Sendable (StorePlace) async throws -> Void) {
+    init(
+        stores description: String, needsNoFlock: Bool = false,
+        _ run: @escaping @Sendable (StorePlace) async throws -> Void
+    ) {
         testDescription = description
+        self.needsNoFlock = needsNoFlock
         self.run = run
     }
 

@@ -9,10 +9,10 @@ import Testing
 @Suite("A SQLite store after a crash")
 struct CrashTests {
     /// The ledger balances for every prefix of the write-ahead log, because rows and checkpoint commit atomically.
-    @Test(arguments: 1...4 as ClosedRange<UInt64>)
-    func rowsAndCheckpointSurviveTogether(seed: UInt64) async throws {
+    @Test(arguments: 1...4 as ClosedRange<UInt64>, SQLiteStore.Layout.allCases)
+    func rowsAndCheckpointSurviveTogether(seed: UInt64, layout: SQLiteStore.Layout) async throws {
         let folder = try DatabaseFolder()
-        let store = try await folder.prepared()
+        let store = try await folder.prepared(layout)
         var row = try await SQLiteWork.register(store)
         for _ in 0..<30 { row = try await store.commit(SQLiteWork.transaction(at: row.position)) }
         let file = try FileCopy.bytes(of: folder.database)

@@ -27,9 +27,11 @@ final class DatabaseFolder: Sendable {
 
     static var silent: Logger { Logger(label: "test") { _ in SwiftLogNoOpLogHandler() } }
 
-    func prepared() async throws -> SQLiteStore {
+    /// - Parameter layout: Without one, a new file keeps rows until it has 20,000 readings.
+    func prepared(_ layout: SQLiteStore.Layout? = nil) async throws -> SQLiteStore {
         let store = store()
         _ = try await store.prepare()
+        if let layout { try await store.begin(layout) }
         return store
     }
 

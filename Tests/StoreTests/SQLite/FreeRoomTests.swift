@@ -16,7 +16,8 @@ import Testing
         }
         let (large, small) = (Make.series("large"), Make.series("small"))
         let first = try await folder.prepared()
-        try await first.append(Make.readings(large, -200_000 ..< -100_000) + Make.readings(small, 0..<1_000))
+        let noise = (-500_000 ..< -100_000).map { Make.reading(large, $0, Double(SeededGenerator.mixed(UInt64(-$0)))) }
+        try await first.append(noise + Make.readings(small, 0..<1_000))
         await first.close()
         if isOfEarlierRelease { try RawDatabase(folder.database).execute("PRAGMA auto_vacuum = NONE; VACUUM") }
         let before = bytes()

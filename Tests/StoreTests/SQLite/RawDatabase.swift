@@ -27,6 +27,16 @@ final class RawDatabase {
         return numbers
     }
 
+    /// The number of readings in rows, blocks and runs.
+    func readingsCount() throws -> Int64 {
+        let counts = try numbers(
+            """
+            SELECT COUNT(*) FROM readings UNION ALL SELECT SUM(count) FROM blocks
+            UNION ALL SELECT SUM(count) FROM run_parts
+            """)
+        return counts.reduce(0, +)
+    }
+
     func texts(_ sql: String) throws -> [String] {
         var statement: OpaquePointer?
         try check(sqlite3_prepare_v2(connection, sql, -1, &statement, nil))

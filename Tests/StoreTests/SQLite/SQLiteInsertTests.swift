@@ -5,10 +5,10 @@ import Testing
 
 /// A statement inserts many rows at once, and each row is still counted on its own.
 @Suite struct SQLiteInsertTests {
-    @Test(arguments: [[0], [31], [32], [5, 6, 40, 99], Array(0..<100)] as [[Int]])
-    func duplicatesAnywhereInAStatementAreCounted(known: [Int]) async throws {
+    @Test(arguments: [[0], [31], [32], [5, 6, 40, 99], Array(0..<100)] as [[Int]], SQLiteStore.Layout.allCases)
+    func duplicatesAnywhereInAStatementAreCounted(known: [Int], layout: SQLiteStore.Layout) async throws {
         let folder = try DatabaseFolder()
-        let store = try await folder.prepared()
+        let store = try await folder.prepared(layout)
         let devices = ["a", "b", "c", "d"].map { Make.series($0) }
         let readings = devices.flatMap { Make.readings($0, 0..<25) }
         try await store.append(devices.map { Make.reading($0, -1) } + known.map { readings[$0] })
@@ -20,9 +20,10 @@ import Testing
         }
     }
 
-    @Test func aRowThatBreaksAConstraintIsTheOnlyOneSetAside() async throws {
+    @Test(arguments: SQLiteStore.Layout.allCases)
+    func aRowThatBreaksAConstraintIsTheOnlyOneSetAside(layout: SQLiteStore.Layout) async throws {
         let folder = try DatabaseFolder()
-        let store = try await folder.prepared()
+        let store = try await folder.prepared(layout)
         let verdicts = (0..<64).map { $0 == 40 ? Make.verdict(.normal, score: .nan) : Make.normal }
         let row = try await store.append(Make.readings(Make.series("d"), 0..<64), verdicts: verdicts)
         #expect(row.stored == 63 && row.discarded == 1)

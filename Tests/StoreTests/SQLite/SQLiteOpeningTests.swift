@@ -191,7 +191,7 @@ struct SQLiteOpeningTests {
         await store.sweep(for: 60_000_000)
         await store.close()
         let file = try RawDatabase(folder.database)
-        #expect(try file.numbers("SELECT COUNT(*) FROM readings") == [45_000])
+        #expect(try file.readingsCount() == 45_000)
         #expect(try file.numbers("SELECT COUNT(*) FROM deleted_series") == [0])
     }
 

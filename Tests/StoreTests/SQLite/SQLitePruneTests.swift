@@ -109,11 +109,11 @@ import Testing
         await store.close()
     }
 
-    /// Drops the readings table, so that any query on it would fail.
+    /// Drops the tables of readings, so that any query on them would fail.
     @Test func readingsAreNeverLookedAt() async throws {
         let store = try await folder.prepared()
         _ = try await store.commit(SQLiteWork.transaction(at: try await SQLiteWork.register(store).position))
-        try RawDatabase(folder.database).execute("DROP TABLE readings")
+        try RawDatabase(folder.database).execute("DROP TABLE readings; DROP TABLE blocks; DROP TABLE run_parts")
         let token = try await store.elect("n0")
         #expect(
             try await store.census(after: .epoch, old: .distantPast) == Census(heard: 4, fellSilent: 0))
@@ -240,7 +240,7 @@ import Testing
         print("\(fleet) in SQLite: \(times.count) parts, \(times.reduce(.zero, +)), the longest \(longest)")
         #expect(dropped == 60_000)
         #expect(longest < .seconds(10))
-        #expect(try RawDatabase(folder.database).numbers("SELECT count(*) FROM readings") == [0])
+        #expect(try RawDatabase(folder.database).readingsCount() == 0)
         await store.close()
     }
 }

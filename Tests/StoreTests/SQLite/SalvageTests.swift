@@ -7,11 +7,11 @@ import Testing
 
 struct SalvageTests {
     private static let series = ["a", "b"].map { Make.series($0) }
-    private static let (readingsCount, pageBytes) = (3_000, 4_096)
+    private static let (readingsCount, pageBytes) = (3_000, SQLiteLimits.pageBytes)
 
     private func filled() async throws -> DatabaseFolder {
         let folder = try DatabaseFolder()
-        let store = try await folder.prepared()
+        let store = try await folder.prepared(.rows)
         for series in Self.series { try await store.append(Make.readings(series, 0..<Int64(Self.readingsCount))) }
         await store.close()
         return folder

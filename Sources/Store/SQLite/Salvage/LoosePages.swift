@@ -79,10 +79,10 @@ enum LoosePages {
         return (whole, Double(whole))
     }
 
-    /// Sizes and types of readings take at most four bytes.
-    private static func varint(_ bytes: inout ArraySlice<UInt8>) -> Int? {
+    /// The sizes, types and row ids of a store take at most six bytes.
+    static func varint(_ bytes: inout ArraySlice<UInt8>) -> Int? {
         var value = 0
-        for _ in 0..<4 {
+        for _ in 0..<6 {
             guard let byte = bytes.popFirst() else { return nil }
             value = value << 7 | Int(byte & 0x7F)
             if byte < 0x80 { return value }

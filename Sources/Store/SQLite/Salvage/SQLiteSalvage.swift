@@ -30,7 +30,7 @@ package struct SQLiteSalvage {
         guard (try? source.prepare("SELECT series FROM readings")) != nil else {
             throw StoreError(.unusable, "\(path) is empty, or its list of tables cannot be read: restore a backup")
         }
-        guard (try? source.int64("SELECT schema_version FROM flock")) ?? 0 <= SQLiteMigrations.newest else {
+        guard (try? source.int64("SELECT schema_version FROM flock")) ?? 0 <= SQLiteMigrations.withBlocks else {
             throw StoreError(.unusable, "\(path) is the store of a newer release: salvage it with that one")
         }
         let copy = try SQLiteConnection(place, as: .keeper, clock: clock)
@@ -41,16 +41,16 @@ package struct SQLiteSalvage {
         if !lostReadings.isEmpty {
             try copyLoosePages(of: path, pageBytes: Int(try source.int64("PRAGMA page_size") ?? 4_096), to: copy)
         }
+        if (try? source.prepare("SELECT data FROM blocks")) != nil { try copyBlocks(from: source, at: path, to: copy) }
         try copy.execute(
             """
-            UPDATE flock SET schema_version = \(SQLiteMigrations.newest);
+            UPDATE flock SET schema_version =
+                IIF(EXISTS (SELECT 1 FROM blocks), \(SQLiteMigrations.withBlocks), \(SQLiteMigrations.newest));
             DELETE FROM reading_counts;
-            UPDATE series SET readings = (SELECT COUNT(*) FROM readings WHERE readings.series = series.id);
+            UPDATE series SET readings = (SELECT COUNT(*) FROM readings WHERE readings.series = series.id)
+                + (SELECT IFNULL(SUM(count), 0) FROM blocks WHERE run = 0 AND last_series = series.id);
             """)
-        // Outlines derive from readings, and the store makes them again.
-        if !lostReadings.isEmpty || damagedTables.contains(where: { $0.hasPrefix("outline") }) {
-            try copy.execute("DELETE FROM outline_points; DELETE FROM outlined")
-        }
+        readingsCount = Int(try copy.int64("SELECT SUM(readings) FROM series") ?? 0)
         try copy.execute("COMMIT")
         try copy.check(as: target)
     }
@@ -60,7 +60,7 @@ package struct SQLiteSalvage {
             "SELECT name FROM sqlite_master WHERE type = 'table' AND name NOT LIKE 'sqlite%' ORDER BY name", []
         ) { $0.text(0) }
         var bySeries: [(name: String, table: TableSalvage)] = []
-        for name in names {
+        for name in names where !Self.blockTables.contains(name) {
             guard let table = try TableSalvage(name, from: source, to: copy) else { continue }
             if table.isBySeries {
                 bySeries.append((name, table))
@@ -69,9 +69,7 @@ package struct SQLiteSalvage {
             }
         }
         try Self.restoreNames(from: source, to: copy)
-        let all = try copy.select(
-            "SELECT series.id, name, metric FROM series JOIN devices ON devices.id = series.device ORDER BY 2, 3", []
-        ) { (id: $0.int64(0), series: $0.series(1, 2)) }
+        let all = try Self.series(in: copy)
         for (name, table) in bySeries {
             for (id, series) in all {
                 let gaps = try table.copy(series: id)
@@ -86,9 +84,37 @@ package struct SQLiteSalvage {
                     damagedTables.append(name)
                 }
             }
-            if name == "readings" { readingsCount = table.rowsCount }
         }
         damagedTables.sort()
+    }
+
+    private static let blockTables = BlockTable.allCases.map(\.rawValue) + ["runs", "damaged_blocks"]
+
+    private static func series(in copy: SQLiteConnection) throws(StoreError) -> [(id: Int64, series: Series)] {
+        try copy.select(
+            "SELECT series.id, name, metric FROM series JOIN devices ON devices.id = series.device ORDER BY 2, 3", []
+        ) { (id: $0.int64(0), series: $0.series(1, 2)) }
+    }
+
+    private mutating func copyBlocks(
+        from source: SQLiteConnection, at path: String, to copy: SQLiteConnection
+    ) throws(StoreError) {
+        let all = try Self.series(in: copy)
+        let blocks = try BlockSalvage(
+            from: source, path: path, to: ReadingTables(copy, damage: DamageNote()), series: Set(all.map(\.id)))
+        let lost = blocks.lost.sorted { $0.firstTime < $1.firstTime }
+        let (ofOne, ofMany) = (
+            Dictionary(grouping: lost.filter { $0.run == 0 }, by: \.lastSeries), lost.filter { $0.run != 0 }
+        )
+        for (id, series) in all {
+            if blocks.isUnsure { lostReadings.append(LostReadings(series: series, after: nil, before: nil)) }
+            for place in ofOne[id, default: []] + ofMany.filter({ $0.firstSeries <= id && id <= $0.lastSeries }) {
+                lostReadings.append(
+                    LostReadings(
+                        series: series, after: Instant(microseconds: place.firstTime &- 1),
+                        before: Instant(microseconds: place.lastTime &+ 1)))
+            }
+        }
     }
 
     /// Takes only readings within the gaps, because free pages may still hold deleted ones.
@@ -105,7 +131,6 @@ package struct SQLiteSalvage {
             }
             guard let place, try copy.run(insert, row.values) > 0 else { return }
             lostReadings[place].foundCount += 1
-            readingsCount += 1
         }
     }
 

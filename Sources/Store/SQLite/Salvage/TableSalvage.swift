@@ -15,7 +15,6 @@ final class TableSalvage {
 
     /// Whether the rows are stored series by series, and then by time.
     let isBySeries: Bool
-    private(set) var rowsCount = 0
     private let source: SQLiteConnection
     private let table: String
     private let columns: [String]
@@ -76,7 +75,6 @@ final class TableSalvage {
                 guard error.code == .refused else { throw error }
                 break
             }
-            rowsCount += 1
             last = select.int64(Int32(columns.count))
         }
         return (last, false)

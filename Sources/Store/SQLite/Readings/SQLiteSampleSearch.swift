@@ -1,3 +1,4 @@
+import Blocks
 import Ports
 import Telemetry
 
@@ -5,22 +6,13 @@ import Telemetry
 struct SQLiteSampleSearch: Sendable {
     let query: SampleQuery
 
-    func run(_ connection: SQLiteConnection) throws(StoreError) -> [SampledSeries] {
-        let select = try connection.prepare(
-            """
-            SELECT time, value FROM (
-                SELECT time, value FROM readings WHERE series = ?1 ORDER BY time DESC, value DESC LIMIT ?2)
-            ORDER BY time, value
-            """)
+    func run(_ tables: ReadingTables) throws(StoreError) -> [SampledSeries] {
         var samples: [SampledSeries] = []
-        for (id, series) in try drawn(connection) {
-            try select.bind(id, 1)
-            try select.bind(Int64(query.readings), 2)
+        for (id, series) in try drawn(tables.connection) {
             var sample = SampledSeries(series)
-            while try select.step() {
-                sample.append(select.double(1), at: Instant(microseconds: select.int64(0)))
+            for reading in try tables.newest(max(0, query.readings), of: id) {
+                sample.append(reading.value, at: Instant(microseconds: reading.time))
             }
-            select.reset()
             if !sample.values.isEmpty { samples.append(sample) }
         }
         return samples

@@ -1,7 +1,8 @@
 import CDatabases
 import Ports
+import Telemetry
 
-/// Inserts a transaction's rows into `readings`, and tells what became of each.
+/// Inserts a transaction's rows into `readings` while older releases may share the file, and tells what became of each.
 struct ReadingInserts {
     enum Outcome {
         case stored, duplicate
@@ -44,7 +45,7 @@ struct ReadingInserts {
 
     /// - Returns: How many of the first rows were stored.
     private func insertTogether(_ rows: ArraySlice<SQLiteCommitRow>) throws(StoreError) -> Int {
-        guard let many, rows.count == SQLiteLimits.rowsPerInsert, rows.allSatisfy(\.value.isFinite) else { return 0 }
+        guard let many, rows.count == SQLiteLimits.rowsPerInsert else { return 0 }
         for (place, row) in rows.enumerated() { try bind(row, to: many, after: Int32(place) * Self.columnsCount) }
         defer { sqlite3_reset(many.pointer) }
         let result = sqlite3_step(many.pointer)
@@ -55,7 +56,6 @@ struct ReadingInserts {
     }
 
     private func insert(_ row: SQLiteCommitRow) throws(StoreError) -> Outcome {
-        guard row.value.isFinite else { return .refused("the value is not finite") }
         try bind(row, to: one, after: 0)
         defer { sqlite3_reset(one.pointer) }
         let result = sqlite3_step(one.pointer)
@@ -70,7 +70,7 @@ struct ReadingInserts {
         let bound =
             sqlite3_bind_int64(pointer, at + 1, row.series) | sqlite3_bind_int64(pointer, at + 2, row.time)
             | sqlite3_bind_double(pointer, at + 3, row.value) | sqlite3_bind_double(pointer, at + 4, row.score)
-            | sqlite3_bind_int(pointer, at + 5, Int32(row.result))
+            | sqlite3_bind_int(pointer, at + 5, Int32(row.result.rawValue))
             | sqlite3_bind_int(pointer, at + 6, row.isLate ? 1 : 0) | sqlite3_bind_int64(pointer, at + 7, row.model)
         guard bound == SQLITE_OK else { throw .sqlite(bound, on: connection.pointer) }
         if row.reason >= 0 {
