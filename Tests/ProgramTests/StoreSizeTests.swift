@@ -43,6 +43,16 @@ extension ProgramTests {
             #expect(times.count > 100_000 && times == Array(now - times.count..<now), "\(times.count) are left")
         }
 
+        @Test func aLimitThatCannotBeMetIsToldAndCostsNoHistory() async throws {
+            let site = try await Site(["--disk-limit", "1MiB", "--prune-every", "1s"])
+            try site.flock.startAll()
+            let lines = (0..<40_000).map { "m,host=d\($0 % 20_000) t=1 \(now - 90_000 + $0)" }.joined(separator: "\n")
+            try site.ask("POST", "/write?precision=s", lines)
+            try site.wait(told: "store start")
+            #expect(site.words(of: "store").contains("Raise the limit"))
+            #expect(try Database(site.node.place.database).readings().count { $0.metric == "m_t" } == 40_000)
+        }
+
         @Test func aDiskLimitIsRefusedForPostgreSQL() throws {
             let result = try ChildProcess.run(
                 Programs.starling(), ["node", "--check", "--disk-limit", "1GiB", "--store", "postgres:///starling"])

@@ -32,8 +32,10 @@ final class BareSQLite {
 
     /// The size of the table `readings` with its indexes.
     static func bytesOfReadings(in path: String) throws -> Double {
-        let sql =
-            "SELECT sum(pgsize) FROM dbstat WHERE name IN (SELECT name FROM sqlite_master WHERE tbl_name = 'readings')"
+        let sql = """
+            SELECT sum(pgsize) FROM dbstat WHERE name IN
+                (SELECT name FROM sqlite_master WHERE tbl_name IN ('readings', 'blocks', 'runs', 'run_parts'))
+            """
         return try BareSQLite(existing: path).texts(sql).first.flatMap { Double($0) } ?? .nan
     }
 

@@ -81,7 +81,7 @@ enum ReadFigures {
         let later = try (0..<historyQuestions).map { _ in try Stopwatch.seconds { try ask() } * 1_000 }
         _ = try node.process.terminate(within: .seconds(10))
         return [
-            // The first request also builds the downsampled outline of the old data.
+            // On PostgreSQL, the first request also builds the downsampled outline of the old data.
             Figure("history.first", unit: "ms", better: .less, [(first, historyLimit)]),
             Figure("history", unit: "ms", better: .less, later.map { ($0, historyLimit) }),
             Figure("history.worst", unit: "ms", better: .less, [(later.max() ?? 0, historyLimit)]),

@@ -9,8 +9,6 @@ package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
     package var dropped = 0
     /// Why old readings could not be dropped.
     package var dropFailure: String?
-    /// Whether the store exceeds its disk limit even with only the last hour's readings.
-    package var isOverLimit = false
 
     package init() {}
 
@@ -21,7 +19,6 @@ package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
         if deleted > 0 { parts.append("deleted \(deleted)") }
         if dropped > 0 { parts.append("dropped \(dropped)") }
         if let dropFailure { parts.append("old readings are kept, since they could not be dropped: \(dropFailure)") }
-        if isOverLimit { parts.append("the store needs more than --disk-limit for one hour of readings: raise it") }
         if held > 0 { parts.append("kept \(held) back, since more than half of the devices are late") }
         return parts.isEmpty ? "nothing to do" : parts.joined(separator: ", ")
     }

@@ -18,9 +18,6 @@ package struct PruneRules: Hashable, Sendable {
     /// The size in bytes beyond which the store's oldest readings are dropped; nil sets no limit.
     package let diskLimit: Int64?
 
-    /// The disk limit never drops readings younger than this, since what fills the store may be something else.
-    package static let diskLimitSpares: Int64 = 3_600_000_000
-
     /// Silences that begin within this multiple of `patience` count as simultaneous.
     package static let crowdWindows: Int64 = 2
     /// A backlog up to this age is always tolerated, however short the period.

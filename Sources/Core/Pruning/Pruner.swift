@@ -32,8 +32,8 @@ package struct Pruner: Sendable {
     private var began: Instant?
     /// The present run drops the readings before this time; nil keeps all.
     private var cutOff: Instant?
-    /// The disk limit drops no readings from this time on.
-    private var sparedFrom = Instant.distantPast
+    /// The start of the present run by the clock of retention.
+    private var steadyTime = Instant.distantPast
     /// The cut-off that the disk limit has asked for, until all readings before it are dropped.
     private var diskCutOff: Instant?
     /// Where the next run resumes dropping readings.
@@ -85,7 +85,7 @@ package struct Pruner: Sendable {
         let began = began ?? start.time
         self.began = began
         cutOff = rules.retention.map { start.steadyTime.advanced(byMicroseconds: -$0) }
-        sparedFrom = start.steadyTime.advanced(byMicroseconds: -PruneRules.diskLimitSpares)
+        steadyTime = start.steadyTime
         let report = await flock.report()
         let returned = report.returned(of: start.approved)
         if !returned.isEmpty {
@@ -209,9 +209,9 @@ package struct Pruner: Sendable {
 
     private mutating func drop(_ counts: inout PruneCounts) async throws(StoreError) -> Bool {
         do throws(StoreError) {
-            if let limit = rules.diskLimit, diskCutOff == nil, let needed = try await store.cutOff(toFit: limit) {
-                (diskCutOff, dropCursor) = (min(needed, sparedFrom), nil)
-                counts.isOverLimit = needed > sparedFrom
+            if let limit = rules.diskLimit, diskCutOff == nil {
+                diskCutOff = try await store.cutOff(toFit: limit, now: steadyTime)
+                if diskCutOff != nil { dropCursor = nil }
             }
             guard let cutOff = [cutOff, diskCutOff].compactMap(\.self).max() else { return true }
             // A store that is too large gets more than a run's usual share of time.
@@ -239,7 +239,7 @@ package struct Pruner: Sendable {
         lives = nil
         var counts = PruneCounts()
         guard try await drop(&counts), await mayAct() else { return .stopped }
-        let failure = counts.dropFailure == nil && !counts.isOverLimit ? "" : "; \(counts)"
+        let failure = counts.dropFailure == nil ? "" : "; \(counts)"
         try await store.endRun("waits: \(waiting.reason)\(failure)", waiting: waiting, token)
         return .waited(waiting)
     }

@@ -69,8 +69,8 @@ package protocol PruneStore: Sendable {
     ) async throws(StoreError) -> RetentionPart
 
     /// The time before which readings must go for a store of more than `bytes` to be a little smaller than that.
-    /// - Returns: nil if the store is small enough, or cannot tell its size.
-    func cutOff(toFit bytes: Int64) async throws(StoreError) -> Instant?
+    /// - Returns: nil if the store is small enough, if dropping readings would not help, or if it cannot tell its size.
+    func cutOff(toFit bytes: Int64, now: Instant) async throws(StoreError) -> Instant?
 
     /// Records a run's result. A changed waiting reason writes an audit row; nil clears the waiting state.
     func endRun(_ result: String, waiting: Waiting?, _ token: FencingToken) async throws(StoreError)
@@ -103,7 +103,7 @@ package protocol PruneStore: Sendable {
 }
 
 extension PruneStore {
-    package func cutOff(toFit bytes: Int64) async throws(StoreError) -> Instant? { nil }
+    package func cutOff(toFit bytes: Int64, now: Instant) async throws(StoreError) -> Instant? { nil }
 
     package func approve() async throws(StoreError) -> Waiting? { try await approve(nil) }
 

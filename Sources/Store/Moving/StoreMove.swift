@@ -1,12 +1,13 @@
 import Blocks
 import Platform
 package import Ports
+import Synchronization
 import Telemetry
 
 /// Copies an embedded store that no node uses into an empty PostgreSQL database.
 ///
 /// The names come first, with their numbers. The readings then take the way of a node's commits, under a log of their own.
-/// The last transaction copies all other tables and the flock's id. Until then nodes refuse the database as another flock's.
+/// The last transaction copies all other tables and the flock's id. Until then nodes refuse the database.
 package struct StoreMove: Sendable {
     private let source: SQLiteStore
     private let target: PostgresStore
@@ -24,6 +25,7 @@ package struct StoreMove: Sendable {
     /// - Parameter progress: Receives the number of readings copied so far.
     /// - Returns: The number of all readings.
     package func run(progress: (Int) -> Void = { _ in }) async throws(StoreError) -> Int {
+        target.isMoveTarget.store(true, ordering: .relaxed)
         _ = (try await source.prepare(), try await target.prepare())
         let logs = try await target.checkpoints().map(\.log)
         guard logs.allSatisfy({ $0 == Self.log }),
@@ -40,6 +42,12 @@ package struct StoreMove: Sendable {
         let rest = PostgresMigrations.tables.filter { !Self.derived.contains($0) }
         try await copy(rest, first: "DELETE FROM reading_counts", withFlock: true)
         return count
+    }
+
+    /// Keeps a node from serving a part of the readings as if it were all.
+    static func refuseUnfinished(_ link: Link, _ url: PostgresURL) throws(Failure) {
+        guard try link.query("SELECT 1 FROM checkpoints WHERE log = $1", [.uuid(log)]).count > 0 else { return }
+        throw .store(StoreError(.unusable, "the move into \(url) is unfinished: run 'starling move-store' again"))
     }
 
     /// Replaces the rows of these tables in one transaction.

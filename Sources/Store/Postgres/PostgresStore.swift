@@ -30,6 +30,8 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
     private let state = Mutex(State())
     let outlines = Mutex(OutlineQueue())
     let chunks = ChunkManager()
+    /// Whether `StoreMove` uses this store.
+    let isMoveTarget = Atomic(false)
     let damage = Mutex<StoreTrouble?>(nil)
     let watching = Mutex(TimescaleWatch())
 
@@ -63,7 +65,9 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
         let opened = try await reaching { () async throws(StoreError) in
             let opened = try await self.prepared { () async throws(StoreError) in
                 try await self.upkeep.use("preparing \(url)", of: nil) { link throws(Failure) in
-                    try PostgresOpening.prepare(link, fresh: fresh, url, log: log)
+                    let opened = try PostgresOpening.prepare(link, fresh: fresh, url, log: log)
+                    if !self.isMoveTarget.load(ordering: .relaxed) { try StoreMove.refuseUnfinished(link, url) }
+                    return opened
                 }
             }
             try self.state.withLock { state throws(StoreError) in
@@ -103,13 +107,16 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
 
     // MARK: Writing
 
+    /// Shorter scores save room only in compressed chunks. A move keeps the scores that it finds.
+    private var cutsScores: Bool { chunks.server.kind == .community && !isMoveTarget.load(ordering: .relaxed) }
+
     package func commit(_ transaction: StoreTransaction) async throws(StoreError) -> Checkpoint {
         let doing = "storing \(transaction.readingsCount) readings"
         // Readings that are set aside go to quarantine, so no chunks are prepared for them.
         let stored = transaction.aside.isEmpty ? transaction.batches : []
         let done = try await use(writer, doing) { link throws(Failure) in
             let (step, row) = try self.storing(stored, link) { () throws(Failure) in
-                var step = PostgresCommitStep(transaction, on: link)
+                var step = PostgresCommitStep(transaction, on: link, cutsScores: self.cutsScores)
                 let row = try step.run()
                 return (step, row)
             }

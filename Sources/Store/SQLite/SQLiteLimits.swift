@@ -122,6 +122,8 @@ enum SQLiteLimits {
 
     /// A store beyond its disk limit drops readings until it has this share of the limit.
     static let diskLimitFilled = 0.9
+    /// The disk limit never drops readings younger than this many microseconds.
+    static let diskLimitSpares: Int64 = 3_600_000_000
 
     /// Limits for one retention transaction.
     static let retentionSeriesMax = 1_000

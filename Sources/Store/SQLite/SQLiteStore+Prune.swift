@@ -37,17 +37,6 @@ extension SQLiteStore: PruneStore, KeepStore {
         try await reaching { () async throws(StoreError) in try await self.writer.restore(device) }
     }
 
-    package func cutOff(toFit bytes: Int64) async throws(StoreError) -> Instant? {
-        try await read("measuring the store") { connection in
-            let used = Double(try FreeRoom(connection).usedBytes)
-            // The readings of deleted devices are about to go, and may make room enough.
-            guard used > Double(bytes), try connection.int64("SELECT series FROM deleted_series LIMIT 1") == nil else {
-                return nil
-            }
-            return try AgeProfile(connection).time(after: 1 - SQLiteLimits.diskLimitFilled * Double(bytes) / used)
-        }
-    }
-
     package func dropReadings(
         before time: Instant, after cursor: RetentionCursor?, _ token: FencingToken
     ) async throws(StoreError) -> RetentionPart {

@@ -54,14 +54,24 @@ enum NodeAssembly {
         }
         let roster = http.makeSeriesRosterSync()
         await roster.prepare()
-        let conversion = (store as? SQLiteStore).map { [StoreConversion(store: $0, node: node, logger: logger)] }
         let services: [any Service] =
-            [node, MemoryTrim(), care, http.sink] + (conversion ?? []) + door.watches
+            [node, MemoryTrim(), care, http.sink] + embeddedServices(settings, store, node, logger) + door.watches
             + [fetching, roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)
         configuration.maximumGracefulShutdownDuration = shutdownMax
         try await ServiceGroup(configuration: configuration).run()
+    }
+
+    private static func embeddedServices(
+        _ settings: NodeSettings, _ store: any Store, _ node: Node, _ logger: Logger
+    ) -> [any Service] {
+        guard let store = store as? SQLiteStore else { return [] }
+        let conversion = StoreConversion(store: store, node: node, logger: logger)
+        guard let limit = settings.diskLimitBytes else { return [conversion] }
+        let watch = DiskLimitWatch(store, limit: limit, pruneEvery: settings.pruneEvery)
+        node.watch(watch)
+        return [conversion, watch]
     }
 
     private static func nodeSettings(

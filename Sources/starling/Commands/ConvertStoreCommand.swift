@@ -12,8 +12,8 @@ struct ConvertStoreCommand: AsyncParsableCommand {
         abstract: "Unpacks an embedded store so that an older release can open it, or packs it again.",
         discussion: """
             Nodes pack readings into blocks by themselves, which older releases cannot read. '--to rows' undoes that, \
-            and needs about 40 bytes of free disk for each reading. The store then keeps rows until the next upgrade, \
-            or until '--to blocks'. Use that only when no node of an older release runs on the store.
+            and needs about 40 bytes of free disk for each reading. The store then keeps rows until a node of an older \
+            release is upgraded again, or until you run '--to blocks'.
 
             Nodes may run meanwhile. After an interruption, run the command again.
 
@@ -30,7 +30,11 @@ struct ConvertStoreCommand: AsyncParsableCommand {
     func run() async throws {
         let path = try option.embeddedFile(command: "convert-store", otherwise: "PostgreSQL needs no conversion")
         let store = SQLiteStore(path: path, logger: Logger(label: "starling.convert-store"))
+        let isInUse = try await SQLiteFlockKeeper(path: path).record().isOpenElsewhere
         _ = try await store.prepare()
+        if layout == .blocks, isInUse, try await store.hasOlderNode() {
+            throw Failure("a node of an older release may be using \(path); upgrade it, or stop all nodes first")
+        }
         try await store.begin(layout)
         let bar = StepBar(steps: 1)
         var count = 0
@@ -41,7 +45,7 @@ struct ConvertStoreCommand: AsyncParsableCommand {
         bar.end()
         await store.sweep(for: Self.sweepAfter)
         await store.close()
-        StandardOutput.put("Converted \(count) readings. All readings of \(path) are in \(layout.rawValue) now.")
+        StandardOutput.put("All readings of \(path) are in \(layout.rawValue) now.")
         if layout == .rows { StandardOutput.put("Older releases can open it.") }
         guard let trouble = store.troubles.first else { return }
         throw Failure("some readings were left out: \(trouble.advice)")

@@ -12,10 +12,11 @@ struct MoveStoreCommand: AsyncParsableCommand {
         abstract: "Copies everything from an embedded store into an empty PostgreSQL database.",
         discussion: """
             Stop the nodes first. Afterwards start them with the new address in --store and with their old data \
-            folders. The embedded store keeps its content. After an interruption, run the command again.
+            folders. The embedded store keeps its content. After an interruption, run the command again: it replaces \
+            what it had copied.
 
             Examples:
-              sudo systemctl stop starling && sudo starling move-store --to postgres://starling@db.local/starling
+              sudo starling move-store --to postgres://starling@db.local/starling
               starling move-store --from sqlite:./data/starling.db --to postgres:///starling
             """)
 
@@ -49,7 +50,7 @@ struct MoveStoreCommand: AsyncParsableCommand {
         await target.close()
         bar.end()
         StandardOutput.put("Copied \(count) readings and all other data. Start the nodes with the new --store.")
-        guard let trouble = source.troubles.first else { return }
-        throw Failure("some readings were left out: \(trouble.advice)")
+        guard !source.troubles.isEmpty else { return }
+        throw Failure("the embedded store has damaged readings, which were left out; 'starling salvage' lists them")
     }
 }

@@ -42,9 +42,10 @@ extension ConformanceCase {
         let points = try await store.wholeHistory(of: series)
         #expect(points.map(\.value.bitPattern) == values.map(\.bitPattern))
         for (point, verdict) in zip(points, verdicts) {
-            // Blocks keep two places of a normal reading's score.
-            let isCut = store.kind.name == "sqlite" && verdict.result == .normal && verdict.score == 1 / 3
-            #expect(point.score.bitPattern == verdict.score.bitPattern || (isCut && point.score == 0.33))
+            // Blocks keep a normal reading's score in hundredths, and compressed chunks in 256ths.
+            let cut = store.kind.name == "sqlite" ? 0.33 : store.kind.timescale == .community ? 85 / 256 : nil
+            let isCut = verdict.result == .normal && verdict.score == 1 / 3 && point.score == cut
+            #expect(point.score.bitPattern == verdict.score.bitPattern || isCut)
         }
         #expect(points.map(\.result) == verdicts.map(\.result))
         #expect(points.map(\.time) == readings.map(\.time))

@@ -40,6 +40,8 @@ struct StoreMoveTests {
                 try? file.execute("UPDATE checkpoints SET accepted = accepted + 1")
             }
         }
+        let early = await #expect(throws: StoreError.self) { try await moved.prepare() }
+        #expect(early?.message.contains("unfinished") == true)
         #expect(try await StoreMove(from: source, to: second).run() == 48_001)
         #expect(try await moved.prepare() == source.prepare())
         for series in Self.series {

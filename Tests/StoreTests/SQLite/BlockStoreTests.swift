@@ -183,22 +183,35 @@ import Testing
         let (folder, series) = (try DatabaseFolder(), Make.series("d"))
         let store = try await folder.prepared(.blocks)
         let limit: Int64 = 1 << 20
-        #expect(try await store.cutOff(toFit: limit) == nil)
+        #expect(try await store.cutOff(toFit: limit, now: Make.time(0)) == nil)
         try await store.append(
             (1...250_000 as ClosedRange<Int64>).map {
                 Make.reading(series, -$0, Double(SeededGenerator.mixed(UInt64($0))))
             })
         let token = try await store.elect("n0")
         for _ in 0..<3 {
-            guard let time = try await store.cutOff(toFit: limit) else { break }
+            guard let time = try await store.cutOff(toFit: limit, now: Make.time(0)) else { break }
             var cursor: RetentionCursor?
             repeat {
                 cursor = try await store.dropReadings(before: time, after: cursor, token).next
             } while cursor != nil
         }
-        #expect(try await store.cutOff(toFit: limit) == nil)
+        #expect(try await store.cutOff(toFit: limit, now: Make.time(0)) == nil)
         let newest = try await store.history(
             of: series, from: Make.time(-90_000), to: .distantFuture, after: nil, limit: 100_000)
         #expect(newest.count == 90_000)
+    }
+
+    @Test func aLimitDropsNoReadingsThatWouldFitOncePacked() async throws {
+        let folder = try DatabaseFolder()
+        let store = try await folder.prepared()
+        try await store.begin(.rows)
+        try await store.append(Make.readings(Make.series("d"), -100_000..<0))
+        #expect(try await store.fit(into: 1 << 20, now: Make.time(0)) == .waitsForPacking)
+        try await store.begin(.blocks)
+        _ = try await store.convertPart()
+        #expect(try await store.fit(into: 1 << 20, now: Make.time(0)) == .waitsForPacking)
+        while try await store.convertPart() != nil {}
+        #expect(try await store.fit(into: 1 << 20, now: Make.time(0)) == .fits)
     }
 }

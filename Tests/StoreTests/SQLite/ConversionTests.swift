@@ -36,7 +36,9 @@ import Testing
         try startOlderNode()
         try await store.append(Make.readings(Self.series, 0..<25_000))
         for second in [0, 100, 10_000] as [Int64] { #expect(try await !isDue(["n0", "n1"], atSecond: second)) }
+        #expect(try await store.hasOlderNode())
         _ = try await store.claim(log: Make.log(2), by: WriterID(9))
+        #expect(try await !store.hasOlderNode())
         for second in [10_001, 10_060] as [Int64] { #expect(try await !isDue(["n0", "n1"], atSecond: second)) }
         #expect(try version() == [5])
         #expect(try await isDue(["n0", "n1"], atSecond: 10_061) && version() == [6])

@@ -79,6 +79,14 @@ struct PostgresCommitRows {
         return leftOut
     }
 
+    /// Rounds the scores of normal readings down to 256ths. TimescaleDB compresses a number by its trailing zero bits, so
+    /// these take about one byte instead of eight, which hundredths would not.
+    mutating func cutScores() {
+        for index in rows.indices where rows[index].result == ScoreResult.normal.rawValue {
+            rows[index].score = (rows[index].score * 256).rounded(.down) / 256
+        }
+    }
+
     /// Sorts by key and removes duplicates, keeping the first received.
     mutating func sortAndDeduplicate() {
         rows.sort { one, other in

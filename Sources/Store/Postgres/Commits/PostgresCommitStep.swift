@@ -5,6 +5,7 @@ import Telemetry
 struct PostgresCommitStep {
     private let link: Link
     private let transaction: StoreTransaction
+    private let cutsScores: Bool
     private var stored: UInt64 = 0
     private var duplicates: UInt64 = 0
     private var discarded: UInt64 = 0
@@ -17,7 +18,8 @@ struct PostgresCommitStep {
     /// The rows to insert, sorted by primary key.
     private var rows: [PostgresCommitRow] = []
 
-    init(_ transaction: StoreTransaction, on link: Link) {
+    init(_ transaction: StoreTransaction, on link: Link, cutsScores: Bool = false) {
+        self.cutsScores = cutsScores
         self.transaction = transaction
         self.link = link
     }
@@ -121,6 +123,7 @@ struct PostgresCommitStep {
                 batch, number: number, series: series, badNames: badNames, aside: aside[number],
                 models: batch.verdicts.models.map { numbers[$0] ?? 0 })
         }
+        if cutsScores { rows.cutScores() }
         rows.sortAndDeduplicate()
         duplicates = rows.duplicates
         refused = rows.refused

@@ -1,7 +1,8 @@
 import Logging
 import Ports
 
-/// The optional TimescaleDB features. Query results are the same with and without them.
+/// The optional TimescaleDB features. Query results are the same with and without them, except for the last
+/// digits of normal readings' scores (`PostgresCommitRows.cutScores`).
 ///
 /// The community edition compresses old chunks; the Apache edition has only chunks. The table
 /// layout is chosen once, in an empty database. If the extension is added later, an operator must convert the table.
