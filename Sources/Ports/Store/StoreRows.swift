@@ -111,7 +111,7 @@ package struct DeviceRow: Hashable, Sendable {
     package let firstSeen: Instant
     package let lastHeard: Instant
     package let isHidden: Bool
-    package let readings: UInt64
+    package var readings: UInt64
     /// A retired device is hidden too.
     package var isRetired = false
 

@@ -33,11 +33,17 @@ struct PackedCounts {
     }
 
     /// Decodes `bytes` and adds the counts to `sums`, stopping at malformed data.
-    static func add(_ bytes: [UInt8], to sums: inout [Int64: Int64]) {
-        var position = bytes.startIndex
+    /// - Parameter wanted: The ids to add, ascending; nil for all.
+    static func add(_ bytes: [UInt8], of wanted: [Int64]? = nil, to sums: inout [Int64: Int64]) {
+        var (position, next) = (bytes.startIndex, 0)
         var id: Int64 = 0
         while let step = number(bytes, &position), let readings = number(bytes, &position) {
             id &+= Int64(bitPattern: step)
+            if let wanted {
+                while next < wanted.count, wanted[next] < id { next += 1 }
+                guard next < wanted.count else { return }
+                guard wanted[next] == id else { continue }
+            }
             sums[id, default: 0] &+= Int64(bitPattern: readings)
         }
     }
@@ -68,10 +74,11 @@ struct PackedCounts {
 /// The table of counts that are not in `series.readings` yet.
 enum PendingCounts {
     /// The sums by series.
-    static func sums(_ connection: SQLiteConnection) throws(StoreError) -> [Int64: Int64] {
+    /// - Parameter wanted: The ids of those series, ascending; nil for all.
+    static func sums(of wanted: [Int64]? = nil, _ connection: SQLiteConnection) throws(StoreError) -> [Int64: Int64] {
         let select = try connection.prepare("SELECT counts FROM reading_counts")
         var sums: [Int64: Int64] = [:]
-        while try select.step() { PackedCounts.add(select.bytes(0), to: &sums) }
+        while try select.step() { PackedCounts.add(select.bytes(0), of: wanted, to: &sums) }
         return sums
     }
 

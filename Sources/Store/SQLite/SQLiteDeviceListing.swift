@@ -26,17 +26,18 @@ enum SQLiteDeviceListing {
     private static func rows(_ select: PreparedStatement, _ connection: SQLiteConnection) throws(StoreError)
         -> [DeviceRow]
     {
-        let pending = try PendingCounts.sums(connection)
         let series = try connection.prepare(
             "SELECT metric, readings, id FROM series WHERE device = ? ORDER BY metric")
         var rows: [DeviceRow] = []
+        var rowOfSeries: [Int64: Int] = [:]
         while try select.step() {
             try series.bind(select.int64(0), 1)
             var metrics: [Metric] = []
             var readings: UInt64 = 0
             while try series.step() {
                 metrics.append(Metric(unchecked: series.text(0)))
-                readings &+= UInt64(clamping: series.int64(1) &+ pending[series.int64(2), default: 0])
+                readings &+= UInt64(clamping: series.int64(1))
+                rowOfSeries[series.int64(2)] = rows.count
             }
             series.reset()
             rows.append(
@@ -46,6 +47,9 @@ enum SQLiteDeviceListing {
                     lastHeard: Instant(microseconds: select.int64(3)), isHidden: select.int64(4) != 0,
                     readings: readings))
             rows[rows.count - 1].isRetired = select.int64(5) != 0
+        }
+        for (id, count) in try PendingCounts.sums(of: rowOfSeries.keys.sorted(), connection) {
+            if let row = rowOfSeries[id] { rows[row].readings &+= UInt64(bitPattern: count) }
         }
         return rows
     }
