@@ -29,15 +29,13 @@ enum SQLiteDeviceListing {
         let series = try connection.prepare(
             "SELECT metric, readings, id FROM series WHERE device = ? ORDER BY metric")
         var rows: [DeviceRow] = []
-        var rowOfSeries: [Int64: Int] = [:]
+        var counts: [(series: Int64, row: Int, settled: Int64)] = []
         while try select.step() {
             try series.bind(select.int64(0), 1)
             var metrics: [Metric] = []
-            var readings: UInt64 = 0
             while try series.step() {
                 metrics.append(Metric(unchecked: series.text(0)))
-                readings &+= UInt64(clamping: series.int64(1))
-                rowOfSeries[series.int64(2)] = rows.count
+                counts.append((series.int64(2), rows.count, series.int64(1)))
             }
             series.reset()
             rows.append(
@@ -45,11 +43,12 @@ enum SQLiteDeviceListing {
                     device: DeviceID(unchecked: select.text(1)), metrics: metrics,
                     firstSeen: Instant(microseconds: select.int64(2)),
                     lastHeard: Instant(microseconds: select.int64(3)), isHidden: select.int64(4) != 0,
-                    readings: readings))
+                    readings: 0))
             rows[rows.count - 1].isRetired = select.int64(5) != 0
         }
-        for (id, count) in try PendingCounts.sums(of: rowOfSeries.keys.sorted(), connection) {
-            if let row = rowOfSeries[id] { rows[row].readings &+= UInt64(bitPattern: count) }
+        let pending = try PendingCounts.sums(of: counts.map(\.series).sorted(), connection)
+        for count in counts {
+            rows[count.row].readings &+= UInt64(clamping: count.settled &+ pending[count.series, default: 0])
         }
         return rows
     }

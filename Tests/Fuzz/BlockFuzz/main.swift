@@ -5,8 +5,6 @@ import Telemetry
 // Fuzzes the blocks of the embedded store. An even first byte makes the rest a block's sections, with the checksum
 // repaired. An odd one makes it the times, values and scores of readings.
 
-let codec = BlockCodec()
-
 func bits(_ readings: [StoredReading]) -> [[UInt64]] {
     readings.map { reading in
         [reading.series, reading.time, reading.model].map { UInt64(bitPattern: $0) } + [
@@ -16,6 +14,7 @@ func bits(_ readings: [StoredReading]) -> [[UInt64]] {
 }
 
 func checkRoundTrip(_ readings: [StoredReading]) {
+    let codec = BlockCodec()
     let again = try? codec.readings(of: codec.encode(readings[...]))
     precondition(again.map(bits) == bits(readings), "encoded and decoded, \(readings) are others")
 }
@@ -39,7 +38,7 @@ func readings(in bytes: UnsafeRawBufferPointer) -> [StoredReading] {
 try Fuzzer.run(seeds: Seeds.all) { bytes in
     guard let (first, rest) = bytes.divided() else { return }
     guard first % 2 == 0 else { return checkRoundTrip(readings(in: rest)) }
-    let block = BlockCodec.sealed(rest)
+    let (codec, block) = (BlockCodec(), BlockCodec.sealed(rest))
     block.withUnsafeBytes { _ = try? codec.head(of: BlockCodec.Sections($0)) }
     if let readings = try? codec.readings(of: block) { checkRoundTrip(readings) }
 }
