@@ -37,7 +37,7 @@ enum SQLiteLimits {
     /// One in this many pages may stay free, so that retention and new readings reuse pages without moving any.
     static let freeShareKept: Int64 = 16
     /// Less room is not given back.
-    static let returnedBytesMin: Int64 = 256 << 10
+    static let returnedBytesMin: Int64 = 32 << 10
     static let returnedBytesPerTransaction: Int64 = 8 << 20
     /// The most data in a file that is written anew while nodes run. That holds the write lock for about a second.
     static let rewrittenBytesMax: Int64 = 64 << 20
