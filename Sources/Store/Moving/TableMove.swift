@@ -52,10 +52,7 @@ enum TableMove {
     private static func literal(_ row: PreparedStatement, _ index: Int32, type: String) -> String {
         switch type {
         case "double precision": return "\(row.double(index))"
-        case "bytea":
-            let digits = Array("0123456789abcdef".utf8)
-            let text = row.bytes(index).flatMap { [digits[Int($0 >> 4)], digits[Int($0 & 15)]] }
-            return "\\x" + String(decoding: text, as: UTF8.self)
+        case "bytea": return "\\x" + HexText.text(of: row.bytes(index))
         case "timestamp with time zone":
             let time = row.time(index)
             return PostgresTime.isExact(time) ? "\(time)" : time < .epoch ? "-infinity" : "infinity"

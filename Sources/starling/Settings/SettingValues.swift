@@ -35,7 +35,7 @@ package enum SettingValues {
 
     /// A smaller limit could not hold one full log segment.
     package static let logLimitSmallest: Int64 = 16 << 20
-    /// An empty store takes a third of this.
+    /// Empty tables and one model already take a quarter of this.
     private static let diskLimitSmallest: Int64 = 1 << 20
 
     static func interval(_ text: String) throws(ValueError) -> Duration {

@@ -4,7 +4,7 @@ import Telemetry
 import Testing
 
 /// Long charts of busy series in the embedded store.
-@Suite struct SQLiteOutlineTests {
+@Suite struct SQLiteChartTests {
     private static let series = Make.series("meter")
     private static let count: Int64 = 30_000
     private let folder: DatabaseFolder

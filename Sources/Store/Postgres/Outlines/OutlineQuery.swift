@@ -100,8 +100,7 @@ struct OutlineQuery: Sendable {
 
     private func whole(_ range: Range<Instant>, of plan: Plan, _ link: Link) throws(Failure) -> [HistoryPoint]? {
         let limit = SQLLimits.answerRowsMax
-        let query = HistoryQuery(
-            series: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: limit)
+        let query = HistoryQuery(from: range.lowerBound, to: range.upperBound, after: nil, limit: limit)
         let points = try query.points(of: plan.id, in: range, limit: limit, link)
         return points.count < limit ? points : nil
     }

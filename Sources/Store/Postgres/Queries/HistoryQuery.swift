@@ -3,7 +3,6 @@ import Telemetry
 
 /// A query for one page of a series' readings.
 struct HistoryQuery: Sendable {
-    let series: Series
     let from: Instant
     let to: Instant
     let after: HistoryPoint?
@@ -16,14 +15,8 @@ struct HistoryQuery: Sendable {
         return start..<max(start, to)
     }
 
-    func id<Connection: SQLConnection>(_ connection: Connection) throws(Connection.Fault) -> Int64 {
-        try SeriesLookUp.id(of: series, connection)
-    }
-
     /// The readings in one window of the range.
-    func points<Connection: SQLConnection>(
-        of id: Int64, in part: Range<Instant>, limit: Int, _ connection: Connection
-    ) throws(Connection.Fault) -> [HistoryPoint] {
+    func points(of id: Int64, in part: Range<Instant>, limit: Int, _ link: Link) throws(Failure) -> [HistoryPoint] {
         guard limit > 0, !part.isEmpty else { return [] }
         var values: [SQLValue] = [.int64(id), .time(part.lowerBound), .time(part.upperBound), .limit(limit)]
         if let after { values += [.time(after.time), .double(after.value)] }
@@ -32,7 +25,7 @@ struct HistoryQuery: Sendable {
             WHERE series = $1 AND time >= $2 AND time < $3 \(after == nil ? "" : "AND (time, value) > ($5, $6)")
             ORDER BY time, value LIMIT $4
             """
-        return try connection.select(sql, values) { row in
+        return try link.select(sql, values) { row in
             HistoryPoint(time: row.time(0), value: row.double(1), score: row.double(2), result: row.result(3))
         }
     }

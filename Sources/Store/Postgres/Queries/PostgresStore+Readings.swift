@@ -7,10 +7,10 @@ extension PostgresStore {
     package func history(
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
     ) async throws(StoreError) -> [HistoryPoint] {
-        let query = HistoryQuery(series: series, from: from, to: to, after: after, limit: limit)
+        let query = HistoryQuery(from: from, to: to, after: after, limit: limit)
         let chunks = chunks
         let (id, map) = try await use(historian, "reading history", isRead: true) { link throws(Failure) in
-            (try query.id(link), try chunks.map(link))
+            (try SeriesLookUp.id(of: series, link), try chunks.map(link))
         }
         var points: [HistoryPoint] = []
         for window in map.windows(in: query.range) where points.count < query.rowsMax {
