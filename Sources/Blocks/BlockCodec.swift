@@ -29,7 +29,7 @@ package final class BlockCodec {
         }
         head?.write(to: &section)
         endSection()
-        let anomalies = rows.filter { $0.result == .anomaly }
+        let anomalies = rows.indices.filter { rows[$0].result == .anomaly }.map { rows[$0] }
         write(anomalies[...], to: &section)
         endSection()
         write(anomalies.isEmpty ? rows : rows.filter { $0.result != .anomaly }[...], to: &section)

@@ -94,3 +94,21 @@ extension ArraySlice<StoredReading> {
         return all
     }
 }
+
+extension [StoredReading] {
+    /// The readings in order. Of two duplicates the first stays: runs hold a reading twice after a salvage.
+    package func orderedWithoutDuplicates() -> [StoredReading] {
+        // Sorting the readings themselves would retain and release a reason at each comparison.
+        var keys = indices.map { (series: self[$0].series, time: self[$0].time, value: self[$0].value, index: $0) }
+        keys.sort { ($0.series, $0.time, $0.value) < ($1.series, $1.time, $1.value) }
+        var ordered: [StoredReading] = []
+        ordered.reserveCapacity(count)
+        var last: (series: Int64, time: Int64, value: Double)?
+        for key in keys {
+            if let last, last == (key.series, key.time, key.value) { continue }
+            last = (key.series, key.time, key.value)
+            ordered.append(self[key.index])
+        }
+        return ordered
+    }
+}

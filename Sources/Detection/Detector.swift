@@ -63,10 +63,10 @@ package struct Detector: Hashable, Sendable {
     {
         guard value.isFinite else { return Self.notFinite }
         var found =
-            if let last = state.last, time <= last {
-                late(EWMAResidual.bounded(value), at: time, state)
+            if state.hasSeen(time) {
+                late(EWMAResidual.bounded(value), at: time, &state)
             } else if let error = state.takeError(value, at: time, isInvalid: isInvalid) {
-                error.reason == nil ? keepingAlarm(at: time, state) : error
+                error.reason == nil ? keepingAlarm(at: time, &state) : error
             } else {
                 judge(EWMAResidual.bounded(value), at: time, &state)
             }
@@ -84,7 +84,7 @@ package struct Detector: Hashable, Sendable {
     }
 
     private func judge(_ reading: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
-        guard var seen = state.follow(reading, at: time) else { return lasting(at: time, state) }
+        guard var seen = state.follow(reading, at: time) else { return lasting(at: time, &state) }
         if state.changeSetPoint() { return Self.usual }
         if state.hasAlarm { return goOn(seen, &state) }
         (seen.deviations, seen.surprise) = forecastError(of: state.picture.value, at: time, &state)
@@ -114,13 +114,14 @@ package struct Detector: Hashable, Sendable {
             state.alarm = alarm
             return Assessment(score: alarm.score, reason: evidence.reason)
         }
-        var found = lasting(at: time, state)
+        var found = lasting(at: time, &state)
         found.isStillFar = alarm.cause == .far && evidence?.cause == .far
         return found
     }
 
     /// The verdict that continues the active alarm, if the series is still out.
-    private func lasting(at time: Instant, _ state: DetectorState) -> Assessment {
+    /// - Parameter state: Unchanged. Passing it by value would copy it for every reading.
+    private func lasting(at time: Instant, _ state: inout DetectorState) -> Assessment {
         guard let alarm = state.alarm, alarm.wasOut, alarm.isTold else { return Self.usual }
         let reason: AnomalyReason =
             alarm.cause == .stuck
@@ -130,17 +131,17 @@ package struct Detector: Hashable, Sendable {
     }
 
     /// A sensor's error ends no alarm.
-    private func keepingAlarm(at time: Instant, _ state: DetectorState) -> Assessment {
-        let found = lasting(at: time, state)
+    private func keepingAlarm(at time: Instant, _ state: inout DetectorState) -> Assessment {
+        let found = lasting(at: time, &state)
         return .error(score: found.score, reason: found.reason)
     }
 
     /// Scores a late reading. It is an anomaly only if it belongs to the active alarm or is outside all known ranges.
-    private func late(_ value: Double, at time: Instant, _ state: DetectorState) -> Assessment {
+    private func late(_ value: Double, at time: Instant, _ state: inout DetectorState) -> Assessment {
         guard !state.counter.isKnown else { return Self.usual }
         guard !SensorErrors.isCode(value, state.picture) else { return .error() }
         if let alarm = state.alarm, time >= alarm.start, alarm.isOut(value, state.picture) {
-            let found = lasting(at: time, state)
+            let found = lasting(at: time, &state)
             // The series may be back by now, which says nothing about this reading.
             if found.reason != nil { return found }
         }

@@ -32,7 +32,7 @@ package struct DetectorState: Hashable, Sendable {
     package init() {}
 
     /// Unlike a comparison with nil, this copies no alarm.
-    var hasAlarm: Bool { !_alarm.box.isEmpty }
+    var hasAlarm: Bool { _alarm.hasValue }
 
     /// Start of the active alarm, or nil if there is none.
     package var alarmSince: Instant? { alarm?.start }
@@ -51,6 +51,11 @@ package struct DetectorState: Hashable, Sendable {
     /// Time of the newest reading; nil before the first.
     @inline(__always) var last: Instant? {
         picture.readings > 0 || counter.isKnown || !errors.values.isEmpty ? lastTime : nil
+    }
+
+    /// Whether a reading at this time is not newer than the last. A call that is not `mutating` would copy the state.
+    @inline(never) mutating func hasSeen(_ time: Instant) -> Bool {
+        time <= lastTime && last != nil
     }
 
     package mutating func use(_ offset: Int64, acceptAfter: Int64? = acceptAfterUsual) {
@@ -86,7 +91,7 @@ package struct DetectorState: Hashable, Sendable {
     /// - Returns: The assessment if the reading is a sensor's error, which needs no model.
     @discardableResult
     package mutating func learn(_ value: Double, at time: Instant, isInvalid: Bool = false) -> Detector.Assessment? {
-        guard value.isFinite, last.map({ time > $0 }) ?? true else { return nil }
+        guard value.isFinite, !hasSeen(time) else { return nil }
         if let error = takeError(value, at: time, isInvalid: isInvalid) { return error }
         if let seen = follow(EWMAResidual.bounded(value), at: time) { learn(seen, at: time) }
         return nil

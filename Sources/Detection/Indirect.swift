@@ -11,6 +11,15 @@ package struct Indirect<Value: Hashable & Sendable>: Hashable, Sendable {
         _read { yield box[0] }
         _modify { yield &box[0] }
     }
+
+    /// Reads a byte of each cache line of the value. The processor then fetches all lines at once, where the work on the
+    /// value would wait for one after the other.
+    /// - Returns: A number that the caller must keep, or the compiler drops the reads.
+    @inlinable package func fetch() -> UInt8 {
+        box.withUnsafeBytes { bytes in
+            stride(from: 0, to: MemoryLayout<Value>.size, by: 64).reduce(0) { $0 &+ bytes[$1] }
+        }
+    }
 }
 
 /// Like `Indirect`, but nil takes no memory on the heap.
@@ -19,6 +28,8 @@ package struct IndirectOptional<Value: Hashable & Sendable>: Hashable, Sendable 
     @usableFromInline var box: [Value?]
 
     @inlinable package init(wrappedValue: Value?) { box = wrappedValue == nil ? [] : [wrappedValue] }
+
+    @inlinable package var hasValue: Bool { !box.isEmpty }
 
     @inlinable package var wrappedValue: Value? {
         get { box.isEmpty ? nil : box[0] }

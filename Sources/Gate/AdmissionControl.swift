@@ -26,8 +26,8 @@ package final class AdmissionControl: Sendable {
     private let devices: Locked<TokenBuckets>?
     private let keys: Locked<TokenBuckets>?
     private let roster: Mutex<SeriesRoster>
-    /// The hashes of the retired devices' series, which count toward no limit.
-    private let retired = Mutex<Set<UInt64>?>(nil)
+    /// The keys of the retired devices' series, which count toward no limit.
+    private let retired = Mutex<KeySet?>(nil)
     private let seriesMax: Int
     /// When a series was last refused, by `now`; nil once there was room again.
     private let refusedAt = Mutex<UInt64?>(nil)
@@ -45,8 +45,7 @@ package final class AdmissionControl: Sendable {
         devices = deviceRate.map { Locked(TokenBuckets(.init(rate: $0))) }
         keys = keyRate.map { Locked(TokenBuckets(.init(rate: $0))) }
         self.seriesMax = seriesMax ?? .max
-        roster = Mutex(
-            SeriesRoster(limit: self.seriesMax, newMax: Self.newMax, salt: UInt64.random(in: 0...UInt64.max)))
+        roster = Mutex(SeriesRoster(limit: self.seriesMax, newMax: Self.newMax))
         (updatesWanted, wants) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -103,7 +102,7 @@ package final class AdmissionControl: Sendable {
     /// Checks a series against the limit. A new series holds a reservation until `release`.
     func room(for series: Series) -> Room {
         let (room, wantsUpdate) = roster.withLock { roster in
-            if roster.isKnown(roster.hash(of: series)) { return (Room.known, false) }
+            if roster.isKnown(series.key) { return (Room.known, false) }
             let hasRoom = roster.reserve()
             return (hasRoom ? .new : .none, !hasRoom || roster.wantsUpdate)
         }
@@ -114,7 +113,7 @@ package final class AdmissionControl: Sendable {
 
     func admit(_ series: [Series]) {
         roster.withLock { roster in
-            for one in series { roster.admit(roster.hash(of: one)) }
+            for one in series { roster.admit(one.key) }
         }
     }
 
@@ -130,22 +129,18 @@ package final class AdmissionControl: Sendable {
 
     /// Whether the store has the series, as far as this node knows, or this node has accepted readings of it.
     func exists(_ series: Series) -> Bool {
-        let (hash, isKnown) = roster.withLock { ($0.hash(of: series), $0.isKnown($0.hash(of: series))) }
-        return isKnown || retired.withLock { $0?.contains(hash) == true }
+        roster.withLock { $0.isKnown(series.key) } || retired.withLock { $0?.contains(series.key) == true }
     }
 
     /// Whether the store's series were ever loaded.
     var hasLearned: Bool { retired.withLock { $0 != nil } }
 
-    /// - Parameters:
-    ///   - hashes: The hashes of the series in the store, without those in `retired`.
-    func learn(_ hashes: Set<UInt64>, retired: Set<UInt64>) {
+    /// - Parameter keys: Those of the series in the store, without those in `retired`.
+    func learn(_ keys: KeySet, retired: KeySet) {
         let now = Self.now
-        roster.withLock { $0.update(stored: hashes, now: now) }
+        roster.withLock { $0.update(stored: keys, now: now) }
         self.retired.withLock { $0 = retired }
     }
-
-    func hash(of series: Series) -> UInt64 { roster.withLock { $0.hash(of: series) } }
 }
 
 extension AdmissionControl: TroubleSource {

@@ -18,6 +18,9 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
     private static let devicesPage = 5_000
     /// The minimum interval between reloads, however many series are refused.
     private static let pause = Duration.seconds(10)
+    /// A slow reload is followed by a pause this many times as long, up to `pauseMax`. A million series take seconds.
+    private static let pauseFactor = 20
+    private static let pauseMax = Duration.seconds(60)
 
     /// How long a starting node waits for the first reload.
     private static let firstPatience = Duration.seconds(2)
@@ -45,25 +48,27 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
         if control.hasLearned, await wants.next() == nil { return }
         while !Task.isCancelled {
             // Store errors are not logged here because the write path reports them.
+            let start = ContinuousClock.now
             let wasAnswered = (try? await look()) != nil
-            guard (try? await Task.sleep(for: Self.pause)) != nil else { return }
+            let earned = wasAnswered ? min(Self.pauseMax, (.now - start) * Self.pauseFactor) : .zero
+            guard (try? await Task.sleep(for: max(Self.pause, earned))) != nil else { return }
             if wasAnswered, await wants.next() == nil { return }
         }
     }
 
     package func look() async throws(StoreError) {
-        var (hashes, retired): (Set<UInt64>, Set<UInt64>) = ([], [])
+        var (keys, retired) = (KeySet(), KeySet())
         var last: DeviceID?
         repeat {
             let page = try await node.devices(after: last, limit: Self.devicesPage)
             for row in page {
                 for metric in row.metrics {
-                    let hash = control.hash(of: Series(device: row.device, metric: metric))
-                    if row.isRetired { retired.insert(hash) } else { hashes.insert(hash) }
+                    let key = Series(device: row.device, metric: metric).key
+                    if row.isRetired { retired.insert(key) } else { keys.insert(key) }
                 }
             }
             last = page.count < Self.devicesPage ? nil : page.last?.device
         } while last != nil
-        control.learn(hashes, retired: retired)
+        control.learn(keys, retired: retired)
     }
 }

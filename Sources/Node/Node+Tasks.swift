@@ -31,7 +31,7 @@ extension Node {
 
     private func flushLatest() async {
         while (try? await Task.sleep(for: Self.flushPeriod)) != nil {
-            await scoring.whenLocal { await $0.flush() }
+            await scoring.whenLocal { await $0.flush(maySkip: true) }
         }
     }
 

@@ -73,19 +73,24 @@ package struct Metric: ByteName {
 package struct Series: Hashable, Comparable, Sendable {
     package let device: DeviceID
     package let metric: Metric
+    /// Computed once, so that no later stage hashes the names again.
+    package let key: SeriesKey
 
     package init(device: DeviceID, metric: Metric) {
         self.device = device
         self.metric = metric
+        key = SeriesKey(
+            hash: UInt64(truncatingIfNeeded: NameHash.of(metric.text, seed: NameHash.of(device.text, seed: 0))))
     }
+
+    package static func == (lhs: Series, rhs: Series) -> Bool {
+        lhs.key == rhs.key && lhs.device == rhs.device && lhs.metric == rhs.metric
+    }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine(key) }
 
     /// See `ByteText`. Unlike `hashValue`, this costs no SipHash.
-    package func _rawHashValue(seed: Int) -> Int {
-        NameHash.of(metric.text, seed: NameHash.of(device.text, seed: seed))
-    }
-
-    /// A hash that stands for the series in this process.
-    package var key: SeriesKey { SeriesKey(hash: _rawHashValue(seed: 0)) }
+    package func _rawHashValue(seed: Int) -> Int { key._rawHashValue(seed: seed) }
 
     package static func < (lhs: Series, rhs: Series) -> Bool {
         if lhs.device == rhs.device { return lhs.metric < rhs.metric }
@@ -93,11 +98,23 @@ package struct Series: Hashable, Comparable, Sendable {
     }
 }
 
-/// Eight bytes in place of a series' names, for tables that can bear a rare collision.
-package struct SeriesKey: Hashable, Sendable {
-    fileprivate let hash: Int
+/// Descriptions leave the key out, because it differs between processes.
+extension Series: CustomReflectable {
+    package var customMirror: Mirror {
+        Mirror(self, children: ["device": device, "metric": metric], displayStyle: .struct)
+    }
+}
 
-    package func _rawHashValue(seed: Int) -> Int {
-        Int(truncatingIfNeeded: SeededGenerator.mixed(UInt64(truncatingIfNeeded: hash &+ seed)))
+/// A hash that stands for a series in this process. It replaces the names in tables that can bear a rare collision.
+@usableFromInline package struct SeriesKey: Hashable, Sendable {
+    /// Never 0.
+    @usableFromInline package let hash: UInt64
+
+    init(hash: UInt64) {
+        self.hash = max(1, hash)
+    }
+
+    @usableFromInline package func _rawHashValue(seed: Int) -> Int {
+        Int(truncatingIfNeeded: SeededGenerator.mixed(hash &+ UInt64(truncatingIfNeeded: seed)))
     }
 }

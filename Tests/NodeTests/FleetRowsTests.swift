@@ -11,7 +11,7 @@ import Testing
     func keptRowsAreThoseOfAFreshBuild(all: Bool, seed: UInt64) {
         var random = SeededGenerator(seed: seed)
         var now = Instant(microseconds: 1_800_000_000_000_000)
-        var slots: [Int: [Series: SeriesState]] = [:]
+        var slots: [Int: SeriesStates] = [:]
         var kept = FleetRows()
         for round in 0..<200 {
             for _ in 0..<Int.random(in: 0...3, using: &random) {
@@ -24,7 +24,7 @@ import Testing
                 if round % 17 == 0 {
                     slots[number % 7] = nil
                 } else {
-                    slots[number % 7, default: [:]][series] = SeriesState(row)
+                    slots[number % 7, default: SeriesStates()][series] = SeriesState(row)
                 }
                 kept.invalidate(slot: number % 7)
             }

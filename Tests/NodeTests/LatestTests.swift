@@ -24,7 +24,7 @@ import Testing
     private static func rows(_ states: [Series: SeriesState], all: Bool = false) -> LatestBuilder.Rows {
         var query = LatestQuery()
         query.all = all
-        return LatestBuilder(query: query, now: now, inactiveAfter: 100_000_000).rows(from: [states])
+        return LatestBuilder(query: query, now: now, inactiveAfter: 100_000_000).rows(from: [SeriesStates(states)])
     }
 
     @Test(arguments: [
@@ -57,7 +57,9 @@ import Testing
         query.since = Self.now.advanced(byMicroseconds: -ago)
         // The series fell silent two seconds ago.
         let states = [Self.series("d"): Self.state(heard: 62_000_000, every: 1_000_000)]
-        let rows = LatestBuilder(query: query, now: Self.now, inactiveAfter: 60_000_000).rows(from: [states])
+        let rows = LatestBuilder(query: query, now: Self.now, inactiveAfter: 60_000_000).rows(from: [
+            SeriesStates(states)
+        ])
         #expect(rows.devices.count == count)
     }
 

@@ -223,7 +223,7 @@ extension World {
         let alive = Set(store.rows.keys.map { truth.sent[$0].series })
         for node in nodes {
             for slot in (node.life?.slots ?? [:]).values {
-                for (name, state) in slot.series ?? [:] where !alive.contains(name) {
+                for (name, state) in slot.series ?? SeriesStates() where !alive.contains(name) {
                     // A reading received after the deletion, even if only by a fast clock, recreates the device.
                     guard let deleted = store.tombstones[name.device], state.lastHeard <= deleted else { continue }
                     problem("\(node.name) shows \(name.device) after its deletion")

@@ -28,7 +28,7 @@ extension World {
     }
 
     /// An injected bug: blends the states of two owners into one.
-    func merged(_ state: SlotState, _ mine: [Series: SeriesState]) -> SlotState {
+    func merged(_ state: SlotState, _ mine: SeriesStates) -> SlotState {
         var series = state.series
         for (name, one) in mine {
             guard let other = series[name], let time = one.time, let otherTime = other.time, time != otherTime else {

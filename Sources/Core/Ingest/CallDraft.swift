@@ -50,25 +50,25 @@ struct CallDraft {
     /// - Returns: The place in the log of each of the call's readings.
     mutating func fill(_ call: inout ScoreCall) -> [IngestCore.Ref] {
         if !isInLogOrder { rows.sort { $0.position < $1.position } }
-        let order = orderBySlot()
+        // Loops that only gather let the processor wait for many places in memory at once.
+        let sorted = orderBySlot().map { rows[Int($0)] }
         // Series are numbered in the order of their use, so that the owner reads them from memory in one sweep.
         var numbers = [UInt32](repeating: .max, count: series.count)
-        var used: [Series] = []
+        var used: [UInt32] = []
         used.reserveCapacity(series.count)
         call.reserve(rows.count)
-        for index in order {
-            let row = rows[Int(index)]
+        for row in sorted {
             if numbers[Int(row.series)] == .max {
                 numbers[Int(row.series)] = UInt32(used.count)
-                used.append(series[Int(row.series)])
+                used.append(row.series)
             }
             call.append(
                 slot: row.slot, series: numbers[Int(row.series)], time: row.time, value: row.value,
                 receivedAt: row.receivedAt, position: row.position)
             if row.isHistory { call.markAsHistory(call.count - 1) }
         }
-        _ = call.add(series: used)
-        return order.map { rows[Int($0)].ref }
+        _ = call.add(series: used.map { series[Int($0)] })
+        return sorted.map(\.ref)
     }
 
     /// From this many rows on, counting the rows of each slot is faster than comparing rows.

@@ -78,7 +78,7 @@ package struct ScoreCall: Hashable, Sendable {
 
     /// Appends a batch's series and returns the offset to add to its readings' series indices.
     package mutating func add(series added: [Series]) -> UInt32 {
-        defer { series.append(contentsOf: added) }
+        defer { if series.isEmpty { series = added } else { series += added } }
         return UInt32(series.count)
     }
 

@@ -36,7 +36,7 @@ extension SeriesState {
 
     /// The row for the store. The state then counts as written.
     mutating func takeRow(of series: Series) -> LatestRow {
-        defer { (isChanged, isHeard) = (false, false) }
+        defer { (unsaved, isHeard) = (UnsavedChanges(), false) }
         return row(of: series)
     }
 

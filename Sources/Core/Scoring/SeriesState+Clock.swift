@@ -67,14 +67,15 @@ extension SeriesState {
             keepVigil { $0.searchFloor = floor }
         }
         if vigil?.timeBeforeStep != nil { keepVigil { $0.hasStepped = true } }
-        if vigil != old { isChanged = true }
+        if vigil != old { unsaved.noteNews() }
     }
 
     /// Takes what a stored state knows and this one lacks, because it began while the store was away.
     mutating func complete(from stored: SeriesState) {
         if !rhythm.isKnown, stored.rhythm.isKnown {
             let unheardFor = rhythm.unheardFor
-            (rhythm, isChanged) = (stored.rhythm, true)
+            rhythm = stored.rhythm
+            unsaved.noteNews()
             rhythm.unheardFor = unheardFor
         }
         guard let time, let other = stored.time else { return }

@@ -12,7 +12,7 @@ extension SeriesState {
             (Verdict(result: .normal, score: 0, model: model, isLate: isLate || reading.isHistory), true)
         }
         guard models.roles.role(of: series) == .watched else { return normal(SeriesRole.storedModel) }
-        guard states != nil || StateWord.isCode(reading.value) else {
+        guard hasStates || StateWord.isCode(reading.value) else {
             let verdict = detector.verdict(on: reading, of: series, isLate: isLate, &models)
             return (verdict, verdict.model == Detector.errorModel)
         }
@@ -32,7 +32,7 @@ extension SeriesState {
 
     /// When the detector will have learned what is usual. Nil once it has, and if it does not judge the series.
     package func learnsUntil(as series: Series, _ models: ModelRegistry) -> Instant? {
-        guard let until = detector.learnsUntil, states == nil else { return nil }
+        guard let until = detector.learnsUntil, !hasStates else { return nil }
         return models.roles.role(of: series) == .watched ? until : nil
     }
 

@@ -99,7 +99,7 @@ extension SeriesState {
         _ reading: Arrival, after held: Double, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
         _ now: Moment
     ) -> LimitWatch.Broken? {
-        if vigil != nil {
+        if hasVigil {
             keepVigil {
                 ($0.heldFor, $0.silence, $0.behind) = (0, nil, nil)
                 ($0.precededStep, $0.searchFloor, $0.isFound) = (false, nil, false)
@@ -205,7 +205,7 @@ extension SeriesState {
             amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))
             watched.faults = [AnomalyEpisode(broken, in: series, value, at: time, verdict)]
         }
-        if limits != before { isChanged = true }
+        if limits != before { unsaved.noteNews() }
         watched.due = limits.nextDue(known).map {
             heardAt.advanced(byMicroseconds: Self.wait($0.microseconds(since: time), heldFor: heldFor))
         }

@@ -106,7 +106,7 @@ extension SeriesState {
         } else if hasMissed, !span.isBeforeStep {
             span.adopted.formUnion(limits.adopt(from: replay.last, seenThrough: newest))
         }
-        if limits != before { isChanged = true }
+        if limits != before { unsaved.noteNews() }
         guard let settled else {
             span.stored = span.stored ?? Vigil.Receipt(receivedAt: newest, moment: now)
             keepVigil { $0.rechecks[0] = span }

@@ -19,8 +19,7 @@ package struct SeriesState: Hashable, Sendable {
     @IndirectOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
     @IndirectOptional package internal(set) var panel: DevicePanel?
-    /// Whether the state changed since it was last written to the store.
-    package internal(set) var isChanged = false
+    var unsaved = UnsavedChanges()
     /// Whether a reading arrived since the last write to the store. Loading or transferring the state does not count.
     package internal(set) var isHeard = false
     /// Whether this node reported the device as silent and has received no reading from it since.
@@ -32,6 +31,9 @@ package struct SeriesState: Hashable, Sendable {
     var heardAt = Moment(microseconds: .min)
 
     package init() {}
+
+    /// Whether the state changed since it was last written to the store.
+    package var isChanged: Bool { !unsaved.isEmpty }
 
     package init(_ row: LatestRow) {
         time = row.time
@@ -100,6 +102,10 @@ package struct SeriesState: Hashable, Sendable {
         var watched = Watched()
     }
 
+    /// Unlike comparisons with nil, these copy nothing.
+    var hasVigil: Bool { _vigil.hasValue }
+    var hasStates: Bool { _states.hasValue }
+
     /// The ordering key of the newest reading, or nil before the first.
     var age: ReadingAge? { time.map { ReadingAge(time: $0, heard: lastHeard) } }
 
@@ -125,8 +131,9 @@ package struct SeriesState: Hashable, Sendable {
                 passesOver(late: verdict) ? nil : check(late: reading, of: series, models.limits, &watched, now)
             return Judged(verdict: broken ?? verdict, isNewest: false, watched: watched)
         }
-        if reading.isHistory || past != nil { followImport(&reading) }
-        let held = limits.isBreached ? heldValue : value
+        if reading.isHistory || _past.hasValue { followImport(&reading) }
+        let wasBreached = limits.isBreached
+        let held = wasBreached ? heldValue : value
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
         var measured = reading
         detector.replaceError(&measured)
@@ -140,11 +147,14 @@ package struct SeriesState: Hashable, Sendable {
             // The metric has no model yet that could return `normal`, so end the alarm here.
             verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
+        let isRoutine =
+            !isFirst && !wasBreached && !limits.isBreached && !isApart && verdict.result != .anomaly
+            && verdict.result == self.verdict.result && isHeard(by: reading)
+        if !isRoutine { unsaved.noteNews() }
         hear(reading, now)
         time = reading.time
         value = reading.value
         self.verdict = verdict
-        isChanged = true
         return Judged(verdict: verdict, isNewest: true, isFirst: isFirst, isApart: isApart, watched: watched)
     }
 
@@ -186,6 +196,7 @@ package struct SeriesState: Hashable, Sendable {
     /// Replaces the newest reading's verdict with the result of multivariate detection, or of a limit's timer.
     mutating func amend(_ verdict: Verdict) {
         self.verdict = verdict
+        unsaved.noteNews()
     }
 
     /// Whether the reading shows that the series is alive. A late reading with an old receive time does not: a log can
@@ -199,10 +210,10 @@ package struct SeriesState: Hashable, Sendable {
         guard isHeard(by: reading) else { return }
         // The pauses before and after history are not the device's own.
         let wasAwaited = isAwaited || reading.isHistory || verdict.isLate || hasClockJumped(before: reading, now)
+        if isSilenceNoticed || isAwaited || hasVigil { unsaved.noteNews() } else { unsaved.noteReading() }
         isSilenceNoticed = false
         isAwaited = false
         isHeard = true
-        isChanged = true
         heardAt = now
         rhythm.unheardFor = 0
         if wasHeardBeforeClockStep(reading) { lastHeard = reading.receivedAt }
@@ -216,13 +227,13 @@ package struct SeriesState: Hashable, Sendable {
 
     /// Accepts the active alarm at an operator's request.
     mutating func acceptAlarm(_ value: Double, at time: Instant) -> DetectorState.Accepted {
-        isChanged = true
+        unsaved.noteNews()
         return states?.accept(value) == true ? .done : detector.accept(at: time)
     }
 
     /// Undoes an operator's acceptance.
     mutating func reopenAlarm(at now: Instant) -> DetectorState.Accepted {
-        isChanged = true
+        unsaved.noteNews()
         return detector.reopen(at: now)
     }
 
@@ -235,7 +246,7 @@ package struct SeriesState: Hashable, Sendable {
         vigil = nil
         past = nil
         panel = nil
-        isChanged = true
+        unsaved.noteNews()
     }
 
     /// Restarts the silence timer for a state from another owner or the store. `isHeard` is kept, so this node writes
@@ -249,7 +260,7 @@ package struct SeriesState: Hashable, Sendable {
     /// Records activity that an owner saw but has not written to the store.
     mutating func markHeard() {
         isHeard = true
-        isChanged = true
+        unsaved.noteNews()
     }
 
     /// Compares two states of a series. The newer one ends any silence that may have begun after the older one.
@@ -264,6 +275,9 @@ package struct SeriesState: Hashable, Sendable {
     package func isSilent(at now: Instant) -> Bool {
         isSilenceNoticed || vigil?.silence != nil || now.microseconds(since: lastHeard) > silentAfter
     }
+
+    /// See `Indirect.fetch`.
+    mutating func fetch() -> UInt8 { _detector.fetch() &+ (isAwaited ? 1 : 0) }
 
     /// Scores a reading that cannot end a silence, which this series alone can tell for nearly all readings.
     /// - Returns: nil, without scoring, if the device's other series must be consulted first.

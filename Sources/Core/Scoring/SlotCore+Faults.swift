@@ -46,8 +46,6 @@ extension SlotCore {
     static let faultsMax = 10_000
     /// The time between two rounds, in microseconds.
     package static let roundEvery: Int64 = 20_000_000
-    /// The time without readings is stored in steps of this many microseconds.
-    private static let unheardStep: Int64 = 600_000_000
     /// The shortest time between two checks of a slot's timers, in microseconds.
     private static let checkEvery: Int64 = 500_000
 
@@ -69,10 +67,11 @@ extension SlotCore {
             faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)
             var silent: Set<DeviceID> = []
             var hearings = Hearings()
-            for name in Array(open.series.keys) {
+            for number in open.series.indices {
+                let name = open.series.series(at: number)
                 let known = limits.limits(of: name)
-                if round { Self.countUnheard(&open.series[name], min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
-                guard !known.isEmpty || open.series[name]?.vigil != nil else { continue }
+                if round { open.series[at: number]?.countUnheard(min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
+                guard !known.isEmpty || open.series[at: number]?.hasVigil == true else { continue }
                 check(name, known, in: &open, &hearings, isRound: round, now, noticed)
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
@@ -82,15 +81,6 @@ extension SlotCore {
             state = .open(open)
         }
         return exchange(&faults.news, with: FaultNews())
-    }
-
-    private static func countUnheard(_ state: inout SeriesState?, _ listened: Int64, _ now: Moment) {
-        guard let (heardAt, old, limit) = state.map({ ($0.heardAt, $0.rhythm.unheardFor, $0.silentAfter) }),
-            now.microseconds(since: heardAt) >= roundEvery, old < limit
-        else { return }
-        let new = min(limit, old + listened)
-        state?.rhythm.unheardFor = new
-        if new / unheardStep > old / unheardStep { state?.isChanged = true }
     }
 
     private mutating func check(
@@ -151,7 +141,7 @@ extension SlotCore {
 extension SlotCore.Open {
     /// The rows that say that a device is silent as a whole.
     fileprivate func silentRows(of device: DeviceID) -> [LiveReading] {
-        (metrics[device] ?? []).compactMap { metric in
+        series.metrics(of: device).compactMap { metric in
             let name = Series(device: device, metric: metric)
             return series[name].flatMap { state in state.time.map { state.row(of: name, at: $0, isSilent: true) } }
         }
@@ -159,6 +149,16 @@ extension SlotCore.Open {
 }
 
 extension SeriesState {
+    /// The time without readings is stored in steps of this many microseconds.
+    private static let unheardStep: Int64 = 600_000_000
+
+    fileprivate mutating func countUnheard(_ listened: Int64, _ now: Moment) {
+        let old = rhythm.unheardFor
+        guard now.microseconds(since: heardAt) >= SlotCore.roundEvery, old < silentAfter else { return }
+        rhythm.unheardFor = min(silentAfter, old + listened)
+        if rhythm.unheardFor / Self.unheardStep > old / Self.unheardStep { unsaved.noteNews() }
+    }
+
     fileprivate func row(of series: Series, at time: Instant, silentBecause reason: String) -> LiveReading {
         let shown = Verdict(
             result: verdict.result, score: verdict.score, model: verdict.model, isLate: false, reason: reason)

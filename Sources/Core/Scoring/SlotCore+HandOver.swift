@@ -67,7 +67,7 @@ extension SlotCore {
 
     private func given(_ open: Open) -> SlotState {
         SlotState(
-            series: open.series, replies: open.replies.mapValues(\.verdicts), tombstones: tombstones,
+            series: open.series.dictionary, replies: open.replies.mapValues(\.verdicts), tombstones: tombstones,
             awaitsRows: open.rowsAskedAt != nil)
     }
 
@@ -89,7 +89,7 @@ extension SlotCore {
     mutating func offerIfDue(_ now: Moment) -> [Effect] {
         guard case .other(let owner) = holder, case .open(var open) = state else { return [] }
         guard open.offeredAt.map({ $0.advanced(byMicroseconds: Self.offerRetry) <= now }) ?? true else { return [] }
-        let isTold = !open.series.values.contains { $0.isChanged }
+        let isTold = !open.series.contains { $0.value.isChanged }
         open.quietSince = isTold ? open.quietSince ?? now : nil
         let isForgotten = open.quietSince.map { $0.advanced(byMicroseconds: Self.offeredKept) <= now } ?? false
         if isForgotten || open.offersCount >= Self.offersMax {

@@ -43,6 +43,7 @@ extension SlotCore {
         let knownCount = given.count
         let asker = CallOrigin(writer: call.writer, call: call.number)
         var next = 0
+        open.fetchStates(of: call, part)
         for index in part.readings {
             let position = call.positions[index]
             let reading = Reading(
@@ -86,18 +87,15 @@ extension SlotCore {
             var stranger = SeriesState()
             return stranger.judge(arrival, of: series, &models, now: now).verdict
         }
-        let judged: SeriesState.Judged
-        if let index = open.series.index(forKey: series),
-            let quick = open.series.values[index].judgeIfSurelyHeard(arrival, of: series, &models, now: now)
-        {
-            judged = quick
-        } else {
+        let known = open.series.number(of: series)
+        var judged = known.flatMap { open.series[at: $0]?.judgeIfSurelyHeard(arrival, of: series, &models, now: now) }
+        if judged == nil {
             ended += open.endSilence(of: series, by: arrival, now)
-            if open.rowsAskedAt != nil, open.series[series] == nil {
-                open.series[series, default: SeriesState()].isAwaited = true
-            }
-            judged = open.series[series, default: SeriesState()].judge(arrival, of: series, &models, now: now)
+            let number = known ?? open.series.append(SeriesState(), for: series)
+            if known == nil, open.rowsAskedAt != nil { open.series[at: number]?.isAwaited = true }
+            judged = open.series[at: number]?.judge(arrival, of: series, &models, now: now)
         }
+        guard let judged else { return .unscored }
         if judged.watched.due != nil || !judged.watched.faults.isEmpty { faults.take(judged.watched) }
         guard judged.isNewest else { return judged.verdict }
         return open.judgeTogether(reading, judged)
@@ -153,4 +151,23 @@ extension SlotCore {
         open.replies = open.replies.filter { isKept($0.value) }
         state = .open(open)
     }
+}
+
+extension SlotCore.Open {
+    /// The states of more series would push each other out of the processor's cache.
+    private static let fetchedMax = 64
+
+    /// Brings the states that a part needs into the processor's cache, all at once.
+    @inline(never) fileprivate mutating func fetchStates(of call: ScoreCall, _ part: ScoreCall.Part) {
+        var sum: UInt8 = 0
+        // A call numbers its series in the order of their first use.
+        var newest = -1
+        for index in part.readings.prefix(Self.fetchedMax) where call.seriesIndices[index] > newest {
+            newest = Int(call.seriesIndices[index])
+            sum &+= series.fetch(call.series[newest])
+        }
+        Self.keep(sum)
+    }
+
+    @_optimize(none) private static func keep(_ sum: UInt8) {}
 }

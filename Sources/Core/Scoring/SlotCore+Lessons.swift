@@ -9,8 +9,10 @@ extension SlotCore {
     package mutating func take(
         _ lesson: OperatorFeedback, of device: DeviceID, _ metric: Metric?, at time: Instant
     ) -> OperatorFeedback.Outcome? {
-        guard case .open(var open) = state, let metrics = open.metrics[device] else { return nil }
-        let names = metrics.filter { metric == nil || $0 == metric }.map { Series(device: device, metric: $0) }
+        guard case .open(var open) = state else { return nil }
+        let names = open.series.metrics(of: device).filter { metric == nil || $0 == metric }.map {
+            Series(device: device, metric: $0)
+        }
         guard !names.isEmpty else { return nil }
         state = .cold
         let outcomes = names.compactMap { open.series[$0]?.take(lesson, at: time) }

@@ -19,7 +19,6 @@ extension SlotCore.Open {
     }
 
     private mutating func noteNew(_ name: Series) {
-        metrics[name.device, default: []].append(name.metric)
         if let carrier = panels[name.device] {
             series[carrier]?.panel?.add(name.metric)
         } else {
@@ -28,8 +27,8 @@ extension SlotCore.Open {
     }
 
     private mutating func begin(_ device: DeviceID) {
-        guard let metrics = metrics[device], metrics.count >= DevicePanel.metricsMin else { return }
-        guard hasRoomToLearn, let first = metrics.min() else {
+        guard series.numbers(of: device).isLonger(than: DevicePanel.metricsMin - 1) else { return }
+        guard hasRoomToLearn, case let metrics = series.metrics(of: device), let first = metrics.min() else {
             panelsWait = true
             return
         }
@@ -54,14 +53,12 @@ extension SlotCore.Open {
         if hasRoomToLearn { indexPanels() }
     }
 
-    /// Rebuilds the `metrics` and `panels` indexes after a bulk change, and starts panels for devices without one.
+    /// Rebuilds the index `panels` after a bulk change, and starts panels for devices without one.
     mutating func indexPanels() {
         panels = [:]
-        metrics = [:]
         witnesses = [:]
         panelsWait = false
         for (name, state) in series {
-            metrics[name.device, default: []].append(name.metric)
             guard state.panel != nil else { continue }
             // Two owners may each have started a panel. Prefer a validated one, then the first by metric name.
             if let other = panels[name.device] {
@@ -71,6 +68,6 @@ extension SlotCore.Open {
             }
             panels[name.device] = name
         }
-        for device in metrics.keys.filter({ panels[$0] == nil }).sorted() { begin(device) }
+        for device in series.devices.filter({ panels[$0] == nil }).sorted() { begin(device) }
     }
 }

@@ -17,7 +17,7 @@ extension SlotCore {
         defer { state = .open(open) }
         var next: Moment?
         var silent: [DeviceActivity] = []
-        for device in open.metrics.keys {
+        for device in open.series.chains {
             guard let heard = open.hearing(of: device), !heard.isSilenceNoticed, let after = heard.silentAfter else {
                 continue
             }
@@ -75,21 +75,22 @@ struct DeviceActivity {
     /// The usual interval of the series with the shortest timeout.
     let usualInterval: Int64
 
-    /// - Parameter states: The series of one device and their states.
+    /// - Parameter numbers: Those of one device's series in `states`.
     /// - Returns: nil if no series has a reading.
-    init?(_ states: some Sequence<(Series, SeriesState)>) {
+    init?(_ numbers: SeriesStates.Chain, in states: SeriesStates) {
         var first: (series: Series, value: Double)?
         var (time, instant, moment) = (Instant.distantPast, Instant.distantPast, Moment(microseconds: .min))
         var isSilenceNoticed = false
         var rhythms: [(lastHeard: Instant, rhythm: Rhythm)] = []
-        for (series, state) in states {
-            guard let newest = state.time else { continue }
-            if first.map({ series < $0.series }) ?? true { first = (series, state.value) }
-            (time, instant, moment) = (max(time, newest), max(instant, state.lastHeard), max(moment, state.heardAt))
-            isSilenceNoticed = isSilenceNoticed || state.isSilenceNoticed
+        for number in numbers {
+            guard let sign = states[at: number]?.signOfLife else { continue }
+            let (series, rhythm) = (states.series(at: number), sign.rhythm)
+            if first.map({ series < $0.series }) ?? true { first = (series, sign.value) }
+            (time, instant, moment) = (max(time, sign.time), max(instant, sign.lastHeard), max(moment, sign.heardAt))
+            isSilenceNoticed = isSilenceNoticed || sign.isSilenceNoticed
             // A series stops counting at its own timeout.
-            unheardFor = min(unheardFor, state.rhythm.unheardFor < state.silentAfter ? state.rhythm.unheardFor : .max)
-            if state.rhythm.isKnown { rhythms.append((state.lastHeard, state.rhythm)) }
+            unheardFor = min(unheardFor, rhythm.unheardFor < rhythm.silentAfter ? rhythm.unheardFor : .max)
+            if rhythm.isKnown { rhythms.append((sign.lastHeard, rhythm)) }
         }
         guard let first else { return nil }
         (series, value) = first
@@ -111,6 +112,18 @@ struct DeviceActivity {
     }
 }
 
+extension SeriesState {
+    /// The part of a state that a search for silences reads. A copy of the whole would fetch the detector from memory.
+    fileprivate typealias SignOfLife = (
+        time: Instant, value: Double, lastHeard: Instant, heardAt: Moment, isSilenceNoticed: Bool, rhythm: Rhythm
+    )
+
+    fileprivate var signOfLife: SignOfLife? {
+        guard let time else { return nil }
+        return (time, value, lastHeard, heardAt, isSilenceNoticed, rhythm)
+    }
+}
+
 extension Rhythm {
     /// Returns the rhythm with the shortest silence timeout among a device's series. Series that were already silent at
     /// the device's last activity are ignored, since the device carried on without them.
@@ -127,27 +140,21 @@ extension Rhythm {
 }
 
 extension SlotCore.Open {
-    func hearing(of device: DeviceID) -> DeviceActivity? {
-        let states = series
-        return DeviceActivity(
-            (metrics[device] ?? []).lazy.map { metric in
-                let name = Series(device: device, metric: metric)
-                return (name, states[name] ?? SeriesState())
-            })
-    }
+    func hearing(of device: DeviceID) -> DeviceActivity? { hearing(of: series.numbers(of: device)) }
+
+    fileprivate func hearing(of device: SeriesStates.Chain) -> DeviceActivity? { DeviceActivity(device, in: series) }
 
     mutating func markSilent(_ device: DeviceID) {
         witnesses[device] = nil
-        for metric in metrics[device] ?? [] { series[Series(device: device, metric: metric)]?.isSilenceNoticed = true }
+        for number in series.numbers(of: device) { series[at: number]?.isSilenceNoticed = true }
     }
 
     /// Gives each series of a device that is back its full time to report again.
     private mutating func markBack(_ device: DeviceID, _ now: Moment) {
-        for metric in metrics[device] ?? [] {
-            let name = Series(device: device, metric: metric)
-            series[name]?.isSilenceNoticed = false
-            series[name]?.heardAt = now
-            series[name]?.rhythm.unheardFor = 0
+        for number in series.numbers(of: device) {
+            series[at: number]?.isSilenceNoticed = false
+            series[at: number]?.heardAt = now
+            series[at: number]?.rhythm.unheardFor = 0
         }
     }
 
@@ -167,7 +174,7 @@ extension SlotCore.Open {
                 ended.append(SilenceEnd(series: heard.series, start: heard.time, end: max(reading.time, heard.time)))
                 if heard.isSilenceNoticed { markBack(name.device, now) }
             }
-            if counts || !heard.isSilenceNoticed, metrics[name.device]?.count ?? 0 > Self.scannedMax {
+            if counts || !heard.isSilenceNoticed, series.numbers(of: name.device).isLonger(than: Self.scannedMax) {
                 witnesses[name.device] = name
             }
         }
@@ -190,10 +197,11 @@ extension SlotCore.Open {
     /// Compares two states of each device. The newer one ends any silence that may have begun after the older one.
     func silenceEnds(meeting state: SlotState) -> Set<SilenceEnd> {
         var ended: Set<SilenceEnd> = []
-        for (device, theirs) in Dictionary(grouping: state.series.map { ($0.key, $0.value) }, by: \.0.device) {
-            guard let mine = hearing(of: device), let other = DeviceActivity(theirs), mine.time != other.time else {
-                continue
-            }
+        let theirs = SeriesStates(state.series)
+        for device in theirs.chains {
+            guard let other = DeviceActivity(device, in: theirs), let mine = hearing(of: other.series.device),
+                mine.time != other.time
+            else { continue }
             let (older, newer) = mine.time < other.time ? (mine, other) : (other, mine)
             guard older.isSilenceNoticed || newer.instant.microseconds(since: older.instant) > older.silentAfter ?? .max
             else { continue }

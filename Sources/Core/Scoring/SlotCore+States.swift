@@ -80,13 +80,11 @@ extension SlotCore {
 
     /// A slot that is scoring readings.
     package struct Open: Hashable, Sendable {
-        package internal(set) var series: [Series: SeriesState] = [:]
+        package internal(set) var series = SeriesStates()
         /// The latest verdicts sent to each origin, cached for retries.
         var replies: [LogID: Replies] = [:]
         /// For each device with a panel, the series whose state carries it.
         var panels: [DeviceID: Series] = [:]
-        /// The metrics of each device, unordered.
-        var metrics: [DeviceID: [Metric]] = [:]
         /// For a device with many metrics that is not silent, a series that it sent lately.
         var witnesses: [DeviceID: Series] = [:]
         /// Whether some devices wait for a panel because too many others are learning.
@@ -176,7 +174,7 @@ extension SlotCore {
     package mutating func retire(_ devices: [DeviceID]) -> Bool {
         guard devices.contains(where: { !metrics(of: $0).isEmpty }), var open = takeOpen() else { return false }
         let gone = Set(devices).subtracting(open.series.lazy.filter(\.value.isHeard).map(\.key.device))
-        open.series = open.series.filter { !gone.contains($0.key.device) }
+        open.series = SeriesStates(open.series.filter { !gone.contains($0.key.device) })
         open.indexPanels()
         state = .open(open)
         return true
@@ -215,7 +213,7 @@ extension SlotCore.Open {
         _ state: SlotState, but tombstones: [DeviceID: Instant], isTieTaken: Bool, _ now: Moment
     ) -> [SilenceEnd] {
         var ended = silenceEnds(meeting: state)
-        for (name, other) in state.series {
+        for (name, other) in state.series.sorted(by: { $0.key < $1.key }) {
             if let deleted = tombstones[name.device], deleted >= other.lastHeard { continue }
             if let known = series[name], let age = known.age, let otherAge = other.age {
                 if let end = known.silenceEnd(of: name, meeting: other) { ended.insert(end) }
@@ -229,7 +227,7 @@ extension SlotCore.Open {
             series[name]?.arrive(now)
             if wasHeard { series[name]?.markHeard() }
             // The previous owner may not have written this state to the store.
-            series[name]?.isChanged = true
+            series[name]?.unsaved.noteNews()
         }
         indexPanels()
         for (origin, theirs) in state.replies {
@@ -246,9 +244,9 @@ extension SlotCore.Open {
     /// Removes a deleted device's series, except those that have reported since the deletion.
     /// - Parameter isNews: Reset those series too, because their state was learned partly from deleted readings.
     mutating func forget(_ device: DeviceID, at time: Instant, isNews: Bool) {
-        series = series.filter { $0.key.device != device || $0.value.lastHeard > time }
+        series = SeriesStates(series.filter { $0.key.device != device || $0.value.lastHeard > time })
         if isNews {
-            for name in series.keys where name.device == device { series[name]?.beginAnew() }
+            for number in series.numbers(of: device) { series[at: number]?.beginAnew() }
         }
         indexPanels()
     }

@@ -194,22 +194,29 @@ package struct SlotCore: Hashable, Sendable {
     }
 
     /// The state of every series, for `latest`; nil while the slot is not open.
-    package var series: [Series: SeriesState]? {
+    package var series: SeriesStates? {
         guard case .open(let open) = state else { return nil }
         return open.series
     }
 
-    /// The number of devices; 0 while the slot is not open.
-    package var devicesCount: Int {
-        guard case .open(let open) = state else { return 0 }
-        return open.metrics.count
+    /// What a driver asks of all slots again and again.
+    package struct Status: Hashable, Sendable {
+        package var isOpen = false
+        package var awaitsRows = false
+        /// 0 while the slot is not open.
+        package var devicesCount = 0
+    }
+
+    /// It changes nothing, but a call that is not `mutating` would copy the slot out of its array.
+    package mutating func status() -> Status {
+        guard let open = takeOpen() else { return Status(awaitsRows: awaitsRows) }
+        let status = Status(isOpen: true, awaitsRows: open.rowsAskedAt != nil, devicesCount: open.series.devicesCount)
+        state = .open(open)
+        return status
     }
 
     /// The device's metrics sorted by name, or none if the slot is not open.
-    package func metrics(of device: DeviceID) -> [Metric] {
-        guard case .open(let open) = state else { return [] }
-        return (open.metrics[device] ?? []).sorted()
-    }
+    package func metrics(of device: DeviceID) -> [Metric] { series?.metrics(of: device).sorted() ?? [] }
 
     /// Whether the slot is waiting for rows from the store.
     package var awaitsRows: Bool {
@@ -222,27 +229,5 @@ package struct SlotCore: Hashable, Sendable {
 
     package var isCold: Bool {
         if case .cold = state { true } else { false }
-    }
-
-    /// Marks rows as changed again after writing them to the store failed.
-    package mutating func markChanged(_ rows: some Sequence<LatestRow>) {
-        guard var open = takeOpen() else { return }
-        for row in rows where open.series[row.series] != nil {
-            open.series[row.series]?.isChanged = true
-            if row.isHeard { open.series[row.series]?.isHeard = true }
-        }
-        state = .open(open)
-    }
-
-    /// Rows that changed since the last call, for the store's `latest`; marks them as taken.
-    package mutating func takeChanged(atMost limit: Int) -> [LatestRow] {
-        guard limit > 0, var open = takeOpen() else { return [] }
-        var rows: [LatestRow] = []
-        let changed = open.series.indices.filter { open.series.values[$0].isChanged }.map { open.series.keys[$0] }
-        for series in changed.sorted().prefix(limit) {
-            if let row = open.series[series]?.takeRow(of: series) { rows.append(row) }
-        }
-        state = .open(open)
-        return rows
     }
 }

@@ -60,7 +60,7 @@ package struct ModelRegistry: Hashable, Sendable {
 
     /// The model that scores a metric; nil while its readings are `learning`.
     package func model(for metric: Metric) -> Model? {
-        guard case .active(let model) = entries[modelName(of: metric)] else { return nil }
+        guard case .active(let model) = entries[metric] ?? entries[modelName(of: metric)] else { return nil }
         return model
     }
 

@@ -7,7 +7,7 @@ package final class MergeWatch: Sendable {
     private static let seriesMax = 390_000
 
     /// The last `TagRules.source` of each series.
-    private let sources = Mutex<[SeriesKey: UInt64]>([:])
+    private let sources = Mutex(KeyTable<UInt64>())
 
     package init() {}
 
@@ -17,7 +17,7 @@ package final class MergeWatch: Sendable {
     func note(_ source: UInt64, of series: Series, differingIn label: String? = nil) -> Rejection? {
         let key = series.key
         let before = sources.withLock { sources in
-            if sources.count >= Self.seriesMax { sources.removeAll(keepingCapacity: true) }
+            if sources.count >= Self.seriesMax { sources = KeyTable() }
             return sources.updateValue(source, forKey: key)
         }
         guard let before, before != source else { return nil }

@@ -73,7 +73,7 @@ extension Node {
     /// The stored `latest` rows of slots that no owner covered; nil if the store times out too.
     private func stored(_ query: LatestQuery, in slots: [Slot]) async -> [LatestDevice]? {
         guard let rows = await fills.rows(in: slots, within: Self.fillPatience) else { return nil }
-        let states = Dictionary(rows.map { ($0.series, SeriesState($0)) }) { first, _ in first }
+        let states = SeriesStates(rows.lazy.map { (key: $0.series, value: SeriesState($0)) })
         let builder = LatestBuilder(
             query: query, now: clock.instant, inactiveAfter: settings.inactiveAfter.microseconds)
         return builder.rows(from: [states]).devices

@@ -46,7 +46,7 @@ struct LiveFeed {
             if isAnomaly, anomalous.count < Self.keptMax { anomalous.insert(series) }
             let isBack = !isAnomaly && !anomalous.isEmpty && anomalous.remove(series) != nil
             kept.append(
-                Entry(reading: LiveReading(device: series.device, metric: metric), isTurn: isTurn, isBack: isBack))
+                Entry(reading: LiveReading(series, metric), isTurn: isTurn, isBack: isBack))
         }
         forgetOldest()
     }
@@ -100,7 +100,7 @@ struct LiveFeed {
         let start = Int(max(cursor, first) - first)
         let (alarming, edges) = alarming(from: start)
         var wanted = Set(alarming.prefix(Self.answerMax))
-        var newest: [Series: Int] = [:]
+        var newest = [Series: Int](minimumCapacity: min(kept.count - start, Self.answerMax))
         // A large fleet fills the answer long before this loop reaches `start`.
         for index in (start..<kept.count).reversed() where wanted.count < Self.answerMax || wanted.contains(index) {
             let series = kept[index].reading.series

@@ -50,8 +50,9 @@ extension Node {
 
     /// The newest row of each series, in arrival order. A silence replaces the reading whose time it shares.
     static func newest(of readings: [LiveReading]) -> [LiveReading] {
-        var places: [Series: Int] = [:]
+        var places = [Series: Int](minimumCapacity: readings.count)
         var rows: [LiveReading] = []
+        rows.reserveCapacity(readings.count)
         for reading in readings {
             if let place = places[reading.series] {
                 if reading.metric.time >= rows[place].metric.time { rows[place] = reading }

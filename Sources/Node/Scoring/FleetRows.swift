@@ -27,7 +27,7 @@ struct FleetRows {
 
     /// - Parameter state: A slot's series, and whether they are complete; nil if the slot is not open.
     mutating func reply(
-        by builder: LatestBuilder, version: UInt64, state: (Int) -> (series: [Series: SeriesState], isWarm: Bool)?
+        by builder: LatestBuilder, version: UInt64, state: (Int) -> (series: SeriesStates, isWarm: Bool)?
     ) -> LatestReply {
         let (query, now) = (builder.query, builder.now)
         askedAt = now
@@ -37,7 +37,7 @@ struct FleetRows {
         let isDue = built.map { !$0.valid.contains(now) }
         for index in built.indices where isDue[index] {
             let slot = state(index)
-            let rows = whole.rows(from: CollectionOfOne(slot?.series ?? [:]))
+            let rows = whole.rows(from: CollectionOfOne(slot?.series ?? SeriesStates()))
             built[index] = Built(
                 valid: now..<now.advanced(byMicroseconds: rows.validFor), isWarm: slot?.isWarm ?? false)
             for device in rows.devices { fresh.append((device, UInt16(index))) }

@@ -33,7 +33,7 @@ struct LatestBuilder {
     }
 
     /// The rows sorted bytewise by device id, up to the query's limit.
-    func rows(from slots: some Sequence<[Series: SeriesState]>) -> Rows {
+    func rows(from slots: some Sequence<SeriesStates>) -> Rows {
         var rows = Rows(validFor: validMax)
         var entries: [Entry] = []
         for slot in slots { collect(slot, into: &entries, &rows) }
@@ -51,7 +51,7 @@ struct LatestBuilder {
         return rows
     }
 
-    private func collect(_ slot: [Series: SeriesState], into entries: inout [Entry], _ rows: inout Rows) {
+    private func collect(_ slot: SeriesStates, into entries: inout [Entry], _ rows: inout Rows) {
         for (series, state) in slot {
             guard let time = state.time else { continue }
             if let device = query.device, series.device != device { continue }

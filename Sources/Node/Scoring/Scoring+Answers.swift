@@ -59,7 +59,7 @@ extension Scoring {
 
     /// True if this node has scored any reading of the device, even if none is stored yet.
     package distributed func knows(_ device: DeviceID) async throws -> Flag {
-        Flag(slots[Int(Slot(of: device).number)].series?.keys.contains { $0.device == device } ?? false)
+        Flag(!slots[Int(Slot(of: device).number)].metrics(of: device).isEmpty)
     }
 
     /// Drops the state of a device deleted at `time` and ignores readings that it sent earlier.
@@ -87,22 +87,15 @@ extension Scoring {
 
     /// The readings scored here since the call's cursor.
     package distributed func changes(_ call: LiveCall) async throws -> LiveReply {
-        feed.changes(since: call.cursor, now: clock.moment) { complete(&$0) }
-    }
-
-    /// Adds the expected range of the series' next reading and the end of its learning, if `reading` is still its newest.
-    private func complete(_ reading: inout LiveReading) {
-        guard let state = slots[Int(Slot(of: reading.device).number)].series?[reading.series],
-            state.time == reading.metric.time
-        else { return }
-        reading.metric.expected = models.model(for: reading.metric.metric)?.expected(after: state.detector)
-        reading.metric.learnsUntil = state.learnsUntil(as: reading.series, models)
+        feed.changes(since: call.cursor, now: clock.moment) {
+            slots[Int(Slot(of: $0.device).number)].complete(&$0, &models)
+        }
     }
 
     package var devicesCount: Int {
-        slots.indices.reduce(0) { $0 + slots[$1].devicesCount }
+        slots.indices.reduce(0) { $0 + slots[$1].status().devicesCount }
     }
 
     /// Whether any slot still holds state to hand over.
-    package var hasStates: Bool { slots.contains { !($0.series ?? [:]).isEmpty } }
+    package var hasStates: Bool { slots.contains { $0.series?.isEmpty == false } }
 }

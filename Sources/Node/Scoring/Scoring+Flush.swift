@@ -15,7 +15,8 @@ extension Scoring {
     static let settleFlushesMax = 100
 
     /// Flushes once, after waiting for any flush in progress.
-    package func flush() async { _ = await flushOnce() }
+    /// - Parameter maySkip: Whether more flushes follow, so that busy series of a large fleet may wait for them.
+    package func flush(maySkip: Bool = false) async { _ = await flushOnce(maySkip: maySkip) }
 
     /// Flushes until all changes made before the call are stored.
     /// - Returns: false if some could not be stored.
@@ -23,7 +24,7 @@ extension Scoring {
         // A flush in progress has already taken its rows; they are stored by the time it ends.
         var left = slots.count
         for _ in 0..<Self.settleFlushesMax where left > 0 {
-            guard case .slots(let count) = await flushOnce() else { return false }
+            guard case .slots(let count) = await flushOnce(maySkip: false) else { return false }
             left -= count
         }
         return left <= 0
@@ -36,10 +37,10 @@ extension Scoring {
         do { try await store.keep(scores) } catch { models.putBack(scores) }
     }
 
-    private func flushOnce() async -> Told {
+    private func flushOnce(maySkip: Bool) async -> Told {
         while isFlushing { await withCheckedContinuation { flushWaiters.append($0) } }
         isFlushing = true
-        let told = await tellStore()
+        let told = await tellStore(maySkip: maySkip)
         await learnDeletions()
         isFlushing = false
         let waiters = flushWaiters

@@ -113,11 +113,9 @@ extension Scoring {
     package func tick() {
         let count = isWarming ? slots.count : (slots.count + Self.ticksPerSlot - 1) / Self.ticksPerSlot
         for _ in 0..<count {
-            let (was, awaited) = (slots[tickFrom].series == nil, slots[tickFrom].awaitsRows)
+            let before = slots[tickFrom].status()
             for effect in slots[tickFrom].handle(.tick, now: clock.moment, models: &models) { perform(effect) }
-            if (slots[tickFrom].series == nil) != was || slots[tickFrom].awaitsRows != awaited {
-                noteChange(in: tickFrom)
-            }
+            if slots[tickFrom].status() != before { noteChange(in: tickFrom) }
             noticeSilences(in: tickFrom)
             noticeFaults(in: tickFrom)
             tickFrom = (tickFrom + 1) % slots.count

@@ -68,6 +68,8 @@ package distributed actor Scoring {
 
     /// Maximum number of rows per flush.
     package static let flushRowsMax = 20_000
+    /// A periodic flush that has this many rows skips the further series whose saving can wait.
+    private static let flushRowsUsual = 2_000
     /// A flush encodes and writes about this many rows at a time, which bounds its memory.
     private static let flushPartRows = 5_000
 
@@ -185,13 +187,16 @@ package distributed actor Scoring {
     /// Writes the changes since the last flush to the store, one row per series. Resumes at the slot where the last
     /// flush stopped, so that no slot starves.
     /// - Returns: the result of the flush.
-    func tellStore() async -> Told {
+    func tellStore(maySkip: Bool) async -> Told {
         // Silences go first: if a crash loses an end, it is detected again from the old row.
         await tellSilences()
         await tellFaults()
         await tellShadows()
         // A slot that opened without its rows must read them before its own replace them.
-        let blind = slots.indices.filter { slots[$0].awaitsRows && slots[$0].series != nil }.map { slots[$0].slot }
+        let blind = slots.indices.filter {
+            let status = slots[$0].status()
+            return status.isOpen && status.awaitsRows
+        }.map { slots[$0].slot }
         if !blind.isEmpty, store.isReachable {
             toWarm.formUnion(blind)
             await warmReady()
@@ -200,7 +205,9 @@ package distributed actor Scoring {
         while slotsCount < slots.count, room > 0 {
             var rows: [LatestRow] = []
             while slotsCount < slots.count, rows.count < Self.flushPartRows {
-                rows += slots[flushFrom].takeChanged(atMost: room - rows.count)
+                let left = room - rows.count
+                rows += slots[flushFrom].takeChanged(
+                    atMost: left, maySkip: maySkip && Self.flushRowsMax - left >= Self.flushRowsUsual)
                 // The current slot may have more changes.
                 guard rows.count < room else { break }
                 slotsCount += 1

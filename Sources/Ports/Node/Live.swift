@@ -24,13 +24,18 @@ package struct LiveBatch: Hashable, Sendable {
 
 /// One row of the live feed: a series as `GET /latest` shows it.
 package struct LiveReading: Hashable, Sendable {
-    package let device: DeviceID
+    package let series: Series
     package var metric: LatestMetric
 
-    package var series: Series { Series(device: device, metric: metric.metric) }
+    package var device: DeviceID { series.device }
 
     package init(device: DeviceID, metric: LatestMetric) {
-        self.device = device
+        self.init(Series(device: device, metric: metric.metric), metric)
+    }
+
+    /// - Parameter metric: The row of that series.
+    package init(_ series: Series, _ metric: LatestMetric) {
+        self.series = series
         self.metric = metric
     }
 }

@@ -20,9 +20,9 @@ struct SeriesDirectory {
         session.series.align(deletions: select.int64(0))
     }
 
-    /// Returns the id of a series, inserting the series and its device if they are new.
-    func id(of series: Series, now: Instant) throws(StoreError) -> Int64 {
-        if let id = try knownID(of: series) { return id }
+    /// Inserts a series that is not known, and its device if that is new too.
+    /// - Returns: The id of the series.
+    func add(_ series: Series, now: Instant) throws(StoreError) -> Int64 {
         let device = try deviceID(of: series.device, now: now)
         let insert = try connection.statement("INSERT INTO series (device, metric) VALUES (?, ?)")
         try insert.bind(device, 1)

@@ -77,6 +77,9 @@ private struct SQLiteCommitStep {
     /// The error for the last row that a constraint or trigger rejected.
     var refusedByTable: String?
 
+    /// The series that this commit has created.
+    var created: [Int64] = []
+
     private var connection: SQLiteConnection { tables.connection }
 
     mutating func store(_ transaction: StoreTransaction) throws(StoreError) {
@@ -97,7 +100,7 @@ private struct SQLiteCommitStep {
                         aside[reading] = nil
                     }
                 } else {
-                    series.append(isStored?[index] == false ? nil : try directory.id(of: one, now: now))
+                    series.append(isStored?[index] == false ? nil : try id(of: one, in: directory))
                 }
             }
             var models: [Int64] = []
@@ -110,6 +113,13 @@ private struct SQLiteCommitStep {
         // If every row was rejected, the table may be at fault rather than the rows; the caller decides.
         if stored == 0, let refusedByTable { throw StoreError(.refused, refusedByTable) }
         if !refusals.isEmpty { try moveToQuarantine(transaction) }
+    }
+
+    private mutating func id(of series: Series, in directory: SeriesDirectory) throws(StoreError) -> Int64 {
+        if let id = try directory.knownID(of: series) { return id }
+        let id = try directory.add(series, now: now)
+        created.append(id)
+        return id
     }
 
     /// Whether any reading of a series is to be stored, by the series' index.
@@ -130,6 +140,7 @@ private struct SQLiteCommitStep {
         if layout.writesBlocks {
             var readings = rows.readings
             try session.newest.catchUp(with: layout.commits, tables)
+            for series in created { session.newest[series] = .min }
             let known = try tables.duplicates(among: readings, newest: &session.newest, withRows: try tables.hasRows())
             if !known.isEmpty { readings.removeSubranges(RangeSet(known, within: readings)) }
             for segment in readings[...].segments {

@@ -8,13 +8,13 @@ import Testing
     }
 
     private static func roster(limit: Int) -> SeriesRoster {
-        var roster = SeriesRoster(limit: limit, newMax: 5, salt: 1)
-        roster.update(stored: [], now: 0)
+        var roster = SeriesRoster(limit: limit, newMax: 5)
+        roster.update(stored: KeySet(), now: 0)
         return roster
     }
 
     private static func offer(_ series: Series, to roster: inout SeriesRoster) -> Bool {
-        let hash = roster.hash(of: series)
+        let hash = series.key
         if roster.isKnown(hash) { return true }
         guard roster.reserve() else { return false }
         roster.admit(hash)
@@ -48,10 +48,10 @@ import Testing
 
     /// The store may be unavailable after a start, so series that it holds appear to be new.
     @Test func beforeTheStoreWasAskedThereIsRoomForAllThatItMayHold() {
-        var roster = SeriesRoster(limit: 10, newMax: 5, salt: 1)
+        var roster = SeriesRoster(limit: 10, newMax: 5)
         let taken = (0..<1_000).filter { Self.offer(Self.series($0), to: &roster) }
         #expect(taken == Array(0..<20))
-        roster.update(stored: Set((0..<10).map { roster.hash(of: Self.series($0)) }), now: 0)
+        roster.update(stored: KeySet((0..<10).map { Self.series($0).key }), now: 0)
         #expect(Self.offer(Self.series(3), to: &roster) && !Self.offer(Self.series(100), to: &roster))
     }
 
@@ -60,16 +60,16 @@ import Testing
         for device in 0..<5 { #expect(Self.offer(Self.series(device), to: &roster)) }
         #expect(roster.wantsUpdate, "many are new since the store was asked")
         // The store holds other nodes' series and all but one of this node's.
-        let stored = Set((1..<9).map { roster.hash(of: Self.series($0)) })
+        let stored = KeySet((1..<9).map { Self.series($0).key })
         roster.update(stored: stored, now: 0)
         #expect(roster.count == 9, "the one that is not stored yet still counts")
         #expect(!roster.wantsUpdate)
-        #expect(roster.isKnown(roster.hash(of: Self.series(7))))
+        #expect(roster.isKnown(Self.series(7).key))
         // All are deleted. The series that never reached the store expires after two rotations.
         let turn: UInt64 = 601 * 1_000_000_000
-        roster.update(stored: [], now: turn)
+        roster.update(stored: KeySet(), now: turn)
         #expect(roster.count == 1)
-        roster.update(stored: [], now: turn * 2)
+        roster.update(stored: KeySet(), now: turn * 2)
         #expect(roster.count == 0)
     }
 

@@ -126,7 +126,7 @@ import Testing
             alarms += verdicts.count { $0.model == DevicePanel.model }
         }
         #expect(alarms == 0)
-        let panels = bench.core.core.series?.values.compactMap(\.panel) ?? []
+        let panels = bench.core.core.series?.compactMap(\.value.panel) ?? []
         #expect(panels.count == 1 && panels[0].watch == nil)
     }
 
@@ -139,7 +139,7 @@ import Testing
             let verdicts = bench.send(row, at: second)
             #expect(verdicts.count == 1 && verdicts[0].model != DevicePanel.model)
         }
-        let panels = bench.core.core.series?.values.compactMap(\.panel) ?? []
+        let panels = bench.core.core.series?.compactMap(\.value.panel) ?? []
         #expect(panels.count == 1 && panels[0].watch == nil)
     }
 

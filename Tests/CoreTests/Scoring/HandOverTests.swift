@@ -24,8 +24,9 @@ struct HandOverTests {
         let gift = try SlotBench.sent(before.pull(by: after.me))
         let verdicts = SlotBench.verdicts(after.handle(.pulled(gift, from: before.me)))
         #expect(verdicts == SlotBench.verdicts(stays.ask([(61_000_000, 23.5)], from: 60)))
-        #expect(after.core.series?.mapValues(\.detector) == stays.core.series?.mapValues(\.detector))
-        #expect(after.core.series?.mapValues(\.time) == stays.core.series?.mapValues(\.time))
+        #expect(
+            after.core.series?.dictionary.mapValues(\.detector) == stays.core.series?.dictionary.mapValues(\.detector))
+        #expect(after.core.series?.dictionary.mapValues(\.time) == stays.core.series?.dictionary.mapValues(\.time))
     }
 
     @Test func whatWasAnsweredBeforeIsAnsweredTheSameAfter() throws {

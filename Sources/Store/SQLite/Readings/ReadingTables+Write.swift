@@ -36,8 +36,7 @@ extension ReadingTables {
             let own = part.lastSeries <= through ? try take(part) : try self.readings(at: part) ?? []
             readings += own[..<own.firstIndex(past: { $0.series <= through })]
         }
-        readings.sort { $0.precedes($1) }
-        let rewritten = readings.count + (try distribute(Self.withoutDuplicates(readings), to: &target))
+        let rewritten = readings.count + (try distribute(readings.orderedWithoutDuplicates()[...], to: &target))
         for var source in sources {
             (source.target, source.mergedThrough) = (target.id, through)
             if through == .max { try drop(source) } else { try save(source) }
@@ -57,13 +56,6 @@ extension ReadingTables {
         parts.sort { $0.lastSeries < $1.lastSeries }
         let through = parts.count > countMax ? parts[countMax - 1].lastSeries : .max
         return (parts.filter { $0.firstSeries <= through }, through)
-    }
-
-    /// Runs hold a reading twice only after a salvage, but a block with a duplicate could not be read.
-    private static func withoutDuplicates(_ readings: [StoredReading]) -> ArraySlice<StoredReading> {
-        func isNew(_ index: Int) -> Bool { index == 0 || readings[index - 1].precedes(readings[index]) }
-        return (readings.indices.allSatisfy(isNew) ? readings : readings.indices.filter(isNew).map { readings[$0] })[
-            ...]
     }
 
     /// Puts each series that has enough readings into its blocks, and adds the others to a run.

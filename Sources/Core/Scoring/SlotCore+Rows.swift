@@ -1,0 +1,47 @@
+package import Detection
+package import Ports
+import Telemetry
+
+/// The rows that a slot gives to the store and to the live feed.
+extension SlotCore {
+    /// Rows that changed since the last call, for the store's `latest`; marks them as taken.
+    /// - Parameter maySkip: Leaves out the series whose saving can wait (`UnsavedChanges`).
+    package mutating func takeChanged(atMost limit: Int, maySkip: Bool = false) -> [LatestRow] {
+        guard limit > 0, var open = takeOpen() else { return [] }
+        var rows: [LatestRow] = []
+        for number in open.series.indices where rows.count < limit {
+            guard open.series[at: number]?.isChanged == true else { continue }
+            if maySkip, open.series[at: number]?.unsaved.skip() == true { continue }
+            let series = open.series.series(at: number)
+            if let row = open.series[at: number]?.takeRow(of: series) { rows.append(row) }
+        }
+        state = .open(open)
+        return rows.sorted { $0.series < $1.series }
+    }
+
+    /// Marks rows as changed again after writing them to the store failed.
+    package mutating func markChanged(_ rows: some Sequence<LatestRow>) {
+        guard var open = takeOpen() else { return }
+        for row in rows {
+            open.series[row.series]?.unsaved.noteNews()
+            if row.isHeard { open.series[row.series]?.isHeard = true }
+        }
+        state = .open(open)
+    }
+
+    /// Adds the expected range of the series' next reading and the end of its learning, if `reading` is still its newest.
+    /// Like `status`, it changes nothing.
+    package mutating func complete(_ reading: inout LiveReading, _ models: inout ModelRegistry) {
+        guard var open = takeOpen() else { return }
+        open.series[reading.series]?.complete(&reading, &models)
+        state = .open(open)
+    }
+}
+
+extension SeriesState {
+    fileprivate mutating func complete(_ reading: inout LiveReading, _ models: inout ModelRegistry) {
+        guard time == reading.metric.time else { return }
+        reading.metric.expected = models.model(for: reading.metric.metric)?.expected(after: detector)
+        reading.metric.learnsUntil = learnsUntil(as: reading.series, models)
+    }
+}
