@@ -1,4 +1,4 @@
-/// Durations as people write them: `500ms`, `3s`, `15m`, `2h`, `7d`.
+/// Durations as people write them: `500ms`, `3s`, `15m`, `1h30m`, `7d`.
 package enum DurationText {
     package static let longest = Duration.seconds(3650 * 86_400)
 
@@ -6,16 +6,25 @@ package enum DurationText {
         ("ms", 1), ("s", 1000), ("m", 60_000), ("h", 3_600_000), ("d", 86_400_000),
     ]
 
+    /// Several parts add up. Their units must fall, so that a slip such as `1m30m` is refused.
     package static func parse(_ text: String) throws(ValueError) -> Duration {
-        let digits = text.prefix { ("0"..."9").contains($0) }
-        let suffix = text.dropFirst(digits.count)
-        guard
-            let count = Int64(digits), let unit = units.first(where: { $0.suffix == suffix }), count > 0,
-            case (let milliseconds, false) = count.multipliedReportingOverflow(by: unit.milliseconds),
-            .milliseconds(milliseconds) <= longest
-        else { throw ValueError(expected: "a duration such as 500ms, 3s, 15m, 2h or 7d (at most 3650d)") }
-        return .milliseconds(milliseconds)
+        let error = ValueError(expected: "a duration such as 500ms, 3s, 15m, 1h30m or 7d (at most 3650d)")
+        var (rest, allowed, sum) = (text[...], units[...], Duration.zero)
+        while !rest.isEmpty {
+            let digits = rest.prefix(while: isDigit)
+            let suffix = rest.dropFirst(digits.count).prefix { !isDigit($0) }
+            guard
+                let count = Int64(digits), let index = allowed.firstIndex(where: { $0.suffix == suffix }),
+                case (let milliseconds, false) = count.multipliedReportingOverflow(by: units[index].milliseconds)
+            else { throw error }
+            sum += .milliseconds(milliseconds)
+            (rest, allowed) = (rest[suffix.endIndex...], units[..<index])
+        }
+        guard sum > .zero, sum <= longest else { throw error }
+        return sum
     }
+
+    private static func isDigit(_ character: Character) -> Bool { ("0"..."9").contains(character) }
 
     /// - Returns: nil for `never`.
     package static func parseOrNever(_ text: String) throws(ValueError) -> Duration? {
