@@ -11,7 +11,12 @@ struct Starling: AsyncParsableCommand {
               starling node                                  run a node on 127.0.0.1:8080
               starling simulate --devices 10                 send simulated readings to it
               starling import history.csv                    import past readings
+              starling status                                say whether all is well
+              starling devices                               list the devices
               starling alarms                                list the current alarms
+              starling alarms acknowledge 5c1e09ab           by the number in its message
+              starling export "Milk tank 3" > tank.csv       a device's readings
+              starling config export > plant.json            limits, names and roles
               starling cluster                               list the members
               starling backup monday.backup                  copy the store while the flock runs
               starling evaluate --data ./data                measure detector accuracy
@@ -19,11 +24,11 @@ struct Starling: AsyncParsableCommand {
             """,
         version: version,
         subcommands: [
-            NodeCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self, ModelsCommand.self,
-            ImportCommand.self,
-            TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self, AlarmsCommand.self,
-            AlertsCommand.self,
-            LimitsCommand.self, NamesCommand.self, MuteCommand.self, KeysCommand.self, EvaluateCommand.self,
+            NodeCommand.self, StatusCommand.self, DevicesCommand.self, AlarmsCommand.self, LimitsCommand.self,
+            NamesCommand.self, MutesCommand.self, ReceiversCommand.self, ConfigCommand.self, ImportCommand.self,
+            ExportCommand.self, KeysCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self,
+            ModelsCommand.self, TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self,
+            AlertsCommand.self, MuteCommand.self, EvaluateCommand.self,
             BackupCommand.self, RestoreCommand.self, SalvageCommand.self, ConvertStoreCommand.self,
             MoveStoreCommand.self, JoinCommand.self,
         ])

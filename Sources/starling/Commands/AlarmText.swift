@@ -43,9 +43,12 @@ struct AlarmText: Decodable {
     let shelved_until: String?
     let shelved: Acknowledgement?
 
-    static func table(_ alarms: [AlarmText]) -> ShownText {
-        let header = ["STATE", "PRIORITY", "DEVICE", "TYPE", "SINCE", "REASON", "DELIVERY", "ID"]
-        return TextTable.text(header, alarms.map(\.cells))
+    /// A terminal gets the number that messages show, and a script the id.
+    static func table(_ alarms: [AlarmText], width: Int? = StandardOutput.columns) -> ShownText {
+        let header = ["STATE", "PRIORITY", "DEVICE", "TYPE", "SINCE", "REASON", "DELIVERY"]
+        guard let width else { return TextTable.text(header + ["ID"], alarms.map { $0.cells + [$0.id] }) }
+        let rows = alarms.map { [AlarmNumber(ofAlarm: $0.id).text] + $0.cells }
+        return FittedTable.text(["ALARM"] + header, rows, width: width)
     }
 
     private var cells: [String] {
@@ -56,6 +59,6 @@ struct AlarmText: Decodable {
         let type = (type_name ?? type) + (unit.map { " (\($0))" } ?? "")
         let words = (finding?.text ?? reason) + (times > 1 ? " (\(times) times)" : "")
         let sent = (deliveries ?? []).map(\.text).joined(separator: "; ")
-        return [state + detail, priority, device, type, limit_since ?? start, words, sent, id]
+        return [state + detail, priority, device, type, limit_since ?? start, words, sent]
     }
 }

@@ -12,26 +12,36 @@ struct AlarmsCommand: AsyncParsableCommand {
             Alarms are sorted unacknowledged first, then by priority, then oldest first. An unseen alarm is one that \
             ended before anybody acknowledged it. DELIVERY says whether it has reached the receivers. Any node can answer.
 
+            An alarm is given by the number in its message, or by its id. \(DeviceLookup.help) Each verb can also be \
+            written as an option, such as --acknowledge ALARM.
+
             \(ClientAccess.help)
 
             Examples:
               starling alarms
-              starling alarms --device press-7 --state ended
-              starling alarms --place "Hall 1" --search "milk tank"
-              starling alarms --cause silence --json
-              starling alarms --acknowledge press-7:temperature:1795359845000000 \\
-                --note "on my way"
-              starling alarms --shelve press-7:temperature:1795359845000000 \\
-                --for 8h --note "new bearing"
-              starling alarms --accept press-7:temperature:1795359845000000
-              starling alarms --relearn press-7              its sensor was replaced
-              starling alarms --load                         check for alarm overload
+              starling alarms list --device "Milk tank 3" --state ended
+              starling alarms list --place "Hall 1" --search "milk tank"
+              starling alarms list --cause silence --json
+              starling alarms acknowledge 5c1e09ab --note "on my way"
+              starling alarms shelve 5c1e09ab --for 1h30m --note "new bearing"
+              starling alarms accept press-7:temperature:1795359845000000
+              starling alarms load                           check for alarm overload
             """)
 
-    @Option(help: "URL of a node.")
+    enum Verb: String, CaseIterable, ExpressibleByArgument {
+        case list, acknowledge, unacknowledge, shelve, unshelve, accept, reopen, load
+    }
+
+    @Argument(help: "What to do; list if it is left out.")
+    var verb: Verb?
+
+    @Argument(help: "The alarm's number or id.")
+    var alarm: String?
+
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
-    @Option(help: .init("List only this device's alarms.", valueName: "id"))
+    @Option(help: .init("List only this device's alarms.", valueName: "device"))
     var device: String?
 
     @Option(
@@ -73,7 +83,7 @@ struct AlarmsCommand: AsyncParsableCommand {
 
     @Option(
         name: .customLong("for"),
-        help: .init("How long to shelve, such as 30m; at most 7d. (default: 8h)", valueName: "duration"))
+        help: .init("How long to shelve, such as 1h30m; at most 7d. (default: 8h)", valueName: "duration"))
     var length: String?
 
     @Option(help: .init("When the shelving ends, such as 2026-11-23T06:00:00+01:00.", valueName: "time"))
@@ -102,10 +112,35 @@ struct AlarmsCommand: AsyncParsableCommand {
         return nil
     }
 
-    func validate() throws {
-        let count =
-            [acknowledge, unacknowledge, shelve, unshelve, accept, reopen, relearn].compactMap(\.self).count
+    private var actionsCount: Int {
+        [acknowledge, unacknowledge, shelve, unshelve, accept, reopen, relearn].compactMap(\.self).count
             + (load ? 1 : 0)
+    }
+
+    /// Sets the option that the verb stands for.
+    private mutating func take(_ verb: Verb) throws {
+        guard actionsCount == 0 else { throw ValidationError("'\(verb)' cannot be combined with another action") }
+        guard (alarm == nil) == (verb == .list || verb == .load) else {
+            throw ValidationError(
+                alarm == nil
+                    ? "'\(verb)' needs an alarm's number or id, as 'starling alarms' shows it"
+                    : "'\(verb)' takes no alarm; to list those of one device, pass --device")
+        }
+        switch verb {
+        case .list: break
+        case .acknowledge: acknowledge = alarm
+        case .unacknowledge: unacknowledge = alarm
+        case .shelve: shelve = alarm
+        case .unshelve: unshelve = alarm
+        case .accept: accept = alarm
+        case .reopen: reopen = alarm
+        case .load: load = true
+        }
+    }
+
+    mutating func validate() throws {
+        if let verb { try take(verb) }
+        let count = actionsCount
         guard count <= 1 else {
             throw ValidationError(
                 "pass only one of --acknowledge, --unacknowledge, --shelve, --unshelve, --accept, "
@@ -129,34 +164,60 @@ struct AlarmsCommand: AsyncParsableCommand {
                 "--note needs --acknowledge, --unacknowledge, --shelve, --unshelve, --accept or --reopen")
         }
         if let length {
-            guard let length = Mute.length(length), length <= AlarmAct.shelvedMax else {
-                throw ValidationError("--for: expected a duration such as 30m or 8h, at most 7d")
+            guard let length = NodeDuration.microseconds(length), length <= AlarmAct.shelvedMax else {
+                throw ValidationError("--for: expected a duration such as 30m or 1h30m, at most 7d")
             }
         }
         if let act, AlertID(address: act.id) == nil {
-            throw ValidationError("--\(act.name): expected an id as 'starling alarms' shows it")
+            throw ValidationError("--\(act.name): expected a number or an id as 'starling alarms' shows it")
         }
     }
 
     func run() async throws {
         if load { return try await showLoad() }
-        if let relearn { return try await forget(relearn) }
+        if let relearn { return try await DevicesCommand.Relearn.run(relearn, by: by, at: url, isQuiet: json) }
         if let act { return try await perform(act.name, on: act.id) }
+        var (id, unknown) = (device, Failure?.none)
+        if let device {
+            switch try await DeviceLookup.find(device, at: url) {
+            case .device(let found): id = found
+            case .unknown(let similar): unknown = Failure(DeviceLookup.unknown(device, similar: similar))
+            }
+        }
+        if let unknown, id.flatMap({ DeviceID($0) }) == nil { throw unknown }
         let query = NodeClient.query(
             [
-                ("device_id", device), ("state", state), ("cause", cause), ("accepted", accepted ? "true" : nil),
+                ("device_id", id), ("state", state), ("cause", cause), ("accepted", accepted ? "true" : nil),
             ] + filter.query)
         let (status, body) = try await NodeClient.get("/alarms\(query)", from: url)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+        // An id may have alarms without being a device: system alarms have *.
+        if body.elementsEqual("[]".utf8) {
+            if let unknown { throw unknown }
+            // A name that was given to a misspelt id never has an alarm.
+            if let id { _ = try await DeviceText.body(of: id, at: url) }
+            try await checkFilter()
+        }
         if json { return StandardOutput.put(exactly: body) }
         let alarms = try NodeClient.decode([AlarmText].self, body, from: url)
         StandardOutput.put(alarms.isEmpty ? "No alarm." : AlarmText.table(alarms))
     }
 
-    private func perform(_ name: String, on id: String) async throws {
+    /// A misspelt place must not look like a quiet one. A script still gets its empty list.
+    private func checkFilter() async throws {
+        guard !filter.isEmpty else { return }
+        let query = NodeClient.query([("state", "all"), ("limit", "1")] + filter.query)
+        guard try await NodeClient.fetch("/devices\(query)", from: url).elementsEqual("[]".utf8) else { return }
+        let trouble = "no device matches that place, label or search; 'starling devices' lists them"
+        guard json else { throw Failure(trouble) }
+        StandardError.put("Warning: \(trouble).")
+    }
+
+    private func perform(_ name: String, on alarm: String) async throws {
+        let id = try await AlarmNumber(alarm)?.id(at: url) ?? alarm
         let json = JSONWriter.object { json in
             json.member("note", note)
-            json.member("for", length)
+            json.member("for", length.map(NodeDuration.text))
             json.member("until", until)
             json.member("by", by)
         }
@@ -170,49 +231,10 @@ struct AlarmsCommand: AsyncParsableCommand {
         }
     }
 
-    private func forget(_ device: String) async throws {
-        let query = NodeClient.query([("device_id", device)])
-        let author = by.map { name in JSONWriter.object { $0.member("by", name) } }
-        let (status, body) = try await NodeClient.post("/devices/-/relearn\(query)", to: url, json: author)
-        guard status == 204 else { throw NodeClient.failure(status, body, from: url) }
-        if !json { StandardOutput.put("The baseline of \(device) was reset.") }
-    }
-
     private func showLoad() async throws {
         let (status, body) = try await NodeClient.get("/alarms/load", from: url)
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         if json { return StandardOutput.put(exactly: body) }
         StandardOutput.put(try NodeClient.decode(AlarmLoadText.self, body, from: url).text)
-    }
-}
-
-/// The response of `GET /alarms/load`, formatted for the terminal.
-struct AlarmLoadText: Decodable {
-    struct Source: Decodable {
-        let device_id: String
-        let type: String
-        let alarms: Int
-        let times: Int
-    }
-
-    let daily: Double
-    let worst_10_minutes: Int
-    let high: Int
-    let medium: Int
-    let low: Int
-    let open_for_a_day: Int
-    let bearable: Bool
-    let noisiest: [Source]
-
-    var text: ShownText {
-        let rows = [
-            ["alarms a day", "\((daily * 10).rounded() / 10)"], ["most in 10 minutes", "\(worst_10_minutes)"],
-            ["high, medium, low", "\(high), \(medium), \(low)"], ["open for more than a day", "\(open_for_a_day)"],
-            ["one person can bear it", bearable ? "yes" : "no"],
-        ]
-        let noisy = noisiest.map { [$0.device_id, $0.type, "\($0.alarms)", "\($0.times)"] }
-        let header = ["DEVICE", "TYPE", "ALARMS", "TIMES"]
-        let list: ShownText = noisy.isEmpty ? "" : "\n\n\(TextTable.text(header, noisy))"
-        return "\(TextTable.text(rows: rows))\(list)"
     }
 }

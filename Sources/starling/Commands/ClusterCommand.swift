@@ -17,7 +17,7 @@ struct ClusterCommand: AsyncParsableCommand {
               starling cluster --url http://127.0.0.1:8081 --json
             """)
 
-    @Option(help: "URL of a node.")
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @Flag(help: "Print the node's response as JSON.")

@@ -12,7 +12,7 @@ struct HealthCommand: AsyncParsableCommand {
               starling health --url http://127.0.0.1:8081
             """)
 
-    @Option(help: "URL of a node.")
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     func run() async throws {

@@ -37,7 +37,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     @Option(
         help: .init(
-            "Name the device (default: its column, or the file's name), or select one of several.",
+            "The device's id or name (default: its column, or the file's name), or one of several to select.",
             valueName: "device-id"))
     var device: String?
 
@@ -48,7 +48,7 @@ struct ImportCommand: AsyncParsableCommand {
     @Flag(help: "Import a file even if more than a tenth of it cannot be read.")
     var skipBadRows = false
 
-    @Option(name: [.long, .customLong("server")], help: "URL of a node.")
+    @Option(name: [.long, .customLong("server")], help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @OptionGroup(title: FileOptions.title) var file: FileOptions
@@ -62,7 +62,7 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        var options = try file.options(for: .importing, device: device, type: type)
+        var options = try file.options(for: .importing, device: try await deviceID(), type: type)
         let latest = SystemClock().instant.advanced(byMicroseconds: ReadingParser.futureMicrosecondsMax)
         options.span = min(ReadingParser.earliestTime, latest)...latest
         let zone = TimeZone.current
@@ -85,6 +85,17 @@ struct ImportCommand: AsyncParsableCommand {
         if undo { try await remove(sorter.finish(), of: files) } else { try await send(sorter.finish(), of: files) }
     }
 
+    /// The id of the node's device that has exactly the name in `--device`. Any other text is an id, since an import may
+    /// start a device. A dry run asks no node, and with `--device-column` the text selects rows of the file.
+    private func deviceID() async throws -> String? {
+        guard let device, !dryRun, file.deviceColumn == nil else { return device }
+        let url = try server().base
+        // A key that may only send cannot read names. If the node is away, the import itself reports that.
+        let named: [DeviceLookup.Named] = (try? await NodeClient.list("/names", from: url)) ?? []
+        guard named.contains(where: { $0.name == device }) else { return device }
+        return try await DeviceLookup.id(of: device, at: url)
+    }
+
     private func remove(_ readings: SortedReadings, of files: HistoryFiles) async throws {
         let done = try await ImportUndo(readings, of: files, at: server().base)
         StandardOutput.put("Deleted \(done.deletedCount) of the \(done.listedCount) readings in the files.")
@@ -96,7 +107,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func server() throws -> ServerAddress {
         if let server = ServerAddress(url) { return server }
-        throw ValidationError("--url '\(ShownText.harmless(url))' is not a URL such as \(NodeClient.defaultURL)")
+        throw ValidationError("--url '\(ShownText.harmless(url))' is not a URL such as \(NodeClient.localURL)")
     }
 
     private func send(_ readings: SortedReadings, of files: HistoryFiles) async throws {

@@ -13,22 +13,33 @@ struct LimitsCommand: AsyncParsableCommand {
             A value that stays outside a limit for the time given with --for raises an alarm, which lasts until the \
             value is back inside by the hysteresis. So does a series with a limit that stops reporting. Limits need no \
             learning period. By default, only alarms of high priority are repeated until somebody has seen them. The \
-            command warns of a limit that covers no series. Any node can answer.
+            command warns of a limit that covers no series. Any node can answer. The verbs can also be written as --set \
+            NAME and --remove NAME.
 
             \(ClientAccess.help)
 
             Examples:
               starling limits
-              starling limits --set cold-room --type temperature --devices "fridge-*" \\
+              starling limits set cold-room --type temperature --devices "fridge-*" \\
                 --high 8 --for 10m --priority high
-              starling limits --set leak --type leak --high 0.5 --for 0s \\
+              starling limits set leak --type leak --high 0.5 --for 0s \\
                 --priority high
-              starling limits --set warm --type "temp*" --place Cellar --high 12
-              starling limits --set chiller --type mode --is fault
-              starling limits --remove cold-room
+              starling limits set warm --type "temp*" --place Cellar --high 12
+              starling limits set milk --type temperature --device "Milk tank 3" \\
+                --high 6 --for 1h30m
+              starling limits set chiller --type mode --is fault
+              starling limits remove cold-room
             """)
 
-    @Option(help: "URL of a node.")
+    enum Verb: String, CaseIterable, ExpressibleByArgument { case list, set, remove }
+
+    @Argument(help: "What to do; list if it is left out.")
+    var verb: Verb?
+
+    @Argument(help: "The limit's name.")
+    var name: String?
+
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @Option(help: .init("Create or replace the limit with this name.", valueName: "name"))
@@ -41,7 +52,10 @@ struct LimitsCommand: AsyncParsableCommand {
     var type: String?
 
     @Option(
-        help: .init("Devices the limit applies to; * matches any text, \\* a star. (default: *)", valueName: "pattern"))
+        name: [.long, .customLong("device")],
+        help: .init(
+            "A device's id or name, or a pattern of ids; * matches any text, \\* a star. (default: *)",
+            valueName: "pattern"))
     var devices: String?
 
     @Option(help: .init("Apply the limit only to devices in this place or below it.", valueName: "place"))
@@ -75,7 +89,7 @@ struct LimitsCommand: AsyncParsableCommand {
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
-    private var limit: [UInt8] {
+    private func limit(for devices: String?) -> [UInt8] {
         JSONWriter.object { json in
             json.member("type", type)
             json.member("devices", devices)
@@ -84,24 +98,45 @@ struct LimitsCommand: AsyncParsableCommand {
             json.member("high", high)
             if !states.isEmpty { json.member("is", states) }
             json.member("hysteresis", hysteresis)
-            json.member("for", length)
+            json.member("for", length.map(NodeDuration.text))
             json.member("priority", priority)
         }
     }
 
-    func validate() throws {
+    /// The devices as a node reads them: a name becomes the pattern that matches only its device.
+    private func pattern() async throws -> String? {
+        guard let devices, !devices.contains("*") else { return devices }
+        let text = GlobPattern(escaped: devices).unescaped
+        // An unknown id may be that of a future device, and the node warns that the limit covers no series.
+        guard case .device(let id) = try await DeviceLookup.find(text, at: url), id != text else { return devices }
+        return id.unicodeScalars.map { $0 == "*" || $0 == "\\" ? "\\\($0)" : "\($0)" }.joined()
+    }
+
+    /// Sets the option that the verb stands for.
+    private mutating func take(_ verb: Verb) throws {
+        guard set == nil, remove == nil else {
+            throw ValidationError("'\(verb)' cannot be combined with --set or --remove")
+        }
+        guard (name == nil) == (verb == .list) else {
+            throw ValidationError(name == nil ? "'\(verb)' needs the limit's name" : "'list' takes no name")
+        }
+        if verb == .set { set = name } else { remove = name }
+    }
+
+    mutating func validate() throws {
+        if let verb { try take(verb) }
         guard set == nil || remove == nil else { throw ValidationError("--set and --remove cannot be combined") }
         for id in [set, remove].compactMap(\.self) where !AlarmLimit.isID(id) {
             throw ValidationError("a limit's name may contain only letters, digits, dots, hyphens and underscores")
         }
-        if set == nil, let flag = JSONTree(parsing: limit[...])?.members.map(\.key).min() {
-            throw ValidationError("--\(flag) needs --set")
+        if set == nil, let flag = JSONTree(parsing: limit(for: devices)[...])?.members.map(\.key).min() {
+            throw ValidationError("--\(flag) needs --set, or 'starling limits set NAME'")
         }
         guard [low, high, hysteresis].allSatisfy({ $0?.isFinite ?? true }) else {
             throw ValidationError("--low, --high and --hysteresis need numbers such as -18 or 7.5")
         }
         guard set == nil || (type != nil && (low != nil || high != nil || !states.isEmpty)) else {
-            throw ValidationError("--set needs --type, and --low or --high, or --is")
+            throw ValidationError("a limit needs --type, and --low or --high, or --is")
         }
     }
 
@@ -113,6 +148,7 @@ struct LimitsCommand: AsyncParsableCommand {
             return
         }
         if let set {
+            let limit = limit(for: try await pattern())
             let (status, body) = try await NodeClient.put("/limits/\(set)", to: url, json: limit)
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
             let stored = try NodeClient.decode(LimitText.self, body, from: url)
@@ -149,7 +185,7 @@ struct LimitText: Decodable {
 
     static func table(_ limits: [LimitText]) -> ShownText {
         let header = ["NAME", "TYPE", "DEVICES", "LOW", "HIGH", "FOR", "PRIORITY", "PLACE", "SERIES"]
-        return TextTable.text(
+        return FittedTable.text(
             header,
             limits.map { limit in
                 [

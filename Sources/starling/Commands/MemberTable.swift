@@ -51,7 +51,7 @@ struct MemberTable: Decodable {
                 member.since,
             ]
         }
-        return TextTable.text(header, rows)
+        return FittedTable.text(header, rows)
     }
 
     private static func percent(_ share: Double) -> String {

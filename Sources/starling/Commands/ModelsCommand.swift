@@ -27,7 +27,7 @@ struct ModelsCommand: AsyncParsableCommand {
 
 /// The options shared by the model commands: the node's URL and the output format.
 struct ModelsOptions: ParsableArguments {
-    @Option(help: "URL of a node.")
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @Flag(help: "Print the node's response as JSON.")
@@ -65,7 +65,7 @@ struct ModelVersionText: Decodable {
         guard !versions.isEmpty else {
             return "No models yet: a metric gets its first model after 256 readings."
         }
-        return TextTable.text(head, versions.map(\.cells))
+        return FittedTable.text(head, versions.map(\.cells))
     }
 }
 

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Formats
 import Foundation
 import HTTPAPI
 import HTTPClient
@@ -16,19 +17,26 @@ struct NamesCommand: AsyncParsableCommand {
             \(ClientAccess.help)
 
             Examples:
-              starling names --export > names.csv            all devices, to fill in
-              starling names names.csv --dry-run             check the file
-              starling names names.csv
-              starling names --place "Hall 1"                list the names of one place
+              starling names export > names.csv              all devices, to fill in
+              starling names import names.csv --dry-run      check the file
+              starling names import names.csv
+              starling names list --place "Hall 1"           the names of one place
+              starling names list --device "Milk tank 3"
             """)
 
     /// A sheet may cover the whole fleet, which takes longer than other requests.
-    private static let secondsMax: Int64 = 120
+    private static let secondsMax = NodeClient.listSecondsMax
+
+    @Argument(help: "What to do: list, export or import. A file alone is imported.")
+    var verb: String?
 
     @Argument(help: "A CSV file to import.")
     var file: String?
 
-    @Option(help: "URL of a node.")
+    @Option(help: .init("List only the device with this id or name.", valueName: "device"))
+    var device: String?
+
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @Flag(help: "Print all known devices and metrics as CSV.")
@@ -42,9 +50,19 @@ struct NamesCommand: AsyncParsableCommand {
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
-    func validate() throws {
+    mutating func validate() throws {
+        switch (verb, file) {
+        case (nil, _), ("list", nil), ("import", _?): break
+        case ("export", _): export = true
+        case ("import", nil): throw ValidationError("'import' needs a file")
+        case (_, nil): file = verb
+        default: throw ValidationError("expected list, export, or import and one file")
+        }
+        guard device == nil || (file == nil && !export) else {
+            throw ValidationError("--device applies only when listing; to export some devices, pass --search")
+        }
         guard file == nil || !export else {
-            throw ValidationError("--export prints to standard output: use 'starling names --export > FILE'")
+            throw ValidationError("--export prints to standard output: use 'starling names export > FILE'")
         }
         guard file == nil || filter.isEmpty else {
             throw ValidationError("--place, --label and --search apply only when listing or exporting")
@@ -56,15 +74,21 @@ struct NamesCommand: AsyncParsableCommand {
     func run() async throws {
         if let file { return try await send(file) }
         let query = NodeClient.query(filter.query + [("format", export ? "csv" : nil)])
-        let (status, body) = try await NodeClient.ask(.get, "/names\(query)", of: url, seconds: Self.secondsMax)
-        guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+        var body = try await NodeClient.fetch("/names\(query)", from: url)
+        if let device {
+            let id = try await DeviceLookup.id(of: device, at: url)
+            let own = JSONTree(parsing: body[...])?.elements.filter {
+                $0["device_id"]?.text?.utf8.elementsEqual(id.utf8) == true
+            }
+            body = own.map { JSONTree.array($0).bytes } ?? body
+        }
         // The sheet ends in a line feed, which `put` adds again.
         if export || json { return StandardOutput.put(exactly: export ? body.dropLast() : body) }
         let rows = try NodeClient.decode([NamesText].self, body, from: url).map(\.cells)
         guard !rows.isEmpty else {
-            return StandardOutput.put("No names found. 'starling names --export' prints a sheet to fill in.")
+            return StandardOutput.put("No names found. 'starling names export' prints a sheet to fill in.")
         }
-        StandardOutput.put(TextTable.text(["DEVICE", "NAME", "PLACE", "LABELS", "METRICS"], rows))
+        StandardOutput.put(FittedTable.text(["DEVICE", "NAME", "PLACE", "LABELS", "METRICS"], rows))
     }
 
     private func send(_ file: String) async throws {

@@ -1,3 +1,4 @@
+import ArgumentParser
 import Foundation
 import HTTPClient
 import Platform
@@ -9,7 +10,26 @@ enum NodeClient {
     static let secondsMax: Int64 = 5
     static let answerBytesMax = 64 << 20
     static let redirectsMax = 5
-    static let defaultURL = "http://127.0.0.1:8080"
+    /// A list may cover the whole fleet, which takes longer than other requests.
+    static let listSecondsMax: Int64 = 120
+    static let localURL = "http://127.0.0.1:8080"
+    static let urlVariable = "STARLING_URL"
+    static let defaultURL = ProcessInfo.processInfo.environment.nonEmpty(urlVariable) ?? localURL
+    static var urlHelp: ArgumentHelp { ArgumentHelp("URL of a node (environment: \(urlVariable)).") }
+    private static let noNodeAdvice =
+        "Is a node running there? Start one with 'starling node' or 'cluster/up', or name another with --url or "
+        + urlVariable
+
+    /// The body of a `GET` that must succeed.
+    static func fetch(_ path: String, from url: String) async throws -> [UInt8] {
+        let (status, body) = try await ask(.get, path, of: url, seconds: listSecondsMax)
+        guard status == 200 else { throw failure(status, body, from: url) }
+        return body
+    }
+
+    static func list<Row: Decodable>(_ path: String, from url: String) async throws -> [Row] {
+        try decode([Row].self, try await fetch(path, from: url), from: url)
+    }
 
     /// - Throws: `Failure` with troubleshooting advice if the node does not respond.
     static func get(_ path: String, from url: String) async throws -> (status: Int, body: [UInt8]) {
@@ -76,11 +96,14 @@ enum NodeClient {
         try await ask(method, path, of: url, body: json.map { ("application/json", $0) }, seconds: seconds)
     }
 
+    /// - Parameter advice: What to do if no whole answer comes.
     static func ask(
-        _ method: HTTPCall.Method, _ path: String, of url: String, body: Body?, seconds: Int64
+        _ method: HTTPCall.Method, _ path: String, of url: String, body: Body?, seconds: Int64,
+        bytesMax: Int = answerBytesMax, advice: String = noNodeAdvice
     ) async throws -> (status: Int, body: [UInt8]) {
         let answer = try await ask(
-            method, path, of: url, body: body, seconds: seconds, key: try ClientAccess.key(),
+            method, path, of: url, body: body, seconds: seconds, bytesMax: bytesMax, advice: advice,
+            key: try ClientAccess.key(),
             settings: try ClientAccess.settings())
         if answer.status == 401 {
             let names = "\(ClientAccess.keyVariable) or \(ClientAccess.keyVariable)_FILE"
@@ -94,9 +117,9 @@ enum NodeClient {
 
     private static func ask(
         _ method: HTTPCall.Method, _ path: String, of url: String, body sent: Body? = nil, seconds: Int64 = secondsMax,
-        key: String?, settings: HTTPClient.Settings
+        bytesMax: Int = answerBytesMax, advice: String = noNodeAdvice, key: String?, settings: HTTPClient.Settings
     ) async throws -> (status: Int, body: [UInt8]) {
-        var call = HTTPCall(method, base(url) + path, timeout: .seconds(seconds), answerBytesMax: answerBytesMax)
+        var call = HTTPCall(method, base(url) + path, timeout: .seconds(seconds), answerBytesMax: bytesMax)
         if let key { call.headers.append(("authorization", "Bearer \(key)")) }
         if let sent {
             call.headers.append(("content-type", sent.type))
@@ -106,9 +129,7 @@ enum NodeClient {
         settings.redirectsMax = redirectsMax
         let answer: HTTPAnswer
         do { answer = try await HTTPClient.with(settings) { try await $0.send(call) } } catch {
-            throw Failure(
-                "no answer from \(call.url): \(error). Is a node running there? Start one "
-                    + "with 'starling node' or 'cluster/up', or name another with --url")
+            throw Failure("no answer from \(call.url): \(error). \(advice)")
         }
         if let variable = answer.refusingProxy {
             throw Failure(

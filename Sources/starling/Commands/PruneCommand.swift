@@ -15,13 +15,18 @@ struct PruneCommand: AsyncParsableCommand {
             \(ClientAccess.help)
 
             Examples:
-              starling prune --dry-run
-              starling prune --dry-run --url http://127.0.0.1:8081 --json
-              starling prune --approve
-              starling prune --refuse --device press-7
+              starling prune plan                            the same as --dry-run
+              starling prune plan --url http://127.0.0.1:8081 --json
+              starling prune approve
+              starling prune refuse --device "Milk tank 3"
             """)
 
-    @Option(help: "URL of a node.")
+    enum Verb: String, CaseIterable, ExpressibleByArgument { case plan, approve, refuse, release }
+
+    @Argument(help: "What to do, in place of the option of that name.")
+    var verb: Verb?
+
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @Flag(name: .customLong("dry-run"), help: "List the devices that would be hidden or deleted now.")
@@ -36,13 +41,20 @@ struct PruneCommand: AsyncParsableCommand {
     @Flag(help: "Undo --refuse.")
     var release = false
 
-    @Option(help: .init("Refuse or release only this device. Can be repeated.", valueName: "id"))
+    @Option(help: .init("Refuse or release only this device, by its id or name. Can be repeated.", valueName: "device"))
     var device: [String] = []
 
     @Flag(help: "Print the node's response as JSON.")
     var json = false
 
-    func validate() throws {
+    mutating func validate() throws {
+        switch verb {
+        case .plan: isDryRun = true
+        case .approve: approve = true
+        case .refuse: refuse = true
+        case .release: release = true
+        case nil: break
+        }
         guard device.isEmpty || refuse || release else { throw ValidationError("--device needs --refuse or --release") }
         guard [isDryRun, approve, refuse, release].count(where: { $0 }) == 1 else {
             throw ValidationError(
@@ -74,7 +86,9 @@ struct PruneCommand: AsyncParsableCommand {
 
     private func changeRefusal() async throws {
         struct List: Decodable { let devices: [String] }
-        let list = device.isEmpty ? nil : JSONWriter.object { $0.member("devices", device) }
+        var ids: [String] = []
+        for text in device { ids.append(try await DeviceLookup.id(of: text, at: url)) }
+        let list = ids.isEmpty ? nil : JSONWriter.object { $0.member("devices", ids) }
         let (status, body) =
             refuse
             ? try await NodeClient.post("/prune/refuse", to: url, json: list)

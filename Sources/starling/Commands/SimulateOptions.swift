@@ -9,8 +9,9 @@ struct SimulateOptions: ParsableArguments {
     var deviceID: String?
 
     @Option(
+        name: [.long, .customLong("url")],
         help: .init(
-            "Comma-separated node URLs (environment: SERVER_URL; default: http://127.0.0.1:8080).",
+            "Comma-separated node URLs (environment: SERVER_URL, STARLING_URL; default: http://127.0.0.1:8080).",
             valueName: "url"))
     var server: String?
 
@@ -68,10 +69,11 @@ extension SimulateOptions {
     static let shortestInterval = 0.001
 
     func servers(_ environment: [String: String]) throws -> [ServerAddress] {
-        let text = server ?? environment.nonEmpty("SERVER_URL") ?? NodeClient.defaultURL
+        let variable = environment.nonEmpty("SERVER_URL") == nil ? NodeClient.urlVariable : "SERVER_URL"
+        let text = server ?? environment.nonEmpty(variable) ?? NodeClient.localURL
         guard let servers = ServerAddress.list(text) else {
             throw ValidationError(
-                "\(server == nil ? "SERVER_URL" : "--server") '\(text)' is not a list of URLs such as "
+                "\(server == nil ? variable : "--server") '\(text)' is not a list of URLs such as "
                     + "http://127.0.0.1:8080,http://127.0.0.1:8081")
         }
         return servers

@@ -33,7 +33,7 @@ struct TrainCommand: AsyncParsableCommand {
     @Flag(help: "Activate the new version unless it raises the alarm rate.")
     var activate = false
 
-    @Option(help: "URL of a node.")
+    @Option(help: NodeClient.urlHelp)
     var url = NodeClient.defaultURL
 
     @Flag(help: "Print the node's response as JSON.")

@@ -7,8 +7,14 @@ import Telemetry
 struct KeysCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "keys",
-        abstract: "Creates API keys.",
-        subcommands: [New.self], defaultSubcommand: New.self)
+        abstract: "Creates, lists and revokes API keys.",
+        discussion: """
+            Examples:
+              starling keys new --scope read+operate --name anna
+              sudo starling keys list
+              sudo starling keys revoke anna
+            """,
+        subcommands: [New.self, List.self, Revoke.self], defaultSubcommand: New.self)
 
     struct New: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -16,7 +22,7 @@ struct KeysCommand: AsyncParsableCommand {
             abstract: "Creates an API key and the line that configures nodes to accept it.",
             discussion: """
                 The key is printed only once; nodes keep only its SHA-256. Add the line for the nodes to the file \
-                named in STARLING_API_KEYS_FILE, which they reload within seconds. Remove the line to revoke the key.
+                named in STARLING_API_KEYS_FILE, which they reload within seconds. 'starling keys revoke' removes it.
 
                 Scopes: ingest sends readings, read queries data and opens the dashboard, operate acknowledges and \
                 shelves alarms, admin allows everything. The key's name appears with its actions in 'starling alarms' \

@@ -1,0 +1,188 @@
+import Formats
+import Foundation
+import HTTPClient
+import Ports
+import Telemetry
+
+/// The requests that bring a flock from its configuration to that of a file.
+struct ConfigPlan {
+    struct Change {
+        let text: String
+        let method: HTTPCall.Method
+        let path: String
+        let body: [UInt8]?
+    }
+
+    private(set) var changes: [Change] = []
+    /// The limits and roles by pattern that stay although the file does not have them.
+    private(set) var others: [String] = []
+
+    /// Receivers come first, because only a node can check their rules, and they need the strongest key. Limits come
+    /// after the places that they refer to, and an old limit goes only when the new ones are set.
+    /// - Parameter removesOthers: Removes the limits and roles by pattern that the file does not have.
+    init(from now: Configuration, to file: Configuration, removesOthers: Bool = false) throws(ConfigFault) {
+        let strayRules = now.roles.filter { old in !file.roles.contains { $0.hasPatterns(of: old) } }
+        let strayLimits = now.limits.filter { old in !file.limits.contains { $0.id == old.id } }
+        // The others count even if they go, because they go last.
+        guard file.roles.count + strayRules.count <= RoleRule.countMax else {
+            throw ConfigFault(place: "roles", reason: "with those of the node, they are more than \(RoleRule.countMax)")
+        }
+        guard file.limits.count + strayLimits.count <= AlarmLimit.countMax else {
+            throw ConfigFault(
+                place: "limits", reason: "with those of the node, they are more than \(AlarmLimit.countMax)")
+        }
+        try add(file.receivers, to: now.receivers)
+        let rules = (
+            old: now.roles.sorted(by: RoleRule.precedes),
+            new: (file.roles + (removesOthers ? [] : strayRules)).sorted(by: RoleRule.precedes)
+        )
+        let known = Dictionary(now.devices.map { ($0.id, $0) }) { first, _ in first }
+        for device in file.devices {
+            let old = known[device.id] ?? Configuration.Device(id: device.id)
+            add(device, to: old)
+            let metrics = Dictionary(old.metrics.map { ($0.type, $0) }) { first, _ in first }
+            for metric in device.metrics {
+                let ruled = (rules.old.role(of: device.id, metric.type), rules.new.role(of: device.id, metric.type))
+                add(metric, of: device.id, to: metrics[metric.type] ?? .init(type: metric.type), ruled: ruled)
+            }
+        }
+        for rule in file.roles { set(rule, from: now.roles.first { $0.hasPatterns(of: rule) }?.role, to: rule.role) }
+        for limit in file.limits { add(limit, to: now.limits.first { $0.id == limit.id }) }
+        guard removesOthers else {
+            others = strayLimits.map { "limit \($0.id)" } + strayRules.map(\.title)
+            return
+        }
+        for rule in strayRules { set(rule, from: rule.role, to: nil) }
+        changes += strayLimits.map {
+            Change(text: "limit \($0.id): removed", method: .delete, path: "/limits/\($0.id)", body: nil)
+        }
+    }
+
+    private mutating func add(_ receivers: [Configuration.Receiver], to now: [Configuration.Receiver])
+        throws(ConfigFault)
+    {
+        func rules(_ text: String) -> [String] {
+            text.split { $0 == "," || $0.isNewline }.map { $0.trimmingCharacters(in: .whitespaces) }.filter {
+                !$0.isEmpty
+            }
+        }
+        for (index, receiver) in receivers.enumerated() {
+            let namesakes = now.filter { $0.name == receiver.name }
+            guard let old = namesakes.first(where: \.isStored) else {
+                throw ConfigFault(
+                    place: "receivers[\(index)] (\(receiver.name))",
+                    reason: namesakes.isEmpty
+                        ? "there is no such receiver; add it on the page first, because a file holds no address"
+                        : "the nodes' settings define it; change its rules there")
+            }
+            guard rules(old.rules) != rules(receiver.rules) else { continue }
+            changes.append(
+                Change(
+                    text: "receiver \(receiver.name): " + Self.words("rules", old.rules, receiver.rules), method: .put,
+                    path: "/receivers/\(ModelsRequest.encoded(receiver.name))",
+                    body: JSONWriter.object { $0.member("rules", receiver.rules) }))
+        }
+    }
+
+    private mutating func add(_ device: Configuration.Device, to old: Configuration.Device) {
+        var words: [String] = []
+        let body = JSONWriter.object { json in
+            json.member("name", Self.changed("name", old.name, device.name, &words))
+            json.member("place", Self.changed("place", old.place, device.place, &words))
+            guard let labels = device.labels else { return }
+            var patch: [LabelKey: String] = [:]
+            for key in Set(labels.keys).union((old.labels ?? [:]).keys).sorted() {
+                patch[key] = Self.changed("label \(key)", old.labels?[key], labels[key] ?? "", &words)
+            }
+            if !patch.isEmpty { json.write(labels: patch) }
+        }
+        patch("device \(device.id)", words, path: DeviceLookup.path(of: device.id.text), body)
+    }
+
+    /// - Parameter ruled: The role that the rules give to the series, before and after the plan.
+    private mutating func add(
+        _ metric: Configuration.OfMetric, of device: DeviceID, to old: Configuration.OfMetric,
+        ruled: (old: String?, new: String?)
+    ) {
+        var words: [String] = []
+        let body = JSONWriter.object { json in
+            json.member("name", Self.changed("name", old.name, metric.name, &words))
+            json.member("unit", Self.changed("unit", old.unit, metric.unit, &words))
+            // A node does not say whether a role is the series' own or a rule's. If the rule changes, it is set anyway.
+            if let role = metric.role {
+                let (before, after) = (old.role ?? ruled.old, role.isEmpty ? ruled.new : role)
+                if before != after || ruled.old != ruled.new {
+                    words.append(before == after ? "role stays \(after ?? "")" : Self.words("role", before, after))
+                    json.key("role")
+                    json.value(role.isEmpty ? nil : role)
+                }
+            }
+            if let valid = metric.valid, valid != old.valid ?? nil {
+                words.append("valid \(Self.words(of: old.valid ?? nil)) → \(Self.words(of: valid))")
+                json.key("valid")
+                json.write(valid)
+            }
+        }
+        patch("device \(device), \(metric.type)", words, path: Self.path(device.text, metric.type.text), body)
+    }
+
+    private mutating func set(_ rule: RoleRule, from old: SeriesRole?, to new: SeriesRole?) {
+        guard old != new else { return }
+        let body: JSONTree = ["role": new.map { .text($0.rawValue) } ?? .null]
+        patch(
+            rule.title, ["\(old?.rawValue ?? "none") → \(new?.rawValue ?? "none")"],
+            path: Self.path(rule.devices.text, rule.metrics.text), body.bytes)
+    }
+
+    private mutating func add(_ limit: AlarmLimit, to old: AlarmLimit?) {
+        let body = JSONWriter.object { $0.writeMembers(of: limit) }
+        let after = JSONTree(parsing: body[...]) ?? .null
+        var words = after.members.map { "\($0.key) \(JSONLayout.line(of: $0.value))" }
+        if let old {
+            let before = JSONTree(parsing: JSONWriter.object { $0.writeMembers(of: old) }[...]) ?? .null
+            words = Set((before.members + after.members).map(\.key)).sorted().compactMap { key in
+                let (was, now) = (before[key].map(JSONLayout.line) ?? "none", after[key].map(JSONLayout.line) ?? "none")
+                return was.utf8.elementsEqual(now.utf8) ? nil : "\(key) \(was) → \(now)"
+            }
+        }
+        guard !words.isEmpty else { return }
+        let text = "limit \(limit.id): \(old == nil ? "new, with " : "")\(words.joined(separator: ", "))"
+        changes.append(Change(text: text, method: .put, path: "/limits/\(limit.id)", body: body))
+    }
+
+    private mutating func patch(_ title: String, _ words: [String], path: String, _ body: [UInt8]) {
+        guard !words.isEmpty else { return }
+        changes.append(
+            Change(text: "\(title): \(words.joined(separator: ", "))", method: .patch, path: path, body: body))
+    }
+
+    private static func path(_ device: String, _ type: String) -> String {
+        "/devices/-/metrics/-" + NodeClient.query([("device_id", device), ("type", type)])
+    }
+
+    /// - Returns: The text to send, or nil if the field stays.
+    private static func changed(_ field: String, _ old: String?, _ new: String?, _ words: inout [String]) -> String? {
+        guard let new, !new.utf8.elementsEqual((old ?? "").utf8) else { return nil }
+        words.append(Self.words(field, old, new))
+        return new
+    }
+
+    private static func words(_ field: String, _ old: String?, _ new: String?) -> String {
+        "\(field) " + [old ?? "", new ?? ""].map { $0.isEmpty ? "none" : "\"\($0)\"" }.joined(separator: " → ")
+    }
+
+    private static func words(of range: ValidRange?) -> String {
+        guard let range else { return "none" }
+        let (low, high) = (AlarmLimit.short(range.low), AlarmLimit.short(range.high))
+        return range.low.isInfinite ? "up to \(high)" : range.high.isInfinite ? "from \(low)" : "\(low) to \(high)"
+    }
+}
+
+extension RoleRule {
+    fileprivate var title: String { "role of \(metrics.text) on \(devices.text)" }
+
+    fileprivate func hasPatterns(of other: RoleRule) -> Bool {
+        devices.text.utf8.elementsEqual(other.devices.text.utf8)
+            && metrics.text.utf8.elementsEqual(other.metrics.text.utf8)
+    }
+}
