@@ -170,7 +170,7 @@ struct ExpectedRangeTests {
     private static func expected(_ state: SeriesState, _ models: ModelRegistry) -> ClosedRange<Double>? {
         let builder = LatestBuilder(
             query: LatestQuery(), now: now, inactiveAfter: 100_000_000, models: models)
-        return builder.rows(from: [[series: state]]).devices.first?.metrics.first?.expected
+        return builder.rows(from: [SeriesStates([series: state])]).devices.first?.metrics.first?.expected
     }
 
     @Test func aWarmSeriesHasOneAndNoOther() throws {

@@ -74,9 +74,8 @@ import Testing
     }
 
     @Test func namesThatTouchAreNotConfused() {
-        let roster = Self.roster(limit: 1)
         let one = Series(device: DeviceID(unchecked: "ab"), metric: Metric(unchecked: "c"))
         let other = Series(device: DeviceID(unchecked: "a"), metric: Metric(unchecked: "bc"))
-        #expect(roster.hash(of: one) != roster.hash(of: other))
+        #expect(one.key != other.key)
     }
 }
