@@ -9,6 +9,15 @@ package struct AccessKey: Hashable, Sendable {
     /// The devices that the key may send readings for. Empty means all.
     package let devices: [GlobPattern]
     package let digest: KeyDigest
+    /// Whether it stands for a person who has signed in, and the places that they are restricted to. Empty means all.
+    package private(set) var isOfPerson = false
+    package private(set) var places: [Place] = []
+
+    /// - Parameter digest: That of the session's secret; none for a person whom a proxy has signed on.
+    init(_ person: Person, digest: [UInt8]) {
+        self.init(KeyEntry(name: person.name, scopes: [person.role.scope], secret: .digest(digest)))
+        (isOfPerson, places) = (true, (person.places ?? []).map(Place.init))
+    }
 
     package init(_ entry: KeyEntry) {
         scopes = entry.scopes
@@ -25,7 +34,9 @@ package struct AccessKey: Hashable, Sendable {
     /// Digest digits shown for an unnamed key, enough to find its line with `grep`.
     private static let digitsShown = 8
 
-    package func allows(_ scope: Scope) -> Bool { scopes.contains(.admin) || scopes.contains(scope) }
+    package func allows(_ scope: Scope) -> Bool {
+        scopes.contains(.admin) || scopes.contains(scope) || (scope == .read && scopes.contains(.operate))
+    }
 
     package func allows(_ device: DeviceID) -> Bool {
         devices.isEmpty || devices.contains { $0.matches(device.text) }

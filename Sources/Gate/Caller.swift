@@ -1,4 +1,4 @@
-import Telemetry
+package import Telemetry
 
 /// The identity of the client that sent a request.
 package enum Caller: Sendable {
@@ -14,6 +14,9 @@ package enum Caller: Sendable {
         case .holder(let key): key.name
         }
     }
+
+    /// The places that the caller is restricted to. Empty means all.
+    package var places: [Place] { if case .holder(let key) = self { key.places } else { [] } }
 
     /// Whether the caller's key is restricted to certain devices.
     var isBound: Bool {

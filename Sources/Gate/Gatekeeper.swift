@@ -3,32 +3,49 @@ package import Ports
 /// Checks the key that a client presents, over any protocol.
 package struct Gatekeeper: Sendable {
     package enum Denial: Error, Hashable {
-        case noKey, unknownKey
+        case noKey, unknownKey, unknownPerson
         case missingScope(Scope)
     }
 
     /// The valid API keys, or nil if the node requires none.
     private let keys: KeyRegistry?
+    /// The sessions of people, and the keys that were made on the page.
+    private let setup: SetupBook?
 
-    package init(keys: KeyRegistry?) {
+    package init(keys: KeyRegistry?, setup: SetupBook? = nil) {
         self.keys = keys
+        self.setup = setup
     }
 
     /// True if this node requires no key.
     package var isOpen: Bool { keys == nil }
 
-    /// Identifies the client. Without a scope, any known key passes.
+    package func find(_ shown: Substring) -> AccessKey? {
+        if let key = keys?.find(shown) { return key }
+        guard shown.utf8.count <= KeyEntry.keyBytesMax else { return nil }
+        return setup?.grant(KeyDigest(of: String(shown)))?.key
+    }
+
+    /// Identifies the client. Without a scope, any known key passes. An open node takes an unknown key as none.
     package func caller(presenting shown: Substring?, for scope: Scope?) throws(Denial) -> Caller {
-        guard let keys else { return .anonymous }
-        guard let shown else { throw .noKey }
-        guard let key = keys.find(shown) else { throw .unknownKey }
+        guard let key = shown.flatMap(find) else {
+            guard isOpen else { throw shown == nil ? .noKey : .unknownKey }
+            return .anonymous
+        }
         if let scope, !key.allows(scope) { throw .missingScope(scope) }
         return .holder(key)
     }
 
-    /// False once the caller's key is revoked. Long-lived connections check this periodically.
+    /// Identifies a person for whom a trusted proxy vouches.
+    package func caller(named name: String, for scope: Scope?) throws(Denial) -> Caller {
+        guard let key = setup?.key(ofPerson: name) else { throw .unknownPerson }
+        if let scope, !key.allows(scope) { throw .missingScope(scope) }
+        return .holder(key)
+    }
+
+    /// False once the caller's key is revoked or has other scopes. Long-lived connections check this before they send.
     package func isStillKnown(_ caller: Caller) -> Bool {
-        guard case .holder(let key) = caller, let keys else { return true }
-        return keys.holds(key)
+        guard case .holder(let key) = caller else { return true }
+        return keys?.holds(key) == true || setup?.grant(key.digest)?.key == key || setup?.key(ofPerson: key.name) == key
     }
 }

@@ -46,7 +46,8 @@ package struct HTTPAPI: Sendable {
             deviceRate: settings.deviceRate, keyRate: settings.keyRate, seriesMax: settings.seriesMax)
         sink = Sink(node: node, admission: admission)
         let authenticator = Authenticator(
-            gatekeeper: Gatekeeper(keys: settings.keys), isTLS: settings.certificates != nil)
+            gatekeeper: Gatekeeper(keys: settings.keys, setup: settings.setup), isTLS: settings.certificates != nil,
+            proxy: settings.signOnProxy)
         frontDoor = FrontDoor(
             handlers: Handlers(
                 node: node, files: files, registry: metrics, settings: settings,

@@ -90,6 +90,8 @@ package enum HTTPLimits {
     package static let shadowScoresMax = 10_000
     /// Fits `key=…` with the longest key fully percent-encoded.
     package static let sessionBodyBytesMax = 4 << 10
+    /// The body that sets up a receiver, a person or a key.
+    package static let setupBodyBytesMax = 16 << 10
     /// Maximum size of a body such as `{"version":3}`.
     package static let versionBodyBytesMax = 4 << 10
     package static let pointsDefault = 1_000

@@ -12,6 +12,11 @@ package struct HTTPSettings: Sendable {
 
     /// The valid API keys. Nil disables authentication.
     package var keys: KeyRegistry?
+    /// People, keys and receivers that administrators set up on the page. Nil if the node keeps none.
+    package var setup: SetupBook?
+    package var signOnProxy: SignOnProxy?
+    /// The address that people open, for invitations. Nil takes the one that the request came to.
+    package var publicURL: String?
     /// The TLS certificate, or nil for plain HTTP.
     package var certificates: Certificates?
     /// Origins whose pages may call this node; `*` for all.

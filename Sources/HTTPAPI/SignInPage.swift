@@ -2,7 +2,7 @@ import Foundation
 import NIOCore
 import Platform
 
-/// The dashboard's sign-in page, where the user enters an API key.
+/// The dashboard's sign-in page, where the user enters a name and a password, or an API key.
 struct SignInPage: Sendable {
     /// Allows the page's own style sheet and script by their digests, and nothing else.
     let contentSecurityPolicy: String

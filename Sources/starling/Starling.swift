@@ -24,7 +24,8 @@ struct Starling: AsyncParsableCommand {
             """,
         version: version,
         subcommands: [
-            NodeCommand.self, StatusCommand.self, DevicesCommand.self, AlarmsCommand.self, LimitsCommand.self,
+            DemoCommand.self, SetupCommand.self, NodeCommand.self, StatusCommand.self, DevicesCommand.self,
+            AlarmsCommand.self, LimitsCommand.self,
             NamesCommand.self, MutesCommand.self, ReceiversCommand.self, ConfigCommand.self, ImportCommand.self,
             ExportCommand.self, KeysCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self,
             ModelsCommand.self, TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self,

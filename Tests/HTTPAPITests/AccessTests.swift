@@ -33,7 +33,7 @@ import Testing
         route.methods.map { method in
             let path = route.template.replacing("{device_id}", with: "d").replacing("{type}", with: "t")
                 .replacing("{version}", with: "v").replacing("{file}", with: "app.js")
-                .replacing("{id}", with: "d:t:1")
+                .replacing("{id}", with: "d:t:1").replacing("{name}", with: "n")
             return (method, path, scope(of: route, method))
         }
     }
@@ -42,7 +42,8 @@ import Testing
     private static func scope(of route: Route, _ method: HTTPRequest.Method) -> Scope? {
         switch (route.template, method) {
         case ("/devices/{device_id}", .patch), ("/devices/{device_id}/metrics/{type}", _), ("/names", .post): .operate
-        case ("/ping", _), ("/influx/health", _), ("/seen/{token}", _): nil
+        case ("/ping", _), ("/influx/health", _), ("/seen/{token}", _), ("/invitation/{token}", _): nil
+        case ("/people", _), ("/people/{name}", _), ("/keys", _): .admin
         case ("/write", _), ("/api/v2/write", _), ("/api/v3/write_lp", _), ("/query", _), ("/api/v1/write", _),
             ("/v1/metrics", _):
             .ingest
@@ -97,7 +98,7 @@ import Testing
             // A stream's response never ends.
             if door.path == "/stream", door.method == .get { continue }
             let response = try await Self.ask(door.method, door.path, key: key)
-            let isOpen = wanted == scope || scope == .admin
+            let isOpen = wanted == scope || scope == .admin || (scope == .operate && wanted == .read)
             #expect((response.status != .forbidden) == isOpen, "\(door.method) \(door.path): \(response.status)")
             #expect(response.status != .unauthorized)
             if !isOpen { #expect(response.headers[.wwwAuthenticate]?.contains("insufficient_scope") == true) }

@@ -30,7 +30,7 @@ struct DashboardAlarmsTests {
 
     private func onAPhone(_ browser: Browser) async throws {
         try await browser.wait(until: Browser.element(".card", saying: "296 more metrics"))
-        try await browser.wait(until: Browser.element(".missing summary", saying: "5 devices are missing"))
+        try await browser.wait(until: Browser.element(".missing summary", saying: "5 devices are silent"))
         try await browser.wait(until: "document.querySelector('.card .type').textContent === 't'")
         #expect(try await browser.value(of: "document.querySelector('.card').offsetHeight < 400") as? Bool == true)
         #expect(try await browser.texts(of: ".alarm .where") == ["plc", "d0", "d1", "d2", "d3", "d4"])

@@ -9,3 +9,15 @@ extension MemoryStore: RecordStore {
         }
     }
 }
+
+extension MemoryStore: SetupStore {
+    func setup(known: StoredSetup?) async throws(StoreError) -> StoredSetup? { try access { $0.setup } }
+
+    func replace(setup old: Int64?, with new: StoredSetup, reason: String?) async throws(StoreError) -> Bool {
+        try access { content in
+            guard content.setup == nil || content.setup?.revision == old else { return false }
+            content.setup = new
+            return true
+        }
+    }
+}

@@ -14,6 +14,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var latest: [Series: LatestRow] = [:]
         var models: [Metric: [ModelRow]] = [:]
         var modelsRevision: UInt64 = 1
+        var setup: StoredSetup?
         var shadowScores: [ShadowScore] = []
         var tombstones: [DeviceID: Instant] = [:]
         var deletions: Int64 = 0

@@ -28,6 +28,8 @@ package struct AlertCore: Hashable, Sendable {
     package enum Event: Hashable, Sendable {
         case tick
         case sending(Bool)
+        /// An administrator has changed the receivers or their rules.
+        case receivers([AlertTarget], rules: [AlertRule])
         /// The live feed reported episodes that began, changed or ended.
         case heard([AnomalyEpisode])
         /// How the nodes are. Send it every few seconds.
@@ -154,6 +156,7 @@ package struct AlertCore: Hashable, Sendable {
         switch event {
         case .tick: break
         case .sending(let isSender): send(isSender, &step)
+        case .receivers(let targets, let rules): take(targets, rules, &step)
         case .heard(let episodes):
             guard isSender else { break }
             for episode in episodes { hearLive(episode, &step) }

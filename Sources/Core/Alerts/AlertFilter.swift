@@ -20,17 +20,20 @@ package struct AlertFilter: Hashable, Sendable {
         refusal(of: episode, names: names) == nil
     }
 
-    /// The setting that excludes the episode, if any.
+    /// What excludes the episode, if anything, as words that follow "held".
     func refusal(of episode: AnomalyEpisode, names: NameCatalogue) -> String? {
         guard episode.kind != .system else { return nil }
+        guard !episode.series.device.isOfDemo else { return "because it belongs to the demo" }
         // A node that could never read the places sends alerts for all of them.
         if !places.isEmpty, names.stamp != nil, !places.contains(where: { $0.contains(names.of(episode).place) }) {
-            return "--webhook-places"
+            return "by the setting --webhook-places"
         }
-        guard devices.contains(where: { $0.matches(episode.series.device.text) }) else { return "--webhook-devices" }
+        guard devices.contains(where: { $0.matches(episode.series.device.text) }) else {
+            return "by the setting --webhook-devices"
+        }
         // If the device's types are unknown, prefer an extra message to a missed one.
         guard let all = episode.metrics else { return nil }
-        return types.contains { type in all.contains(where: type.covers) } ? nil : "--webhook-types"
+        return types.contains { type in all.contains(where: type.covers) } ? nil : "by the setting --webhook-types"
     }
 
     /// Whether the alarm has lasted as long as its priority requires. A start far ahead dates from before the clock

@@ -2,6 +2,7 @@
 
 import { alarms } from "../live/alarms.js";
 import { actOnAlarm, list, query, time } from "../live/api.js";
+import { signedInPerson } from "../live/session.js";
 import { isAlarm } from "../live/shapes.js";
 import { person } from "./person.js";
 
@@ -33,7 +34,7 @@ export function newest(alarm) {
 export async function act(alarm, action, details = {}) {
   let answer;
   try {
-    answer = await actOnAlarm(alarm, action, { ...details, by: person() || undefined });
+    answer = await actOnAlarm(alarm, action, { ...details, by: signedInPerson() ? undefined : person() || undefined });
   } catch (error) {
     throw new Error(inPlainWords(error));
   }

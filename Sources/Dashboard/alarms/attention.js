@@ -130,7 +130,7 @@ export class Attention {
     const since = missing.length === 1 ? `since ${when(Date.parse(missing[0].start))}${named.length > 0 ? ": " : ""}` : "";
     const hasMissing = devices > 0 || this.#lists.missing.shown.length > 0;
     this.#missing.isPinned = missing.some(isUrgent);
-    this.#missing.show(hasMissing ? `${counted(devices, "device is", "devices are")} missing` : "", since + named.join(", "), isGravest, isAsked);
+    this.#missing.show(hasMissing ? `${counted(devices, "device is", "devices are")} silent` : "", since + named.join(", "), isGravest, isAsked);
     mark(this.#missing.element, "priority", missing[0]?.priority ?? "none");
   }
 

@@ -34,7 +34,7 @@ export function sentence({ list, isKnown, trouble }, counts, now) {
   const [gravest] = active;
   const { device, metric, unit } = subjectOf(gravest);
   const lead = `${counted(active.length, "alarm")},${active.length > 1 ? " the gravest" : ""} for ${duration(now - Date.parse(sinceOf(gravest)))}:`;
-  if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} missing` };
+  if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} silent` };
   if (isSystem(gravest)) return { tone: gravest.priority, lead, rest: isolated((gravest.finding?.phrase ?? device).split(". ")[0]) };
   // A value's unit says what was measured. Without one, the metric's name does.
   const parts = [isolated(device), unit && gravest.what !== "silence" ? "" : isolated(metric), valueAndUsual(gravest)];
@@ -47,7 +47,7 @@ function withoutAlarms(list, counts) {
   const shelved = list.filter((alarm) => alarm.state === "shelved").length;
   const missing = missingCount(list, counts?.silent ?? 0);
   const reservations = [
-    missing > 0 && `${counted(missing, "device is", "devices are")} missing.`,
+    missing > 0 && `${counted(missing, "device is", "devices are")} silent.`,
     unseen > 0 && `${counted(unseen, "alarm")} ended without being seen.`,
     shelved > 0 && `${counted(shelved, "alarm is", "alarms are")} set aside for repair.`,
   ].filter(Boolean);

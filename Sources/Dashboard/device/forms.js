@@ -1,11 +1,15 @@
 // The forms that name a device or a metric, and the one that makes a device learn again.
 
+import { named, request } from "../live/api.js";
 import { names } from "../live/names.js";
 import { element } from "../parts/dom.js";
 import { exact, isolated, parseNumber } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { button, field, input, mistake, select } from "./editor.js";
 import { relearn } from "./requests.js";
+
+/** The node deletes readings for up to 30 s before it answers. */
+const DELETING_MILLISECONDS = 45000;
 
 const UNITS = ["°C", "°F", "%", "bar", "hPa", "l", "l/min", "m³", "m³/h", "kg", "V", "A", "kW", "kWh", "rpm", "mm/s", "ppm"];
 const ROLES = [["watched", "watched"], ["stored", "only stored, with limits"], ["dropped", "dropped, not stored"]];
@@ -103,6 +107,23 @@ export function relearnForm(id, types) {
     async save() {
       await relearn(id, metric.value);
       tell(`${isolated(metric.value ? names.metric(id, metric.value) : names.device(id))} is learned again from its next reading.`);
+    },
+  };
+}
+
+/** @param {string} id */
+export function deleteForm(id) {
+  const typed = input("confirm", "", { size: "18", autocapitalize: "off", spellcheck: "false" });
+  const text = "Its readings and alarms are deleted for good. A device that sends again comes back as a new one. A silent one leaves the dashboard by itself when it is retired.";
+  return {
+    title: "Delete the device",
+    word: "Delete for good",
+    fields: [field(`To delete it, type ${isolated(id)}`, typed), element("p.editor-hint", { text })],
+    async save() {
+      if (typed.value.trim() !== id.trim()) throw mistake(typed, "that is not the device's id");
+      await request(named("/devices", "device_id", id), { method: "DELETE", timeout: DELETING_MILLISECONDS });
+      location.replace("#/");
+      location.reload();
     },
   };
 }

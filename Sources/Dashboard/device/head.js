@@ -5,7 +5,7 @@ import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { duration, when } from "../parts/format.js";
 import { Editor, button } from "./editor.js";
-import { deviceForm, relearnForm } from "./forms.js";
+import { deleteForm, deviceForm, relearnForm } from "./forms.js";
 
 export class DeviceHead {
   element;
@@ -22,7 +22,8 @@ export class DeviceHead {
     this.#context = context;
     const rename = button("name-device", "Name, place", () => this.#editor.open(deviceForm(context.id)));
     const relearn = button("relearn", "Relearn", () => this.#editor.open(relearnForm(context.id, [...types].sort())));
-    this.#acts = element("div.device-acts", {}, rename, relearn);
+    const remove = may("admin") ? button("delete-device", "Delete", () => this.#editor.open(deleteForm(context.id))) : null;
+    this.#acts = element("div.device-acts", {}, rename, relearn, remove);
     this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#editor.element);
   }
 

@@ -14,10 +14,11 @@ const PRIORITIES = ["low", "medium", "high"];
 const PRIORITY_RULE = /(?:^|: )(?:nothing|only ((?:low|medium|high|[| ])+))$/;
 
 /**
- * Names the receivers' rules that can hold back an alarm of this priority, or returns "".
+ * Says what can keep an alarm of this priority from the receivers, or returns "".
  * @param {string} priority
  */
 function heldText(priority) {
+  if (reach.receivers?.length === 0) return "No phone will ring, because no receiver is set up. An administrator adds one on the Set-up page.";
   /** @type {Map<string, Set<string>>} */
   const holding = new Map();
   for (const { name, rules = [] } of reach.receivers ?? []) {

@@ -10,7 +10,7 @@ const KINDS = [
   ["", "All alarms"],
   ["limit", "Broken limits"],
   ["unusual", "Unusual values"],
-  ["silence", "Missing devices"],
+  ["silence", "Silent devices"],
   ["fleet", "Many devices at once"],
   ["system", "Starling's own troubles"],
   ["events", "Every event, also without alarm"],

@@ -25,6 +25,11 @@ class Reach {
     return this.#poller.run();
   }
 
+  /** Asks at once, as after a change. */
+  now() {
+    return this.#ask();
+  }
+
   async #ask() {
     if (isHidden()) return true;
     const before = JSON.stringify(this);

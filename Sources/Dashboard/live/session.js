@@ -1,4 +1,4 @@
-// What the browser's key is allowed to do.
+// Who is signed in at this browser, and what they may do.
 
 import { session } from "./api.js";
 import { Listeners } from "./listeners.js";
@@ -22,6 +22,10 @@ const poller = new Poller(async () => {
  * @param {"read" | "operate" | "admin"} scope
  */
 export const may = (scope) => current?.scopes?.includes(scope) ?? true;
+export const hasSomePlaces = () => current?.some_places === true;
+export const isOpenNode = () => current?.open === true;
+/** The name of the person who has signed in with a password, or "". */
+export const signedInPerson = () => current?.person ?? "";
 export const isSignedIn = () => current?.signed_in === true;
 /** @param {() => void} listener */
 export const onSessionChange = (listener) => listeners.add(listener);

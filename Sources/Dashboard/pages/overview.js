@@ -11,6 +11,7 @@ import { setQuery } from "../parts/address.js";
 import { element, firstChild, mark, say } from "../parts/dom.js";
 import { isHeld } from "../parts/hand.js";
 import { PlaceSelect } from "../parts/place-select.js";
+import { Guides } from "../setup/guides.js";
 
 export class OverviewPage {
   title = "";
@@ -20,6 +21,7 @@ export class OverviewPage {
   #choice;
   #attention;
   #devices;
+  #guides;
   #lead = element("b");
   #rest = element("span");
   #sentence = element("h1.sentence", {}, this.#lead, " ", this.#rest);
@@ -48,10 +50,11 @@ export class OverviewPage {
     };
     this.#attention = new Attention(site, this.#choice, (change) => this.#choose(change));
     this.#devices = new DeviceSection(site, this.#choice, (change) => this.#choose(change));
+    this.#guides = new Guides(site);
     this.#place = new PlaceSelect(this.#choice.place, (place) => this.#choose({ place }));
     this.#place.element.id = "place";
     const head = element("header.plant-head", {}, this.#sentence, element("div.tools", {}, this.#search, this.#place.element));
-    this.element = element("div.overview", {}, head, this.#trouble, this.#attention.element, this.#devices.element);
+    this.element = element("div.overview", {}, head, this.#trouble, this.#guides.demo, this.#attention.element, this.#guides.steps, this.#devices.element);
     this.#stops = [this.#place.dispose, alarms.onChange(() => this.#showAlarms()), names.onChange(() => this.show(false))];
     this.#isLinkToDevices = query.get("show") === "devices";
     setQuery({ show: "" });
@@ -70,6 +73,7 @@ export class OverviewPage {
     if (this.#search.value.trim() !== q) this.#search.value = q;
     this.#place.element.value = place;
     this.#devices.show(isAsked);
+    this.#guides.show();
     this.#showAlarms(isAsked);
   }
 
@@ -94,6 +98,7 @@ export class OverviewPage {
 
   changed() {
     this.#devices.show();
+    this.#guides.show();
     if (!this.#isLinkToDevices || !this.#site.isKnown) return;
     this.#isLinkToDevices = false;
     this.#devices.element.scrollIntoView();

@@ -12,6 +12,7 @@ const OTHERS = {
   names: async () => (await import("./names.js")).NamesPage,
   cluster: async () => (await import("./cluster.js")).ClusterPage,
   models: async () => (await import("./models.js")).ModelsPage,
+  setup: async () => (await import("./setup.js")).SetupPage,
 };
 
 /** @type {Map<string, Promise<PageClass>>} */

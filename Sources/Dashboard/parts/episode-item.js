@@ -8,7 +8,7 @@ import { element } from "./dom.js";
 import { explain } from "./explain.js";
 import { counted, dateOf, duration, minuteOf, moment } from "./format.js";
 
-const KINDS = { anomaly: "unusual", silence: "missing", fleet: "group" };
+const KINDS = { anomaly: "unusual", silence: "silent", fleet: "group" };
 /** A link to a short alarm shows at least this much of the chart on each side. */
 const MARGIN_MILLISECONDS = 900000;
 

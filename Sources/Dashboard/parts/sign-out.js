@@ -1,8 +1,9 @@
-// The sign-out button. It appears after a sign-in with a key and ends the session in all tabs of this browser.
+// Who is signed in, and the button that ends the session in all tabs of this browser.
 
 import { signOut } from "../live/api.js";
 import { tellOtherTabs } from "../live/news.js";
-import { isSignedIn, onSessionChange } from "../live/session.js";
+import { hasSomePlaces, isSignedIn, may, onSessionChange, signedInPerson } from "../live/session.js";
+import { byId, find, mark, say } from "./dom.js";
 
 /** @param {HTMLButtonElement} button */
 export function offerSignOut(button) {
@@ -16,7 +17,15 @@ export function offerSignOut(button) {
       location.reload();
     }
   });
-  const show = () => (button.hidden = !isSignedIn());
+  const show = () => {
+    const person = signedInPerson();
+    button.hidden = !isSignedIn();
+    say(byId("who"), person);
+    byId("who").hidden = person === "";
+    mark(document.body, "named", person !== "");
+    byId("setup-link").hidden = !may("admin");
+    for (const page of ["models", "cluster"]) find(document, `a[href="#/${page}"]`).hidden = hasSomePlaces();
+  };
   onSessionChange(show);
   show();
 }

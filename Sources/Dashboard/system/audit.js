@@ -16,7 +16,7 @@ const ALARM_ACTS = {
   reopen: "not normal after all",
 };
 /** @type {Record<string, string>} */
-const LABELS = { ...ALARM_ACTS, mute: "muted", unmute: "mute lifted" };
+const LABELS = { ...ALARM_ACTS, mute: "muted", unmute: "mute lifted", setup: "set-up" };
 /** The text of an action, as AlarmAct.swift writes it. An alarm's id ends with its start in microseconds. */
 const ALARM_ACT = /^(.*?)(?: until (\d{4}-\S+Z))?: alarm \S+:(\d+)(?:: (.*))?$/s;
 

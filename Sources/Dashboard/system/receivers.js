@@ -35,7 +35,7 @@ export class ReceiversPanel {
     renew(this.#list, [...(receivers ?? []).map(receiverItem), ...mutes.map(muteItem)]);
     const notes = [
       !receivers && (trouble ? `Not known: ${trouble}.` : "asking…"),
-      receivers?.length === 0 && "There is none, so alarms show only on these pages. Add a phone, a mailbox or a chat with the node's setting “--webhook”.",
+      receivers?.length === 0 && "There is none, so alarms show only on these pages. An administrator adds a phone, a mailbox or a chat on the Set-up page, or with the node's setting “--webhook”.",
       mutes.length > 0 && "“starling mute --lift” ends a mute early.",
     ];
     say(this.#said, notes.filter(Boolean).join(" "));

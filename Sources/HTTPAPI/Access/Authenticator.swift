@@ -7,28 +7,39 @@ struct Authenticator: Sendable {
     let gatekeeper: Gatekeeper
     /// Whether this node terminates TLS itself.
     let isTLS: Bool
+    let proxy: SignOnProxy?
 
     /// An unknown path needs a key too, so anonymous clients cannot probe for paths.
+    /// - Parameter peer: The address of the connection's other end.
     /// - Throws: 401 if the key is missing or unknown, 403 if it lacks the scope.
-    func caller(of request: Request) throws(Problem) -> Caller {
-        guard !gatekeeper.isOpen else { return .anonymous }
+    func caller(of request: Request, from peer: @autoclosure () -> String?) throws(Problem) -> Caller {
+        // On an open node, a person who has signed in still acts under their name and role.
+        if gatekeeper.isOpen, request.isForSenders { return .anonymous }
         let operation = request.route?.operation(for: request.method)
         let needsNoKey = operation.map { $0.scope == nil } ?? request.route?.needsNoKey ?? false
         guard !needsNoKey else { return .anonymous }
+        let caller: Caller
         do {
             // Any valid key may learn which methods a route allows.
-            return try gatekeeper.caller(presenting: key(in: request), for: operation?.scope)
+            if let name = proxy?.name(in: request, from: peer()) {
+                caller = try gatekeeper.caller(named: name, for: operation?.scope)
+            } else {
+                caller = try gatekeeper.caller(presenting: key(in: request), for: operation?.scope)
+            }
         } catch {
             switch error {
             case .noKey: throw .noKey
             case .unknownKey: throw .unknownKey
+            case .unknownPerson: throw .unknownPerson
             case .missingScope(let scope): throw .forbidden(scope)
             }
         }
+        guard caller.places.isEmpty || request.route.map(Route.forPlaces.contains) ?? true else { throw .otherPlaces }
+        return caller
     }
 
     /// The `Authorization` header and a key in the query take precedence over the session cookie.
-    private func key(in request: Request) -> Substring? {
+    func key(in request: Request) -> Substring? {
         if let key = request.shownKey { return key }
         let headers = request.headers
         guard headers.authorization == nil else { return nil }
@@ -49,6 +60,9 @@ extension Problem {
     static let unknownKey = Problem(
         kind: .unauthorized, detail: "this node does not recognize the key: ask for a new one, or sign in again at /",
         headers: [.wwwAuthenticate: "Bearer realm=\"starling\", error=\"invalid_token\""])
+    static let unknownPerson = Problem(
+        kind: .forbidden,
+        detail: "nobody here has the name that you signed on with: ask an administrator to invite that name")
 
     static func forbidden(_ scope: Scope) -> Problem {
         Problem(

@@ -1,9 +1,9 @@
 import HTTPTypes
 import Ports
 
-/// The cookie that stores the key a user signed in with.
+/// The cookie that stores the key a user signed in with, or the secret of a person's session.
 ///
-/// It holds the key itself, so every node can verify it without shared session state. Scripts cannot read it
+/// Every node verifies it without asking the store. Scripts cannot read it
 /// (`HttpOnly`), and under TLS it is never sent in clear text. Of the requests that another site causes, only a
 /// followed link carries it (`SameSite=Lax`), and a `GET` changes nothing.
 enum SessionCookie {

@@ -46,6 +46,15 @@ struct JSONObject {
         return number.doubleValue
     }
 
+    /// A list of strings. One string counts as the list of its parts between commas.
+    func texts(_ name: String) throws(Problem) -> [String]? {
+        guard let value = members[name] else { return nil }
+        guard let texts = value as? [String] ?? (value as? String)?.split(separator: ",").map(String.init) else {
+            throw Self.bad(name, "must be a list of strings")
+        }
+        return texts.map { $0.trimmingCharacters(in: .whitespacesAndNewlines) }.filter { !$0.isEmpty }
+    }
+
     func devices(_ name: String, countMax: Int) throws(Problem) -> [DeviceID]? {
         guard let value = members[name] else { return nil }
         let texts = value as? [String]

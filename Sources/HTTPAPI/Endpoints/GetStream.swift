@@ -53,11 +53,10 @@ extension Handlers {
         }
         var pacer = LiveThrottle(filter)
         for await input in feed.inputs {
+            // The key may have been revoked since the stream opened.
+            guard authenticator.gatekeeper.isStillKnown(caller) else { return }
             switch input {
-            case .heartbeat:
-                // The key may have been revoked since the stream opened.
-                guard authenticator.gatekeeper.isStillKnown(caller) else { return }
-                events.heartbeat()
+            case .heartbeat: events.heartbeat()
             case .batch(let batch):
                 for reading in pacer.pass(batch) {
                     events.reading(reading, names: node.names, id: batch.time)

@@ -8,7 +8,8 @@ import Telemetry
 /// The endpoint handlers, with one file per route or group of routes. Each handler parses its request, calls the node
 /// and writes the response. The only state here is the count of open streams and the last body of `/latest`.
 package struct Handlers: Sendable {
-    let node: any NodeService
+    /// For a person of some places, a `PlaceView` of the node.
+    var node: any NodeService
     let files: DashboardFiles
     let registry: PrometheusMetrics
     let settings: HTTPSettings

@@ -26,6 +26,7 @@ extension Handlers {
             JSONObject(
                 body, members: ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"],
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
+        try await permit { view throws(StoreError) in try await view.ownsLimit(id) && view.owns(limit) }
         let isTaken: Bool
         do {
             isTaken = try await node.put(limit, by: call.caller.name)
@@ -42,6 +43,7 @@ extension Handlers {
 
     func deleteLimit(_ call: Call) async throws -> Answer {
         let id = try Self.limitID(of: call)
+        try await permit { view throws(StoreError) in try await view.ownsLimit(id) }
         let existed: Bool
         do {
             existed = try await node.removeLimit(id, by: call.caller.name)

@@ -58,6 +58,7 @@ extension Handlers {
     }
 
     func rename(_ change: NameChange) async throws(Problem) {
+        try await permit { $0.owns(change) }
         let outcome: NameChange.Outcome
         do { outcome = try await node.rename(change) } catch { throw problem(of: error) }
         switch outcome {

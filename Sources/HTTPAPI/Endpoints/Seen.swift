@@ -1,5 +1,4 @@
 import HTTPTypes
-import NIOCore
 import Ports
 import Telemetry
 
@@ -55,27 +54,7 @@ extension Handlers {
         let action =
             outcome.map { #"<p role="status"><b>\#($0)</b></p>"# }
             ?? #"<form method="post"><button type="submit">Seen</button></form>"#
-        let html = """
-            <!doctype html>
-            <html lang="en">
-            <head>
-              <meta charset="utf-8">
-              <meta name="viewport" content="width=device-width, initial-scale=1">
-              <meta name="robots" content="noindex">
-              <title>Alarm · Starling</title>
-              <link rel="icon" href="data:,">
-              <style>\(files.signIn.style)</style>
-            </head>
-            <body><main>\(alarm.map(description) ?? "<h1>Starling</h1>")\(action)</main></body>
-            </html>
-
-            """
-        var answer = Answer(status, body: .buffer(ByteBuffer(string: html)))
-        answer.headers[.contentType] = MediaType.html
-        answer.headers[.cacheControl] = "no-store"
-        answer.headers[.contentSecurityPolicy] = files.signIn.contentSecurityPolicy
-        answer.headers[.frameOptions] = "DENY"
-        answer.headers[.referrerPolicy] = "same-origin"
+        var answer = plainPage(status, title: "Alarm", (alarm.map(description) ?? "<h1>Starling</h1>") + action)
         // The web app of ntfy posts from its own origin.
         answer.headers[.accessControlAllowOrigin] = "*"
         return answer
@@ -101,9 +80,5 @@ extension Handlers {
             <h1 dir="auto">\(Self.escaped(device))</h1><p dir="auto">\(Self.escaped(words)).</p>\
             <p>\(state), with \(alarm.alert.priority.name) priority.</p>
             """
-    }
-
-    private static func escaped(_ text: String) -> String {
-        text.unicodeScalars.map { ["&": "&amp;", "<": "&lt;", ">": "&gt;"][$0] ?? String($0) }.joined()
     }
 }

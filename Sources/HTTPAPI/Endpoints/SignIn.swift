@@ -1,61 +1,96 @@
+import Foundation
 import Gate
 import HTTPTypes
 import NIOCore
 import Ports
 import Telemetry
 
-/// `/session`: signs in to and out of the dashboard, and lists the scopes of the current key.
+/// `/session`: signs in to and out of the dashboard, and tells who is signed in and what they may do.
 extension Handlers {
-    private static let keyField = "key"
+    static let signInMessage = "This flock requires an API key, or your name and password."
 
     func getSession(_ call: Call) -> Answer {
+        let key: AccessKey? = if case .holder(let key) = call.caller { key } else { nil }
+        // Only the proxy could sign such a person out.
+        let isSignedOn =
+            settings.signOnProxy?.name(in: call.request, from: call.channel.remoteAddress?.ipAddress) != nil
         var json = JSONWriter(capacity: 96)
         json.object { json in
             json.key("open")
-            switch call.caller {
-            case .anonymous:
-                json.value(true)
-                json.key("scopes")
-                json.array(Scope.allCases) { $0.value($1.rawValue) }
-                json.key("signed_in")
-                json.value(false)
-            case .holder(let key):
-                json.value(false)
-                json.key("scopes")
-                json.array(Scope.allCases.filter(key.allows)) { $0.value($1.rawValue) }
-                json.key("signed_in")
-                json.value(call.headers.authorization == nil)
-            }
+            json.value(authenticator.gatekeeper.isOpen)
+            json.key("scopes")
+            json.array(Scope.allCases.filter { key?.allows($0) ?? true }) { $0.value($1.rawValue) }
+            json.key("signed_in")
+            json.value(key != nil && call.headers.authorization == nil && !isSignedOn)
+            if let key, key.isOfPerson { json.member("person", key.name) }
+            guard !call.caller.places.isEmpty else { return }
+            json.key("some_places")
+            json.value(true)
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
-    /// Handles the sign-in form. The key is sent in the body, never in a URL.
+    /// Handles the sign-in form. Its field `key` holds a key, or the password that goes with `name`.
     func postSession(_ call: Call) async throws -> Answer {
+        let fields = try await formFields(call)
+        let secret = fields?.text("password") ?? fields?.text("key") ?? ""
+        // A key that was copied often comes with a space or a line end.
+        let shown = secret.trimmingCharacters(in: .whitespacesAndNewlines)
+        let gatekeeper = authenticator.gatekeeper
+        for text in [secret, shown] {
+            guard let key = gatekeeper.find(text[...]) else { continue }
+            guard key.allows(.read) else {
+                return signInPage(.forbidden, "This key lacks the read scope. Sign in with a key that has it.")
+            }
+            return signedIn(with: text, call)
+        }
+        if let name = fields?.text("name"), name.contains(where: { !$0.isWhitespace }), let book = settings.setup {
+            return await signIn(name, password: secret, book, call)
+        }
+        guard !gatekeeper.isOpen else { return seeDashboard() }
+        return signInPage(.unauthorized, "This key is not recognized. Check it. With a password, give your name too.")
+    }
+
+    private func signIn(_ name: String, password: String, _ book: SetupBook, _ call: Call) async -> Answer {
+        do {
+            if let session = try await book.signIn(name, password: password) { return signedIn(with: session, call) }
+            return signInPage(
+                .unauthorized, "This name or password is not recognized. An administrator can send you a new link.")
+        } catch {
+            guard case .wait(let seconds) = error else {
+                return signInPage(
+                    .serviceUnavailable, "The store does not answer, so nobody can sign in. Try again later.")
+            }
+            var answer = signInPage(.tooManyRequests, "There were too many tries. Try again in \(seconds) s.")
+            answer.headers[.retryAfter] = String(seconds)
+            return answer
+        }
+    }
+
+    /// The browser forgets its cookie even if the store is away and the session cannot be ended there.
+    func deleteSession(_ call: Call) async -> Answer {
+        if let secret = authenticator.key(in: call.request) { try? await settings.setup?.signOut(String(secret)) }
+        var answer = Answer(.noContent, headers: [.cacheControl: "no-store"])
+        answer.headers[.setCookie] = SessionCookie.removing(isSecure: authenticator.isSecure(call.headers))
+        return answer
+    }
+
+    /// The fields of a submitted form. Secrets are sent in its body, never in a URL.
+    /// - Returns: nil if they cannot be read.
+    func formFields(_ call: Call) async throws -> Query? {
         let form = "application/x-www-form-urlencoded"
         guard let type = call.headers[.contentType], MediaType.isEssence(form, of: type) else {
-            throw Problem(kind: .mediaType, detail: "send Content-Type: \(form) with a field named \(Self.keyField)")
+            throw Problem(kind: .mediaType, detail: "send Content-Type: \(form) with a field named key or password")
         }
         let tooLarge = Problem(
             kind: .tooLarge, detail: "the body must be at most \(HTTPLimits.sessionBodyBytesMax >> 10) KiB")
         let body = try await wholeBody(call, bytesMax: HTTPLimits.sessionBodyBytesMax, tooLarge: tooLarge)
-        let fields = try? Query(Substring(String(buffer: body)))
-        guard let keys = settings.keys else { return seeDashboard() }
-        guard let shown = fields?.text(Self.keyField), let key = keys.find(shown) else {
-            return signInPage(
-                .unauthorized, "This key is not recognized. Check it, or ask for a new one.")
-        }
-        guard key.allows(.read) else {
-            return signInPage(.forbidden, "This key lacks the read scope. Sign in with a key that has it.")
-        }
-        var answer = seeDashboard()
-        answer.headers[.setCookie] = SessionCookie.setting(shown, isSecure: authenticator.isSecure(call.headers))
-        return answer
+        return try? Query(Substring(String(buffer: body)))
     }
 
-    func deleteSession(_ call: Call) -> Answer {
-        var answer = Answer(.noContent, headers: [.cacheControl: "no-store"])
-        answer.headers[.setCookie] = SessionCookie.removing(isSecure: authenticator.isSecure(call.headers))
+    func signedIn(with secret: String, _ call: Call) -> Answer {
+        var answer = seeDashboard()
+        answer.headers[.setCookie] = SessionCookie.setting(secret, isSecure: authenticator.isSecure(call.headers))
         return answer
     }
 
@@ -63,22 +98,10 @@ extension Handlers {
         Answer(.seeOther, headers: [.location: "/", .cacheControl: "no-store"])
     }
 
-    // MARK: Sign-in page
-
-    /// The page that browsers get instead of a problem response. It runs no script and loads no other file, because all
-    /// other files require a key.
+    /// The page that browsers get instead of a problem response.
     func signInPage(_ status: HTTPResponse.Status, _ message: String) -> Answer {
-        var answer = Answer(status, body: .buffer(files.signIn.page(saying: message)))
-        answer.headers[.contentType] = MediaType.html
-        answer.headers[.cacheControl] = "no-store"
-        answer.headers[.contentSecurityPolicy] = files.signIn.contentSecurityPolicy
-        answer.headers[.frameOptions] = "DENY"
-        // With a stricter policy the browser would submit the form with `Origin: null`.
-        answer.headers[.referrerPolicy] = "same-origin"
+        var answer = page(status, files.signIn.page(saying: message))
         if status == .unauthorized { answer.headers[.wwwAuthenticate] = "Bearer realm=\"starling\"" }
-        answer.isCompressible = false
         return answer
     }
-
-    static let signInMessage = "This flock requires an API key."
 }

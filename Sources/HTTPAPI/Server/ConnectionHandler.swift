@@ -148,7 +148,7 @@ final class ConnectionHandler: ChannelDuplexHandler {
     private func begin(_ head: HTTPRequestHead) {
         guard let request = Request(head, ids: frontDoor.ids) else { return reject(.unparsable) }
         (self.request, state, isBodyComplete) = (request, .answering, false)
-        switch frontDoor.screen(request, on: channel.eventLoop) {
+        switch frontDoor.screen(request, on: channel) {
         case .collect(let format, let caller):
             state = .collecting(format, caller)
         case .run(let caller):

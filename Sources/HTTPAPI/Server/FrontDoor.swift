@@ -39,13 +39,13 @@ struct FrontDoor: Sendable {
     // MARK: On the event loop
 
     /// Authenticates before dispatching, so that unauthenticated clients learn nothing about the routes.
-    func screen(_ request: Request, on loop: any EventLoop) -> Step {
+    func screen(_ request: Request, on channel: any Channel) -> Step {
         if let answer = origins.preflight(request.method, request.headers) {
             return .answer(EarlyAnswer(answer: answer, closes: request.hasBody, isStranger: isStranger(.anonymous)))
         }
         let caller: Caller
         do {
-            caller = try handlers.authenticator.caller(of: request)
+            caller = try handlers.authenticator.caller(of: request, from: channel.remoteAddress?.ipAddress)
         } catch {
             return .answer(denial(error, to: request))
         }
@@ -55,7 +55,7 @@ struct FrontDoor: Sendable {
                     answer: request.dialect.answer(problem), closes: request.hasBody, isStranger: isStranger(caller)))
         }
         guard request.isSmallWrite, let format = try? intake.format(of: request) else { return .run(caller) }
-        let (waited, isOverloaded) = LoopLag.ofThisThread().check(at: request.start, loop)
+        let (waited, isOverloaded) = LoopLag.ofThisThread().check(at: request.start, channel.eventLoop)
         let node = handlers.node
         guard let refusal = isOverloaded ? node.refuseForOverload() : node.refusal(waited: waited.nanoseconds / 1_000)
         else { return .collect(format, caller) }
@@ -66,7 +66,8 @@ struct FrontDoor: Sendable {
     private func denial(_ problem: Problem, to request: Request) -> EarlyAnswer {
         let isUnknown = problem.kind == .unauthorized
         let wantsPage =
-            request.route == .dashboard && (request.method == .get || request.method == .head)
+            problem.detail != Problem.unknownPerson.detail && request.route == .dashboard
+            && (request.method == .get || request.method == .head)
             && MediaType.preferred(of: [MediaType.json, "text/html"], by: request.headers[.accept]) == "text/html"
         return EarlyAnswer(
             answer: wantsPage
@@ -128,7 +129,10 @@ struct FrontDoor: Sendable {
         }
         switch operation.action {
         case .takeReadings: return try await intake.readAndIngest(call)
-        case .run(let handler): return try await handler(handlers)(call)
+        case .run(let handler):
+            var handlers = handlers
+            if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
+            return try await handler(handlers)(call)
         }
     }
 

@@ -4,7 +4,8 @@ import Ports
 /// Every route with its methods, their scopes and their handlers. Routing, keys, `405` with `Allow` and the labels of
 /// metrics all follow from these rows. A test compares them with `openapi.json`.
 extension Route {
-    package static let all: [Route] = [forSenders, ofReadings, ofDevices, ofAlarms, ofModels, ofNode].flatMap(\.self)
+    package static let all: [Route] = [forSenders, ofReadings, ofDevices, ofAlarms, ofModels, ofSetup, ofNode].flatMap(
+        \.self)
 
     static let data = Route("/data", for: .starling, .readings)
     static let dashboard = Route("/", .on(.get, .read, Handlers.getDashboard))
@@ -14,6 +15,13 @@ extension Route {
         .on(.delete, nil, Handlers.deleteSession))
     /// The link in a message carries its own signature.
     static let seen = Route("/seen/{token}", .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen))
+
+    /// The routes that a person of some places may use, as far as the role goes. They see the node through a `PlaceView`.
+    static let forPlaces = Set(ofReadings + ofAlarms).union(
+        all.filter {
+            ["/", "/session", "/openapi.json", "/cluster", "/names", "/roles", "/audit"].contains($0.template)
+                || $0.template.hasPrefix("/devices") || $0.template.hasPrefix("/assets/")
+        })
 
     private static let forSenders: [Route] = [
         data,
@@ -78,6 +86,20 @@ extension Route {
         Route("/mutes", .on(.get, .read, Handlers.getMutes)),
         Route("/receivers", .on(.get, .read, Handlers.getReceivers)),
         seen,
+    ]
+
+    private static let ofSetup: [Route] = [
+        Route(
+            "/receivers/{name}", .on(.put, .admin, Handlers.putReceiver), .on(.delete, .admin, Handlers.deleteReceiver)),
+        Route("/receivers/{name}/test", .on(.post, .admin, Handlers.postReceiverTest)),
+        Route("/people", .on(.get, .admin, Handlers.getPeople), .on(.post, .admin, Handlers.postPerson)),
+        Route("/people/{name}", .on(.patch, .admin, Handlers.patchPerson), .on(.delete, .admin, Handlers.deletePerson)),
+        Route("/people/{name}/invitation", .on(.post, .admin, Handlers.postReset)),
+        Route("/people/{name}/sessions", .on(.delete, .admin, Handlers.deleteSessions)),
+        // The link's secret stands in for a key.
+        Route("/invitation/{token}", .on(.get, nil, Handlers.getInvitation), .on(.post, nil, Handlers.postInvitation)),
+        Route("/keys", .on(.get, .admin, Handlers.getKeys), .on(.post, .admin, Handlers.postKey)),
+        Route("/keys/{name}", .on(.delete, .admin, Handlers.deleteKey)),
     ]
 
     private static let ofModels: [Route] = [

@@ -7,8 +7,8 @@ package struct AlertSending: Sendable {
     package var filter: AlertFilter
     package var limits: AlertLimits
     package var poster: any AlertPoster
-    /// See `AlertSettings`.
-    package var rules: [AlertRule] = []
+    /// The targets of `poster` and their rules, which may change at any time.
+    package var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
     package var publicURL: String?
     package var heartbeat: Heartbeat?
 
@@ -19,6 +19,7 @@ package struct AlertSending: Sendable {
         self.filter = filter
         self.limits = limits
         self.poster = poster
+        audience = { (poster.targets, []) }
     }
 }
 

@@ -27,6 +27,7 @@ actor Alerts {
         var limits: @Sendable () -> LimitIndex
         /// The address that acknowledges the alarm of a message, if the node can make one.
         var link: @Sendable (AlertDelivery) -> String?
+        var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
     }
 
     private enum Order: Sendable {
@@ -90,7 +91,10 @@ actor Alerts {
     private func tickAlways() async {
         while (try? await Task.sleep(for: Self.tickPeriod)) != nil {
             follow(isSender: node.isSender())
-            step(.tick)
+            let (targets, rules) = node.audience()
+            step(
+                (targets, rules) == (core.settings.targets, core.settings.rules)
+                    ? .tick : .receivers(targets, rules: rules))
         }
     }
 

@@ -102,20 +102,13 @@ actor LocalCopy {
         return nil
     }
 
-    /// A power cut leaves the old file or the new one.
     private func write(_ name: String, _ encode: (inout ByteWriter) -> Void) throws {
         var writer = ByteWriter()
         writer.write(Self.version)
         encode(&writer)
         writer.write(writer.withUnsafeBytes { CRC32C.checksum(of: $0) })
-        let (path, draft) = (folder + "/" + name, folder + "/" + name + ".new")
-        let descriptor = open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o600)
-        guard descriptor >= 0 else { throw POSIXError(POSIXErrorCode(rawValue: errno) ?? .EIO) }
-        let file = FileHandle(fileDescriptor: descriptor, closeOnDealloc: true)
-        try file.write(contentsOf: writer.withUnsafeBytes { Data($0) })
-        try file.synchronize()
-        let failure = rename(draft, path) == 0 ? FolderSync.sync(folder) : errno
-        guard failure == 0 else { throw POSIXError(POSIXErrorCode(rawValue: failure) ?? .EIO) }
+        let path = folder + "/" + name
+        try writer.withUnsafeBytes { bytes in Result { try DurableFile.write(bytes, to: path) } }.get()
     }
 
     // MARK: Content

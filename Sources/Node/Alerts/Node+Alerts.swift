@@ -18,8 +18,9 @@ extension Node {
     static let incidentsMax = 1_000
 
     var alertSettings: AlertSettings {
-        var alerting = AlertSettings(targets: telling.poster.targets, filter: telling.filter, node: settings.name)
-        (alerting.limits, alerting.rules, alerting.publicURL) = (telling.limits, telling.rules, telling.publicURL)
+        let (targets, rules) = telling.audience()
+        var alerting = AlertSettings(targets: targets, filter: telling.filter, node: settings.name)
+        (alerting.limits, alerting.rules, alerting.publicURL) = (telling.limits, rules, telling.publicURL)
         alerting.clock = settings.wallClock
         return alerting
     }
@@ -39,7 +40,8 @@ extension Node {
                     health: { await self.health() },
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
-                    names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) }),
+                    names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) },
+                    audience: telling.audience),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return

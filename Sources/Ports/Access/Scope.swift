@@ -4,7 +4,7 @@ package enum Scope: String, CaseIterable, Hashable, Sendable {
     case ingest
     /// All read-only access: `/latest`, `/history`, the dashboard, `/metrics`.
     case read
-    /// Operator actions on alarms, such as acknowledging and shelving.
+    /// Operator actions on alarms, such as acknowledging and shelving. Includes `read`.
     case operate
     /// Deleting and restoring devices, pruning, muting and managing models. Includes all other scopes.
     case admin

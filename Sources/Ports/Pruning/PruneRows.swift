@@ -131,7 +131,7 @@ package struct AuditRow: Hashable, Sendable {
         case name
         case hide, delete, restore, wait, approve, revoke, drop, acknowledge, shelve, unshelve, accept, reopen, relearn,
             limit
-        case unacknowledge, keep, release, mute, unmute, retire
+        case unacknowledge, keep, release, mute, unmute, retire, setup
     }
 
     /// - Parameter member: the name and incarnation of a member that was confirmed gone.

@@ -16,8 +16,10 @@ enum HTTPAssembly {
     /// File descriptors reserved for the log, the store, peers, gossip and the C library.
     private static let filesForOthers = 700
 
-    static func door(_ settings: NodeSettings, logger: Logger) throws -> Door {
+    static func door(_ settings: NodeSettings, setup: SetupBook? = nil, logger: Logger) throws -> Door {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
+        (http.setup, http.publicURL) = (setup, settings.publicURL)
+        http.signOnProxy = SignOnProxy(addresses: settings.authProxies, header: settings.authHeader)
         http.origins = settings.cors
         http.deviceRate = settings.deviceRate
         http.keyRate = settings.keyRate

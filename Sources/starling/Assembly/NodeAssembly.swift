@@ -29,7 +29,8 @@ enum NodeAssembly {
         MetricsSystem.bootstrap(metrics)
         NodeMetrics.begin()
         let scheduling = try LeaseAssembly.scheduling(settings)
-        let telling = try WebhookAssembly.telling(settings, version: version)
+        let receivers = try WebhookAssembly.receivers(settings, version: version)
+        let telling = try WebhookAssembly.telling(settings, to: receivers, version: version)
         let file = FlockFile(dataDirectory: settings.dataDirectory)
         let store = try await StoreAssembly.open(settings.store, hasServed: file.flock != nil, logger)
         let (log, isDamaged) = try openLog(settings, logger)
@@ -40,11 +41,12 @@ enum NodeAssembly {
             settings: nodeSettings(settings, at: neighbourhood, version: version), log: log, store: store,
             incarnation: incarnation, neighbourhood: neighbourhood, scheduling: scheduling, telling: telling,
             logger: logger)
-        let door = try HTTPAssembly.door(settings, logger: logger)
+        let setup = SetupAssembly.book(settings, store: store, receivers: receivers, logger: logger)
+        let door = try HTTPAssembly.door(settings, setup: setup, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
         let fetching = SourceService(sources, node: node, store: store, sink: http.sink, logger: logger)
-        let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching]
+        let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching, setup]
         for part in parts.compactMap(\.self) { node.watch(part) }
         if isDamaged {
             node.noteLoss(
@@ -55,7 +57,8 @@ enum NodeAssembly {
         let roster = http.makeSeriesRosterSync()
         await roster.prepare()
         let services: [any Service] =
-            [node, MemoryTrim(), care, http.sink] + embeddedServices(settings, store, node, logger) + door.watches
+            [node, MemoryTrim(), care, setup, http.sink] + embeddedServices(settings, store, node, logger)
+            + door.watches
             + [fetching, roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
             services: services.map { .init(service: $0) }, gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)

@@ -7,27 +7,30 @@ import Telemetry
 
 /// Builds the webhook targets and the alert filter from the settings.
 enum WebhookAssembly {
-    /// - Throws: `Failure` if an address cannot be used.
-    static func telling(_ settings: NodeSettings, version: String) throws -> AlertSending {
-        var sending = AlertSending()
+    static func telling(_ settings: NodeSettings, to receivers: Receivers, version: String) throws -> AlertSending {
+        var sending = AlertSending(filter: filter(settings), poster: receivers)
+        sending.audience = { receivers.audience }
+        sending.publicURL = settings.publicURL
         sending.heartbeat = try settings.heartbeat.map {
             Heartbeat(
                 try ReceiverAddress($0.revealed), every: settings.heartbeatEvery, version: version,
                 environment: settings.outboundVariables.mapValues(\.revealed))
         }
-        guard !settings.webhooks.isEmpty else { return sending }
-        let urls = try Self.urls(settings)
-        let names = Set(urls.map(\.target.name))
-        (sending.filter, sending.poster) = (filter(settings), try poster(urls, settings, version: version))
-        sending.rules = settings.webhookRules.map { AlertRule($0.description, receivers: names) ?? $0 }
-        sending.publicURL = settings.publicURL
         return sending
     }
 
-    static func poster(_ urls: [WebhookURL], _ settings: NodeSettings, version: String) throws -> WebhookPoster {
-        WebhookPoster(
-            urls, secret: settings.webhookSecret?.revealed, version: version, mail: try mailServer(settings),
-            clock: LocalClock(settings.timeZone), environment: settings.outboundVariables.mapValues(\.revealed))
+    /// - Throws: `Failure` if an address cannot be used.
+    static func receivers(_ settings: NodeSettings, version: String) throws -> Receivers {
+        let (urls, mail, clock) = (try urls(settings), try mailServer(settings), LocalClock(settings.timeZone))
+        let names = Set(urls.map(\.target.name))
+        var fixed = Receivers.Fixed(
+            urls: urls, rules: settings.webhookRules.map { AlertRule($0.description, receivers: names) ?? $0 })
+        (fixed.hasMailServer, fixed.node, fixed.publicURL) = (mail != nil, settings.name, settings.publicURL)
+        return Receivers(fixed) { urls in
+            WebhookPoster(
+                urls, secret: settings.webhookSecret?.revealed, version: version, mail: mail, clock: clock,
+                environment: settings.outboundVariables.mapValues(\.revealed))
+        }
     }
 
     static func mailServer(_ settings: NodeSettings) throws -> MailServer? {

@@ -5,10 +5,6 @@ import Store
 struct PostgresTools {
     let url: PostgresURL
 
-    /// The status with which `env` reports a missing program.
-    private static let notFound: Int32 = 127
-    private static let outputBytesMax = 64 << 20
-
     /// Reads the dump back, because a file system may accept data that it does not keep.
     func dump(to path: String) throws {
         try connected("pg_dump", ["--format=custom", "--file=\(path)"])
@@ -56,26 +52,9 @@ struct PostgresTools {
         try run(program, ["--no-password", "--dbname=\(url.forTools.connectionString)"] + arguments)
     }
 
-    /// The program's errors go straight to standard error.
-    /// - Returns: Its standard output.
     private func run(_ program: String, _ arguments: [String]) throws -> String {
-        let (process, output) = (Process(), Pipe())
-        var environment = ProcessInfo.processInfo.environment
-        if let password = url.forTools.password { environment["PGPASSWORD"] = password }
-        process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = [program] + arguments
-        process.environment = environment
-        process.standardInput = FileHandle.nullDevice
-        process.standardOutput = output
-        try process.run()
-        let bytes = try output.fileHandleForReading.read(upToCount: Self.outputBytesMax) ?? Data()
-        try output.fileHandleForReading.close()
-        process.waitUntilExit()
-        switch process.terminationStatus {
-        case 0: return String(decoding: bytes, as: UTF8.self).trimmingCharacters(in: .whitespacesAndNewlines)
-        case Self.notFound:
-            throw Failure("\(program) is missing; install postgresql-client, in the server's version or a newer one")
-        default: throw Failure("\(program) failed; its lines in the output say why")
-        }
+        try Program.run(
+            program, arguments, of: "postgresql-client, in the server's version or a newer one",
+            environment: url.forTools.password.map { ["PGPASSWORD": $0] } ?? [:])
     }
 }

@@ -38,6 +38,20 @@ package enum EnvironmentFile {
         return file.filter { !hidden.contains($0.key) }.merging(given) { _, own in own }
     }
 
+    /// The file's text with these values. Each replaces the line that sets its name, or else follows the last line.
+    package static func text(_ text: String, setting values: [String: String]) -> String {
+        var left = values
+        var lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline).compactMap {
+            line -> String? in
+            let name = String(trimmed(line.prefix { $0 != "=" }))
+            guard values[name] != nil else { return String(line) }
+            return left.removeValue(forKey: name).map { "\(name)=\(quoted($0))" }
+        }
+        if lines.last == "" { lines.removeLast() }
+        if !left.isEmpty { lines += ["", "# --- Written by 'starling setup'."] }
+        return (lines + left.sorted(by: <).map { "\($0)=\(quoted($1))" }).joined(separator: "\n") + "\n"
+    }
+
     /// A value as this file and a shell both read it.
     package static func quoted(_ value: String) -> String {
         if value.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "_-.,:/@+=%".contains($0)) }) {

@@ -88,6 +88,8 @@ package struct NodeSettings: Hashable, Sendable {
     package var isInsecureOpen = false
     package var tls: TLS?
     package var cors: [String] = []
+    package var authProxies: [String] = []
+    package var authHeader = "X-WEBAUTH-USER"
     package var logLevel = Logger.Level.info
     package var logFormat = LogFormat.text
 

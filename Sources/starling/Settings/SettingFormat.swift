@@ -20,6 +20,7 @@ struct SettingFormat<Value>: Sendable {
 extension SettingFormat {
     static var boolean: SettingFormat<Bool> { .init(nil, SettingValues.flag) }
     static var nodeName: SettingFormat<String> { .init("name", SettingValues.name) }
+    static var header: SettingFormat<String> { .init("name", SettingValues.header) }
     static var folder: SettingFormat<String> { .init("folder", SettingValues.path) }
     static var folderOrNone: SettingFormat<String?> { .init("folder", SettingValues.path, text: textOrNone) }
     static var heartbeat: SettingFormat<Secret?> { .init("url", SettingValues.heartbeat, text: textOrNone) }

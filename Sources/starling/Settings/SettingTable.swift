@@ -178,6 +178,11 @@ package struct SettingTable: Sendable {
             Keys that clients must present, as printed by the command `starling keys new`. Prefer a file with one key \
             per line: the node reloads it when it changes.
             """)
+    package let authProxy = Setting(
+        "auth-proxy", \.authProxies, .list(SettingValues.addresses),
+        help: "IP addresses of a proxy that signs people on. The node trusts the name in its header.")
+    package let authHeader = Setting(
+        "auth-header", \.authHeader, .header, help: "The header in which that proxy names the person.")
     package let insecureOpen = Setting(
         "insecure-open", \.isInsecureOpen, .boolean,
         help: "Allow HTTP on a non-loopback address without API keys.")

@@ -1,5 +1,6 @@
 import Foundation
 package import Logging
+import Platform
 package import Ports
 
 /// Parsers and range checks for the values of settings.
@@ -173,6 +174,24 @@ package enum SettingValues {
             origins.append(origin)
         }
         return origins
+    }
+
+    static func addresses(_ text: String) throws(ValueError) -> [String] {
+        let addresses = text.split(separator: ",", omittingEmptySubsequences: false).map {
+            $0.trimmingCharacters(in: .whitespaces)
+        }
+        guard addresses.allSatisfy({ NumericAddress.bytes(of: $0) != nil }) else {
+            throw ValueError(expected: "comma-separated IP addresses such as 10.0.0.5")
+        }
+        return addresses
+    }
+
+    static func header(_ text: String) throws(ValueError) -> String {
+        guard !text.isEmpty, text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") })
+        else {
+            throw ValueError(expected: "the name of a header, such as Remote-User")
+        }
+        return text
     }
 
     package static func secret(_ text: String) throws(ValueError) -> Secret {

@@ -10,16 +10,6 @@ enum SettingsCheck {
             if tls.keyPath.isEmpty { throw SettingsError("--tls-cert needs --tls-key") }
             if tls.certificatePath.isEmpty { throw SettingsError("--tls-key needs --tls-cert") }
         }
-        if settings.webhooks.isEmpty {
-            let table = Setting.table
-            for setting in [
-                table.webhookSecret, table.webhookTypes, table.webhookDevices, table.webhookPlaces, table.webhookAfter,
-                table.webhookRules,
-            ]
-            where given[setting] != nil {
-                throw SettingsError("\(setting.flag) needs --webhook")
-            }
-        }
         if settings.heartbeat == nil, given[Setting.table.heartbeatEvery] != nil {
             throw SettingsError("--heartbeat-every needs --heartbeat")
         }
@@ -42,6 +32,10 @@ enum SettingsCheck {
                 "\(source(\.http, given)): \(settings.http) can be reached from other machines, and any "
                     + "client could send or delete readings. Create keys with 'starling keys new' and pass them with "
                     + "--api-keys, listen on 127.0.0.1, or pass --insecure-open on a trusted network")
+        }
+        if !settings.authProxies.isEmpty, settings.apiKeys.isEmpty {
+            throw SettingsError(
+                "\(source(\.authProxy, given)) needs --api-keys, or a request without the header could do anything")
         }
         if settings.keyRate != nil, settings.apiKeys.isEmpty {
             throw SettingsError("\(source(\.keyRate, given)) needs --api-keys")
@@ -71,7 +65,8 @@ enum SettingsCheck {
         if let unknown = rules.compactMap(\.receiver).first(where: { !names.contains($0) }) {
             throw SettingsError(
                 "\(source(\.webhookRules, given)): no receiver is called '\(unknown)'; --webhook has "
-                    + "\(names.joined(separator: ", ")). To name one, write \(unknown)=ADDRESS there")
+                    + "\(names.isEmpty ? "none" : names.joined(separator: ", ")). To name one, write \(unknown)=ADDRESS there"
+                    + ", or give a receiver of the Set-up page its rules on that page")
         }
     }
 

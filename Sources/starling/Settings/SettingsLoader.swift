@@ -22,7 +22,9 @@ package struct SettingsLoader: Sendable {
         readFile: (String) throws -> [UInt8], hostName: String, isTerminal: Bool,
         machine: () -> [MachineAddress] = { [] }
     ) throws(SettingsError) {
-        let outbound = environment.filter { $0.key.lowercased().hasSuffix("_proxy") || $0.key == "SSL_CERT_FILE" }
+        let outbound = environment.filter { name, _ in
+            name == "SSL_CERT_FILE" || (name.lowercased().hasSuffix("_proxy") && !name.hasPrefix("STARLING_"))
+        }
         let environment = try SettingsEnvironment(environment, readFile: readFile)
         func find(_ setting: Setting) -> (text: String, origin: String)? {
             if let text = flags[setting] { return (text, setting.flag) }

@@ -11,7 +11,8 @@ import Testing
         "zone": "Pacific/Chatham", "text": "s", "file": "x.pem", "level": "error", "format": "text", "list": "a*,b",
         "--join": "nodes:5", "--store": "sqlite:/x.db", "--lease": "file:/x", "--webhook": "http://127.0.0.1:9/",
         "--webhook-after": "low=1m", "--cluster-key": "MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=",
-        "--api-keys": "read:first,ingest:second", "--cors": "https://example.org", "--webhook-places": "Yard,Hall 1",
+        "--api-keys": "read:first,ingest:second", "--cors": "https://example.org", "--auth-proxy": "10.0.0.5,::1",
+        "--auth-header": "Remote-User", "--webhook-places": "Yard,Hall 1",
         "--mqtt": "mqtt://user:secret@broker", "--mqtt-topics": "plant/{device}", "--mqtt-readers": "2",
         "--mqtt-alarms": "off", "--webhook-rules": "night: only high", "--smtp": "smtp://mail", "url": "https://plant",
     ]
@@ -23,7 +24,7 @@ import Testing
         if setting.key.hasPrefix("heartbeat-") { flags[Setting.table.heartbeat] = "http://127.0.0.1:1/" }
         if setting.key.hasPrefix("mqtt-") { flags[Setting.table.mqtt] = "mqtt://broker" }
         if setting.key.hasPrefix("tls-") { flags.merge([.tlsCertificate: "c", .tlsKey: "k"]) { $1 } }
-        if setting == .keyRate { flags[.apiKeys] = "read:key" }
+        if setting == .keyRate || setting.key == "auth-proxy" { flags[.apiKeys] = "read:key" }
         return flags
     }
 

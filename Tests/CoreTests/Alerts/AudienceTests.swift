@@ -46,6 +46,14 @@ import Testing
         deliveries.map { "\($0.key.target) \($0.key.alert.text.prefix { $0 != "/" }) \($0.key.event.name)" }.sorted()
     }
 
+    @Test func theDemoDrawsNoRealDeviceIntoAnIncident() {
+        var bench = AlertBench.sender(activeDevices: 10)
+        bench.give(.heard(((0..<8).map { "starling-demo-\($0)" } + ["real"]).map { AlertBench.episode($0, 0) }))
+        bench.wait(3)
+        let told = bench.deliverAll()
+        #expect(told.count == 1 && told.allSatisfy { $0.hasPrefix("real/") })
+    }
+
     @Test(arguments: [
         "", "only", "only urgent", "only high|", "only place", "night only high", "night: day: nothing",
         "a: b: nothing",

@@ -101,6 +101,12 @@ def end_soon(shelving: object) -> None:
         shelving.pop("for", None)
 
 
+def keep_local(case: schemathesis.Case[Any]) -> None:
+    """The node calls a receiver's address, so a generated one is replaced by the node's own."""
+    if isinstance(case.body, dict) and isinstance(address := case.body.get("address"), str):
+        case.body["address"] = f"{case.operation.schema.get_base_url().rstrip('/')}/health?{len(address)}"
+
+
 @schemathesis.hook
 def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any], kwargs: dict[str, Any]) -> None:
     if case.operation.path in LINE_PATHS and is_good(case):
@@ -120,6 +126,8 @@ def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any],
         # The schema describes a payload as any JSON, but it needs a device from itself or from the query.
         case.query = {"device": "device-00", **(case.query or {})}
         case.body = {"tempf": "41.5", "note": str(case.body)}
+    if case.operation.label == "PUT /receivers/{name}":
+        keep_local(case)
     if case.operation.path == "/alarms/{id}/shelve" and is_good(case):
         end_soon(case.body)
     if case.operation.path != "/data" or not is_good(case):

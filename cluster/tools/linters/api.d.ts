@@ -32,7 +32,10 @@ interface StoredPoint {
 
 type UsualRange = { low: number; high: number };
 type AlarmAct = { by: string; at: string; note: string };
-type Session = { signed_in: boolean; scopes?: string[] };
+type Session = { signed_in: boolean; scopes?: string[]; open?: boolean; person?: string; some_places?: boolean };
+type Colleague = { name: string; role: string; places: string[]; state: "active" | "invited" | "expired"; invited_until: string | null; sessions: number };
+type DeviceKey = { name: string; devices: string[]; created: string };
+type ReceiverTest = { ok: boolean; status: number | null; answer: string; error: string | null };
 type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
 type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null };
 /** A word and the number that stands for it. */
@@ -95,6 +98,8 @@ interface Receiver {
   name: string;
   form: string;
   state: "ok" | "failing";
+  source?: "settings" | "store";
+  own_rules?: string[];
   waiting: number;
   last_error: string | null;
   rules?: string[];

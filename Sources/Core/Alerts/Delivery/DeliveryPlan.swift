@@ -209,7 +209,7 @@ package struct DeliveryPlan {
             return DeliveryStatus(name, .failing, at: last.tried, "given up: \(last.trouble)")
         }
         if alert.fate == .unwanted, let filter = filterHolding {
-            return DeliveryStatus(name, .held, "by the setting \(filter)")
+            return DeliveryStatus(name, .held, filter)
         }
         if isAbout(target) { return DeliveryStatus(name, .held, "because it is about this receiver") }
         if alert.fate == .unwanted,
@@ -237,9 +237,9 @@ package struct DeliveryPlan {
             name, .held, rule.map { $0 + "until it was over" } ?? "it was over before it could be sent here")
     }
 
-    /// The setting that keeps the alarm from all receivers.
+    /// What keeps the alarm from all receivers.
     private var filterHolding: String? {
         if let refusal = settings.filter.refusal(of: alert.episode, names: names) { return refusal }
-        return settings.filter.hasLasted(alert, at: time) ? nil : "--webhook-after"
+        return settings.filter.hasLasted(alert, at: time) ? nil : "by the setting --webhook-after"
     }
 }

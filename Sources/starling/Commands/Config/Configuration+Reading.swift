@@ -141,7 +141,9 @@ extension Configuration {
     /// Rules are one text with commas, or a list.
     private static func receiver(_ value: ConfigValue) throws(ConfigFault) -> Receiver {
         try value.allow("name", "rules")
-        guard let rules = value["rules"] ?? (value.isFromNode ? ConfigValue(tree: .null) : nil) else {
+        // A node's `rules` include those that its settings give to all receivers.
+        guard let rules = value["own_rules"] ?? value["rules"] ?? (value.isFromNode ? ConfigValue(tree: .null) : nil)
+        else {
             throw value.fault("needs rules; \"\" lets every alarm through")
         }
         let parts = rules.isNull ? [] : rules.tree.elements.map(\.text)

@@ -1,0 +1,47 @@
+// The Keys panel of the Set-up page: makes and revokes the keys with which devices send.
+
+import { button, field, input } from "../device/editor.js";
+import { element } from "../parts/dom.js";
+import { isolated, when } from "../parts/format.js";
+import { confirmed } from "../parts/notice.js";
+import { Panel, attempt, copyBox, item, sendingLine } from "./panel.js";
+import * as requests from "./requests.js";
+
+export class KeysSetup {
+  #panel = new Panel("keys", "Keys for devices", "A key may send readings, and nothing else. Keys in the node's settings are not listed.", button("add", "Make a key", () => this.add()));
+  element = this.#panel.element;
+
+  async load() {
+    try {
+      this.#panel.show((await requests.keys()).map((one) => this.#item(one)), "");
+    } catch (error) {
+      this.#panel.show([], `Not known: ${error.message}.`);
+    }
+  }
+
+  /** @param {DeviceKey} key */
+  #item({ name, devices, created }) {
+    const facts = [element("span", { text: devices.map(isolated).join(", ") || "any device" }), element("span.quiet", { text: `made ${when(Date.parse(created))}` })];
+    return item(name, facts, [button("revoke", "Revoke", () => this.#revoke(name))]);
+  }
+
+  add() {
+    const [name, devices] = [input("name", "", { size: "18", required: "" }), input("devices", "", { size: "22", autocapitalize: "off", placeholder: "tank-*, freezer" })];
+    const save = async () => {
+      const { key } = await requests.makeKey(name.value, devices.value);
+      const device = devices.value.split(",")[0].trim().replace(/[*?]/g, "1") || undefined;
+      this.#panel.showOnce(copyBox("This is the key. It is not shown again.", key), copyBox("This command sends a reading with it.", sendingLine(key, device)));
+      await this.load();
+    };
+    this.#panel.editor.open({ title: "New key", word: "Make", save, fields: [field("Name", name), field("Only for these devices (optional)", devices)] });
+  }
+
+  /** @param {string} name */
+  #revoke(name) {
+    return attempt(async () => {
+      if (!(await confirmed(`Revoke the key ${isolated(name)}?`, "The readings of devices that use it are refused from now on.", "Revoke"))) return;
+      await requests.revokeKey(name);
+      await this.load();
+    });
+  }
+}

@@ -1,0 +1,102 @@
+// The People panel of the Set-up page: invites them, and changes or ends what they may do.
+
+import { button, field, input, select } from "../device/editor.js";
+import { names } from "../live/names.js";
+import { isOpenNode, signedInPerson } from "../live/session.js";
+import { element } from "../parts/dom.js";
+import { counted, isolated, when } from "../parts/format.js";
+import { confirmed, tell } from "../parts/notice.js";
+import { Panel, attempt, copyBox, item } from "./panel.js";
+import * as requests from "./requests.js";
+
+const ROLES = [
+  ["viewer", "Viewer: changes nothing"],
+  ["operator", "Operator: also handles alarms, limits and names"],
+  ["administrator", "Administrator: also this page, and deleting"],
+];
+
+/** @param {string[]} places */
+const placesInput = (places) => input("places", places.join(", "), { size: "22", placeholder: names.places().slice(0, 2).join(", ") });
+const PLACES = "Only these places (optional)";
+
+/** @param {Colleague} person */
+function stateText({ state, invited_until, sessions }) {
+  if (state === "invited") return `invited, the link works until ${when(Date.parse(invited_until ?? ""))}`;
+  if (state === "expired") return "the link has expired";
+  return sessions > 0 ? `signed in on ${counted(sessions, "browser")}` : "not signed in";
+}
+
+export class PeopleSetup {
+  #panel = new Panel("people", "People", "Each has a name and a password, and their actions carry that name.", button("add", "Invite a person", () => this.add()));
+  element = this.#panel.element;
+
+  async load() {
+    const open = isOpenNode() ? "This node asks nobody to sign in. Run “sudo starling setup” on its machine to change that." : "";
+    try {
+      this.#panel.show((await requests.people()).map((one) => this.#item(one)), open);
+    } catch (error) {
+      this.#panel.show([], `Not known: ${error.message}.`);
+    }
+  }
+
+  /** @param {Colleague} person */
+  #item(person) {
+    const { name, role, places, state, sessions } = person;
+    const facts = [element("span", { text: places.length > 0 ? `${role} of ${places.map(isolated).join(", ")}` : role }), element("span.quiet", { text: stateText(person) })];
+    return item(name, facts, [
+      button("change", "Change", () => this.#change(person)),
+      button("reset", state === "active" ? "Reset password" : "New link", () => this.#reset(person)),
+      sessions > 0 ? button("sign-out", "Sign out", () => this.#signOut(name)) : null,
+    ]);
+  }
+
+  add() {
+    const [name, role, places] = [input("name", "", { size: "18", required: "" }), select("role", "operator", ROLES), placesInput([])];
+    const save = async () => this.#showLink(name.value.trim(), await requests.invite(name.value, role.value, places.value));
+    this.#panel.editor.open({ title: "Invite a person", word: "Invite", save, fields: [field("Name", name), field("Role", role), field(PLACES, places)] });
+  }
+
+  /** @param {string} name @param {{invitation: string}} answer */
+  #showLink(name, { invitation }) {
+    this.#panel.showOnce(copyBox(`Send this link to ${isolated(name)}. It works once, within a week, and is not shown again.`, invitation));
+    // After a reset of their own password, the next request would replace this page, and the link with it.
+    if (name === signedInPerson()) location.assign(invitation);
+    else this.load();
+  }
+
+  /** @param {Colleague} person */
+  #change({ name, role, places }) {
+    const [chosen, own] = [select("role", role, ROLES), placesInput(places)];
+    const isOwn = name === signedInPerson();
+    const ownLoss = "That is you. Only another administrator, or “sudo starling setup”, can undo it.";
+    const save = async () => {
+      if (isOwn && chosen.value !== role && !(await confirmed("Give up this page?", ownLoss, "Change my role"))) return false;
+      await requests.setRights(name, chosen.value, own.value === own.defaultValue ? undefined : own.value);
+      if (isOwn) location.reload();
+      else await this.load();
+    };
+    const remove = async () => {
+      if (!(await confirmed(`Remove ${isolated(name)}?`, isOwn ? ownLoss : "They are signed out everywhere. Their past actions keep their name.", "Remove"))) return false;
+      await requests.removePerson(name);
+      await this.load();
+    };
+    this.#panel.editor.open({ title: name, save, remove, fields: [field(`Role of ${isolated(name)}`, chosen), field(PLACES, own)] });
+  }
+
+  /** @param {Colleague} person */
+  #reset({ name, state }) {
+    return attempt(async () => {
+      if (state === "active" && !(await confirmed(`Reset the password of ${isolated(name)}?`, "They are signed out everywhere, and choose a new one by a link.", "Reset"))) return;
+      this.#showLink(name, await requests.resetPassword(name));
+    });
+  }
+
+  /** @param {string} name */
+  #signOut(name) {
+    return attempt(async () => {
+      await requests.endSessions(name);
+      tell(`${isolated(name)} is signed out everywhere.`);
+      await this.load();
+    });
+  }
+}

@@ -1,0 +1,110 @@
+// The Receivers panel of the Set-up page: adds, changes, tests and removes them.
+
+import { button, field, input, mistake, select } from "../device/editor.js";
+import { reach } from "../live/reach.js";
+import { element, say } from "../parts/dom.js";
+import { isolated } from "../parts/format.js";
+import { confirmed, tell } from "../parts/notice.js";
+import { Panel, attempt, copyBox, item } from "./panel.js";
+import { putReceiver, removeReceiver, testReceiver } from "./requests.js";
+
+/** Whoever knows a topic can read its messages, so it must be hard to guess. */
+const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10))].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
+
+/** @type {Record<string, {words: string, start: () => string, hint: string}>} */
+const KINDS = {
+  phone: { words: "Phone (the ntfy app)", start: () => `ntfy+https://ntfy.sh/${newTopic()}`, hint: "Messages pass through the server in this address. ntfy.sh is a public one." },
+  telegram: { words: "Telegram", start: () => "telegram:", hint: "telegram:TOKEN@CHAT, with the bot's token and the chat's id." },
+  mail: { words: "Mail", start: () => "mailto:", hint: "mailto:anna@example.org. The node needs a mail server in its setting “--smtp”." },
+  slack: { words: "Slack", start: () => "slack+https://", hint: "slack+ and the address of an incoming webhook." },
+  teams: { words: "Teams", start: () => "teams+https://", hint: "teams+ and the address of a workflow." },
+  other: { words: "Other", start: () => "", hint: "https://… for a program, or discord+, sms+, alertmanager+, twilio: or pagerduty:" },
+};
+const RULES_HINT = "Without rules, it hears of every alarm. Examples: only high, night: only high, only place Barn, repeat 30m, unseen for 15m";
+
+/** @param {string} kind */
+function freeName(kind) {
+  const taken = new Set(reach.receivers?.map(({ name }) => name));
+  let name = kind;
+  for (let number = 2; taken.has(name); number++) name = `${kind}-${number}`;
+  return name;
+}
+
+export class ReceiversSetup {
+  #panel = new Panel("receivers", "Receivers", "The phones, mailboxes and chats that are told of alarms.", button("add", "Add a receiver", () => this.add()));
+  element = this.#panel.element;
+
+  show() {
+    const { receivers, trouble } = reach;
+    const note = !receivers ? (trouble ? `Not known: ${trouble}.` : "asking…") : receivers.length === 0 ? "There is none, so no phone rings." : "";
+    this.#panel.show((receivers ?? []).map((one) => this.#item(one)), note);
+  }
+
+  /** @param {Receiver} receiver */
+  #item({ name, form, state, last_error, rules = [], source }) {
+    const facts = [
+      element("span.quiet", { text: source === "store" ? form : `${form}, set by the node's settings` }),
+      state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: `failing: ${last_error}` }) : null,
+      rules.length > 0 ? element("span.setting-more.quiet", { text: `Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
+    ];
+    const buttons = [button("test", "Send a test", () => this.#test(name)), source === "store" ? button("change", "Change", () => this.#change(name)) : null];
+    return item(name, facts, buttons, state === "failing" ? "high" : "none");
+  }
+
+  add() {
+    const kind = select("kind", "phone", Object.entries(KINDS).map(([value, { words }]) => [value, words]));
+    const plain = { autocapitalize: "off", spellcheck: "false" };
+    const [name, address, rules] = [input("name", "", { size: "10", ...plain }), input("address", "", { size: "44", ...plain }), input("rules", "", { size: "22", ...plain })];
+    const hint = element("p.editor-hint");
+    const fill = () => {
+      [name.value, address.value] = [freeName(kind.value), KINDS[kind.value].start()];
+      say(hint, KINDS[kind.value].hint);
+    };
+    kind.addEventListener("change", fill);
+    fill();
+    const save = async () => {
+      const [own, text] = [name.value.trim(), address.value.trim()];
+      if (!/^[A-Za-z][\w-]*$/.test(own)) throw mistake(name, "a name is a letter and then letters, digits, - or _");
+      if (freeName(own) !== own) throw mistake(name, "a receiver has this name already");
+      await putReceiver(own, { address: text, rules: rules.value });
+      this.#showTopic(text);
+      await reach.now();
+      tell(`Added ${isolated(own)}. Send a test to be sure.`);
+    };
+    this.#panel.editor.open({ title: "New receiver", word: "Add", save, fields: [field("Kind", kind), field("Name", name), field("Address", address), field("Rules (optional)", rules), hint, element("p.editor-hint", { text: RULES_HINT })] });
+  }
+
+  /** @param {string} address */
+  #showTopic(address) {
+    const found = /^ntfy\+https?:\/\/(?:[^@/]*@)?(.+)\/([\w-]+)$/.exec(address);
+    if (!found) return this.#panel.showOnce();
+    this.#panel.showOnce(copyBox(`Install the ntfy app on the phone, and subscribe to this topic on ${found[1]}. It is not shown again.`, found[2]));
+  }
+
+  /** @param {string} name */
+  #change(name) {
+    const known = reach.receivers?.find((one) => one.name === name);
+    const address = input("address", "", { size: "44", autocapitalize: "off", spellcheck: "false", placeholder: "as it is" });
+    const rules = input("rules", known?.own_rules?.join(", ") ?? "", { size: "30", autocapitalize: "off" });
+    const save = async () => {
+      await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.value });
+      this.#showTopic(address.value.trim());
+      await reach.now();
+    };
+    const remove = async () => {
+      if (!(await confirmed(`Remove ${isolated(name)}?`, "It will hear of no alarm, and its address is forgotten.", "Remove"))) return false;
+      await removeReceiver(name);
+      await reach.now();
+    };
+    this.#panel.editor.open({ title: `Receiver ${name}`, save, remove, fields: [field(`Rules of ${name}`, rules), field("New address", address), element("p.editor-hint", { text: RULES_HINT })] });
+  }
+
+  /** @param {string} name */
+  #test(name) {
+    return attempt(async () => {
+      const { ok, status, answer, error } = await testReceiver(name);
+      const said = answer ? ` It said: ${isolated(answer)}` : "";
+      tell(ok ? `${isolated(name)} took the test message with status ${status}.${said}` : `${isolated(name)} did not take the test message: ${error}.${said}`, ok ? "good" : "bad");
+    });
+  }
+}

@@ -1,0 +1,41 @@
+// The requests of the Set-up page.
+
+import { json, list, request } from "../live/api.js";
+import { isObject } from "../live/shapes.js";
+
+/** A receiver has ten seconds to answer a test, and a mail server some more. */
+const TEST_MILLISECONDS = 40000;
+
+/** @param {string} folder @param {string} name */
+const path = (folder, name) => `${folder}/${encodeURIComponent(name)}`;
+/** @param {string} address */
+const remove = (address) => request(address, { method: "DELETE" });
+/** @param {unknown} row @returns {row is Colleague} */
+const isColleague = (row) => isObject(row) && typeof row.name === "string" && Array.isArray(row.places);
+/** @param {unknown} row @returns {row is DeviceKey} */
+const isKey = (row) => isObject(row) && typeof row.name === "string" && Array.isArray(row.devices);
+
+/** @param {string} name @param {{address?: string, rules: string}} body */
+export const putReceiver = (name, body) => json(path("/receivers", name), { method: "PUT", body });
+/** @param {string} name */
+export const removeReceiver = (name) => remove(path("/receivers", name));
+/** @param {string} name @returns {Promise<ReceiverTest>} */
+export const testReceiver = (name) => json(`${path("/receivers", name)}/test`, { method: "POST", body: {}, timeout: TEST_MILLISECONDS });
+
+export const people = () => list("/people", isColleague);
+/** @param {string} name @param {string} role @param {string} places @returns {Promise<{invitation: string}>} */
+export const invite = (name, role, places) => json("/people", { method: "POST", body: { name, role, places } });
+/** @param {string} name @returns {Promise<{invitation: string}>} */
+export const resetPassword = (name) => json(`${path("/people", name)}/invitation`, { method: "POST", body: {} });
+/** @param {string} name @param {string} role @param {string} [places] */
+export const setRights = (name, role, places) => request(path("/people", name), { method: "PATCH", body: { role, places } });
+/** @param {string} name */
+export const endSessions = (name) => remove(`${path("/people", name)}/sessions`);
+/** @param {string} name */
+export const removePerson = (name) => remove(path("/people", name));
+
+export const keys = () => list("/keys", isKey);
+/** @param {string} name @param {string} devices @returns {Promise<{key: string}>} */
+export const makeKey = (name, devices) => json("/keys", { method: "POST", body: { name, devices } });
+/** @param {string} name */
+export const revokeKey = (name) => remove(path("/keys", name));

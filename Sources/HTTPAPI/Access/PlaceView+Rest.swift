@@ -1,0 +1,97 @@
+import Ports
+import Telemetry
+
+/// What names no device passes. What no route in `Route.forPlaces` needs is refused, in case one is added.
+extension PlaceView {
+    private static let refused = StoreError(.refused, "this is not for a person of some places")
+
+    var localClock: LocalClock { node.localClock }
+    var unreadiness: String? { node.unreadiness }
+    func receiptTime() -> Instant { node.receiptTime() }
+    func vitals() async -> NodeVitals { await node.vitals() }
+    func ledgerOfFlock() async -> FlockLedger { await node.ledgerOfFlock() }
+
+    func cluster() async -> ClusterView {
+        let all = await node.cluster()
+        // The pruner's last result may name devices.
+        let pruner = ClusterView.Pruner(
+            leader: all.pruner.leader, fencingToken: all.pruner.fencingToken, lastRun: all.pruner.lastRun,
+            lastResult: nil)
+        return ClusterView(
+            node: all.node, members: all.members, ring: all.ring, pruner: pruner, store: all.store,
+            isStoreReachable: all.isStoreReachable, storeTroubles: all.storeTroubles, ledger: all.ledger)
+    }
+
+    // MARK: Changes. Their handlers ask `permit` first, so that the person gets a clear answer.
+
+    func rename(_ change: NameChange) async throws(StoreError) -> NameChange.Outcome {
+        guard owns(change) else { throw Self.refused }
+        return try await node.rename(change)
+    }
+
+    func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool {
+        guard owns(limit), try await ownsLimit(limit.id) else { throw Self.refused }
+        return try await node.put(limit, by: name)
+    }
+
+    func removeLimit(_ id: String, by name: String) async throws(StoreError) -> Bool {
+        guard try await ownsLimit(id) else { throw Self.refused }
+        return try await node.removeLimit(id, by: name)
+    }
+
+    /// True also if there is no limit with this id.
+    func ownsLimit(_ id: String) async throws(StoreError) -> Bool {
+        try await node.limits().allSatisfy { $0.id != id || owns($0) }
+    }
+
+    // MARK: Refused
+
+    var brokerListener: BrokerListener? { nil }
+    func mqtt() async -> MQTTOverview { MQTTOverview([], missing: []) { _ in nil } }
+    func health() async -> FlockHealth { FlockHealth([]) }
+    func isToBlameForFutureTimes() -> Bool { false }
+    func accept(_: ReadingBatch) throws(AcceptError) { throw .draining }
+    func offer(_: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void) { answer(.draining) }
+    func refusal(waited: Int64) -> AcceptError? { .draining }
+    func refuseForOverload() -> AcceptError { .draining }
+    func countRejected(_: Int) {}
+    func noteRejected(_: [Rejection], from: String) {}
+    func report(_: [OfflineReport]) -> Set<OfflineReport> { [] }
+    func link(_: String) throws(StoreError) -> SeenLink? { throw Self.refused }
+    func delete(_: ReadingChoice, by: String) throws(StoreError) -> Int { throw Self.refused }
+    func delete(_: DeviceID) throws(StoreError) -> Bool { throw Self.refused }
+    func restore(_: DeviceID) throws(StoreError) -> Bool { throw Self.refused }
+    func prunePlan(limit: Int) throws(StoreError) -> PrunePlan { throw Self.refused }
+    func approvePruning(_: String?) throws(StoreError) -> Waiting? { throw Self.refused }
+    func setKept(_: Bool, _: [DeviceID]?, by: String) throws(StoreError) -> [DeviceID] { throw Self.refused }
+    func mute(_: Mute.Scope, for: Int64?, reason: String, by: String) throws(StoreError) -> Mute? { throw Self.refused }
+    func unmute(_: Mute.Scope, by: String) throws(StoreError) -> Bool { throw Self.refused }
+
+    private static let noModels = ModelRefusal.notFound("a person of some places has no models")
+
+    func modelVersions(of: Metric?, limit: Int) throws(StoreError) -> [ModelVersion] { throw Self.refused }
+    func model(of: Metric, version: UInt32?) throws(StoreError) -> ModelRow? { throw Self.refused }
+    func shadowScores(of: Metric, limit: Int) throws(StoreError) -> [ShadowScore]? { throw Self.refused }
+    func rollbackTargets() throws(StoreError) -> [Metric: UInt32] { throw Self.refused }
+    func register(_: [UInt8], for: Metric, isToServe: Bool) throws(ModelRefusal) -> TrainingReport {
+        throw Self.noModels
+    }
+    func train(_: Metric, isToServe: Bool) throws(ModelRefusal) -> TrainingReport { throw Self.noModels }
+    func give(_: ModelRole, to: UInt32, of: Metric) throws(ModelRefusal) -> ModelVersion { throw Self.noModels }
+    func rollBack(_: Metric) throws(ModelRefusal) -> ModelVersion { throw Self.noModels }
+}
+
+extension Handlers {
+    /// Refuses a change that a person of some places may not make.
+    func permit(_ isAllowed: (PlaceView) async throws(StoreError) -> Bool) async throws(Problem) {
+        guard let view = node as? PlaceView else { return }
+        let isPermitted: Bool
+        do { isPermitted = try await isAllowed(view) } catch { throw problem(of: error) }
+        guard isPermitted else { throw .otherPlaces }
+    }
+}
+
+extension Problem {
+    static let otherPlaces = Problem(
+        kind: .forbidden, detail: "this concerns places that are not yours: ask somebody who has all places")
+}

@@ -1,0 +1,224 @@
+import Ports
+import Synchronization
+import Telemetry
+
+/// The node as a person of some places sees it. Devices of other places, and those without a place, do not exist in it.
+///
+/// It stands in for the node in that person's requests, so no handler can forget the restriction. `Route.forPlaces` lists
+/// the routes that reach it at all.
+final class PlaceView: NodeService {
+    let node: any NodeService
+    let places: [Place]
+    /// The visible names, and the digest of all names that they were taken from.
+    private let visible = Mutex<(digest: UInt64, names: NameCatalogue)?>(nil)
+
+    /// The most incidents whose devices `OperatorService.detailed` tells in one call.
+    private static let incidentsAtOnce = 10
+    private static let incidentsMax = 50
+    private static let devicesPage = 5_000
+
+    init(_ node: any NodeService, places: [Place]) { (self.node, self.places) = (node, places) }
+
+    func has(_ place: Place?) -> Bool { place.map { place in places.contains { $0.contains(place) } } ?? false }
+    func has(_ device: DeviceID) -> Bool { has(node.names.places[device]) }
+    private func has(_ episode: AnomalyEpisode) -> Bool { episode.kind.isOfDevice && has(episode.series.device) }
+
+    private var selection: SeriesSelection { SeriesSelection(devices: Set(names.places.map(\.key))) }
+
+    private func known(_ series: Series) throws(StoreError) -> Series {
+        guard has(series.device) else { throw StoreError(.unknownSeries, "the device is in another place") }
+        return series
+    }
+
+    var names: NameCatalogue {
+        let all = node.names
+        if let known = visible.withLock({ $0 }), known.digest == all.digest { return known.names }
+        guard let stamp = all.stamp else { return all }
+        let names = NameCatalogue().applying(all.entries.filter { has(all.places[$0.device]) }, reaching: stamp)
+        visible.withLock { $0 = (all.digest, names) }
+        return names
+    }
+
+    // MARK: Readings and devices
+
+    func latest(_ query: LatestQuery) async -> LatestAnswer {
+        var unlimited = query
+        unlimited.limit = nil
+        let answer = await node.latest(unlimited)
+        let devices = answer.devices.filter { has($0.device) }.prefix(query.limit ?? .max)
+        return LatestAnswer(devices: Array(devices), missing: answer.missing)
+    }
+
+    func subscribe(_ sink: any LiveSink) { node.subscribe(Sieve(view: self, sink: sink)) }
+
+    private final class Sieve: LiveSink {
+        let (view, sink): (PlaceView, any LiveSink)
+
+        init(view: PlaceView, sink: any LiveSink) { (self.view, self.sink) = (view, sink) }
+
+        func take(_ batch: LiveBatch) -> Bool {
+            sink.take(
+                LiveBatch(
+                    time: batch.time, readings: batch.readings.filter { view.has($0.device) },
+                    anomalies: batch.anomalies.filter { view.has($0) }, lasting: batch.lasting.filter { view.has($0) }))
+        }
+    }
+
+    func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
+        async throws(StoreError) -> [HistoryPoint]
+    {
+        try await node.history(of: known(series), from: from, to: to, after: after, limit: limit)
+    }
+
+    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+        try await node.summarise(known(series), with: summariser)
+    }
+
+    func outline(of series: Series, from: Instant, to: Instant, points: Int) async throws(StoreError) -> [HistoryPoint]?
+    {
+        try await node.outline(of: known(series), from: from, to: to, points: points)
+    }
+
+    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
+        try await node.usual(of: known(series), from: from, to: to)
+    }
+
+    func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] {
+        var (rows, after): ([DeviceRow], DeviceID?) = ([], after)
+        while rows.count < limit {
+            let page = try await node.devices(after: after, limit: Self.devicesPage)
+            rows += page.filter { has($0.device) }
+            guard page.count == Self.devicesPage else { break }
+            after = page.last?.device
+        }
+        return Array(rows.prefix(limit))
+    }
+
+    func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? {
+        has(device) ? try await node.device(device) : nil
+    }
+
+    func rejectedDevices(_ device: DeviceID?, limit: Int) async -> RejectedDevices {
+        var all = await node.rejectedDevices(device, limit: limit)
+        all.devices.removeAll { row in !(row.device.map { has($0) } ?? false) }
+        return all
+    }
+
+    func relearn(_ device: DeviceID, _ metric: Metric?, by name: String) async throws(StoreError) -> Bool {
+        has(device) ? try await node.relearn(device, metric, by: name) : false
+    }
+
+    func audit(limit: Int) async throws(StoreError) -> [AuditRow] {
+        try await node.audit(limit: limit).filter { $0.device.map { has($0) } ?? false }
+    }
+
+    // MARK: Alarms
+
+    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
+        var query = query
+        query.among = query.among ?? selection
+        return query.among?.isEmpty == true ? [] : try await node.anomalies(query).filter { has($0) }
+    }
+
+    func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] { await node.linked(episodes) }
+
+    /// System alarms are left out, because their words may name any device.
+    func alarms(_ query: AlarmQuery, in states: Set<Alarm.State>) async throws(StoreError) -> [Alarm] {
+        var own = query
+        own.among = query.among ?? selection
+        guard own.among?.isEmpty == false else { return [] }
+        let alarms = try await node.alarms(own, in: states).filter { has($0.alert.episode) }
+        // The alarms of an incident's devices are not listed apart, so the incident must be.
+        guard query.among == nil, query.kind ?? .fleet == .fleet, query.device.map({ has($0) }) ?? true else {
+            return alarms
+        }
+        var shared = query
+        (shared.kind, shared.limit) = (.fleet, min(query.limit, Self.incidentsMax))
+        let incidents = try await node.alarms(shared, in: states)
+        var shown: [Alarm] = []
+        for start in stride(from: 0, to: incidents.count, by: Self.incidentsAtOnce) {
+            shown += await detailed(Array(incidents[start...].prefix(Self.incidentsAtOnce))).filter { $0.members != [] }
+        }
+        return shown + alarms
+    }
+
+    func detailed(_ alarms: [Alarm]) async -> [Alarm] {
+        await node.detailed(alarms).map { alarm in
+            var alarm = alarm
+            // A receiver's rules and answers may name any device.
+            alarm.deliveries = alarm.deliveries.map { DeliveryStatus($0.receiver, $0.state, at: $0.at) }
+            guard alarm.alert.episode.kind == .fleet else { return alarm }
+            alarm.members = alarm.members?.filter { has($0) }
+            alarm.alert.episode = Self.incident(alarm.alert, naming: alarm.members ?? [])
+            return alarm
+        }
+    }
+
+    private static let namedMax = 5
+
+    /// An incident whose words name only these devices, and that has no value of another.
+    private static func incident(_ alert: Alert, naming devices: [DeviceID]) -> AnomalyEpisode {
+        let (old, named) = (alert.episode, devices.prefix(namedMax).map(\.text))
+        let more = alert.devices > named.count ? " and \(alert.devices - named.count) more" : ""
+        let reason =
+            old.reason.prefix { $0 != ":" } + (named.isEmpty ? "" : ": " + named.joined(separator: ", ") + more)
+        return AnomalyEpisode(
+            id: old.id, kind: old.kind, series: old.series, start: old.start, peak: old.peak, end: old.end,
+            score: old.score,
+            value: 0, reason: String(reason), model: old.model)
+    }
+
+    func act(_ kind: AlarmAct.Kind, on id: AlertID, by name: String, note: String, rev: Int64?) async throws(StoreError)
+        -> AlarmAnswer
+    {
+        guard let alarm = try await node.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
+        else {
+            return .unknown
+        }
+        if alarm.alert.episode.kind == .fleet {
+            guard let members = await node.detailed([alarm]).first?.members, members.contains(where: { has($0) }) else {
+                return .unknown
+            }
+            guard members.allSatisfy({ has($0) }) else {
+                return .refused("this alarm concerns other places too: leave it to somebody who has all")
+            }
+        } else if !has(alarm.alert.episode) {
+            return .unknown
+        }
+        return try await node.act(kind, on: id, by: name, note: note, rev: rev)
+    }
+
+    func mutes() async throws(StoreError) -> [Mute] {
+        try await node.mutes().filter { $0.scope.device.map { has($0) } ?? true }
+    }
+
+    func receivers() async throws(StoreError) -> [ReceiverStatus] {
+        try await node.receivers().map { one in
+            let trouble = one.queue.trouble.map { _ in "an administrator sees why" }
+            return ReceiverStatus(
+                one.target, queue: ReceiverQueue(waiting: one.queue.waiting, trouble: trouble), rules: [])
+        }
+    }
+
+    // MARK: Limits and names
+
+    func limits() async throws(StoreError) -> [AlarmLimit] {
+        let own = names.places
+        return try await node.limits().filter { limit in
+            if let device = limit.device { return own[device] != nil }
+            let place = limit.place.map(Place.init)
+            return own.contains { limit.devices.matches($0.key.text) && place?.contains($0.value) ?? true }
+        }
+    }
+
+    /// Whether a limit can concern no device of another place.
+    func owns(_ limit: AlarmLimit) -> Bool { limit.device.map { has($0) } ?? has(limit.place.map(Place.init)) }
+
+    /// Whether a change concerns only these places' devices, and moves none out of them.
+    func owns(_ change: NameChange) -> Bool {
+        change.devices.allSatisfy { has($0) }
+            && change.values.values.joined().allSatisfy { field, text in
+                if case .roleRule = field { false } else { field != .place || has(Place(text)) }
+            }
+    }
+}

@@ -1,0 +1,93 @@
+import Foundation
+import Gate
+import HTTPTypes
+import Ports
+import Telemetry
+
+/// `/receivers`: who is told of alarms, and whether that works. No answer shows an address.
+extension Handlers {
+    func getReceivers(_ call: Call) async throws -> Answer {
+        let receivers = try await receivers()
+        var json = JSONWriter()
+        json.array(receivers) { write($1, to: &$0) }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    func putReceiver(_ call: Call) async throws -> Answer {
+        let name = try call.name()
+        let body = try await setupBody(
+            call, members: ["address", "rules"],
+            example: #"{"address":"ntfy+https://ntfy.sh/TOPIC","rules":["only high"]}"#)
+        let address = try body.text("address")?.trimmingCharacters(in: .whitespacesAndNewlines)
+        // `GET /receivers` and `--webhook-rules` put the receiver's name before its rules.
+        let rules = try body.texts("rules")?.map { $0.trimmingPrefix(name + ":").trimmingCharacters(in: .whitespaces) }
+        try await setUp { book throws(SetupError) in
+            try await book.putReceiver(name, address: address, rules: rules, by: call.caller.name)
+        }
+        guard let receiver = try await receivers().first(where: { $0.target.name == name }) else {
+            throw Problem(kind: .conflict, detail: "somebody has removed this receiver just now")
+        }
+        var json = JSONWriter()
+        write(receiver, to: &json)
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    func deleteReceiver(_ call: Call) async throws -> Answer {
+        let name = try call.name()
+        try await setUp { book throws(SetupError) in try await book.removeReceiver(name, by: call.caller.name) }
+        return Answer(.noContent)
+    }
+
+    /// Answers 200 also if the receiver refuses the message: the body tells.
+    func postReceiverTest(_ call: Call) async throws -> Answer {
+        let name = try call.name()
+        let test = try await setUp { book throws(SetupError) in try await book.testReceiver(name) }
+        var json = JSONWriter()
+        json.object { json in
+            json.key("ok")
+            json.value(test.trouble == nil)
+            json.key("status")
+            json.value(test.status)
+            json.member("answer", test.words)
+            json.key("error")
+            json.value(test.trouble)
+        }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// The receivers in use, and those of the set-up that do not work on this node.
+    private func receivers() async throws(Problem) -> [ReceiverStatus] {
+        let troubles = settings.setup?.receiverTroubles ?? [:]
+        let troubled = troubles.sorted(by: <).map { name, reason in
+            ReceiverStatus(
+                AlertTarget(id: "", label: "", name: name, form: "unknown"), queue: .init(trouble: reason), rules: [])
+        }
+        do {
+            return try await node.receivers().filter { troubles[$0.target.name] == nil || isFixed($0) } + troubled
+        } catch { throw problem(of: error) }
+    }
+
+    private func isFixed(_ receiver: ReceiverStatus) -> Bool {
+        !receiver.target.id.isEmpty && settings.setup?.receivers.isFixed(receiver.target.name) != false
+    }
+
+    private func write(_ receiver: ReceiverStatus, to json: inout JSONWriter) {
+        let name = receiver.target.name
+        let stored = isFixed(receiver) ? nil : settings.setup?.setup.receivers.first { $0.name == name }
+        json.object { json in
+            json.member("name", name)
+            json.member("form", receiver.target.form)
+            json.member("state", receiver.queue.trouble == nil ? "ok" : "failing")
+            json.key("waiting")
+            json.value(receiver.queue.waiting)
+            json.key("last_error")
+            json.value(receiver.queue.trouble)
+            json.key("rules")
+            json.array(receiver.rules) { $0.value($1) }
+            json.member("source", stored == nil ? "settings" : "store")
+            guard let stored, !(node is PlaceView) else { return }
+            json.key("own_rules")
+            json.array(stored.rules) { $0.value($1) }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package import Core
+import Formats
+import Platform
+package import Ports
+import Synchronization
+package import Telemetry
+
+/// Sends to all receivers of a node: those of its settings, and those of the store, which change while it runs.
+package final class Receivers: AlertPoster, ReceiverControl {
+    /// What the node's settings say.
+    package struct Fixed: Sendable {
+        package var urls: [WebhookURL]
+        package var rules: [AlertRule]
+        package var hasMailServer = false
+        package var node = ""
+        package var publicURL: String?
+
+        package init(urls: [WebhookURL], rules: [AlertRule]) { (self.urls, self.rules) = (urls, rules) }
+    }
+
+    private struct Stored {
+        var targets: [AlertTarget] = []
+        var rules: [AlertRule] = []
+        /// By the target's id. Each has its own, so that a change of one cancels no request to another.
+        var posters: [String: any AlertPoster] = [:]
+    }
+
+    private let fixed: Fixed
+    private let fixedPoster: any AlertPoster
+    private let makePoster: @Sendable ([WebhookURL]) -> any AlertPoster
+    private let stored = Mutex(Stored())
+
+    package init(_ fixed: Fixed, makePoster: @escaping @Sendable ([WebhookURL]) -> any AlertPoster) {
+        self.fixed = fixed
+        self.makePoster = makePoster
+        fixedPoster = fixed.urls.isEmpty ? NoOpAlertPoster() : makePoster(fixed.urls)
+    }
+
+    /// The targets and their rules, as of one moment.
+    package var audience: (targets: [AlertTarget], rules: [AlertRule]) {
+        stored.withLock { (fixedPoster.targets + $0.targets, fixed.rules + $0.rules) }
+    }
+
+    package var targets: [AlertTarget] { audience.targets }
+
+    package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
+        await (stored.withLock { $0.posters[delivery.key.target] } ?? fixedPoster).post(delivery, at: time)
+    }
+
+    package func close() async {
+        for poster in stored.withLock({ Array($0.posters.values) }) + [fixedPoster] { await poster.close() }
+    }
+
+    // MARK: Changes
+
+    package func isFixed(_ name: String) -> Bool { fixed.urls.contains { $0.target.name == name } }
+
+    package func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) throws(SetupError) {
+        let (url, rules) = try Self.parsed(entry)
+        let known = fixed.urls + others.compactMap { try? Self.parsed($0).url }
+        if let same = known.first(where: { $0.target.id == url.target.id }) {
+            throw .conflict("the receiver \(same.target.name) has this address already; change that one")
+        }
+        if let (field, reason) = objection(to: url, rules) { throw .invalid(field: field, reason: reason) }
+    }
+
+    /// Why the node's settings keep alarms from a receiver. They can change after the receiver was checked.
+    private func objection(to url: WebhookURL, _ rules: [AlertRule]) -> (field: String, reason: String)? {
+        if case .mail = url.address.form, !fixed.hasMailServer {
+            return ("address", "is a mailbox, which needs the node's setting --smtp")
+        }
+        return AlertRule.contradiction(in: rules + fixed.rules).map {
+            ("rules", "'\($0)' and '\($1)' contradict each other; remove one, or join choices with |")
+        }
+    }
+
+    package func use(_ entries: [ReceiverEntry]) -> [String: String] {
+        var troubles: [String: String] = [:]
+        let unused = stored.withLock { stored in
+            var old = exchange(&stored, with: Stored()).posters
+            for entry in entries {
+                guard let (url, rules) = try? Self.parsed(entry) else {
+                    troubles[entry.name] = "this node does not understand its address or its rules; upgrade the node"
+                    continue
+                }
+                guard !isFixed(entry.name) else {
+                    if !fixed.urls.contains(where: { $0.target.id == url.target.id }) {
+                        troubles[entry.name] =
+                            "one in the node's settings (--webhook) has the same name; write another name before that "
+                            + "one's address, as in NAME=ADDRESS, or remove this one"
+                    }
+                    continue
+                }
+                if let (field, reason) = objection(to: url, rules) { troubles[entry.name] = "its \(field) \(reason)" }
+                guard !(fixedPoster.targets + stored.targets).contains(where: { $0.id == url.target.id }) else {
+                    troubles[entry.name] = "another receiver has its address; remove one of them"
+                    continue
+                }
+                stored.targets.append(url.target)
+                stored.rules += rules
+                stored.posters[url.target.id] = old.removeValue(forKey: url.target.id) ?? makePoster([url])
+            }
+            return Array(old.values)
+        }
+        if !unused.isEmpty { Task { for poster in unused { await poster.close() } } }
+        return troubles
+    }
+
+    private static func parsed(_ entry: ReceiverEntry) throws(SetupError) -> (url: WebhookURL, rules: [AlertRule]) {
+        guard (try? ReceiverAddress(entry.name + "=https://example.org"))?.name == entry.name,
+            AlertRule(entry.name + ": nothing")?.receiver != nil
+        else {
+            throw .invalid(
+                field: "name",
+                reason: "must be a letter and then letters, digits, - or _, and no time, such as night or sat")
+        }
+        let address: ReceiverAddress
+        do { address = try ReceiverAddress(entry.name + "=" + entry.address) } catch {
+            let expected = error.expected.replacing("comma-separated addresses that start", with: "one that starts")
+            throw .invalid(field: "address", reason: "is not valid; expected \(expected)")
+        }
+        let rules = try entry.rules.map { text throws(SetupError) in
+            guard let rule = AlertRule("\(entry.name): \(text)", receivers: [entry.name]) else {
+                throw .invalid(
+                    field: "rules",
+                    reason: "must be such as 'only high', 'night: only high', 'only place Barn', 'repeat 30m' or "
+                        + "'unseen for 15m', not '\(text)'")
+            }
+            return rule
+        }
+        return (WebhookURL(address), rules)
+    }
+
+    // MARK: Tests
+
+    package func test(_ name: String) async -> ReceiverTest? {
+        var last: ReceiverTest?
+        // Several receivers of the settings may share a name.
+        for target in targets where target.name == name && last?.trouble == nil { last = await test(target) }
+        return last
+    }
+
+    /// The message has the members of a real alert, so that a program that receives webhooks can read it.
+    package func test(_ target: AlertTarget) async -> ReceiverTest {
+        let now = SystemClock().instant
+        let id = AlertID("starling-test/test/\(now.microseconds)")
+        let text = "This is a test of Starling's alerts, sent from \(fixed.node). Nothing is wrong."
+        let body: JSONTree = [
+            "id": .text(id.text), "event": .text("start"), "kind": .text(AlertMessage.testKind),
+            "device_id": .text("starling-test"), "type": .text("test"), "start": .text(now.description),
+            "peak": .text(now.description), "end": .null, "score": .number(0), "value": .number(0),
+            "reason": .text(text), "finding": ["kind": .text(AlertMessage.testKind), "text": .text(text)],
+            "occasion": .text("first"),
+            "model": .text("none"), "priority": .text("low"), "url": fixed.publicURL.map { .text($0 + "/") },
+            "flock": .text(""), "node": .text(fixed.node),
+        ]
+        let delivery = AlertDelivery(
+            key: .init(alert: id, event: .start, target: target.id), body: body.bytes, created: now, next: now)
+        return ReceiverTest(await post(delivery, at: now))
+    }
+}

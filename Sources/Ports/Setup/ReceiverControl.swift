@@ -1,0 +1,69 @@
+/// A receiver that an administrator has set up on the page.
+package struct ReceiverEntry: Hashable, Sendable, CustomReflectable {
+    package let name: String
+    /// As `--webhook` takes it, without a name. It is often a secret.
+    package let address: String
+    /// As `--webhook-rules` takes them, without the receiver's name.
+    package let rules: [String]
+
+    package init(name: String, address: String, rules: [String]) {
+        (self.name, self.address, self.rules) = (name, address, rules)
+    }
+
+    package var customMirror: Mirror { Mirror(self, children: ["name": name]) }
+}
+
+/// Why a change of the set-up was not made.
+package enum SetupError: Error, Hashable, Sendable {
+    case invalid(field: String, reason: String)
+    case unknown(String)
+    case conflict(String)
+    /// Too many passwords were tried.
+    case wait(seconds: Int)
+    case store(StoreError)
+}
+
+/// A receiver's answer to a test message.
+package struct ReceiverTest: Hashable, Sendable {
+    /// Nil if it did not answer.
+    package let status: Int?
+    /// What it said, without the secrets of its address.
+    package let words: String
+    /// Why it did not take the message, and what to do; nil if it did.
+    package let trouble: String?
+
+    package init(_ answer: PostAnswer) {
+        switch answer {
+        case .unanswered(let reason): (status, words, trouble) = (nil, "", reason)
+        case .answered(let status, _, let words):
+            (self.status, self.words, trouble) = (status, words, Self.trouble(status))
+        }
+    }
+
+    private static func trouble(_ status: Int) -> String? {
+        switch status {
+        case 200..<300: nil
+        case 300..<400: "status \(status); give the address that it redirects to"
+        case 429: "status 429, too many requests; try again later"
+        case ..<500: "status \(status); check the address and its key or token"
+        default: "status \(status); try again later"
+        }
+    }
+}
+
+/// The part of a node that sends to receivers, as the set-up sees it.
+package protocol ReceiverControl: Sendable {
+    /// Whether the node's flags or files set a receiver of this name. Those win.
+    func isFixed(_ name: String) -> Bool
+
+    /// Refuses an entry that could not work beside the node's own receivers and the `others`.
+    func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) throws(SetupError)
+
+    /// Sends to these from now on, besides the node's own.
+    /// - Returns: Why some cannot be used, by their names.
+    func use(_ entries: [ReceiverEntry]) -> [String: String]
+
+    /// Sends one test message, whatever the rules say.
+    /// - Returns: nil if no receiver of this name is in use.
+    func test(_ name: String) async -> ReceiverTest?
+}

@@ -1,0 +1,64 @@
+import Foundation
+import Harness
+import Testing
+
+extension ProgramTests {
+    /// What happens around a receiver of the Set-up page must not silence it without a sign.
+    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct ReceiverTroubleTests {
+        private let folder: TemporaryFolder
+
+        init() throws { folder = try TemporaryFolder() }
+
+        private func run(_ arguments: [String] = [], _ body: (NodeProcess, SetupClient) throws -> Void) throws {
+            let node = try NodeProcess.ready(at: ProgramTests.place(in: folder, arguments))
+            try body(node, SetupClient(port: node.port))
+            try ProgramTests.stop(node)
+        }
+
+        @Test(arguments: [
+            (["--webhook", "phone=http://127.0.0.1:9/other"], "has the same name"),
+            (["--webhook-rules", "only medium"], "contradict each other"),
+        ])
+        func laterSettingsThatShutItOutAreAFault(arguments: [String], reason: String) throws {
+            let phone = #"{"address":"http://127.0.0.1:9/phone","rules":"only high"}"#
+            try run { _, client throws in
+                try client.must("PUT", "/receivers/phone", phone)
+                #expect(try client.ask("PUT", "/receivers/sat", #"{"address":"http://127.0.0.1:9/"}"#).status == 400)
+            }
+            try run(arguments) { node, client in
+                #expect(try client.ask("GET", "/receivers").text.contains(reason))
+                try node.expect("an alarm") { try client.ask("GET", "/alarms").text.contains(reason) }
+                try client.must("DELETE", "/receivers/phone")
+                #expect(try !client.ask("GET", "/receivers").text.contains(reason))
+            }
+        }
+
+        @Test func aKeyFileThatIsPutBackWorksAtOnce() throws {
+            try run { try $1.must("PUT", "/receivers/phone", #"{"address":"http://127.0.0.1:9/phone"}"#) }
+            let store = try ProgramTests.place(in: folder).database
+            let file = URL(filePath: store).deletingLastPathComponent().appending(path: "starling.secret")
+            let key = try Data(contentsOf: file)
+            try FileManager.default.removeItem(at: file)
+            try run { node, client in
+                #expect(try client.ask("GET", "/receivers").text.contains("lacks the key"))
+                try key.write(to: file)
+                try node.expect("it is in use") { try client.ask("GET", "/receivers").text.contains(#""state":"ok""#) }
+            }
+        }
+
+        @Test func aStoreThatBeganAnewGetsItBack() throws {
+            try run { try $1.must("PUT", "/receivers/phone", #"{"address":"http://127.0.0.1:9/phone"}"#) }
+            let place = try ProgramTests.place(in: folder)
+            let copy = URL(filePath: place.dataFolder + "/setup")
+            let old = try Data(contentsOf: copy)
+            try FileManager.default.removeItem(at: copy)
+            try Database(place.database).execute("DELETE FROM setup")
+            try run { _ = try $1.invite("Anna", as: "viewer") }
+            try old.write(to: copy)
+            try run { _, client throws in
+                #expect(try client.ask("GET", "/people").text.contains("Anna"))
+                #expect(try client.ask("GET", "/receivers").text.contains(#""name":"phone""#))
+            }
+        }
+    }
+}
