@@ -141,13 +141,20 @@ package struct Mute: Hashable, Sendable {
         return "\(seconds)s"
     }
 
-    /// Parses a duration such as `90s`, `15m`, `1h` or `7d` into microseconds.
+    /// Parses a duration such as `90s`, `1h30m` or `7d` into microseconds. Its units must fall.
     /// - Returns: nil if the text is invalid or the duration exceeds ten years.
     package static func length(_ text: String) -> Int64? {
-        let units: [Character: Int64] = ["s": 1, "m": 60, "h": 3_600, "d": 86_400]
-        guard let last = text.last, let unit = units[last], let count = Int64(text.dropLast()), count > 0,
-            text.dropLast().allSatisfy({ ("0"..."9").contains($0) }), count <= 3_650 * 86_400 / unit
-        else { return nil }
-        return count * unit * 1_000_000
+        var units: ArraySlice<(Character, Int64)> = [("s", 1), ("m", 60), ("h", 3_600), ("d", 86_400)]
+        let secondsMax: Int64 = 3_650 * 86_400
+        var (rest, seconds) = (text[...], Int64(0))
+        while !rest.isEmpty {
+            let digits = rest.prefix { ("0"..."9").contains($0) }
+            rest = rest[digits.endIndex...]
+            guard let count = Int64(digits), let letter = rest.popFirst(), count <= secondsMax,
+                let index = units.firstIndex(where: { $0.0 == letter })
+            else { return nil }
+            (seconds, units) = (seconds + count * units[index].1, units[..<index])
+        }
+        return (1...secondsMax).contains(seconds) ? seconds * 1_000_000 : nil
     }
 }

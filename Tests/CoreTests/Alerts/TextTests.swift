@@ -48,6 +48,7 @@ import Testing
             ("90s", 90), ("15m", 900), ("1h", 3_600), ("7d", 604_800), ("3650d", 315_360_000), ("0s", nil), ("1", nil),
             ("h", nil), ("-1h", nil), ("+1h", nil), ("1.5h", nil), ("1w", nil), ("3651d", nil), ("", nil),
             ("99999999999999999999d", nil), ("9223372036854775807s", nil), ("1 h", nil),
+            ("1h30m", 5_400), ("1d0h1s", 86_401), ("30m1h", nil), ("1m30m", nil), ("1h30", nil), ("3650d1s", nil),
         ] as [(String, Int64?)])
     func lengthsOfMutesAreRead(text: String, seconds: Int64?) {
         #expect(Mute.length(text) == seconds.map { $0 * 1_000_000 })
