@@ -117,8 +117,8 @@ let drivers: [Target] = [
     library("Store", ["Ports", "Platform", "Blocks", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
     library(
-        "HTTPAPI", ["Ports", "Formats", "Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
-        resources: [.copy("../Dashboard"), .copy("sign-in.html"), .copy("openapi.json")]),
+        "HTTPAPI", ["Ports", "Formats", "Gate", "CPages", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
+        resources: [.copy("../Dashboard"), .copy("../../docs"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
     program(
         "starling",
@@ -136,6 +136,9 @@ let systemLibraries: [Target] = [
     .systemLibrary(name: "CKernel", path: "Sources/C/CKernel"),
     .target(name: "CMemory", path: "Sources/C/CMemory"),
     .systemLibrary(name: "CCurl", path: "Sources/C/CCurl", providers: [.apt(["libcurl4-openssl-dev"])]),
+    .systemLibrary(
+        name: "CPages", path: "Sources/C/CPages",
+        providers: [.apt(["libmd4c-dev", "libmd4c-html0-dev", "libqrencode-dev"])]),
     .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(
         name: "CDatabases", path: "Sources/C/CDatabases", pkgConfig: "libpq",

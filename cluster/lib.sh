@@ -61,7 +61,7 @@ ensure_home() {
 # Build dependencies besides Swift, and the chart library that nodes serve.
 BUILD_PACKAGES=(
     git pkg-config g++ libsimdjson-dev zlib1g-dev libsnappy-dev libssl-dev libcurl4-openssl-dev libsqlite3-dev libpq-dev
-    libhiredis-dev libminizip-dev libexpat1-dev libzstd-dev libjs-chart.js
+    libhiredis-dev libminizip-dev libexpat1-dev libzstd-dev libmd4c-dev libmd4c-html0-dev libqrencode-dev libjs-chart.js
 )
 
 # Minimum library versions. Debian 12, Ubuntu 22.04 and later releases meet them.

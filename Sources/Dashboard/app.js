@@ -17,6 +17,7 @@ import { Announcer } from "./parts/announcer.js";
 import { byId, find, say } from "./parts/dom.js";
 import { wellBeing } from "./parts/format.js";
 import { Freshness } from "./parts/freshness.js";
+import { manualOf } from "./parts/manual.js";
 import { offerSignOut } from "./parts/sign-out.js";
 import { currentTheme, nextTheme, onThemeChange } from "./parts/theme.js";
 import { loadOtherPages, pageNamed } from "./pages/routes.js";
@@ -123,6 +124,7 @@ async function go() {
     if (link.getAttribute("href") === `#/${name}`) link.setAttribute("aria-current", "page");
     else link.removeAttribute("aria-current");
   }
+  byId("help").setAttribute("href", manualOf(name));
   page.show();
   showTitle(page.title);
 }

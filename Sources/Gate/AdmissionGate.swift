@@ -21,6 +21,8 @@ package final class AdmissionGate: ReadingGate, @unchecked Sendable {
         /// For senders that can only repeat a whole body. If its first lines used up the tokens at each attempt, its
         /// last lines would never pass.
         case wholeBody
+        /// For an import by an administrator, which would use up what a live device of the same id may send.
+        case nothing
     }
 
     private let rating: Rating

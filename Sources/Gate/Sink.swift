@@ -87,6 +87,18 @@ package final class Sink: Service, CustomStringConvertible {
         resume(delivery, execute: execute, done: done)
     }
 
+    /// Like the other `deliver`, for a task that waits for the outcome.
+    package func deliver(
+        _ parsed: ParsedReadings, through gate: AdmissionGate, from sender: String,
+        mark: (ReadingBatch) -> ReadingBatch = { $0 }
+    ) async -> Outcome {
+        await withCheckedContinuation { continuation in
+            deliver(
+                parsed, through: gate, from: { sender }, mark: mark, execute: { step in Task { step() } },
+                done: { continuation.resume(returning: $0) })
+        }
+    }
+
     /// Offers what the log has not taken yet, and stops at the first part that the node refuses.
     package func resume(_ delivery: Delivery, execute: @escaping Executor, done: @escaping @Sendable (Outcome) -> Void)
     {

@@ -43,12 +43,7 @@ package struct SourceHost: Sendable {
         defer { gate.release() }
         var writer = SampleWriter(receivedAt: node.receiptTime(), through: gate, stamp: node.receiptTime)
         writer.write(values)
-        let parsed = writer.finish()
-        let outcome = await withCheckedContinuation { continuation in
-            sink.deliver(
-                parsed, through: gate, from: { sender }, execute: { step in Task { step() } },
-                done: { continuation.resume(returning: $0) })
-        }
+        let outcome = await sink.deliver(writer.finish(), through: gate, from: sender)
         guard case .accepted(let readings) = outcome else { return nil }
         return readings
     }
@@ -80,8 +75,6 @@ package struct SourceService: Service, TroubleSource {
 
     /// At a graceful shutdown, returns once all sources have.
     package func run() async throws {
-        // A service that returns early ends the node.
-        guard !sources.isEmpty else { return try await gracefulShutdown() }
         while node.knownFlock == nil, !Task.isShuttingDownGracefully { try await Task.sleep(for: Self.flockPeriod) }
         guard let flock = node.knownFlock else { return }
         await withDiscardingTaskGroup { group in

@@ -35,6 +35,8 @@ package struct DashboardFiles: Sendable {
     let assets: [String: File]
     let openAPI: File
     let signIn: SignInPage
+    /// The folder of the manual, and the paths of its files.
+    let manual: (folder: String, paths: Set<String>)
     /// False when the charting library is not on this machine.
     package let hasCharts: Bool
 
@@ -63,6 +65,7 @@ package struct DashboardFiles: Sendable {
             throw .resourceMissing(signInPath)
         }
         self.signIn = signIn
+        manual = (Self.resources + "/docs", Set(try Self.paths(in: Self.resources + "/docs")))
         // The archive for other distributions brings its own copy.
         let charts = [Self.resources, chartFolder].flatMap { folder in Self.chartFileNames.map { folder + "/" + $0 } }
         let chart = charts.lazy.compactMap { try? Self.read($0) }.first

@@ -50,7 +50,7 @@ package struct HTTPAPI: Sendable {
             proxy: settings.signOnProxy)
         frontDoor = FrontDoor(
             handlers: Handlers(
-                node: node, files: files, registry: metrics, settings: settings,
+                node: node, sink: sink, files: files, registry: metrics, settings: settings,
                 permits: StreamPermits(limit: settings.streamsMax, factory: metrics),
                 authenticator: authenticator, logger: logger),
             intake: Intake(node: node, sink: sink, tagRules: settings.tagRules),

@@ -92,6 +92,9 @@ package enum HTTPLimits {
     package static let sessionBodyBytesMax = 4 << 10
     /// The body that sets up a receiver, a person or a key.
     package static let setupBodyBytesMax = 16 << 10
+    /// The file of `POST /import`, and the number of its series that a preview lists.
+    static let uploadBytesMax = 32 << 20
+    static let previewSeriesMax = 50
     /// Maximum size of a body such as `{"version":3}`.
     package static let versionBodyBytesMax = 4 << 10
     package static let pointsDefault = 1_000

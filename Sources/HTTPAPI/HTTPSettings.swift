@@ -14,6 +14,10 @@ package struct HTTPSettings: Sendable {
     package var keys: KeyRegistry?
     /// People, keys and receivers that administrators set up on the page. Nil if the node keeps none.
     package var setup: SetupBook?
+    /// Reads the files of `POST /import`. Nil if the node reads none.
+    package var uploads: UploadReader?
+    /// For how many microseconds readings are kept. Nil means for ever.
+    package var retention: Int64?
     package var signOnProxy: SignOnProxy?
     /// The address that people open, for invitations. Nil takes the one that the request came to.
     package var publicURL: String?

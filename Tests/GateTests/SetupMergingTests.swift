@@ -21,6 +21,14 @@ struct SetupMergingTests {
         }
     }
 
+    private struct NoBroker: BrokerControl {
+        let facts: BrokerFacts? = nil
+
+        func check(_ entry: BrokerEntry) {}
+        func use(_ entry: BrokerEntry?) -> String? { nil }
+        func test() -> String? { nil }
+    }
+
     private struct NoReceivers: ReceiverControl {
         func isFixed(_ name: String) -> Bool { false }
         func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) {}
@@ -32,7 +40,9 @@ struct SetupMergingTests {
 
     private func node() -> SetupBook {
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-        return SetupBook(store: store, receivers: NoReceivers(), keys: SetupKeys { _ in [] }, path: nil, logger: logger)
+        return SetupBook(
+            store: store, receivers: NoReceivers(), broker: NoBroker(), keys: SetupKeys { _ in [] }, path: nil,
+            logger: logger)
     }
 
     private func people(_ node: SetupBook) async throws -> Set<String> {

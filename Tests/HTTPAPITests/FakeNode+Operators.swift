@@ -38,6 +38,8 @@ extension FakeNode {
         AnomalyEpisode.linked(episodes, to: now.alarms)
     }
 
+    func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool { false }
+
     func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID] {
         if let error = now.storeError { throw error }
         let plan = now.plan

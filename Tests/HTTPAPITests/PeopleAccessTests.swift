@@ -25,6 +25,14 @@ import Testing
         }
     }
 
+    private struct NoBroker: BrokerControl {
+        let facts: BrokerFacts? = nil
+
+        func check(_ entry: BrokerEntry) {}
+        func use(_ entry: BrokerEntry?) -> String? { nil }
+        func test() -> String? { nil }
+    }
+
     private struct NoReceivers: ReceiverControl {
         func isFixed(_ name: String) -> Bool { false }
         func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) {}
@@ -34,7 +42,7 @@ import Testing
 
     private static func book(_ store: Store = Store()) -> SetupBook {
         SetupBook(
-            store: store, receivers: NoReceivers(), keys: SetupKeys { _ in [] }, path: nil,
+            store: store, receivers: NoReceivers(), broker: NoBroker(), keys: SetupKeys { _ in [] }, path: nil,
             logger: Logger(label: "test"))
     }
 

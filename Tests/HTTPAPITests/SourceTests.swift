@@ -12,6 +12,7 @@ extension FakeNode: SourceNode {
     func owns(_ slot: Slot) -> Bool { slot == Slot(ofSource: "meter/1") }
     func show(_: MQTTReaderStatus) {}
     func offer(_: @escaping BrokerListener) {}
+    func withdraw(reader _: Int) {}
 }
 
 /// What a source gets from its node.

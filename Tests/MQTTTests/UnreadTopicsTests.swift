@@ -43,6 +43,6 @@ struct UnreadTopicsTests {
         var session = ListeningSession(login: MQTTLogin(clientID: "a"))
         _ = session.handle(.received(link: 0, bytes))
         _ = session.handle(.closed(link: 0, trouble: nil))
-        #expect(session.trouble?.contains(word) == true && !session.isListening)
+        #expect(session.trouble?.contains(word) == true && !session.isReady)
     }
 }

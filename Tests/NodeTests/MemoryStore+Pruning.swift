@@ -97,6 +97,7 @@ extension MemoryStore {
 /// Keeps no device. The conformance cases and `ProgramTests` cover refusals on the real stores.
 extension MemoryStore: KeepStore {
     func setKept(_ isKept: Bool, _ devices: [DeviceID], by name: String) async throws(StoreError) -> [DeviceID] { [] }
+    func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool { false }
     func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID] { [] }
 }
 

@@ -157,6 +157,9 @@ extension AlertEntry {
         let isLater = new.alert.through > alert.through
         if isLater {
             before = alert
+            if case let reason = ReasonText.withoutEnding(episode.reason), reason != episode.reason {
+                episode = episode.with(reason: reason)
+            }
             present = new.episode.score > episode.score ? nil : new.episode
             hasSeveralReadings = new.hasSeveralReadings
             knownScore = knownScore ?? episode.score

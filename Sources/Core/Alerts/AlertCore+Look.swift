@@ -171,7 +171,9 @@ extension AlertCore {
             for entry in lines[line] ?? []
             where !entry.isOver && entry.alert.through.microseconds(since: last) <= Alert.aheadMax {
                 let episode = entry.episode.with(end: max(step.time, entry.alert.through.advanced(byMicroseconds: 1)))
-                hear(episode.with(reason: episode.reason + ReasonText.retiredSuffix), .store, &step)
+                hear(
+                    episode.with(reason: ReasonText.withoutEnding(episode.reason) + ReasonText.retiredSuffix), .store,
+                    &step)
             }
         }
     }

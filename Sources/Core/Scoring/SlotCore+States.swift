@@ -179,6 +179,13 @@ extension SlotCore {
         state = .open(open)
         return true
     }
+
+    /// Makes the next tick load the stored rows of the series that have no state here.
+    package mutating func askForRows() {
+        guard var open = takeOpen() else { return }
+        open.rowsAskedAt = Moment(microseconds: .min)
+        state = .open(open)
+    }
 }
 
 extension SlotCore.Open {

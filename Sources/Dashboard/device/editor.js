@@ -11,6 +11,15 @@ export const select = (name, chosen, choices) => element("select.select", { name
 /** @param {string} act @param {string} text @param {() => unknown} click */
 export const button = (act, text, click) => element("button.button.small", { type: "button", text, data: { act }, on: { click } });
 
+let listsCount = 0;
+
+/** @param {HTMLElement} control @param {string[]} values */
+export function suggestions(control, values) {
+  const id = `suggestions-${++listsCount}`;
+  control.setAttribute("list", id);
+  return element("datalist", { id }, ...values.map((value) => element("option", { value })));
+}
+
 /**
  * Returns an error to throw, and moves the focus to the field at fault.
  * @param {HTMLElement} control

@@ -1,11 +1,11 @@
-// The forms that name a device or a metric, and the one that makes a device learn again.
+// The forms that name a device or a metric, and those that relearn, retire and delete a device.
 
 import { named, request } from "../live/api.js";
 import { names } from "../live/names.js";
 import { element } from "../parts/dom.js";
 import { exact, isolated, parseNumber } from "../parts/format.js";
-import { tell } from "../parts/notice.js";
-import { button, field, input, mistake, select } from "./editor.js";
+import { confirmed, tell } from "../parts/notice.js";
+import { button, field, input, mistake, select, suggestions } from "./editor.js";
 import { relearn } from "./requests.js";
 
 /** The node deletes readings for up to 30 s before it answers. */
@@ -13,14 +13,6 @@ const DELETING_MILLISECONDS = 45000;
 
 const UNITS = ["°C", "°F", "%", "bar", "hPa", "l", "l/min", "m³", "m³/h", "kg", "V", "A", "kW", "kWh", "rpm", "mm/s", "ppm"];
 const ROLES = [["watched", "watched"], ["stored", "only stored, with limits"], ["dropped", "dropped, not stored"]];
-let listsCount = 0;
-
-/** @param {HTMLInputElement} control @param {string[]} values */
-function suggestions(control, values) {
-  const id = `suggestions-${++listsCount}`;
-  control.setAttribute("list", id);
-  return element("datalist", { id }, ...values.map((value) => element("option", { value })));
-}
 
 /**
  * Returns only the edited fields, so that a colleague's change to another one stays.
@@ -111,10 +103,24 @@ export function relearnForm(id, types) {
   };
 }
 
+/** @param {string} id @returns {Promise<boolean>} whether it is retired now */
+export async function retire(id) {
+  const text = "It leaves the dashboard, and its alarms end. Its readings, name and limits stay, and it comes back with its next reading.";
+  if (!(await confirmed(`Retire ${isolated(names.device(id))}?`, text, "Retire"))) return false;
+  try {
+    await request(named("/devices", "device_id", id, "/retire"), { method: "POST", body: {} });
+    tell(`${isolated(names.device(id))} is retired, and leaves the dashboard within a minute or two. The System page lists it.`);
+    return true;
+  } catch (error) {
+    tell(`Not done: ${error.message}.`, "bad");
+    return false;
+  }
+}
+
 /** @param {string} id */
 export function deleteForm(id) {
   const typed = input("confirm", "", { size: "18", autocapitalize: "off", spellcheck: "false" });
-  const text = "Its readings and alarms are deleted for good. A device that sends again comes back as a new one. A silent one leaves the dashboard by itself when it is retired.";
+  const text = "Its readings and alarms are deleted for good. A device that sends again comes back as a new one. To keep the readings of a silent one, retire it instead.";
   return {
     title: "Delete the device",
     word: "Delete for good",

@@ -5,7 +5,7 @@ import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { duration, when } from "../parts/format.js";
 import { Editor, button } from "./editor.js";
-import { deleteForm, deviceForm, relearnForm } from "./forms.js";
+import { deleteForm, deviceForm, relearnForm, retire } from "./forms.js";
 
 export class DeviceHead {
   element;
@@ -15,6 +15,7 @@ export class DeviceHead {
   #state = element("span.state");
   #about = element("p.about");
   #heard = element("span");
+  #retire = button("retire", "Retire", async () => this.#retire.toggleAttribute("disabled", await retire(this.#context.id)));
   #acts;
 
   /** @param {DeviceContext} context @param {Set<string>} types */
@@ -23,7 +24,8 @@ export class DeviceHead {
     const rename = button("name-device", "Name, place", () => this.#editor.open(deviceForm(context.id)));
     const relearn = button("relearn", "Relearn", () => this.#editor.open(relearnForm(context.id, [...types].sort())));
     const remove = may("admin") ? button("delete-device", "Delete", () => this.#editor.open(deleteForm(context.id))) : null;
-    this.#acts = element("div.device-acts", {}, rename, relearn, remove);
+    this.#retire.hidden = true;
+    this.#acts = element("div.device-acts", {}, rename, relearn, this.#retire, remove);
     this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#editor.element);
   }
 
@@ -46,6 +48,7 @@ export class DeviceHead {
     const device = site.fleet.get(id);
     const absent = stored?.state === "hidden" || stored?.state === "retired" ? stored.state : site.isKnown ? "not active" : "…";
     const state = device ? (device.isSilent ? "silent" : "online") : absent;
+    this.#retire.hidden = !may("admin") || stored?.state === "retired" || !["silent", "hidden"].includes(state);
     say(this.#state, state);
     mark(this.#state, "state", state);
     say(this.#heard, device ? `measured ${duration(site.feed.now - device.time)} ago` : stored ? `last heard ${when(Date.parse(stored.last_heard))}` : "");

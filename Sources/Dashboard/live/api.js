@@ -10,21 +10,22 @@ const NAMES_MILLISECONDS = 30000;
 const ERROR_MAX = 300;
 
 /** @param {string} path @param {RequestOptions} options */
-export async function request(path, { method = "GET", body, csv, accept, tag, timeout = TIMEOUT_MILLISECONDS } = {}) {
+export async function request(path, { method = "GET", body, csv, file, accept, tag, signal, timeout = TIMEOUT_MILLISECONDS } = {}) {
   /** @type {Record<string, string>} */
   const headers = {};
   if (accept) headers.Accept = accept;
   if (body !== undefined) headers["Content-Type"] = "application/json";
   if (csv !== undefined) headers["Content-Type"] = "text/csv";
+  if (file) headers["Content-Type"] = "application/octet-stream";
   if (tag) headers["If-None-Match"] = tag;
   let response;
   try {
     response = await fetch(path, {
       method,
       headers,
-      body: body === undefined ? csv : JSON.stringify(body),
+      body: body === undefined ? (csv ?? file) : JSON.stringify(body),
       cache: "no-store",
-      signal: /** @type {AbortSignalClass} */ (AbortSignal).timeout(timeout),
+      signal: signal ?? /** @type {AbortSignalClass} */ (AbortSignal).timeout(timeout),
     });
   } catch (error) {
     throw new Error(error?.name === "TimeoutError" ? "the node did not answer in time" : "the node does not answer");

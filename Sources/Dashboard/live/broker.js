@@ -3,7 +3,6 @@
 import { mqtt } from "./api.js";
 
 const EVERY_MILLISECONDS = 4000;
-/** A flock without a broker gets one only when its nodes restart. */
 const WITHOUT_BROKER_MILLISECONDS = 60000;
 
 export class BrokerWatch {
@@ -15,6 +14,11 @@ export class BrokerWatch {
   /** @param {() => void} changed */
   constructor(changed) {
     this.#changed = changed;
+  }
+
+  /** Asks with the next tick, because the broker has just changed. */
+  now() {
+    this.#dueAt = 0;
   }
 
   async tick() {

@@ -1,9 +1,11 @@
-// The Set-up page, for administrators: receivers, people, and keys for devices.
+// The Set-up page, for administrators: receivers, people, keys for devices, the broker and imports.
 
 import { reach } from "../live/reach.js";
 import { may } from "../live/session.js";
 import { setQuery } from "../parts/address.js";
 import { element } from "../parts/dom.js";
+import { BrokerSetup } from "../setup/broker.js";
+import { ImportSetup } from "../setup/import.js";
 import { KeysSetup } from "../setup/keys.js";
 import { PeopleSetup } from "../setup/people.js";
 import { ReceiversSetup } from "../setup/receivers.js";
@@ -11,33 +13,34 @@ import { ReceiversSetup } from "../setup/receivers.js";
 export class SetupPage {
   title = "Set-up";
   element = element("div.setup-page", {}, element("header.page-head", {}, element("h1", { text: "Set-up" })));
-  #receivers = new ReceiversSetup();
-  #people = new PeopleSetup();
-  #keys = new KeysSetup();
-  #stop = reach.onChange(() => this.#receivers.show());
-  /** The form that a link has asked for. */
+  /** By the word with which a link asks for a panel's form. */
+  #panels = { receiver: new ReceiversSetup(), person: new PeopleSetup(), key: new KeysSetup(), broker: new BrokerSetup(), file: new ImportSetup() };
+  #stop = reach.onChange(() => this.#panels.receiver.show());
   #asked;
 
   /** @param {Site} _site @param {URLSearchParams} query */
   constructor(_site, query) {
     this.#asked = query.get("add");
     setQuery({ add: "" });
-    if (may("admin")) this.element.append(this.#receivers.element, this.#people.element, this.#keys.element);
-    else this.element.append(element("p.panel", { text: "Only an administrator can set up receivers, people and keys." }));
+    if (may("admin")) this.element.append(...Object.values(this.#panels).map((panel) => panel.element));
+    else this.element.append(element("p.panel", { text: "Only an administrator can set up receivers, people, keys and the broker, and import files." }));
   }
 
-  show() {
+  async show() {
     if (!may("admin")) return;
-    this.#receivers.show();
-    this.#people.load();
-    this.#keys.load();
-    if (this.#asked === "receiver") this.#receivers.add();
-    if (this.#asked === "person") this.#people.add();
+    const { receiver, person, key, broker } = this.#panels;
+    receiver.show();
+    // The lists push the lower panels down, so a form opens when they are there.
+    await Promise.all([person.load(), key.load(), broker.load()]);
+    Object.entries(this.#panels).find(([word]) => word === this.#asked)?.[1].add();
     this.#asked = null;
   }
 
   changed() {}
-  tick() {}
+  tick() {
+    if (may("admin")) this.#panels.broker.tick();
+  }
+
   dispose() {
     this.#stop();
   }

@@ -3,13 +3,12 @@
 import { button } from "../device/editor.js";
 import { isOpenNode } from "../live/session.js";
 import { element } from "../parts/dom.js";
+import { manualLink } from "../parts/manual.js";
 import { attempt, copyBox, sendingLine } from "./panel.js";
 import { makeKey } from "./requests.js";
 
 /** @param {string} title @param {Child[]} content */
 const step = (title, ...content) => element("li", {}, element("b", { text: title }), ...content);
-/** @param {string} before @param {string} command */
-const command = (before, command) => element("p.quiet", {}, `${before} `, element("code", { text: command }));
 /** @param {string} href @param {string} text */
 const link = (href, text) => element("a.button.small", { href, text });
 
@@ -24,9 +23,11 @@ export function firstSteps() {
   sending.append(button("first-line", "Show the command", showLine));
   const steps = [
     step("Send a first reading", sending),
+    step("Read devices that send by MQTT", link("#/setup?add=broker", "Connect a broker")),
+    step("Bring past readings", link("#/setup?add=file", "Import a file")),
     step("Get alarms on a phone", link("#/setup?add=receiver", "Add a phone")),
     step("Let colleagues in", link("#/setup?add=person", "Invite a person")),
-    step("Or, on the node's machine", command("Connect a broker:", "sudo starling setup"), command("Import a file:", "starling import FILE"), command("Look at a demo:", "starling demo")),
   ];
-  return element("section.panel.first-steps", { "aria-label": "First steps" }, element("h2", { text: "First steps" }), element("ul", {}, ...steps));
+  const more = element("p.quiet", {}, manualLink("getting-started.md", "Getting started"), " walks through these steps. To look around first, run ", element("code", { text: "starling demo" }), " on the node's machine.");
+  return element("section.panel.first-steps", { "aria-label": "First steps" }, element("h2", { text: "First steps" }), element("ul", {}, ...steps), more);
 }

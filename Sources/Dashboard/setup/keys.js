@@ -8,15 +8,11 @@ import { Panel, attempt, copyBox, item, sendingLine } from "./panel.js";
 import * as requests from "./requests.js";
 
 export class KeysSetup {
-  #panel = new Panel("keys", "Keys for devices", "A key may send readings, and nothing else. Keys in the node's settings are not listed.", button("add", "Make a key", () => this.add()));
+  #panel = new Panel({ name: "keys", title: "Keys for devices", purpose: "A key may send readings, and nothing else. Keys in the node's settings are not listed.", manual: "use/people.md#keys-for-devices" }, button("add", "Make a key", () => this.add()));
   element = this.#panel.element;
 
-  async load() {
-    try {
-      this.#panel.show((await requests.keys()).map((one) => this.#item(one)), "");
-    } catch (error) {
-      this.#panel.show([], `Not known: ${error.message}.`);
-    }
+  load() {
+    return this.#panel.load(async () => (await requests.keys()).map((one) => this.#item(one)));
   }
 
   /** @param {DeviceKey} key */

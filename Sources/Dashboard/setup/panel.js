@@ -3,6 +3,7 @@
 import { Editor, button } from "../device/editor.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
+import { manualLink } from "../parts/manual.js";
 import { tell } from "../parts/notice.js";
 
 /**
@@ -51,16 +52,28 @@ export class Panel {
   #said = element("p.quiet");
   #once = element("div", { role: "status" });
 
-  /** @param {string} name @param {string} title @param {string} purpose @param {HTMLElement} adder */
-  constructor(name, title, purpose, adder) {
+  /** @param {{name: string, title: string, purpose: string, manual: string}} about @param {HTMLElement} adder */
+  constructor({ name, title, purpose, manual }, adder) {
     const head = element("header.setup-head", {}, element("h2", { text: title }), adder);
-    this.element = element(`section.panel.setup-${name}`, { "aria-label": title }, head, element("p.quiet", { text: purpose }), this.editor.element, this.#once, this.#list, this.#said);
+    this.element = element(`section.panel.setup-${name}`, { "aria-label": title }, head, element("p.quiet", {}, `${purpose} `, manualLink(manual, "Manual")), this.editor.element, this.#once, this.#list, this.#said);
   }
 
   /** @param {HTMLElement[]} items @param {string} note */
   show(items, note) {
     renew(this.#list, items);
     say(this.#said, note);
+  }
+
+  /**
+   * Shows what `list` gives, or why it failed.
+   * @param {() => Promise<HTMLElement[]>} list
+   */
+  async load(list, note = "") {
+    try {
+      this.show(await list(), note);
+    } catch (error) {
+      this.show([], `Not known: ${error.message}.`);
+    }
   }
 
   /** @param {HTMLElement[]} boxes replace those shown before */

@@ -7,6 +7,7 @@ import { element } from "../parts/dom.js";
 import { counted, isolated, when } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { Panel, attempt, copyBox, item } from "./panel.js";
+import { qrCode } from "./qr-code.js";
 import * as requests from "./requests.js";
 
 const ROLES = [
@@ -17,6 +18,7 @@ const ROLES = [
 
 /** @param {string[]} places */
 const placesInput = (places) => input("places", places.join(", "), { size: "22", placeholder: names.places().slice(0, 2).join(", ") });
+const ONLY_HERE = "This link works only on the node's own machine. For a phone, run “sudo starling setup” and let other machines connect.";
 const PLACES = "Only these places (optional)";
 
 /** @param {Colleague} person */
@@ -27,16 +29,12 @@ function stateText({ state, invited_until, sessions }) {
 }
 
 export class PeopleSetup {
-  #panel = new Panel("people", "People", "Each has a name and a password, and their actions carry that name.", button("add", "Invite a person", () => this.add()));
+  #panel = new Panel({ name: "people", title: "People", purpose: "Each has a name and a password, and their actions carry that name.", manual: "use/people.md" }, button("add", "Invite a person", () => this.add()));
   element = this.#panel.element;
 
-  async load() {
+  load() {
     const open = isOpenNode() ? "This node asks nobody to sign in. Run “sudo starling setup” on its machine to change that." : "";
-    try {
-      this.#panel.show((await requests.people()).map((one) => this.#item(one)), open);
-    } catch (error) {
-      this.#panel.show([], `Not known: ${error.message}.`);
-    }
+    return this.#panel.load(async () => (await requests.people()).map((one) => this.#item(one)), open);
   }
 
   /** @param {Colleague} person */
@@ -56,9 +54,12 @@ export class PeopleSetup {
     this.#panel.editor.open({ title: "Invite a person", word: "Invite", save, fields: [field("Name", name), field("Role", role), field(PLACES, places)] });
   }
 
-  /** @param {string} name @param {{invitation: string}} answer */
-  #showLink(name, { invitation }) {
-    this.#panel.showOnce(copyBox(`Send this link to ${isolated(name)}. It works once, within a week, and is not shown again.`, invitation));
+  /** @param {string} name @param {Invitation} answer */
+  #showLink(name, { invitation, qr_code = [] }) {
+    const box = copyBox(`Send this link to ${isolated(name)}, or let their phone's camera see the code. It works once, within a week, and is not shown again.`, invitation);
+    if (qr_code.length > 0) box.append(qrCode(qr_code));
+    if (["localhost", "127.0.0.1", "[::1]"].includes(new URL(invitation).hostname)) box.append(element("p.setting-doubt", { text: ONLY_HERE }));
+    this.#panel.showOnce(box);
     // After a reset of their own password, the next request would replace this page, and the link with it.
     if (name === signedInPerson()) location.assign(invitation);
     else this.load();

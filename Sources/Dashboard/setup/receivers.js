@@ -31,7 +31,7 @@ function freeName(kind) {
 }
 
 export class ReceiversSetup {
-  #panel = new Panel("receivers", "Receivers", "The phones, mailboxes and chats that are told of alarms.", button("add", "Add a receiver", () => this.add()));
+  #panel = new Panel({ name: "receivers", title: "Receivers", purpose: "The phones, mailboxes and chats that are told of alarms.", manual: "use/receivers.md#on-the-page" }, button("add", "Add a receiver", () => this.add()));
   element = this.#panel.element;
 
   show() {
@@ -41,10 +41,11 @@ export class ReceiversSetup {
   }
 
   /** @param {Receiver} receiver */
-  #item({ name, form, state, last_error, rules = [], source }) {
+  #item({ name, form, state, last_error, rules = [], warnings = [], source }) {
     const facts = [
       element("span.quiet", { text: source === "store" ? form : `${form}, set by the node's settings` }),
       state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: `failing: ${last_error}` }) : null,
+      ...warnings.map((text) => element("span.setting-more.setting-doubt", { dir: "auto", text: `The rule ${text}.` })),
       rules.length > 0 ? element("span.setting-more.quiet", { text: `Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
     ];
     const buttons = [button("test", "Send a test", () => this.#test(name)), source === "store" ? button("change", "Change", () => this.#change(name)) : null];
@@ -92,7 +93,7 @@ export class ReceiversSetup {
       await reach.now();
     };
     const remove = async () => {
-      if (!(await confirmed(`Remove ${isolated(name)}?`, "It will hear of no alarm, and its address is forgotten.", "Remove"))) return false;
+      if (!(await confirmed(`Remove ${isolated(name)}?`, "It will hear of no alarm, nor of the end of those that are open. Its address is forgotten, and the links in its messages stop working.", "Remove"))) return false;
       await removeReceiver(name);
       await reach.now();
     };

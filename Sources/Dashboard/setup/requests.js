@@ -23,9 +23,9 @@ export const removeReceiver = (name) => remove(path("/receivers", name));
 export const testReceiver = (name) => json(`${path("/receivers", name)}/test`, { method: "POST", body: {}, timeout: TEST_MILLISECONDS });
 
 export const people = () => list("/people", isColleague);
-/** @param {string} name @param {string} role @param {string} places @returns {Promise<{invitation: string}>} */
+/** @param {string} name @param {string} role @param {string} places @returns {Promise<Invitation>} */
 export const invite = (name, role, places) => json("/people", { method: "POST", body: { name, role, places } });
-/** @param {string} name @returns {Promise<{invitation: string}>} */
+/** @param {string} name @returns {Promise<Invitation>} */
 export const resetPassword = (name) => json(`${path("/people", name)}/invitation`, { method: "POST", body: {} });
 /** @param {string} name @param {string} role @param {string} [places] */
 export const setRights = (name, role, places) => request(path("/people", name), { method: "PATCH", body: { role, places } });
@@ -39,3 +39,11 @@ export const keys = () => list("/keys", isKey);
 export const makeKey = (name, devices) => json("/keys", { method: "POST", body: { name, devices } });
 /** @param {string} name */
 export const revokeKey = (name) => remove(path("/keys", name));
+
+/** @returns {Promise<BrokerSetting>} */
+export const broker = () => json("/broker");
+/** @param {{address?: string, topics: string}} body */
+export const putBroker = (body) => request("/broker", { method: "PUT", body });
+export const removeBroker = () => remove("/broker");
+/** @returns {Promise<{ok: boolean, error: string | null}>} */
+export const testBroker = () => json("/broker/test", { method: "POST", body: {}, timeout: TEST_MILLISECONDS });

@@ -18,7 +18,7 @@ function proposalItem({ pattern, topics, topic, sample }) {
 /** @param {TopicSurvey} survey */
 function summary({ messages, trouble, proposals }) {
   const heard = `Heard ${counted(messages, "message")}.`;
-  const advice = proposals.length > 0 ? " To read these topics, add their pattern to --mqtt-topics, after “presets”, and restart the nodes." : "";
+  const advice = proposals.length > 0 ? " To read these topics, add their pattern to the broker's topics on the Set-up page, or to --mqtt-topics, after “presets”." : "";
   if (trouble) return `${heard} The list is incomplete, because ${trouble}.${advice}`;
   return heard + (advice || (messages > 0 ? " Starling knows all their topics." : ""));
 }

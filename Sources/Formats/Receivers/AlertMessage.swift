@@ -100,7 +100,7 @@ package struct AlertMessage: Sendable {
             return "The readings of \(subject) were deleted, which ends its alarm."
         }
         if finding["retired"] == .boolean(true) {
-            return "\(subject) has been silent for so long that it is retired, which ends its alarm. Its history stays."
+            return "\(subject) is still silent and has been retired, which ends its alarm. Its history stays."
         }
         if finding["unwatched"] == .boolean(true) {
             return "The limit of \(subject) was removed, which ends its alarm."

@@ -15,6 +15,7 @@ package enum TableEncoding: String, Sendable {
         ([0x28, 0xB5, 0x2F, 0xFD], "a zstd archive"), ([0xFD, 0x37, 0x7A, 0x58, 0x5A], "an xz archive"),
         (Array("BZh91AY".utf8), "a bzip2 archive"), (Array("%PDF-".utf8), "a PDF document"),
         (Array("SQLite format 3\0".utf8), "an SQLite database"), (Array("PAR1\u{15}".utf8), "a Parquet table"),
+        ([0x89, 0x50, 0x4E, 0x47], "a picture"), ([0xFF, 0xD8, 0xFF], "a picture"),
         ([0xFF, 0xFE, 0, 0], "UTF-32 data"), ([0, 0, 0xFE, 0xFF], "UTF-32 data"),
     ]
 

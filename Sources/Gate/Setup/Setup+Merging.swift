@@ -1,6 +1,6 @@
 /// Joins two copies of the set-up that have grown apart, as happens when somebody changes a restored store.
 ///
-/// The later change of each person, key and receiver wins, and a removal is a change too.
+/// The later change of each person, key, receiver and broker wins, and a removal is a change too.
 extension Setup {
     /// How many removals are remembered.
     package static let removalsMax = 1_024
@@ -8,11 +8,11 @@ extension Setup {
     /// Notes what differs from `old` as changed in this revision.
     mutating func stamp(since old: Setup, revision: Int64) {
         for id in Self.differences(people, old.people) + Self.differences(keys, old.keys)
-            + Self.differences(receivers, old.receivers)
+            + Self.differences(receivers, old.receivers) + Self.differences(brokers, old.brokers)
         {
             changedIn[id] = revision
         }
-        let present = Set(people.map(\.id) + keys.map(\.id) + receivers.map(\.id))
+        let present = Set(people.map(\.id) + keys.map(\.id) + receivers.map(\.id) + brokers.map(\.id))
         let removals = changedIn.filter { !present.contains($0.key) }.sorted { $0.value < $1.value }
         for (id, revision) in removals.dropLast(Self.removalsMax) {
             (changedIn[id], forgottenThrough) = (nil, max(forgottenThrough, revision))
@@ -22,13 +22,14 @@ extension Setup {
     /// This set-up with the changes that only `other` knows.
     ///
     /// The set-up of another origin may be that of another flock, whose people and keys must not get in here. It may
-    /// also be what a lost store held, so its receivers are kept.
+    /// also be what a lost store held, so its receivers and its broker are kept.
     func completed(by other: Setup) -> Setup {
         guard max(version, other.version) <= Self.knownVersion else { return self }
+        let kept = Set(other.receivers.map(\.id) + other.brokers.map(\.id))
         let later =
             origin == other.origin
             ? other.changedIn.filter { $0.value > changedIn[$0.key] ?? forgottenThrough }
-            : other.changedIn.filter { id, _ in changedIn[id] == nil && other.receivers.contains { $0.id == id } }
+            : other.changedIn.filter { id, _ in changedIn[id] == nil && kept.contains(id) }
         func merged<Item: SetupItem>(_ own: [Item], _ others: [Item]) -> [Item] {
             own.filter { later[$0.id] == nil } + others.filter { later[$0.id] != nil }
         }
@@ -36,9 +37,12 @@ extension Setup {
         whole.people = merged(people, other.people)
         whole.keys = merged(keys, other.keys)
         whole.receivers = merged(receivers, other.receivers)
+        whole.broker = merged(brokers, other.brokers).first
         whole.changedIn.merge(later) { $1 }
         return whole
     }
+
+    private var brokers: [Broker] { broker.map { [$0] } ?? [] }
 
     private static func differences<Item: SetupItem>(_ new: [Item], _ old: [Item]) -> [String] {
         Set(new).symmetricDifference(old).map(\.id)
@@ -59,4 +63,8 @@ extension Setup.DeviceKey: SetupItem {
 
 extension Setup.Receiver: SetupItem {
     fileprivate var id: String { "receiver/" + name }
+}
+
+extension Setup.Broker: SetupItem {
+    fileprivate var id: String { "broker" }
 }

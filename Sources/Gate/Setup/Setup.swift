@@ -1,7 +1,8 @@
 import Ports
 package import Telemetry
 
-/// What administrators have set up on the page: people, keys for devices, and receivers. It holds no secret in the clear.
+/// What administrators have set up on the page: people, keys for devices, receivers and the broker. It holds no secret in
+/// the clear.
 package struct Setup: Hashable, Sendable, Codable {
     /// A key that senders use.
     package struct DeviceKey: Hashable, Sendable, Codable {
@@ -15,6 +16,11 @@ package struct Setup: Hashable, Sendable, Codable {
         package let name: String
         var address: SealedText
         package let rules: [String]
+    }
+
+    package struct Broker: Hashable, Sendable, Codable {
+        var address: SealedText
+        package let topics: [String]
     }
 
     /// The digest of a random secret, and when that is valid.
@@ -38,12 +44,15 @@ package struct Setup: Hashable, Sendable, Codable {
         let until: Instant
     }
 
-    static let knownVersion = 1
+    static let knownVersion = 2
     package static let peopleMax = 200
     package static let keysMax = 500
     package static let receiversMax = 32
     package static let rulesMax = 16
     package static let patternsMax = 16
+    package static let topicsMax = 64
+    /// Maximum size of an address, and of all rules or topics together.
+    static let textBytesMax = 4_096
 
     /// A node changes no set-up of a later version, because it would drop what it does not know.
     var version = Self.knownVersion
@@ -52,7 +61,8 @@ package struct Setup: Hashable, Sendable, Codable {
     package var people: [Person] = []
     package var keys: [DeviceKey] = []
     package var receivers: [Receiver] = []
-    /// The revision in which each person, key and receiver was last changed or removed. Signing in is no change.
+    package var broker: Broker?
+    /// The revision in which each person, key, receiver and broker was last changed or removed. Signing in is no change.
     var changedIn: [String: Int64] = [:]
     /// Removals up to this revision are no longer in `changedIn`.
     var forgottenThrough = Int64.min

@@ -17,6 +17,7 @@ package final class SetupBook: Service, CustomStringConvertible {
         var grants: [KeyDigest: Setup.Grant] = [:]
         /// Why receivers cannot be used, by their names.
         var troubles: [String: String] = [:]
+        var brokerTrouble: String?
         var brake = GuessBrake()
         var hashingCount = 0
     }
@@ -38,6 +39,7 @@ package final class SetupBook: Service, CustomStringConvertible {
     private let taking = SerialQueue("setup")
     let hashing = SerialQueue("passwords")
     package let receivers: any ReceiverControl
+    package let broker: any BrokerControl
     private let store: any SetupStore
     private let path: String?
     private let logger: Logger
@@ -45,8 +47,12 @@ package final class SetupBook: Service, CustomStringConvertible {
     package var description: String { "set-up" }
 
     /// - Parameter path: The file of the copy; nil keeps none.
-    package init(store: any SetupStore, receivers: any ReceiverControl, keys: SetupKeys, path: String?, logger: Logger)
-    {
+    package init(
+        store: any SetupStore, receivers: any ReceiverControl, broker: any BrokerControl, keys: SetupKeys,
+        path: String?,
+        logger: Logger
+    ) {
+        self.broker = broker
         (self.store, self.receivers, self.keys, self.path, self.logger) = (store, receivers, keys, path, logger)
         guard let path, let data = FileManager.default.contents(atPath: path) else { return }
         guard let copy = try? JSONDecoder().decode(Copy.self, from: data), let setup = Self.decoded(copy.document)
@@ -67,7 +73,7 @@ package final class SetupBook: Service, CustomStringConvertible {
         await cancelWhenGracefulShutdown {
             var completed: Int64?
             repeat {
-                await self.retryReceivers()
+                await self.retrySecrets()
                 // Other parts of the node report a store that is away, and find out when it is back.
                 guard self.store.isReachable else { continue }
                 guard let (_, revision) = try? await self.read(), revision != completed else { continue }
@@ -87,6 +93,7 @@ package final class SetupBook: Service, CustomStringConvertible {
             guard old.version <= Setup.knownVersion else {
                 throw .conflict("a newer release has changed the set-up: upgrade this node, or use another")
             }
+            new.version = Setup.knownVersion
             if new.origin.isEmpty { new.origin = UUID().uuidString }
             let next = nextRevision(after: revision ?? 0)
             if reason != nil { new.stamp(since: old, revision: next) }
@@ -119,7 +126,7 @@ package final class SetupBook: Service, CustomStringConvertible {
             document: whole == own ? ownStored.document : Self.encoded(whole))
         let reason = "a node's copy: the store had lost the newest set-up, which is set again"
         guard try await replace(stored?.revision, with: new, reason: reason) else { return (own, ownStored.revision) }
-        logger.warning("the store had lost people, keys or receivers, which are set again")
+        logger.warning("the store had lost people, keys, receivers or the broker, which are set again")
         await take(whole, new)
         return (whole, new.revision)
     }
@@ -151,17 +158,15 @@ package final class SetupBook: Service, CustomStringConvertible {
     }
 
     private func use(_ setup: Setup, _ stored: StoredSetup) {
-        let (troubles, grants) = (useReceivers(of: setup), setup.grants)
-        state.withLock { ($0.stored, $0.setup, $0.grants, $0.troubles) = (stored, setup, grants, troubles) }
+        useSecrets(of: setup)
+        let grants = setup.grants
+        state.withLock { ($0.stored, $0.setup, $0.grants) = (stored, setup, grants) }
     }
 
     /// Somebody may have put a missing key file back.
-    private func retryReceivers() async {
-        guard !receiverTroubles.isEmpty else { return }
-        await taking.run { [self] in
-            let troubles = useReceivers(of: setup)
-            state.withLock { $0.troubles = troubles }
-        }
+    private func retrySecrets() async {
+        guard !receiverTroubles.isEmpty || brokerTrouble != nil else { return }
+        await taking.run { [self] in useSecrets(of: setup) }
     }
 
     private static func decoded(_ document: String) -> Setup? {

@@ -60,6 +60,7 @@ extension PlaceView {
     func link(_: String) throws(StoreError) -> SeenLink? { throw Self.refused }
     func delete(_: ReadingChoice, by: String) throws(StoreError) -> Int { throw Self.refused }
     func delete(_: DeviceID) throws(StoreError) -> Bool { throw Self.refused }
+    func retire(_: DeviceID, by: String) throws(StoreError) -> Bool { throw Self.refused }
     func restore(_: DeviceID) throws(StoreError) -> Bool { throw Self.refused }
     func prunePlan(limit: Int) throws(StoreError) -> PrunePlan { throw Self.refused }
     func approvePruning(_: String?) throws(StoreError) -> Waiting? { throw Self.refused }

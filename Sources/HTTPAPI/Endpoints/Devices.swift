@@ -104,6 +104,26 @@ extension Handlers {
         return try await getDevice(call)
     }
 
+    /// `POST /devices/{id}/retire`: does now what the pruner would do after `--retire-after`.
+    func postRetire(_ call: Call) async throws -> Answer {
+        let device = try Self.device(of: call)
+        let (row, isRetired): (DeviceRow?, Bool)
+        do {
+            row = try await node.device(device)
+            isRetired = row?.isRetired == false ? try await node.retire(device, by: call.caller.name) : true
+        } catch {
+            throw problem(of: error)
+        }
+        guard row != nil else { throw Self.unknownDevice }
+        guard isRetired else {
+            throw Problem(
+                kind: .conflict,
+                detail:
+                    "the device was heard a short while ago: switch it off, and retire it once it is shown as silent")
+        }
+        return try await getDevice(call)
+    }
+
     /// `POST /devices/{id}/relearn`: discards the device's learned baseline.
     func postRelearn(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)

@@ -11,7 +11,11 @@ extension Handlers {
         + "base-uri 'none'; form-action 'none'; frame-ancestors 'none'; object-src 'none'"
 
     func getDashboard(_ call: Call) throws(Problem) -> Answer {
-        var answer = answer(with: files.index, to: call, cacheControl: "no-cache")
+        confined(answer(with: files.index, to: call, cacheControl: "no-cache"))
+    }
+
+    func confined(_ page: Answer) -> Answer {
+        var answer = page
         answer.headers[.contentSecurityPolicy] = Self.contentSecurityPolicy
         answer.headers[.frameOptions] = "DENY"
         answer.headers[.referrerPolicy] = "no-referrer"

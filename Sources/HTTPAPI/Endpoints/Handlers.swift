@@ -1,4 +1,5 @@
 import Formats
+import Gate
 import HTTPTypes
 import Logging
 import NIOCore
@@ -6,10 +7,12 @@ import Ports
 import Telemetry
 
 /// The endpoint handlers, with one file per route or group of routes. Each handler parses its request, calls the node
-/// and writes the response. The only state here is the count of open streams and the last body of `/latest`.
+/// and writes the response. The only state here is the count of open streams, the last body of `/latest`, and
+/// whether a file is being imported.
 package struct Handlers: Sendable {
     /// For a person of some places, a `PlaceView` of the node.
     var node: any NodeService
+    let sink: Sink
     let files: DashboardFiles
     let registry: PrometheusMetrics
     let settings: HTTPSettings
@@ -17,6 +20,7 @@ package struct Handlers: Sendable {
     let authenticator: Authenticator
     let logger: Logger
     let latestBodies = LatestBodies()
+    let importing = ImportTurn.Door()
 
     // MARK: Health checks
 

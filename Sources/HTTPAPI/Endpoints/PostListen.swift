@@ -7,7 +7,9 @@ extension Handlers {
     func postListen(_ call: Call) async throws -> Answer {
         let seconds = try call.query().integer("seconds", in: 1...TopicSurvey.secondsMax) ?? TopicSurvey.secondsMax
         guard let listener = node.brokerListener else {
-            throw Problem(kind: .conflict, detail: "this node has no MQTT broker: start it with --mqtt")
+            throw Problem(
+                kind: .conflict,
+                detail: "this node has no MQTT broker: connect one on the Set-up page, or start it with --mqtt")
         }
         guard let survey = await listener(seconds) else {
             throw Problem(kind: .conflict, detail: "this node is listening already: ask again in a minute")

@@ -28,7 +28,7 @@ extension Handlers {
             throw problem(of: error)
         }
         var json = JSONWriter(capacity: 512 + (plan.hide.count + plan.delete.count) * 160)
-        json.write(plan)
+        json.write(plan, keptFrom: keptFrom)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -104,7 +104,7 @@ extension JSONWriter {
         }
     }
 
-    fileprivate mutating func write(_ plan: PrunePlan) {
+    fileprivate mutating func write(_ plan: PrunePlan, keptFrom: Instant?) {
         object { json in
             json.key("last_run")
             json.value(plan.job?.lastRun)
@@ -130,6 +130,7 @@ extension JSONWriter {
             json.array(plan.kept) { $0.value($1.text) }
             json.key("leader")
             json.value(plan.leader)
+            json.member("kept_from", keptFrom?.description)
             json.key("keeper_trouble")
             json.value(plan.keeperTrouble)
             json.key("approval")

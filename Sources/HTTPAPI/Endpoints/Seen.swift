@@ -40,7 +40,8 @@ extension Handlers {
             return seenPage(
                 .serviceUnavailable, nil, "The store does not answer, so nothing was done. Try again later.")
         }
-        let detail = "This link is incomplete, or its alarm no longer exists. Look at the dashboard instead."
+        let detail =
+            "This link is incomplete, or its alarm or its receiver no longer exists. Look at the dashboard instead."
         guard wantsPage else { throw Problem.notFound(detail) }
         return seenPage(.notFound, nil, detail)
     }

@@ -14,7 +14,7 @@ final class RequestBodyReader: @unchecked Sendable {
     init(_ request: Request, on link: ConnectionLink) {
         self.link = link
         announcedCount = request.headers.contentLength
-        bytesMax = request.dialect.bodyBytesMax
+        bytesMax = request.route == .upload ? HTTPLimits.uploadBytesMax : request.dialect.bodyBytesMax
         isAtEnd = !request.hasBody
     }
 

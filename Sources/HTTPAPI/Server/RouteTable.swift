@@ -13,6 +13,7 @@ extension Route {
     static let session = Route(
         "/session", .on(.get, .read, Handlers.getSession), .on(.post, nil, Handlers.postSession),
         .on(.delete, nil, Handlers.deleteSession))
+    static let upload = Route("/import", .on(.post, .admin, Handlers.postImport))
     /// The link in a message carries its own signature.
     static let seen = Route("/seen/{token}", .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen))
 
@@ -20,7 +21,7 @@ extension Route {
     static let forPlaces = Set(ofReadings + ofAlarms).union(
         all.filter {
             ["/", "/session", "/openapi.json", "/cluster", "/names", "/roles", "/audit"].contains($0.template)
-                || $0.template.hasPrefix("/devices") || $0.template.hasPrefix("/assets/")
+                || ["/devices", "/assets/", "/manual"].contains(where: $0.template.hasPrefix)
         })
 
     private static let forSenders: [Route] = [
@@ -59,6 +60,7 @@ extension Route {
             .on(.delete, .admin, Handlers.deleteDevice)),
         Route("/devices/{device_id}/metrics/{type}", .on(.patch, .operate, Handlers.patchMetric)),
         Route("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
+        Route("/devices/{device_id}/retire", .on(.post, .admin, Handlers.postRetire)),
         Route("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
         Route("/names", .on(.get, .read, Handlers.getNames), .on(.post, .operate, Handlers.postNames)),
         Route("/roles", .on(.get, .read, Handlers.getRoles)),
@@ -92,6 +94,11 @@ extension Route {
         Route(
             "/receivers/{name}", .on(.put, .admin, Handlers.putReceiver), .on(.delete, .admin, Handlers.deleteReceiver)),
         Route("/receivers/{name}/test", .on(.post, .admin, Handlers.postReceiverTest)),
+        Route(
+            "/broker", .on(.get, .admin, Handlers.getBroker), .on(.put, .admin, Handlers.putBroker),
+            .on(.delete, .admin, Handlers.deleteBroker)),
+        Route("/broker/test", .on(.post, .admin, Handlers.postBrokerTest)),
+        upload,
         Route("/people", .on(.get, .admin, Handlers.getPeople), .on(.post, .admin, Handlers.postPerson)),
         Route("/people/{name}", .on(.patch, .admin, Handlers.patchPerson), .on(.delete, .admin, Handlers.deletePerson)),
         Route("/people/{name}/invitation", .on(.post, .admin, Handlers.postReset)),
@@ -115,6 +122,8 @@ extension Route {
         dashboard,
         session,
         Route("/assets/{version}/{file...}", .on(.get, .read, Handlers.getAsset)),
+        Route("/manual", .on(.get, .read, Handlers.getManualStart)),
+        Route("/manual/{file...}", .on(.get, .read, Handlers.getManual)),
         Route("/openapi.json", .on(.get, .read, Handlers.getOpenAPI)),
         Route("/cluster", .on(.get, .read, Handlers.getCluster)),
         Route("/system", .on(.get, .read, Handlers.getSystem)),

@@ -25,10 +25,10 @@ extension Handlers {
             try await jsonBody(call, bytesMax: HTTPLimits.setupBodyBytesMax), members: members, example: example)
     }
 
-    /// An answer of one text, which no cache may keep.
-    func secret(_ name: StaticString, _ text: String) -> Answer {
+    /// An answer that no cache may keep.
+    func secret(_ members: (inout JSONWriter) -> Void) -> Answer {
         var json = JSONWriter()
-        json.object { $0.member(name, text) }
+        json.object(members)
         var answer = Answer(json: json, headers: [.cacheControl: "no-store"])
         answer.isCompressible = false
         return answer

@@ -24,11 +24,10 @@ extension Handlers {
         let body = try await setupBody(
             call, members: ["name", "devices"], example: #"{"name":"barn","devices":["tank-*"]}"#)
         let (name, devices) = (try body.required("name"), try body.texts("devices") ?? [])
-        return secret(
-            "key",
-            try await setUp { book throws(SetupError) in
-                try await book.addKey(name, devices: devices, by: call.caller.name)
-            })
+        let key = try await setUp { book throws(SetupError) in
+            try await book.addKey(name, devices: devices, by: call.caller.name)
+        }
+        return secret { $0.member("key", key) }
     }
 
     func deleteKey(_ call: Call) async throws -> Answer {

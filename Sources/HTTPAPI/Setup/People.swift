@@ -71,7 +71,11 @@ extension Handlers {
     private func invitation(_ token: String, _ call: Call) -> Answer {
         let scheme = authenticator.isSecure(call.headers) ? "https" : "http"
         let base = settings.publicURL ?? "\(scheme)://\(call.headers.host ?? "\(settings.host):\(settings.port)")"
-        return secret("invitation", "\(base)/invitation/\(token)")
+        let link = "\(base)/invitation/\(token)"
+        return secret { json in
+            json.member("invitation", link)
+            json.member("qr_code", QRCode.rows(of: link))
+        }
     }
 }
 

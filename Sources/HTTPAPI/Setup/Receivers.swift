@@ -85,7 +85,9 @@ extension Handlers {
             json.key("rules")
             json.array(receiver.rules) { $0.value($1) }
             json.member("source", stored == nil ? "settings" : "store")
-            guard let stored, !(node is PlaceView) else { return }
+            guard !(node is PlaceView) else { return }
+            if !receiver.doubts.isEmpty { json.member("warnings", receiver.doubts) }
+            guard let stored else { return }
             json.key("own_rules")
             json.array(stored.rules) { $0.value($1) }
         }

@@ -12,19 +12,25 @@ struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
     let port: Int
     let user: String?
     let password: String?
+    /// The query as it was written, with its `?`. It names only files.
+    let parameters: String
     private let files: AddressParameters
 
     private static let bytesMax = 4_096
 
     init(_ text: String) throws(MQTTSettingsError) {
+        guard text.hasPrefix("mqtt://") || text.hasPrefix("mqtts://") else {
+            throw Self.mistake("write the address as mqtt://host:1883 or mqtts://host:8883; WebSockets are not spoken")
+        }
         guard text.utf8.count <= Self.bytesMax, let url = URLComponents(string: text), let host = url.host,
-            !host.isEmpty, ["mqtt", "mqtts"].contains(url.scheme), (1...65_535).contains(url.port ?? 1),
-            ["", "/"].contains(url.path), url.fragment == nil
+            !host.isEmpty, ["", "/"].contains(url.path), url.fragment == nil
         else {
             throw Self.mistake(
-                "write the address as mqtt://user:password@host:1883; in user and password, write / ? # @ and % "
-                    + "as %2F %3F %23 %40 and %25")
+                "write the address as mqtt://user:password@host:1883, without a path, and an IPv6 host as [::1]; within "
+                    + "an address, write / ? # @ and % of user and password as %2F %3F %23 %40 and %25")
         }
+        guard (1...65_535).contains(url.port ?? 1) else { throw Self.mistake("the port must be from 1 to 65535") }
+        parameters = url.percentEncodedQuery.map { "?" + $0 } ?? ""
         isEncrypted = url.scheme == "mqtts"
         self.host = host.trimmingCharacters(in: ["[", "]"])
         port = url.port ?? (isEncrypted ? 8883 : 1883)
@@ -45,7 +51,7 @@ struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
     }
 
     private static func mistake(_ text: String) -> MQTTSettingsError {
-        MQTTSettingsError(description: "--mqtt: " + text)
+        MQTTSettingsError(field: .address, reason: text)
     }
 
     /// Reads the files anew, so that a renewed certificate takes effect with the next connection.
@@ -54,7 +60,11 @@ struct BrokerAddress: Sendable, CustomStringConvertible, CustomReflectable {
         guard isEncrypted else { return nil }
         func read<Value>(_ name: String, _ load: (String) throws -> [Value]) throws(MQTTSettingsError) -> [Value]? {
             guard let path = files[name] else { return nil }
-            guard let values = try? load(path), !values.isEmpty else {
+            // Reading a pipe or a device might never end.
+            var status = stat()
+            guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG, let values = try? load(path),
+                !values.isEmpty
+            else {
                 throw Self.mistake("\(name): \(path) cannot be read, or is no PEM file of that kind")
             }
             return values

@@ -36,7 +36,7 @@ final class BrokerLink: ChannelDuplexHandler, @unchecked Sendable {
 
     func open() {
         let tls: NIOSSLContext?
-        do { tls = try address.tlsContext() } catch { return report(.closed(link: number, trouble: error.description)) }
+        do { tls = try address.tlsContext() } catch { return report(.closed(link: number, trouble: error.reason)) }
         // TLS sends only names to the server. NIOSSL checks an IP address against the socket's.
         let name = (try? SocketAddress(ipAddress: address.host, port: 0)) == nil ? address.host : nil
         ClientBootstrap(group: loop)
@@ -114,25 +114,26 @@ final class BrokerLink: ChannelDuplexHandler, @unchecked Sendable {
     private func advice(on error: any Error) -> String? {
         if let error = error as? NIOConnectionError {
             guard let first = error.connectionErrors.first?.error else {
-                return "the name \(address.host) has no address: check it in --mqtt"
+                return "the name \(address.host) has no address: check its spelling"
             }
             let cause = (first as? IOError).map { String(cString: strerror($0.errnoCode)) } ?? "\(first)"
             return "cannot connect to \(address.place) (\(cause)): check that the broker runs and listens there"
         }
         if case .connectTimeout = error as? ChannelError {
-            return "\(address.place) does not answer: check the address in --mqtt, and firewalls"
+            return "\(address.place) does not answer: check the broker's address, and firewalls"
         }
         if error as? NIOSSLExtraError == .failedToValidateHostname {
-            return "the broker's certificate is not for \(address.host): write a host that it names into --mqtt"
+            return "the broker's certificate is not for \(address.host): write a host that it names into its address"
         }
         if error is IOError || error as? NIOSSLError == .uncleanShutdown { return nil }
         // NIOSSL does not expose BoringSSL's error codes.
         let text = "\(error)"
         if text.contains("CERTIFICATE_VERIFY_FAILED") {
-            return "the broker's certificate is expired or not trusted: name its CA with ?sslrootcert=PATH in --mqtt"
+            return
+                "the broker's certificate is expired or not trusted: name its CA with ?sslrootcert=PATH in its address"
         }
         if text.contains("CERTIFICATE_REQUIRED") {
-            return "the broker requires a client certificate: name it with ?sslcert=PATH&sslkey=PATH in --mqtt"
+            return "the broker requires a client certificate: name it with ?sslcert=PATH&sslkey=PATH in its address"
         }
         let shown = String(decoding: text.utf8.prefix(Self.shownBytesMax), as: UTF8.self)
         return "TLS with \(address.place) failed (\(shown)): check that this is the broker's port for TLS"

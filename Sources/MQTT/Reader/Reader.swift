@@ -11,7 +11,7 @@ actor Reader {
     static let tickPeriod = Duration.milliseconds(100)
     /// How long a new reader waits for the store's records before it connects with those it has, in microseconds.
     private static let recordsPatience: Int64 = 2_000_000
-    /// Maximum time from the shutdown signal to the end of the reader, in microseconds.
+    /// Maximum time from the shutdown signal, or a change of settings, to the end of the reader, in microseconds.
     private static let stopTimeout: Int64 = 1_200_000
 
     let settings: MQTTSettings
@@ -64,11 +64,12 @@ actor Reader {
         status.clientID = clientID
     }
 
-    func run() async {
+    /// - Parameter isWanted: Whether the settings still hold.
+    func run(while isWanted: @escaping @Sendable () -> Bool) async {
         subscribe()
         if number == 0 { host.node.offer { await self.listen(seconds: $0) } }
         await withTaskGroup { group in
-            group.addTask { await self.tick() }
+            group.addTask { await self.tick(while: isWanted) }
             group.addTask { await self.followEvents() }
             group.addTask { await self.keepRecords() }
             group.addTask { await self.checkRepeats() }
@@ -78,19 +79,23 @@ actor Reader {
             group.cancelAll()
         }
         link?.close()
+        status.version = nil
+        metrics.export(status)
     }
 
     private func followEvents() async {
         for await event in events.stream { handle(event) }
     }
 
-    /// Returns when the node shuts down and the session has ended.
-    private func tick() async {
+    /// Returns when the reader is to stop and the session has ended.
+    private func tick(while isWanted: () -> Bool) async {
         var stopAt: Moment?
         repeat {
             let now = clock.moment
-            if Task.isShuttingDownGracefully { stopAt = stopAt ?? now.advanced(byMicroseconds: Self.stopTimeout) }
-            ownerSince = host.isOwner ? ownerSince ?? now : nil
+            if Task.isShuttingDownGracefully || !isWanted() {
+                stopAt = stopAt ?? now.advanced(byMicroseconds: Self.stopTimeout)
+            }
+            ownerSince = host.isOwner && stopAt == nil ? ownerSince ?? now : nil
             let isReader = ownerSince.map {
                 records.loadedAt >= $0 || $0.advanced(byMicroseconds: Self.recordsPatience) <= now
             }

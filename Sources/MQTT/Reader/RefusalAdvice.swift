@@ -11,7 +11,9 @@ enum RefusalAdvice {
         let granted = filters.filter(\.isGranted)
         guard let first = refused.first else { return [] }
         if !granted.isEmpty, granted.allSatisfy({ $0.text.hasPrefix("v3/") }) {
-            return ["the broker grants only the topics of The Things Stack: set --mqtt-topics ttn"]
+            return [
+                "the broker grants only the topics of The Things Stack: set the topics to ttn, as in --mqtt-topics ttn"
+            ]
         }
         guard !refused.contains(where: { $0.reason.contains(Subscriptions.quotaReason) }) else {
             return [
@@ -22,7 +24,7 @@ enum RefusalAdvice {
             ]
         }
         return refused.prefix(toldMax).map {
-            "\($0.text) is not read, because \($0.reason): allow it in the broker's ACL, or change --mqtt-topics"
+            "\($0.text) is not read, because \($0.reason): allow it in the broker's ACL, or change the topics"
         }
     }
 }

@@ -41,7 +41,10 @@ struct Interpreter: Sendable {
             return Meaning(fault: discovery.take(message.payload, at: message.topic).map { (.unmapped, $0) })
         }
         guard role != nil || !entities.isEmpty || !watches.isEmpty else {
-            return Meaning(fault: (.unmapped, "no preset or pattern reads this topic: add one to --mqtt-topics"))
+            return Meaning(
+                fault: (
+                    .unmapped, "no preset or pattern reads this topic: add one on the Set-up page or to --mqtt-topics"
+                ))
         }
         var sender: Sender?
         if case .readings(let known) = role,

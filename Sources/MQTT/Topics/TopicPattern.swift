@@ -1,10 +1,5 @@
 import MQTTCore
 
-/// A mistake in the MQTT settings, with its remedy. It never contains the password.
-package struct MQTTSettingsError: Error, Hashable, Sendable, CustomStringConvertible {
-    package let description: String
-}
-
 /// A topic with placeholders, such as `plant/{device}/{type}`.
 ///
 /// A placeholder that occurs twice joins its levels: the device's with `/`, the type's with `.`. The levels that a
@@ -25,7 +20,7 @@ struct TopicPattern: Hashable, Sendable {
     init(checking text: String) throws(MQTTSettingsError) {
         self.init(text)
         func mistake(_ what: String) -> MQTTSettingsError {
-            MQTTSettingsError(description: "--mqtt-topics: '\(text)' \(what)")
+            MQTTSettingsError(field: .topics, reason: "'\(text)' \(what)")
         }
         guard !filter.text.contains("{"), !filter.text.contains("}") else {
             throw mistake("has a placeholder other than {device} and {type}, or one that does not fill a whole level")

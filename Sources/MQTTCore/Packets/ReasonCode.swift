@@ -8,7 +8,7 @@ enum ReasonCode {
         let code = answer.code < failureMin ? ofVersion3[answer.code] ?? answer.code : answer.code
         switch code {
         case 0x86, 0x87:
-            return "the broker refused the user name or password (\(text(code))): check them in --mqtt"
+            return "the broker refused the user name or password (\(text(code))): correct them"
         case 0x85:
             return "the broker refused the client id: allow ids that start with \"starling\""
         default: return "the broker refused the connection (\(text(code))): see its log"

@@ -9,7 +9,7 @@ extension MQTTSession {
         case .waiting(let until) where until <= now: connect(.v5, now)
         case .connecting(let deadline) where deadline <= now:
             let seconds = MQTTLimits.connectTimeout / 1_000_000
-            noteClosed("the broker did not answer within \(seconds) s: check the address in --mqtt", now)
+            noteClosed("the broker did not answer within \(seconds) s: check its address", now)
         case .connected where !isReader:
             phase = .leaving(deadline: now.advanced(byMicroseconds: MQTTLimits.leaveTimeout))
         case .connected: keepAlive(now)

@@ -96,7 +96,7 @@ package struct MQTTSession: Sendable {
         do {
             while link?.number == number, let packet = try link?.decoder.next() { take(packet, now) }
         } catch {
-            fail("the broker's answer is not MQTT (\(error.reason)): check the scheme and the port in --mqtt", now)
+            fail("the broker's answer is not MQTT (\(error.reason)): check the scheme and the port in its address", now)
         }
     }
 

@@ -15,7 +15,10 @@ extension Node {
         var found: [ReceiverStatus] = []
         for target in alerting.targets {
             let queue = try await store.queue(of: target.id, after: oldest)
-            found.append(ReceiverStatus(target, queue: queue, rules: alerting.rules(of: target).map(\.description)))
+            let rules = alerting.rules(of: target)
+            var status = ReceiverStatus(target, queue: queue, rules: rules.map(\.description))
+            status.doubts = rules.compactMap { $0.doubt(names: names) }
+            found.append(status)
         }
         return found
     }
@@ -59,9 +62,10 @@ extension Node {
         guard let key = watching.withLock({ $0.linkKey }) else {
             throw StoreError(.unavailable, "the key for links is not read yet")
         }
-        return LinkToken(token, signedWith: key).map { token in
-            let target = telling.poster.targets.first { $0.id.hasPrefix(token.target) }
-            return SeenLink(alarm: token.alarm, priority: token.priority, receiver: target?.name ?? "a message")
+        return LinkToken(token, signedWith: key).flatMap { token in
+            telling.poster.targets.first { $0.id.hasPrefix(token.target) }.map {
+                SeenLink(alarm: token.alarm, priority: token.priority, receiver: $0.name)
+            }
         }
     }
 }

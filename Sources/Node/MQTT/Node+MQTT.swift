@@ -27,6 +27,11 @@ extension Node: SourceNode {
 
     package func offer(_ listener: @escaping BrokerListener) { mqttBoard.listener.withLock { $0 = listener } }
 
+    package func withdraw(reader number: Int) {
+        mqttBoard.readers.withLock { $0[number] = nil }
+        if number == 0 { mqttBoard.listener.withLock { $0 = nil } }
+    }
+
     package var brokerListener: BrokerListener? { mqttBoard.listener.withLock { $0 } }
 
     package func mqtt() async -> MQTTOverview {

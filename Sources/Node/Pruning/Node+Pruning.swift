@@ -44,6 +44,14 @@ extension Node {
         return true
     }
 
+    package func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool {
+        // The owner knows of a device's return before the store does.
+        var query = LatestQuery()
+        query.device = device
+        guard await latest(query).devices.allSatisfy(\.isSilent) else { return false }
+        return try await store.retire(device, by: name)
+    }
+
     package func audit(limit: Int) async throws(StoreError) -> [AuditRow] { try await store.audit(limit: limit) }
 
     package func approvePruning(_ reason: String?) async throws(StoreError) -> Waiting? {

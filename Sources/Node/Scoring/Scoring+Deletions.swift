@@ -8,6 +8,8 @@ extension Scoring {
     /// Minimum interval between tombstone reads, in microseconds. Each covers all slots held here.
     static let deletionsPause: Int64 = 10_000_000
 
+    private static let welcomedMax = 100
+
     /// Drops the state of devices that were deleted or retired since the last check.
     func learnDeletions() async {
         guard clock.moment >= deletionsDueAt, let count = try? await store.deletions(), count != deletionsKnown else {
@@ -28,7 +30,24 @@ extension Scoring {
         where slots[Int(slot.number)].retire(devices) {
             noteChange(in: Int(slot.number))
         }
+        self.retired.devices = Set(retired.keys).union(returned)
         deletionsKnown = gifts == giftsCount ? count : nil
+    }
+
+    private var returned: [DeviceID] {
+        retired.devices.filter { !slots[Int(Slot(of: $0).number)].metrics(of: $0).isEmpty }
+    }
+
+    /// Loads the other series of a retired device that reports again. A watched one that stays away then falls silent.
+    func welcomeReturned() async {
+        guard clock.moment >= retired.dueAt else { return }
+        retired.dueAt = clock.moment.advanced(byMicroseconds: Self.deletionsPause)
+        // The store hides the rows of a device until a flush has told it of the return.
+        for device in returned.prefix(Self.welcomedMax) {
+            do { guard try await store.device(device)?.isRetired != true else { continue } } catch { return }
+            retired.devices.remove(device)
+            slots[Int(Slot(of: device).number)].askForRows()
+        }
     }
 
     /// Forces another tombstone check, since a slot's previous owner may have missed deletions.

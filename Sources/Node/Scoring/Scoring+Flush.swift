@@ -42,6 +42,7 @@ extension Scoring {
         isFlushing = true
         let told = await tellStore(maySkip: maySkip)
         await learnDeletions()
+        await welcomeReturned()
         isFlushing = false
         let waiters = flushWaiters
         flushWaiters = []

@@ -49,6 +49,8 @@ package distributed actor Scoring {
     var flushWaiters: [CheckedContinuation<Void, Never>] = []
     /// The store's deletion count at the last check, and the earliest time of the next.
     var deletionsKnown: Int64?
+    /// The devices that the store has shown as retired, and when to look whether one is back.
+    var retired: (devices: Set<DeviceID>, dueAt: Moment) = ([], Moment(microseconds: .min))
     var deletionsDueAt = Moment(microseconds: .min)
     /// How many times slot state has arrived from other owners.
     var giftsCount: UInt64 = 0

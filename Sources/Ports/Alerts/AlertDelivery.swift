@@ -140,6 +140,8 @@ package struct ReceiverStatus: Hashable, Sendable {
     package let target: AlertTarget
     package let queue: ReceiverQueue
     package let rules: [String]
+    /// Why its rules may hold back more alarms than was meant.
+    package var doubts: [String] = []
 
     package init(_ target: AlertTarget, queue: ReceiverQueue, rules: [String]) {
         self.target = target

@@ -106,7 +106,7 @@ package struct MQTTOverview: Hashable, Sendable {
             vacant.troubles = [
                 isSetUp || vacant.node.isEmpty
                     ? "the node that should read the broker is not ready; the broker keeps QoS 1 messages meanwhile"
-                    : "node \(vacant.node) should read the broker: start it with the same --mqtt settings as the others"
+                    : "node \(vacant.node) should read the broker: give it the same version and --mqtt settings as the others"
             ]
             return [vacant]
         }

@@ -10,7 +10,7 @@ package protocol OperatorService: Sendable {
 
     func receivers() async throws(StoreError) -> [ReceiverStatus]
 
-    /// What the link in a message stands for; nil unless this flock has signed it.
+    /// What the link in a message stands for; nil unless this flock has signed it for a receiver that is still in use.
     func link(_ token: String) async throws(StoreError) -> SeenLink?
 
     /// Adds `alarm` to the episodes that belong to one, as far as the store answers.
@@ -19,4 +19,7 @@ package protocol OperatorService: Sendable {
     /// See `KeepStore.setKept`.
     /// - Parameter devices: nil keeps all that await deletion or approval, or releases all that are kept.
     func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID]
+
+    /// See `KeepStore.retire`.
+    func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool
 }

@@ -13,6 +13,9 @@ package protocol SourceNode: NodeService {
 
     /// Sets `NodeService.brokerListener`.
     func offer(_ listener: @escaping BrokerListener)
+
+    /// Takes back what a reader has shown and offered.
+    func withdraw(reader number: Int)
 }
 
 /// Keeps what a source must know when another node takes it over.

@@ -112,7 +112,7 @@ extension PruneStore {
     }
 }
 
-/// Stores the devices whose removal an operator refused. A device's next report ends the refusal.
+/// Stores where an operator has overruled the pruner. A device's next report ends that.
 package protocol KeepStore: Sendable {
     /// Keeps devices from the pruner, or releases them, with an audit row for each.
     /// - Returns: the devices that changed, sorted. Unknown ones are skipped.
@@ -120,4 +120,8 @@ package protocol KeepStore: Sendable {
 
     /// Up to `limit` kept devices, sorted.
     func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID]
+
+    /// Retires a silent or hidden device at once, also if it is kept or has an alarm.
+    /// - Returns: false if the device is unknown or still reports. Retiring it would end alarms that are still true.
+    func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool
 }

@@ -3,6 +3,7 @@ import Telemetry
 
 /// The column `devices.retired` holds the time at which a device had last been heard when it was retired. Its next report
 /// unhides it and moves that time, so flushes need not know the column, and those of older releases bring it back too.
+/// Its rows in `latest` stay, so that a series which does not come back with it is missed.
 enum RetiredDevices {
     static func addition(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {
         ("devices", "retired", "ALTER TABLE devices ADD COLUMN retired \(dialect.timeType)")
@@ -32,11 +33,29 @@ extension SQLStore {
                 """
             let names = try connection.select(sql, [.time(time), .limit(limit)]) { DeviceID(unchecked: $0.text(0)) }
             for device in names.sorted() {
-                try connection.forgetPresence(of: device)
+                try connection.endSilences(of: device)
                 try connection.audit(.retire, of: device, reason, token)
             }
             if !names.isEmpty { try connection.run("UPDATE flock SET deletions = deletions + 1", []) }
             return names.sorted()
+        }
+    }
+
+    package func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool {
+        try await write("retiring a device") { connection in
+            let dialect = connection.dialect
+            if dialect.locksRows { try connection.run(DeletionLock.keepOut.sql, []) }
+            let sql = """
+                UPDATE devices SET hidden = TRUE, retired = \(dialect.heard) WHERE name = $1 AND (hidden OR EXISTS (
+                    SELECT 1 FROM series JOIN silences ON silences.series = series.id
+                    WHERE series.device = devices.id AND silences.ended IS NULL))
+                RETURNING name
+                """
+            guard try !connection.select(sql, [.text(device.text)], { $0.text(0) }).isEmpty else { return false }
+            try connection.endSilences(of: device)
+            try connection.audit(.retire, job: AuditRow.operatorJob, of: device, "\(name): it is gone for good", nil)
+            try connection.run("UPDATE flock SET deletions = deletions + 1", [])
+            return true
         }
     }
 
@@ -53,11 +72,10 @@ extension SQLStore {
 }
 
 extension SQLConnection {
-    fileprivate func forgetPresence(of device: DeviceID) throws(Fault) {
+    fileprivate func endSilences(of device: DeviceID) throws(Fault) {
         let isOwn = """
             series IN (SELECT series.id FROM devices JOIN series ON series.device = devices.id WHERE devices.name = $1)
             """
-        try run("DELETE FROM latest WHERE \(isOwn)", [.text(device.text)])
         try run(
             """
             UPDATE silences SET cause = \(Silence.Cause.retired.rawValue),

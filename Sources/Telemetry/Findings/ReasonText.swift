@@ -44,6 +44,13 @@ package enum ReasonText {
         return "\(seriesPrefix): it usually reports every \(SpanText(microseconds: usualInterval))"
     }
 
+    /// The reason without what says why its alarm has ended.
+    package static func withoutEnding(_ reason: String) -> String {
+        var text = ReasonScanner(reason)
+        while [deletedSuffix, unwatchedSuffix, retiredSuffix].contains(where: { text.takeLast($0) }) {}
+        return text.string
+    }
+
     package static func trouble(_ words: String, noticedBy node: String) -> String { words + noticedMark + node }
 
     /// The two texts from which `trouble` made a reason.

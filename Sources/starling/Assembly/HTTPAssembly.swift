@@ -4,6 +4,7 @@ import HTTPAPI
 import Logging
 import Ports
 import ServiceLifecycle
+import Telemetry
 
 /// Builds the HTTP server's configuration: API keys, certificate, allowed origins and limits.
 enum HTTPAssembly {
@@ -19,6 +20,8 @@ enum HTTPAssembly {
     static func door(_ settings: NodeSettings, setup: SetupBook? = nil, logger: Logger) throws -> Door {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
         (http.setup, http.publicURL) = (setup, settings.publicURL)
+        http.uploads = UploadReading(folder: settings.dataDirectory).read
+        http.retention = settings.retention?.microseconds
         http.signOnProxy = SignOnProxy(addresses: settings.authProxies, header: settings.authHeader)
         http.origins = settings.cors
         http.deviceRate = settings.deviceRate

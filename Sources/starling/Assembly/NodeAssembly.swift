@@ -5,6 +5,7 @@ import Gate
 import Glibc
 import HTTPAPI
 import Logging
+import MQTT
 import Node
 import Platform
 import Ports
@@ -23,8 +24,8 @@ enum NodeAssembly {
 
     static func run(_ settings: NodeSettings, version: String, logger: Logger) async throws {
         MemoryTrim.prepare()
-        let sources = try SourceAssembly.sources(settings)
-        let help = ([NodeMetrics.help] + sources.map(\.metricsHelp)).joined().map { ($0.key, $0.value) }
+        let inputs = try SourceAssembly(settings)
+        let help = ([NodeMetrics.help] + inputs.sources.map(\.metricsHelp)).joined().map { ($0.key, $0.value) }
         let metrics = PrometheusMetrics(help: HTTPAPI.metricsHelp.merging(help) { first, _ in first })
         MetricsSystem.bootstrap(metrics)
         NodeMetrics.begin()
@@ -41,11 +42,12 @@ enum NodeAssembly {
             settings: nodeSettings(settings, at: neighbourhood, version: version), log: log, store: store,
             incarnation: incarnation, neighbourhood: neighbourhood, scheduling: scheduling, telling: telling,
             logger: logger)
-        let setup = SetupAssembly.book(settings, store: store, receivers: receivers, logger: logger)
+        let setup = SetupAssembly.book(
+            settings, store: store, receivers: receivers, broker: inputs.broker, logger: logger)
         let door = try HTTPAssembly.door(settings, setup: setup, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
-        let fetching = SourceService(sources, node: node, store: store, sink: http.sink, logger: logger)
+        let fetching = SourceService(inputs.sources, node: node, store: store, sink: http.sink, logger: logger)
         let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching, setup]
         for part in parts.compactMap(\.self) { node.watch(part) }
         if isDamaged {

@@ -9,11 +9,15 @@ enum SetupAssembly {
     private static let secretName = "starling.secret"
     private static let secretBytesMax = 1_024
 
-    static func book(_ settings: NodeSettings, store: any SetupStore, receivers: any ReceiverControl, logger: Logger)
+    static func book(
+        _ settings: NodeSettings, store: any SetupStore, receivers: any ReceiverControl, broker: any BrokerControl,
+        logger: Logger
+    )
         -> SetupBook
     {
         SetupBook(
-            store: store, receivers: receivers, keys: keys(settings), path: settings.dataDirectory + "/setup",
+            store: store, receivers: receivers, broker: broker, keys: keys(settings),
+            path: settings.dataDirectory + "/setup",
             logger: logger)
     }
 

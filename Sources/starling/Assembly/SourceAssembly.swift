@@ -1,19 +1,23 @@
 import Gate
 import MQTT
+import Ports
 
 /// Makes the sources that the settings ask for. A mistake in those stops the start.
-enum SourceAssembly {
-    static func sources(_ settings: NodeSettings) throws -> [any Source] {
-        try [mqtt].flatMap { try $0(settings) }
+struct SourceAssembly {
+    let broker: Broker
+
+    var sources: [any Source] { broker.sources }
+
+    init(_ settings: NodeSettings) throws {
+        broker = Broker(fixed: try Self.mqtt(settings), publishesAlarms: settings.publishesMQTTAlarms)
     }
 
-    private static func mqtt(_ settings: NodeSettings) throws -> [any Source] {
-        guard let address = settings.mqtt else { return [] }
+    private static func mqtt(_ settings: NodeSettings) throws -> MQTTSettings? {
+        guard let address = settings.mqtt else { return nil }
         do {
             return try MQTTSettings(
-                address: address.revealed, topics: settings.mqttTopics, readers: settings.mqttReaders,
-                publishesAlarms: settings.publishesMQTTAlarms
-            ).sources
+                BrokerEntry(address: address.revealed, topics: settings.mqttTopics), readers: settings.mqttReaders,
+                publishesAlarms: settings.publishesMQTTAlarms)
         } catch {
             throw SettingsError(error.description)
         }

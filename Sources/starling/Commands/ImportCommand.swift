@@ -2,7 +2,6 @@ import ArgumentParser
 import Formats
 import Foundation
 import Logging
-import Platform
 import Telemetry
 
 /// `starling import`.
@@ -53,9 +52,6 @@ struct ImportCommand: AsyncParsableCommand {
 
     @OptionGroup(title: FileOptions.title) var file: FileOptions
 
-    /// This many bad rows never stop an import, so that a short file may have a footer.
-    private static let harmlessBadCount = 10
-
     func validate() throws {
         _ = try file.options(for: .importing, device: device, type: type)
         _ = try server()
@@ -63,8 +59,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     func run() async throws {
         var options = try file.options(for: .importing, device: try await deviceID(), type: type)
-        let latest = SystemClock().instant.advanced(byMicroseconds: ReadingParser.futureMicrosecondsMax)
-        options.span = min(ReadingParser.earliestTime, latest)...latest
+        options.span = HistoryFiles.importableSpan
         let zone = TimeZone.current
         if zone.secondsFromGMT() != 0 || zone.nextDaylightSavingTimeTransition != nil {
             options.machineZone = zone.identifier
@@ -75,12 +70,7 @@ struct ImportCommand: AsyncParsableCommand {
         files.tellProblems()
         try files.checkNotEmpty()
         StandardOutput.put(files.understanding)
-        for (name, report) in files.reports
-        where !skipBadRows && report.bad.count > max(Self.harmlessBadCount, report.readingsCount / 9) {
-            throw Failure(
-                "\(name): more than a tenth cannot be read, so nothing was sent. Correct the file or the options, or pass --skip-bad-rows"
-            )
-        }
+        if !skipBadRows { try files.checkMostlyRead() }
         guard !dryRun else { return }
         if undo { try await remove(sorter.finish(), of: files) } else { try await send(sorter.finish(), of: files) }
     }
@@ -114,7 +104,8 @@ struct ImportCommand: AsyncParsableCommand {
         let server = try server()
         StandardError.bootstrapLogging(level: .info, isJSON: false)
         let units = try await ImportedUnits.missing(of: files.entries.compactMap(\.self), at: server.base)
-        await ImportedNames.warnOfLookalikes(files.entries.compactMap { $0?.series }, at: server.base)
+        await ImportWarnings.warnOfRetention(from: files.extent.first, at: server.base)
+        await ImportWarnings.warnOfLookalikes(files.entries.compactMap { $0?.series }, at: server.base)
         let run = SendingRun(label: "starling.import")
         let replay = try await run.replay(readings, of: files, isImport: true, to: [server])
         let counts = run.ledger.counts

@@ -9,7 +9,7 @@ enum NodeCheck {
         _ = try LeaseAssembly.scheduling(settings)
         _ = try WebhookAssembly.urls(settings)
         _ = try WebhookAssembly.mailServer(settings)
-        _ = try SourceAssembly.sources(settings)
+        _ = try SourceAssembly(settings)
         _ = try NeighbourhoodAssembly.keyRing(settings)
         _ = try HTTPAssembly.certificates(settings, logger: logger)
     }

@@ -1,10 +1,14 @@
 import Formats
+import Platform
 import Telemetry
 
 /// Reads the files of `import`, `simulate --replay`, `train --from` and `evaluate`.
 struct HistoryFiles {
     /// The most readings that training and evaluation hold in memory.
     static let loadedCountMax = 100_000_000
+
+    /// This many bad rows never stop an import, so that a short file may have a footer.
+    private static let harmlessBadCount = 10
 
     private(set) var reports: [(name: String, report: HistoryReport)] = []
     /// The series by their numbers, with nil for those that are left out.
@@ -15,17 +19,25 @@ struct HistoryFiles {
     init(
         _ paths: [String], _ options: HistoryOptions, nameless: DeviceID? = nil, take: ([HistoryReading]) throws -> Void
     ) throws {
-        var catalog = SeriesCatalog()
         let bar = StepBar(steps: 1)
         defer { bar.end() }
-        for path in paths {
-            let file = try InputFile(path, sheet: options.sheet)
+        try self.init(paths.map { NamedFile(path: $0, name: $0) }, options, nameless: nameless, bar: bar, take: take)
+    }
+
+    init(
+        _ files: [NamedFile], _ options: HistoryOptions, nameless: DeviceID?, bar: StepBar?,
+        take: ([HistoryReading]) throws -> Void
+    ) throws {
+        var catalog = SeriesCatalog()
+        for named in files {
+            let file = try InputFile(named, sheet: options.sheet)
             var reader = HistoryReader(
-                options, fallback: Self.device(ofFile: path, options) ?? nameless, catalog: catalog)
+                options, fallback: Self.device(ofFile: named.name, options) ?? nameless, catalog: catalog)
             do {
                 while let chunk = try file.next() {
                     try take(reader.read(chunk))
-                    bar.show(file.position, of: file.bytesCount, "\(file.position / 1_000_000) MB read of \(file.name)")
+                    bar?.show(
+                        file.position, of: file.bytesCount, "\(file.position / 1_000_000) MB read of \(file.name)")
                 }
                 try take(reader.finish())
             } catch let problem as HistoryProblem {
@@ -63,6 +75,12 @@ struct HistoryFiles {
         }
     }
 
+    /// The times that a node accepts now.
+    static var importableSpan: ClosedRange<Instant> {
+        let latest = SystemClock().instant.advanced(byMicroseconds: ReadingParser.futureMicrosecondsMax)
+        return min(ReadingParser.earliestTime, latest)...latest
+    }
+
     var extent: SeriesCatalog.Extent { SeriesCatalog.Extent(of: entries.compactMap { $0?.extent }) }
     var skippedCount: Int { reports.reduce(0) { $0 + $1.report.bad.count + $1.report.gaps.count } }
     var devices: [String] { Set(entries.compactMap { $0?.series.device }).sorted().map(\.text) }
@@ -86,25 +104,38 @@ struct HistoryFiles {
             + "\(extent.count) readings of \(devices.abridged) from \(extent.first) to \(extent.last): \(metrics.abridged); \(left)"
     }
 
-    func tellProblems() {
+    var problems: [String] {
         let alike = [devices, metrics].flatMap(SeriesCatalog.lookalikes).map {
             "'" + $0.joined(separator: "' and '") + "'"
         }
-        if !alike.isEmpty { StandardError.put("These names look alike but stay apart: \(alike.abridged)") }
+        var lines = alike.isEmpty ? [] : ["These names look alike but stay apart: \(alike.abridged)"]
         if !joinedNames.isEmpty {
-            StandardError.put(
+            lines.append(
                 "The rows of \(joinedNames.abridged) are read as one series. To keep them apart, pass --device-column or --type-column"
             )
         }
         for (name, report) in reports {
             for skipped in [report.gaps, report.bad] {
-                for problem in skipped.named { StandardError.put("\(name), \(problem): skipped") }
+                lines += skipped.named.map { "\(name), \($0): skipped" }
                 if skipped.count > skipped.named.count {
-                    StandardError.put("\(name): \(skipped.count - skipped.named.count) more skipped")
+                    lines.append("\(name): \(skipped.count - skipped.named.count) more skipped")
                 }
             }
-            for warning in report.warnings { StandardError.put("\(name): \(warning)") }
-            if report.readingsCount == 0, reports.count > 1 { StandardError.put("\(name): no readings") }
+            lines += report.warnings.map { "\(name): \($0)" }
+            if report.readingsCount == 0, reports.count > 1 { lines.append("\(name): no readings") }
+        }
+        return lines
+    }
+
+    func tellProblems() {
+        for line in problems { StandardError.put("\(line)") }
+    }
+
+    func checkMostlyRead() throws {
+        for (name, report) in reports where report.bad.count > max(Self.harmlessBadCount, report.readingsCount / 9) {
+            throw Failure(
+                "\(name): more than a tenth cannot be read, so nothing was sent. Correct the file or the options, or pass --skip-bad-rows"
+            )
         }
     }
 

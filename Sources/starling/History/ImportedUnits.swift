@@ -29,15 +29,14 @@ enum ImportedUnits {
         for device in try NodeClient.decode([Device].self, body, from: url) {
             for metric in device.metrics ?? [] {
                 let series = Series(device: DeviceID(unchecked: device.id), metric: Metric(unchecked: metric.type))
-                guard let known = metric.unit, let unit = units.removeValue(forKey: series), unit != known else {
-                    continue
-                }
-                differing.append("\(device.id) \(metric.type) (\(known), not \(unit))")
+                guard let known = metric.unit,
+                    let difference = ImportClashes.difference(
+                        of: series, units.removeValue(forKey: series), from: known)
+                else { continue }
+                differing.append(difference)
             }
         }
-        if !differing.isEmpty {
-            StandardError.put("The node keeps its units, and values are not converted: \(differing.abridged)")
-        }
+        if let warning = ImportClashes.warning(ofUnits: differing) { StandardError.put("\(warning)") }
         return units
     }
 

@@ -1,6 +1,16 @@
 import Formats
 import Glibc
 
+/// Where a file of readings is, and what people call it. Messages show the name.
+struct NamedFile: CustomStringConvertible {
+    let path: String
+    let name: String
+    /// Limits what gzip and each part of a workbook unpack to.
+    var unpackedBytesMax = Int.max
+
+    var description: String { name == InputFile.standardInput ? "standard input" : name }
+}
+
 /// Reads a file or standard input in chunks, and unpacks it if it is gzip. A workbook comes as CSV.
 final class InputFile {
     static let standardInput = "-"
@@ -13,12 +23,14 @@ final class InputFile {
     let bytesCount: Int?
     private(set) var position = 0
     private let descriptor: Int32
+    private let unpackedBytesMax: Int
     private var gzip: GzipDecoder?
     private var sheet: Workbook.Sheet?
 
     /// - Parameter sheet: The sheet to read if the file is a workbook.
-    init(_ path: String, sheet: String?) throws {
-        name = path == Self.standardInput ? "standard input" : path
+    init(_ file: NamedFile, sheet: String?) throws {
+        let path = file.path
+        (name, unpackedBytesMax) = (file.description, file.unpackedBytesMax)
         descriptor = path == Self.standardInput ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else {
             throw Failure("cannot read \(name): \(errno == ENOENT ? "no such file" : String(cString: strerror(errno)))")
@@ -29,7 +41,7 @@ final class InputFile {
         var start = [UInt8](repeating: 0, count: ZipPart.signature.count)
         guard path != Self.standardInput, pread(descriptor, &start, start.count, 0) > 0, start == ZipPart.signature
         else { return }
-        self.sheet = try Workbook(path)?.sheet(named: sheet)
+        self.sheet = try Workbook(file)?.sheet(named: sheet)
     }
 
     deinit { close(descriptor) }
@@ -38,17 +50,22 @@ final class InputFile {
     func next() throws -> [UInt8]? {
         if let sheet { return try sheet.next() }
         let chunk = try bytes(position == 0 || gzip != nil ? Self.packedChunkBytesCount : Self.chunkBytesCount)
-        if position == 0, chunk.starts(with: [0x1F, 0x8B]) { gzip = GzipDecoder(limitBytes: .max) }
+        if position == 0, chunk.starts(with: [0x1F, 0x8B]) { gzip = GzipDecoder(limitBytes: unpackedBytesMax) }
         position += chunk.count
         guard let gzip else { return chunk.isEmpty ? nil : chunk }
         var unpacked: [UInt8] = []
         do {
             if chunk.isEmpty { try gzip.finish() } else { try gzip.decode(chunk, into: &unpacked) }
         } catch {
+            if case .tooLarge = error { throw Self.tooLarge(name) }
             throw Failure(
                 "\(name): the gzip data \(error == .truncated ? "ends too early" : "is damaged"); copy the file again")
         }
         return chunk.isEmpty ? nil : unpacked
+    }
+
+    static func tooLarge(_ name: String) -> Failure {
+        Failure("\(name) holds too much for an upload: use the command starling import")
     }
 
     private func bytes(_ wanted: Int) throws -> [UInt8] {

@@ -6,18 +6,22 @@ package struct ReadingSorter {
     package static let usualRunCount = 1 << 20
 
     private let runCount: Int
+    private let folder: String?
     private var readings: [HistoryReading] = []
     private var file: SpillFile?
     private var spilled: [Range<Int>] = []
 
-    package init(runCount: Int = usualRunCount) { self.runCount = runCount }
+    /// - Parameter folder: That of the temporary file; nil for the usual one.
+    package init(runCount: Int = usualRunCount, folder: String? = nil) {
+        (self.runCount, self.folder) = (runCount, folder)
+    }
 
     package mutating func add(_ more: [HistoryReading]) throws {
         readings += more
         guard readings.count >= runCount else { return }
         readings.sort { $0.microseconds < $1.microseconds }
         let start = spilled.last?.upperBound ?? 0
-        if file == nil { file = try SpillFile() }
+        if file == nil { file = try SpillFile(in: folder) }
         try file?.write(readings, at: start)
         spilled.append(start..<(start + readings.count))
         readings.removeAll(keepingCapacity: true)

@@ -5,15 +5,18 @@ import Foundation
 final class SpillFile: Sendable {
     private static let stride = MemoryLayout<HistoryReading>.stride
     /// `/tmp` is in memory on many systems, and `/var/tmp` is not.
-    private static let folder =
+    private static let usualFolder =
         ProcessInfo.processInfo.environment.nonEmpty("TMPDIR") ?? (access("/var/tmp", W_OK) == 0 ? "/var/tmp" : "/tmp")
 
     private let descriptor: Int32
+    private let folder: String
 
-    init() throws {
-        var path = Array("\(Self.folder)/starling-XXXXXX".utf8CString)
+    /// - Parameter folder: nil for that of temporary files.
+    init(in folder: String?) throws {
+        self.folder = folder ?? Self.usualFolder
+        var path = Array("\(self.folder)/starling-XXXXXX".utf8CString)
         let descriptor = mkstemp(&path)
-        guard descriptor >= 0 else { throw Self.failure(errno) }
+        guard descriptor >= 0 else { throw Self.failure(errno, in: self.folder) }
         unlink(path)
         self.descriptor = descriptor
     }
@@ -42,14 +45,17 @@ final class SpillFile: Sendable {
         var done = 0
         while done < size {
             let result = step(done)
-            guard result > 0 || result < 0 && errno == EINTR else { throw Self.failure(result == 0 ? EIO : errno) }
+            guard result > 0 || result < 0 && errno == EINTR else {
+                throw Self.failure(result == 0 ? EIO : errno, in: folder)
+            }
             done += max(0, result)
         }
     }
 
-    private static func failure(_ code: Int32) -> Failure {
-        Failure(
-            "cannot sort the readings in \(folder): \(String(cString: strerror(code))). Set TMPDIR to a folder with "
-                + "\(stride) bytes free for each reading")
+    private static func failure(_ code: Int32, in folder: String) -> Failure {
+        let remedy = folder == usualFolder ? "Set TMPDIR to a folder with" : "It needs"
+        return Failure(
+            "cannot sort the readings in \(folder): \(String(cString: strerror(code))). \(remedy) \(stride) bytes free "
+                + "for each reading")
     }
 }

@@ -43,48 +43,6 @@ extension ProgramTests {
             }
         }
 
-        private final class Walk {
-            let browser: Browser
-            private(set) var clicks = 0
-
-            init(_ browser: Browser) { self.browser = browser }
-
-            func click(_ selector: String, saying text: String = "") async throws {
-                clicks += 1
-                try await browser.click(selector, saying: text)
-            }
-
-            func see(_ text: String, in selector: String = "body") async throws {
-                try await browser.wait(acrossPagesUntil: Browser.element(selector, saying: text))
-            }
-
-            func copy(in part: String) async throws -> String {
-                try await click("\(part) [data-act=copy]")
-                return try await browser.texts(of: "\(part) .copied")[0]
-            }
-
-            func accept(_ link: String, as picture: String? = nil) async throws {
-                try await browser.open(link)
-                try await browser.type("a long password", into: "#password")
-                if let picture { try await look(picture) }
-                try await click("button", saying: "Sign in")
-                try await see("live", in: "header")
-            }
-
-            /// Checks the page at both sizes and in both themes, and ends on the desktop.
-            func look(_ name: String) async throws {
-                try await browser.wait(acrossPagesUntil: "document.querySelector('#notices .note') === null")
-                for (width, height, isDark) in [
-                    (390, 844, true), (390, 844, false), (1_440, 900, true), (1_440, 900, false),
-                ] {
-                    try await browser.resize(width, height, isDark: isDark)
-                    #expect(try await browser.audit() == [], "\(name) at \(width)")
-                    Attachment.record(
-                        try await browser.screenshot(), named: "\(name)-\(width)-\(isDark ? "dark" : "light").png")
-                }
-            }
-        }
-
         @Test func fromThePackageToAnAlarmOnAPhone() async throws {
             let (machine, ntfy) = (try Machine(), try await AlertReceiver())
             let (link, said, node) = try machine.setUp("--name", "Jo", "--no-network", "--no-broker")
@@ -149,7 +107,9 @@ extension ProgramTests {
             try await walk.click(".editor button", saying: "Invite")
             try await walk.see("invited", in: "[data-name=Anna]")
             try await walk.look("set-up")
-            return try await walk.copy(in: ".setup-people")
+            let link = try await walk.copy(in: ".setup-people")
+            #expect(try await walk.scan(".qr-code") == link)
+            return link
         }
 
         @Test func setupMakesACertificateAndABroker() throws {

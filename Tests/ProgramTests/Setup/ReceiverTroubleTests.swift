@@ -33,6 +33,33 @@ extension ProgramTests {
             }
         }
 
+        @Test func aPlaceThatNoDeviceHasIsPointedOut() throws {
+            try run { node, client throws in
+                try client.must("PATCH", "/devices/vat", #"{"place":"Barn/North"}"#)
+                func warnings(_ rule: String) throws -> [String]? {
+                    let body = #"{"address":"http://127.0.0.1:9/","rules":["\#(rule)","repeat 1h30m"]}"#
+                    return try client.must("PUT", "/receivers/phone", body)["warnings"] as? [String]
+                }
+                #expect(try warnings("only place barn") == nil)
+                #expect(try warnings("only place Barn|Dariy")?.first?.contains("no device has") == true)
+            }
+        }
+
+        @Test func theLinksOfALostPhoneEndWithItsAddress() async throws {
+            let phone = try await AlertReceiver()
+            try run(["--public-url", "https://farm.example"]) { node, client throws in
+                try client.must("PUT", "/receivers/phone", #"{"address":"\#(phone.url)"}"#)
+                try client.must("PUT", "/limits/warm", #"{"type":"t","high":8,"for":"0s","priority":"high"}"#)
+                try node.expect("a message") { try client.send(9, of: "tank") == 202 && !phone.requests.isEmpty }
+                let link = try #require(phone.requests.first?.object["acknowledge_url"] as? String)
+                let path = String(link.trimmingPrefix("https://farm.example"))
+                #expect(try client.ask("GET", path).status == 200)
+                try client.must("PUT", "/receivers/phone", #"{"address":"\#(phone.url)?new"}"#)
+                #expect(try client.ask("POST", path).status == 404)
+            }
+            await phone.close()
+        }
+
         @Test func aKeyFileThatIsPutBackWorksAtOnce() throws {
             try run { try $1.must("PUT", "/receivers/phone", #"{"address":"http://127.0.0.1:9/phone"}"#) }
             let store = try ProgramTests.place(in: folder).database

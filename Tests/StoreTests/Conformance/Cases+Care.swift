@@ -7,6 +7,7 @@ extension ConformanceCase {
         .init("a retired device keeps its readings and comes back", retiredAndBack),
         .init("a device with an alarm that waits for a person is not retired", notRetired),
         .init("a system alarm is no alarm of a device called *", systemAlarm),
+        .init("an operator retires a silent device, and none that reports", retiredByHand),
         .init("the store tells its clocks and which limits were removed", clocksAndRemovals),
     ]
 
@@ -42,7 +43,31 @@ extension ConformanceCase {
         _ = try await store.restore(series[1].device)
         #expect(try await store.devices(after: nil, limit: 9).map(\.isRetired) == [false, false, true])
         #expect(try await Array(store.retiredDevices(limit: 9).keys) == [series[2].device])
-        #expect(try await store.latest(in: series.map { Slot(of: $0.device) }).map(\.series) == [series[0]])
+        let rows = try await store.latest(in: series.map { Slot(of: $0.device) })
+        #expect(
+            rows.map(\.series).sorted() == [series[0], series[1]], "a series that has not reported again is still known"
+        )
+    }
+
+    private static func retiredByHand(_ store: any Store) async throws {
+        let series = ["back", "live", "silent"].map { Make.series($0) }
+        try await store.append(series.map { Make.reading($0, 0) })
+        try await store.flush(latest: series.map { Make.latest($0, 0) })
+        let silences = [series[0], series[2]].map {
+            Silence(series: $0, start: Make.time(0), noticed: Make.time(60), end: nil, value: 1, usualInterval: 0)
+        }
+        try await store.note(silences, ended: [])
+        try await store.note([], ended: [SilenceEnd(series: series[0], start: Make.time(0), end: Make.time(61))])
+        var results: [Bool] = []
+        for device in series.map(\.device) + [Make.series("unknown").device] {
+            results.append(try await store.retire(device, by: "anna"))
+        }
+        #expect(results == [false, false, true, false])
+        #expect(try await Array(store.retiredDevices(limit: 9).keys) == [series[2].device])
+        #expect(try await store.deletions() == 1)
+        #expect(try await store.audit(limit: 1).first?.reason.hasPrefix("anna: ") == true)
+        try await store.flush(latest: [Make.latest(series[2], 61)])
+        #expect(try await store.retiredDevices(limit: 9).isEmpty)
     }
 
     private static func alert(

@@ -2,6 +2,7 @@
 
 import datetime
 import json
+import re
 import time
 from collections.abc import Iterator
 from typing import Any
@@ -44,7 +45,10 @@ def is_good(case: schemathesis.Case[Any]) -> bool:
 
 def lasts_too_long(case: schemathesis.Case[Any]) -> bool:
     length = case.body.get("for") if isinstance(case.body, dict) and case.operation.path in LONGEST else None
-    return isinstance(length, str) and int(length[:-1]) * UNITS[length[-1]] > LONGEST[case.operation.path]
+    if not isinstance(length, str):
+        return False
+    seconds = sum(int(count) * UNITS[unit] for count, unit in re.findall("([0-9]+)([smhd])", length))
+    return seconds > LONGEST[case.operation.path]
 
 
 def is_empty_limit(case: schemathesis.Case[Any]) -> bool:
@@ -102,9 +106,11 @@ def end_soon(shelving: object) -> None:
 
 
 def keep_local(case: schemathesis.Case[Any]) -> None:
-    """The node calls a receiver's address, so a generated one is replaced by the node's own."""
+    """The node calls the address of a receiver or a broker, so a generated one is replaced by the node's own."""
     if isinstance(case.body, dict) and isinstance(address := case.body.get("address"), str):
-        case.body["address"] = f"{case.operation.schema.get_base_url().rstrip('/')}/health?{len(address)}"
+        own = case.operation.schema.get_base_url().rstrip("/")
+        is_broker = case.operation.path == "/broker"
+        case.body["address"] = own.replace("http", "mqtt", 1) if is_broker else f"{own}/health?{len(address)}"
 
 
 @schemathesis.hook
@@ -126,7 +132,7 @@ def before_call(context: schemathesis.HookContext, case: schemathesis.Case[Any],
         # The schema describes a payload as any JSON, but it needs a device from itself or from the query.
         case.query = {"device": "device-00", **(case.query or {})}
         case.body = {"tempf": "41.5", "note": str(case.body)}
-    if case.operation.label == "PUT /receivers/{name}":
+    if case.operation.label in ("PUT /receivers/{name}", "PUT /broker"):
         keep_local(case)
     if case.operation.path == "/alarms/{id}/shelve" and is_good(case):
         end_soon(case.body)

@@ -100,6 +100,7 @@ interface Receiver {
   state: "ok" | "failing";
   source?: "settings" | "store";
   own_rules?: string[];
+  warnings?: string[];
   waiting: number;
   last_error: string | null;
   rules?: string[];

@@ -63,7 +63,7 @@ type HistoryPoint = number[];
 // The live feed
 
 type StreamEvent = { name: string; data: string };
-type RequestOptions = { method?: string; body?: object; csv?: Blob | ArrayBuffer | string; accept?: string; tag?: string; timeout?: number };
+type RequestOptions = { method?: string; body?: object; csv?: Blob | ArrayBuffer | string; file?: Blob; signal?: AbortSignal; accept?: string; tag?: string; timeout?: number };
 
 type StreamState = { isOpen: boolean; failures: number; lastID: string | null };
 /** A tab's claim to hold the stream for all. */
@@ -154,3 +154,10 @@ type AbortSignalClass = typeof AbortSignal & { timeout(milliseconds: number): Ab
 interface URLSearchParams {
   readonly size: number;
 }
+
+/** `GET /broker`. */
+type BrokerSetting = { source: string; is_stored: boolean; address: string | null; user: string | null; topics: string[]; trouble: string | null };
+type Invitation = { invitation: string; qr_code?: string[] };
+type ImportedSeries = { device_id: string; type: string; unit?: string; is_new: boolean; readings: number; first: string; last: string; min: number; max: number };
+type ImportPreview = { question: string | null; form: string; columns: string; readings: number; skipped: number; warnings: string[]; series_count: number; series: ImportedSeries[] };
+type ImportProgress = { state: string; readings: number; done: number; changed: number; reason?: string };

@@ -1,4 +1,4 @@
-import Ports
+package import Ports
 import Telemetry
 
 /// Says which alarms a receiver gets and when: `[RECEIVER:] [HOURS:] CONDITION` (docs/use/receivers.md).
@@ -85,6 +85,14 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
             return patterns.contains { pattern in all.contains(where: pattern.covers) }
         case .unseen, .repeats: return true
         }
+    }
+
+    /// What to tell an administrator if the rule names a place in which no device is.
+    package func doubt(names: NameCatalogue) -> String? {
+        guard case .places(let places) = condition, names.stamp != nil,
+            places.contains(where: { place in !names.places.contains { place.contains($0.value) } })
+        else { return nil }
+        return "'\(description)' names a place that no device has: check its spelling"
     }
 
     /// Of two rules that set the same time, the one that names a receiver counts, and then the one with hours.

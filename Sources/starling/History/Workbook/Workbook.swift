@@ -5,19 +5,19 @@ import Telemetry
 struct Workbook {
     /// Gives the rows of one sheet as CSV.
     final class Sheet {
-        private let path: String
+        private let file: NamedFile
         private let part: ZipPart
         private var rows: SheetRows
 
-        fileprivate init(_ part: ZipPart, of path: String, rows: SheetRows) {
-            (self.path, self.part, self.rows) = (path, part, rows)
+        fileprivate init(_ part: ZipPart, of file: NamedFile, rows: SheetRows) {
+            (self.file, self.part, self.rows) = (file, part, rows)
         }
 
         /// - Returns: nil at the end.
         func next() throws -> [UInt8]? {
             while let pieces = try part.next() {
                 for piece in pieces { rows.take(piece) }
-                guard !rows.isDamaged else { throw ZipPart.damage(of: path) }
+                guard !rows.isDamaged else { throw ZipPart.damage(of: file) }
                 if !rows.csv.isEmpty { return exchange(&rows.csv, with: []) }
             }
             return nil
@@ -34,20 +34,20 @@ struct Workbook {
     private static let sharedBytesMax = 1 << 30
     private static let entryBytes = 64
 
-    private let path: String
+    private let file: NamedFile
     private var sheets: [(name: String, relation: String)] = []
     private var targets: [String: String] = [:]
     private var cells = CellFormats()
     private var sharedBytes = 0
 
     /// - Returns: nil for a zip archive that is no workbook.
-    init?(_ path: String) throws {
-        self.path = path
-        guard let part = try ZipPart("xl/workbook.xml", in: path) else { return nil }
+    init?(_ file: NamedFile) throws {
+        self.file = file
+        guard let part = try ZipPart("xl/workbook.xml", in: file) else { return nil }
         try part.read { try take($0, in: "") }
         for name in ["_rels/workbook.xml.rels", "styles.xml", "sharedStrings.xml"] {
             var open = ""
-            try ZipPart("xl/" + name, in: path)?.read { piece in
+            try ZipPart("xl/" + name, in: file)?.read { piece in
                 try take(piece, in: open)
                 open = Self.section(after: piece, in: open)
             }
@@ -79,8 +79,8 @@ struct Workbook {
         default: return
         }
         sharedBytes += Self.entryBytes
-        guard sharedBytes <= Self.sharedBytesMax else {
-            throw Failure("\(path): the workbook has too many texts; save it as CSV")
+        guard sharedBytes <= min(Self.sharedBytesMax, file.unpackedBytesMax / 4) else {
+            throw Failure("\(file): the workbook has too many texts; save it as CSV")
         }
     }
 
@@ -91,15 +91,15 @@ struct Workbook {
         if let (sheet, width) = filled.first, filled.count == 1 { return try open(sheet.relation, width: width) }
         func list(_ names: [String]) -> String { names.map { "'\($0)'" }.abridged }
         guard filled.isEmpty else {
-            throw Failure("\(path) has values on the sheets \(list(filled.map(\.0.name))): choose one with --sheet")
+            throw Failure("\(file) has values on the sheets \(list(filled.map(\.0.name))): choose one with --sheet")
         }
         let place = wanted.map { "on a sheet '\($0)'" } ?? "on any sheet"
-        throw Failure("\(path) has no values \(place); its sheets are \(list(sheets.map(\.name)))")
+        throw Failure("\(file) has no values \(place); its sheets are \(list(sheets.map(\.name)))")
     }
 
     private func open(_ relation: String, width: Int) throws -> Sheet {
         let name = targets[relation].map { $0.hasPrefix("/") ? String($0.dropFirst()) : "xl/" + $0 }
-        guard let name, let part = try ZipPart(name, in: path) else { throw ZipPart.damage(of: path) }
-        return Sheet(part, of: path, rows: SheetRows(cells, paddedTo: width))
+        guard let name, let part = try ZipPart(name, in: file) else { throw ZipPart.damage(of: file) }
+        return Sheet(part, of: file, rows: SheetRows(cells, paddedTo: width))
     }
 }

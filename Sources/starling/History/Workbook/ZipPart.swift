@@ -14,16 +14,17 @@ final class ZipPart {
     /// Expat holds an unfinished tag in memory.
     private static let tagBytesMax = 16 << 20
 
-    private let path: String
+    private let file: NamedFile
     private let archive: unzFile
     private let parser: XML_Parser
     private var pieces: [XMLPiece] = []
     private var bytesSincePiece = 0
+    private var unpackedCount = 0
     private var isEnded = false
 
     /// - Returns: nil if the archive has no such file.
-    init?(_ name: String, in path: String) throws {
-        guard let archive = unzOpen64(path) else { throw Self.damage(of: path) }
+    init?(_ name: String, in file: NamedFile) throws {
+        guard let archive = unzOpen64(file.path) else { throw Self.damage(of: file) }
         let ignoresCase: Int32 = 2
         guard unzLocateFile(archive, name, ignoresCase) == UNZ_OK, unzOpenCurrentFile(archive) == UNZ_OK,
             let parser = XML_ParserCreate(nil)
@@ -31,7 +32,7 @@ final class ZipPart {
             unzClose(archive)
             return nil
         }
-        (self.path, self.archive, self.parser) = (path, archive, parser)
+        (self.file, self.archive, self.parser) = (file, archive, parser)
         XML_SetUserData(parser, Unmanaged.passUnretained(self).toOpaque())
         XML_SetStartElementHandler(parser) { ZipPart.add(.start(ZipPart.name($1), ZipPart.attributes($2)), to: $0) }
         XML_SetEndElementHandler(parser) { ZipPart.add(.end(ZipPart.name($1)), to: $0) }
@@ -46,8 +47,8 @@ final class ZipPart {
         unzClose(archive)
     }
 
-    static func damage(of path: String) -> Failure {
-        Failure("\(path): the workbook is damaged; copy the file again, or save it as CSV")
+    static func damage(of file: NamedFile) -> Failure {
+        Failure("\(file): the workbook is damaged; copy the file again, or save it as CSV")
     }
 
     /// - Returns: nil at the end.
@@ -57,12 +58,14 @@ final class ZipPart {
         let count = unzReadCurrentFile(archive, &chunk, UInt32(chunk.count))
         isEnded = count <= 0
         pieces = []
+        unpackedCount += Int(count)
+        guard unpackedCount <= file.unpackedBytesMax else { throw InputFile.tooLarge(file.description) }
         // Closing the file compares its checksum.
         guard count >= 0, XML_Parse(parser, chunk, count, isEnded ? 1 : 0) == XML_STATUS_OK,
             !isEnded || unzCloseCurrentFile(archive) == UNZ_OK
-        else { throw Self.damage(of: path) }
+        else { throw Self.damage(of: file) }
         bytesSincePiece = pieces.isEmpty ? bytesSincePiece + Int(count) : 0
-        guard bytesSincePiece <= Self.tagBytesMax else { throw Self.damage(of: path) }
+        guard bytesSincePiece <= Self.tagBytesMax else { throw Self.damage(of: file) }
         return pieces
     }
 

@@ -1,0 +1,2 @@
+#include <md4c-html.h>
+#include <qrencode.h>

@@ -1,0 +1,24 @@
+// Links to the manual, which the node serves.
+
+import { element } from "./dom.js";
+
+/** @type {Record<string, string>} The part that explains each page, by the page's name in the address. */
+const PARTS = {
+  "": "use/dashboard.md#plant",
+  device: "use/dashboard.md#one-device",
+  anomalies: "use/dashboard.md#past-alarms",
+  names: "use/names.md",
+  models: "use/models.md",
+  cluster: "use/dashboard.md#system",
+  setup: "getting-started.md",
+};
+
+/** @param {string} page */
+export const manualOf = (page) => `/manual/${PARTS[page]}`;
+
+/**
+ * Opens beside the page, which may hold a form or a secret.
+ * @param {string} part
+ * @param {string} text
+ */
+export const manualLink = (part, text) => element("a", { href: `/manual/${part}`, target: "manual", text });

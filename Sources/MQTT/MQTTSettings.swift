@@ -1,0 +1,28 @@
+package import Ports
+
+/// A checked address and topics, from the `--mqtt…` settings or from the Set-up page.
+package struct MQTTSettings: Sendable {
+    let entry: BrokerEntry
+    let address: BrokerAddress
+    let rules: TopicRules
+    let readers: Int
+    let publishesAlarms: Bool
+
+    package init(_ entry: BrokerEntry, readers: Int = 1, publishesAlarms: Bool) throws(MQTTSettingsError) {
+        self.entry = entry
+        address = try BrokerAddress(entry.address)
+        rules = try TopicRules(entry.topics)
+        self.readers = readers
+        self.publishesAlarms = publishesAlarms && rules.hasDiscovery
+    }
+}
+
+/// A mistake in the MQTT settings, with its remedy. It never contains the password.
+package struct MQTTSettingsError: Error, Hashable, Sendable, CustomStringConvertible {
+    enum Field: String, Sendable { case address, topics }
+
+    let field: Field
+    let reason: String
+
+    package var description: String { "\(field == .address ? "--mqtt" : "--mqtt-topics"): \(reason)" }
+}
