@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 """Tries the packages as an operator would, in a clean Debian with systemd and without compiler or checkout.
 
-It installs, sends readings, trains, backs up, removes, purges, restores, upgrades from the released version, and runs
-the archive. Needs root, debootstrap, systemd-container and curl. Exits with 1 at the first step that fails.
+It installs, sends readings, trains, backs up, removes, purges, restores, upgrades from the released version, runs
+`starling setup`, and runs the archive. Needs root, debootstrap, systemd-container and curl. Exits with 1 at the first
+step that fails.
 """
 
 import argparse
@@ -121,6 +122,22 @@ def check_upgrade(machine: Machine) -> None:
     print("an upgrade from the released version keeps data and settings")
 
 
+def check_setup(machine: Machine) -> None:
+    machine.sh(f"{INSTALL} /srv/new.deb")
+    wait_for_node(machine)
+    said = machine.sh("starling setup --name Jo --no-network --broker 2>&1")
+    link = re.findall(r"(/invitation/\S+)", said)[0]
+    expect("whether the link leads to its page", "Choose a password" in machine.get(link), True)
+    expect("the answer without a key", machine.get("/devices"), "")
+    jar = str(machine.root / "srv/cookies")
+    cookies = ("--cookie", jar, "--cookie-jar", jar)
+    machine.get(link, *cookies, "--data", "password=a+long+password")
+    wait_until("the node reads the new broker", lambda: '"connected":true' in machine.get("/mqtt", *cookies))
+    expect("whether the manual is served", "<h1" in machine.get("/manual/getting-started.md", *cookies), True)
+    machine.sh("apt-get purge --yes starling mosquitto")
+    print("setup installs a broker, restarts the node, and lets the first administrator in")
+
+
 def check_archive(machine: Machine) -> None:
     machine.sh("apt-get purge --yes 'libsimdjson*' 'libhiredis*' 'libsnappy*' libjs-chart.js")
     machine.sh("tar -C /opt -xzf /srv/new.tar.gz && ln -s /opt/starling-*/starling /usr/local/bin/")
@@ -163,12 +180,14 @@ def main() -> None:
         begin = time.monotonic()
         run("chroot", machine.root, *INSTALL.split(), "--download-only", "/srv/new.deb")
         download_seconds = time.monotonic() - begin
+        run("chroot", machine.root, "apt-get", "install", "--yes", "--download-only", "mosquitto")
         with machine.booted():
             check_installation(machine, download_seconds)
             check_removal(machine)
             check_restoring(machine)
             if options.released:
                 check_upgrade(machine)
+            check_setup(machine)
             check_archive(machine)
 
 
