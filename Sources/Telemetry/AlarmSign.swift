@@ -17,6 +17,8 @@ package enum AlarmSign: String, Sendable, CaseIterable {
     case silence
     /// An operator-defined limit is breached.
     case limit
+    /// A series is heading for its limit.
+    case forecast
     /// Starling itself is in trouble.
     case system
 }

@@ -37,6 +37,9 @@ import Testing
             "not above 5 for 3 days, longer than ever before", .staying,
             "at or below 5 °C for at least 3 days, longer than ever before"
         ),
+        ("heading above 90.0 in 110 h", .forecast, "reaches 90 °C in about 5 days, or sooner"),
+        ("heading below 2.5 in 3 h", .forecast, "reaches 2.5 °C within hours"),
+        ("heading below 2.5 in 0 h", .forecast, "has reached 2.5 °C, as was forecast"),
         (
             "its last day was 1.5 below the days before", .drift,
             "drifting: 1.5 °C colder over the last day than on the days before"

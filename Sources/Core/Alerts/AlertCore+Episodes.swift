@@ -53,9 +53,9 @@ extension AlertCore {
             if !resume(from: episode.start, in: line, &step) { noteMuted(entry, &step) }
             return
         }
-        // A flapping device already has an alarm and does not count towards incidents. Nor does the demo.
+        // A flapping device already has an alarm and does not count towards incidents.
         let stutters = lines[line]?.contains { $0.fate.written != nil && $0.isClosing(at: episode.start) } == true
-        let mayGroup = !stutters && !line.isOfSeries && !line.series.device.isOfDemo
+        let mayGroup = !stutters && episode.mayJoinIncident
         if mayGroup, let incident = fleet(for: line, episode, isLive: source == .live, at: step.time) {
             entry.fate = .member(incident)
             join(incident, entry, in: line, &step)

@@ -127,7 +127,9 @@ extension AlertCore {
 
     /// Ends the silences of series that no limit covers any more, once their owners have stopped repeating them.
     mutating func endUnwatched(_ step: inout Step) {
-        for line in lines.keys.filter({ $0.isOfSeries && valueLimits.limits(of: $0.series).isEmpty }).sorted() {
+        for line in lines.keys.filter({ $0.strand == .silenceOfSeries && valueLimits.limits(of: $0.series).isEmpty })
+            .sorted()
+        {
             for entry in lines[line] ?? [] where !entry.isOver && !stands(entry, at: step.moment) {
                 let episode = entry.episode
                 guard episode.finding.kind == .silence else { continue }

@@ -30,7 +30,7 @@ extension AlertCore {
     mutating func adoptMembers(_ step: inout Step) {
         for id in fleets.filter({ !$0.value.isOver }).keys.sorted() {
             let found = lines.values.joined().filter {
-                $0.fate != .held && $0.fate != .muted && !$0.episode.series.device.isOfDemo
+                $0.fate != .held && $0.fate != .muted && $0.episode.mayJoinIncident
                     && fleets[id]?.lacks($0.episode, limits) == true
             }
             for entry in found.sorted(by: { $0.episode.id < $1.episode.id }) {

@@ -207,7 +207,7 @@ extension AlertCore {
         let incidents = fleets.values.filter { !$0.isOver && (!window.contains($0.alert.episode.start) || !$0.isWhole) }
             .map { AlertPoll.Followed($0.alert) }
         let singles = lines.values.joined().filter {
-            $0.fate.written != nil && !$0.isOver && !window.contains($0.alert.through)
+            $0.fate.written != nil && !$0.isOver && $0.episode.strand != .forecast && !window.contains($0.alert.through)
         }.map { AlertPoll.Followed($0.alert, device: $0.episode.series.device) }
         let all = (incidents + singles).sorted { $0.alert < $1.alert }
         guard all.count > limits.followedMax else { return all }

@@ -34,6 +34,8 @@ package struct AlertCore: Hashable, Sendable {
         case heard([AnomalyEpisode])
         /// How the nodes are. Send it every few seconds.
         case examined(FlockHealth)
+        /// The forecasts of all owners that answered. Send it every few seconds.
+        case foreseen([Forecast], isWhole: Bool)
         case looked(AlertPoll)
         /// - Parameter activeDevices: the count according to the nodes.
         case lookFailed(activeDevices: Int)
@@ -161,6 +163,7 @@ package struct AlertCore: Hashable, Sendable {
             guard isSender else { break }
             for episode in episodes { hearLive(episode, &step) }
         case .examined(let health): take(health, &step)
+        case .foreseen(let forecasts, let isWhole): take(forecasts, isWhole: isWhole, &step)
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
         case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)

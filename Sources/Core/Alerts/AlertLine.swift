@@ -5,32 +5,27 @@ import Telemetry
 struct AlertLine: Hashable, Comparable, Sendable {
     let series: Series
     let kind: AnomalyEpisode.Kind
-    /// Tells the silence of one series from that of its device, which is named after a series too.
-    let isOfSeries: Bool
+    let strand: AnomalyEpisode.Strand
 
-    init(_ episode: AnomalyEpisode) {
-        series = episode.series
-        kind = episode.kind
-        isOfSeries = episode.isSilenceOfSeries
-    }
+    init(_ episode: AnomalyEpisode) { self.init(episode.series, episode.kind, episode.strand) }
 
-    private init(_ series: Series, _ kind: AnomalyEpisode.Kind, isOfSeries: Bool = false) {
-        (self.series, self.kind, self.isOfSeries) = (series, kind, isOfSeries)
+    private init(_ series: Series, _ kind: AnomalyEpisode.Kind, _ strand: AnomalyEpisode.Strand = .main) {
+        (self.series, self.kind, self.strand) = (series, kind, strand)
     }
 
     /// The lines of a series whose episodes cannot outlast this row.
     static func ended(by row: LiveReading) -> [AlertLine] {
         let series = row.series
         let silences =
-            row.metric.isSilent ? [] : [AlertLine(series, .silence), AlertLine(series, .silence, isOfSeries: true)]
+            row.metric.isSilent ? [] : [AlertLine(series, .silence), AlertLine(series, .silence, .silenceOfSeries)]
         return row.metric.verdict.result == .normal ? silences + [AlertLine(series, .anomaly)] : silences
     }
 
     var group: AlertGroup { AlertGroup(metric: series.metric, kind: kind) }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
-        (lhs.series, lhs.kind.rawValue, lhs.isOfSeries ? 1 : 0) < (
-            rhs.series, rhs.kind.rawValue, rhs.isOfSeries ? 1 : 0
+        (lhs.series, lhs.kind.rawValue, lhs.strand.rawValue) < (
+            rhs.series, rhs.kind.rawValue, rhs.strand.rawValue
         )
     }
 }

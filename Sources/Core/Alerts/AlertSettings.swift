@@ -84,6 +84,9 @@ package struct AlertLimits: Hashable, Sendable {
     /// The share of active devices whose joint silence has high priority.
     package var urgentSilenceShare = 0.3
 
+    /// How often the alarm of a forecast takes its newest figures.
+    package var forecastWordsEvery: Int64 = 600_000_000
+
     // MARK: Fleet incidents
 
     /// Episodes of one metric that begin within this window form an incident. It is short to avoid chance groupings: of

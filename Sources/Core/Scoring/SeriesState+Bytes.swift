@@ -2,8 +2,8 @@ import Detection
 package import Ports
 package import Telemetry
 
-/// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches and
-/// states, and the device's panel if the series carries a validated one.
+/// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches,
+/// states and trend, and the device's panel if the series carries a validated one.
 extension SeriesState {
     /// Marks a length-prefixed detector state followed by more sections. Never a valid detector state version.
     private static let restMark: UInt8 = 0xFE
@@ -13,15 +13,20 @@ extension SeriesState {
     private static let limitsMark: UInt8 = 0xFC
     /// Marks the watch of states, which has a two-byte length prefix too. Older releases lose the panel behind it.
     private static let statesMark: UInt8 = 0xFA
+    /// Marks the trend, which is written like the states.
+    private static let trendMark: UInt8 = 0xF9
     static let bytesMax =
         3 + DetectorState.encodedCountMax + 2 + Rhythm.encodedCountMax + 3 + LimitWatch.encodedCountMax
-        + 3 + StateWatch.encodedCountMax + DevicePanel.encodedCountMax
+        + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + DevicePanel.encodedCountMax
 
     /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in older releases.
     var encoded: [UInt8] {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
-        for (mark, part) in [(Self.statesMark, states?.encoded() ?? []), (Self.limitsMark, markedLimits.encoded())]
+        for (mark, part) in [
+            (Self.trendMark, trend?.encoded() ?? []), (Self.statesMark, states?.encoded() ?? []),
+            (Self.limitsMark, markedLimits.encoded()),
+        ]
         where !part.isEmpty {
             rest = [mark, UInt8(part.count & 0xFF), UInt8(part.count >> 8)] + part + rest
         }
@@ -55,6 +60,7 @@ extension SeriesState {
     var encodedCountMax: Int {
         3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + markedLimits.encoded().count
             + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
+            + (hasTrend ? 3 + LimitForecast.encodedCountMax : 0)
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
     }
 
@@ -66,6 +72,7 @@ extension SeriesState {
         var rhythm: Rhythm?
         var limits = LimitWatch()
         var states: StateWatch?
+        var trend: LimitForecast?
         var panel: DevicePanel?
     }
 
@@ -90,6 +97,7 @@ extension SeriesState {
         }
         known.limits = part(limitsMark).flatMap { LimitWatch(decoding: $0) } ?? LimitWatch()
         known.states = part(statesMark).flatMap(StateWatch.init(decoding:))
+        known.trend = part(trendMark).flatMap(LimitForecast.init(decoding:))
         known.panel = DevicePanel(decoding: rest)
         return known
     }

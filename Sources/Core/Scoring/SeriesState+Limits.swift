@@ -106,6 +106,7 @@ extension SeriesState {
             }
         }
         let known = index.limits(of: series)
+        if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
         guard !known.isEmpty || limits.isBreached else { return nil }
         let before = limits
@@ -124,6 +125,11 @@ extension SeriesState {
         if heldFor > 0 { keepVigil { $0.heldFor = heldFor } }
         watched.due = now.advanced(byMicroseconds: Self.wait(due.microseconds(since: reading.time), heldFor: heldFor))
         return broken
+    }
+
+    private mutating func followTrend(_ reading: Arrival, _ known: [AlarmLimit]) {
+        if !hasTrend, known.contains(where: \.states.isEmpty) { trend = LimitForecast() }
+        if trend?.take(reading.value, at: reading.time, limits: known) == true { unsaved.noteNews() }
     }
 
     /// The fault of a value whose `for` ran out before the next reading, where no timer saw it, as in a backlog.

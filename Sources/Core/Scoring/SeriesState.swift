@@ -15,6 +15,8 @@ package struct SeriesState: Hashable, Sendable {
     var limits = LimitWatch()
     /// Nil until the series has reported a word that has no opposite.
     @IndirectOptional var states: StateWatch?
+    /// Nil until the series has had a limit with a bound.
+    @IndirectOptional var trend: LimitForecast?
     @IndirectOptional var vigil: Vigil?
     @IndirectOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
@@ -44,9 +46,7 @@ package struct SeriesState: Hashable, Sendable {
         let known = Self.decoded(row.state)
         rhythm = known.rhythm ?? Rhythm(usualInterval: row.usualInterval)
         detector = known.detector ?? DetectorState()
-        limits = known.limits
-        panel = known.panel
-        states = known.states
+        (limits, panel, states, trend) = (known.limits, known.panel, known.states, known.trend)
         takeMarks()
     }
 
@@ -105,6 +105,7 @@ package struct SeriesState: Hashable, Sendable {
     /// Unlike comparisons with nil, these copy nothing.
     var hasVigil: Bool { _vigil.hasValue }
     var hasStates: Bool { _states.hasValue }
+    var hasTrend: Bool { _trend.hasValue }
 
     /// The ordering key of the newest reading, or nil before the first.
     var age: ReadingAge? { time.map { ReadingAge(time: $0, heard: lastHeard) } }
@@ -242,10 +243,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = Rhythm()
         detector = DetectorState()
         limits = LimitWatch()
-        states = nil
-        vigil = nil
-        past = nil
-        panel = nil
+        (states, trend, vigil, past, panel) = (nil, nil, nil, nil, nil)
         unsaved.noteNews()
     }
 

@@ -22,6 +22,7 @@ struct FaultWatch: Hashable, Sendable {
     var dueAt = Moment(microseconds: .min)
     /// When the last round was made, which also repeats rows and counts the time without readings.
     var roundAt: Moment?
+    var forecasts: [Forecast] = []
 
     mutating func take(_ watched: SeriesState.Watched) {
         if let due = watched.due { dueAt = min(dueAt, due) }
@@ -63,7 +64,7 @@ extension SlotCore {
         if holder == .me, faults.dueAt <= now, listens, let limits, var open = takeOpen() {
             let sinceRound = faults.roundAt.map { now.microseconds(since: max($0, watch.since)) }
             let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
-            if round { faults.roundAt = now }
+            if round { (faults.roundAt, faults.forecasts) = (now, []) }
             faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)
             var silent: Set<DeviceID> = []
             var hearings = Hearings()
@@ -73,6 +74,9 @@ extension SlotCore {
                 if round { open.series[at: number]?.countUnheard(min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
                 guard !known.isEmpty || open.series[at: number]?.hasVigil == true else { continue }
                 check(name, known, in: &open, &hearings, isRound: round, now, noticed)
+                if round, let forecast = open.series[at: number]?.forecast(for: name, known) {
+                    faults.forecasts.append(forecast)
+                }
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
             faults.news.rows += silent.flatMap(open.silentRows)

@@ -160,6 +160,7 @@ extension SlotState {
             rhythm: known.rhythm ?? Rhythm(usualInterval: usualInterval), detector: detector, limits: known.limits,
             panel: known.panel, states: known.states,
             isHeard: isHeard == 1)
+        series[name]?.trend = known.trend
     }
 
     private static func readCachedVerdict(_ reader: inout ByteReader) throws(FormatError) -> SlotCore.CachedVerdict {

@@ -31,10 +31,10 @@ const LABELS = {
  */
 function actionsFor(alarm) {
   const isOn = alarm.end === null && !alarm.accepted;
-  const canBeNormal = isOn && isOnMetric(alarm) && alarm.what !== "limit" && alarm.what !== "silence";
+  const canBeNormal = isOn && isOnMetric(alarm) && !["limit", "forecast", "silence"].includes(alarm.what);
   return [
     alarm.accepted ? "" : alarm.acknowledged ? "unacknowledge" : "acknowledge",
-    alarm.shelved_until ? "unshelve" : isOn || alarm.state === "unseen" ? "shelve" : "",
+    alarm.shelved_until ? "unshelve" : (isOn || alarm.state === "unseen") && alarm.what !== "forecast" ? "shelve" : "",
     alarm.accepted ? "reopen" : canBeNormal ? "accept" : "",
   ];
 }

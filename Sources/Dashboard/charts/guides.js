@@ -1,4 +1,4 @@
-// Draws what a chart's line is compared with: the usual range behind it and the limits in front of it.
+// Draws what a chart's line is compared with: the usual range behind it, and the limits and a forecast in front of it.
 
 import { withUnit } from "../parts/format.js";
 import { faded, palette } from "../parts/theme.js";
@@ -21,7 +21,12 @@ export function guides(view) {
     drawUsual(chart, view());
     if (view().spells?.length) drawBand(chart, view());
   };
-  return { id: "guides", beforeDatasetsDraw, afterDatasetsDraw: (chart) => drawLimits(chart, view()) };
+  /** @param {import("chart.js").Chart} chart */
+  const afterDatasetsDraw = (chart) => {
+    drawForecast(chart, view());
+    drawLimits(chart, view());
+  };
+  return { id: "guides", beforeDatasetsDraw, afterDatasetsDraw };
 }
 
 /**
@@ -43,6 +48,25 @@ function drawUsual({ ctx, scales: { x, y } }, { usual }) {
   }
   ctx.fillStyle = faded(palette().accent, 0.14);
   ctx.fill();
+  ctx.restore();
+}
+
+/** @param {import("chart.js").Chart} chart @param {ChartView} view */
+function drawForecast({ ctx, chartArea, scales: { x, y } }, { forecast: [first, last] = [] }) {
+  if (!first || last.x < x.min || first.x > x.max) return;
+  const { quiet, rem } = palette();
+  ctx.save();
+  ctx.beginPath();
+  ctx.rect(chartArea.left, chartArea.top, chartArea.width, chartArea.height);
+  ctx.clip();
+  ctx.beginPath();
+  // A chart of minutes would otherwise get a line of millions of dots.
+  for (const time of [Math.max(first.x, x.min), Math.min(last.x, x.max)]) {
+    ctx.lineTo(x.getPixelForValue(time), y.getPixelForValue(first.y + ((last.y - first.y) * (time - first.x)) / (last.x - first.x)));
+  }
+  Object.assign(ctx, { strokeStyle: quiet, lineWidth: rem * 0.14, lineCap: "round" });
+  ctx.setLineDash([0.1, rem * 0.4]);
+  ctx.stroke();
   ctx.restore();
 }
 

@@ -44,6 +44,8 @@ export class TimeRange {
   following = PRESETS[0][1];
   /** The preset that a reset goes back to. */
   #preset = PRESETS[0][1];
+  /** Up to this time a fixed range may reach into the future, for a forecast. */
+  #horizon = 0;
 
   /** @param {number} now @param {number} from @param {number} to */
   constructor(now, from, to) {
@@ -73,6 +75,7 @@ export class TimeRange {
    * @returns {boolean} whether the address names a range
    */
   read(query, now) {
+    this.#horizon = instant(query.get("horizon")) || 0;
     const preset = PRESETS.find(([text]) => keyOf(text) === query.get("range"));
     if (preset) this.follow(preset[1], now);
     return this.fix(instant(query.get("from")), instant(query.get("to")), now) || preset !== undefined;
@@ -134,7 +137,7 @@ export class TimeRange {
   /** @param {number} from @param {number} to @param {number} now */
   #set(from, to, now) {
     const length = Math.min(LONGEST, Math.max(SHORTEST, to - from));
-    this.to = Math.round(Math.min(to, now + length * AHEAD_SHARE));
+    this.to = Math.round(Math.min(to, Math.max(this.#horizon, now + length * AHEAD_SHARE)));
     this.from = this.to - Math.round(length);
   }
 }

@@ -107,6 +107,20 @@ export function newLimit(device, type) {
   return { id, type: ownType(type), devices: escaped(device), low: null, high: null, hysteresis: null, for: "1m", priority: "medium" };
 }
 
+/**
+ * The bound at which a battery or a disk needs attention, if the metric looks like the percentage of one.
+ * @param {string} type
+ * @param {string} unit
+ * @returns {Partial<ValueLimit> | null}
+ */
+export function proposedBound(type, unit) {
+  const metric = type.replace(/\[.*/, "");
+  if (unit !== "%" && !/percent|pct/i.test(metric)) return null;
+  if (/batt/i.test(metric)) return { low: 20 };
+  if (!/disk|storage|filesystem/i.test(metric)) return null;
+  return /free|avail/i.test(metric) ? { low: 10 } : { high: 90 };
+}
+
 export class Limits {
   /** Why the limits may be old; empty while they are current. */
   trouble = "";

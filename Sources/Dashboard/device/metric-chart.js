@@ -4,7 +4,9 @@ import { Gestures } from "../charts/gestures.js";
 import { boundsOf } from "../charts/guides.js";
 import { spellsOf } from "../charts/state-band.js";
 import { TimeChart, hasCharts } from "../charts/time-chart.js";
+import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
 import { element, mark, say } from "../parts/dom.js";
 import { counted, isStateCode, moment, number, when, withUnit } from "../parts/format.js";
 import { Series } from "./series.js";
@@ -14,11 +16,24 @@ const POINTS_MIN = 200;
 const POINTS_MAX = 2400;
 const RANGES_NAMED_MAX = 3;
 
+/** The line of a forecast is drawn back over the two days that it was fitted to. */
+const FITTED_MILLISECONDS = 2 * 86400000;
+
+/** @param {Alarm[]} ofSeries @returns {{x: number, y: number}[]} the ends of the line to the limit, if one is forecast */
+function forecastLine(ofSeries) {
+  const { peak = "", value, finding } = ofSeries.find(({ what, end }) => what === "forecast" && !end) ?? {};
+  const { seconds, bound } = finding ?? {};
+  if (!seconds || bound === undefined || typeof value !== "number") return [];
+  const [now, ahead] = [Date.parse(peak), seconds * 1000];
+  return [{ x: now - FITTED_MILLISECONDS, y: value - ((bound - value) * FITTED_MILLISECONDS) / ahead }, { x: now + ahead, y: bound }];
+}
+
 export class MetricChart {
   #note = element("p.plot-note", { hidden: true });
   element = element("div.plot", { tabindex: "0", role: "group" }, this.#note);
   legend = element("span.usual-key");
   errors = element("span.quiet.error-key", { hidden: true });
+  forecast = element("a.forecast-key", { hidden: true, text: "Trend to the limit", title: "Show the days until then" });
   learning = element("span.quiet.learning-note", { hidden: true });
   /** @type {{canvas: HTMLCanvasElement, chart: TimeChart, series: Series} | null} */
   #awake = null;
@@ -115,11 +130,17 @@ export class MetricChart {
     const measured = series.points.filter((point) => point.error === undefined);
     const errors = series.points.filter((point) => point.error !== undefined && point.x >= from && point.x <= to);
     const words = this.#words(measured);
-    chart.show({ from, to, errors, usual, limits, unit, reasonAt: (x) => series.reasonAt(x), ...words });
+    const forecast = forecastLine(alarms.ofDevice(id).filter(({ type }) => type === this.#type));
+    chart.show({ from, to, errors, usual, limits, forecast, unit, reasonAt: (x) => series.reasonAt(x), ...words });
     const points = measured.filter((point) => point.x >= from && point.x <= to);
     const anomalies = points.filter((point) => point.isAnomaly).length;
-    const drawn = { points: points.length, anomalies, errors: errors.length, band: usual.length, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
+    const drawn = { points: points.length, anomalies, errors: errors.length, band: usual.length, forecast: forecast.length > 0, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
     for (const [name, value] of Object.entries(drawn)) mark(this.#panel.element, name, value);
+    this.forecast.hidden = forecast.length === 0;
+    if (forecast.length > 0) {
+      const horizon = String(forecast[1].x + FITTED_MILLISECONDS / 4);
+      this.forecast.href = deviceAddress(id, { type: this.#type, from: String(forecast[0].x - 3 * FITTED_MILLISECONDS), to: horizon, horizon });
+    }
     say(this.legend, usualText(usual, unit));
     this.errors.hidden = errors.length === 0;
     say(this.errors, `✕ Sensor error, last ${withUnit(errors.at(-1)?.y, unit)}`);

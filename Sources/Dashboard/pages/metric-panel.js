@@ -5,7 +5,7 @@ import { isTogether } from "../device/events.js";
 import { exportReadings } from "../device/export.js";
 import { metricForm } from "../device/forms.js";
 import { LimitForm } from "../device/limit-form.js";
-import { limitText, newLimit } from "../device/limits.js";
+import { limitText, newLimit, proposedBound } from "../device/limits.js";
 import { MetricChart } from "../device/metric-chart.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
@@ -77,7 +77,12 @@ export class MetricPanel {
       if (!may("operate")) return element("span.limit-key", { text });
       return element("button.limit-key", { type: "button", text, title: "Change or remove this limit", on: { click: () => this.editLimit(limit) } });
     });
-    part.legend.replaceChildren(this.chart.legend, ...keys, this.chart.errors, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
+    const bound = own.length === 0 && may("operate") ? proposedBound(this.#type, unit) : null;
+    if (bound) {
+      const text = `Be warned days before it reaches ${bound.low ?? bound.high} %`;
+      keys.push(button("propose-limit", text, () => this.editLimit({ ...newLimit(id, this.#type), ...bound })));
+    }
+    part.legend.replaceChildren(this.chart.legend, ...keys, this.chart.forecast, this.chart.errors, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
     this.chart.draw();
   }
 

@@ -19,6 +19,7 @@ const KINDS = {
   together: "its values do not fit together as they usually do",
   silence: "no readings",
   limit: "outside its limit",
+  forecast: "heading for its limit",
   system: "Starling itself is in trouble",
 };
 
@@ -80,6 +81,7 @@ function ofValue(finding, measure) {
     case "stopped": return "the counter has stopped";
     case "staying": return `${side === "above" ? "above" : "at or below"} ${measure.of(value)} ${lasted()}, longer than ever before`;
     case "drift": return `drifting: ${measure.of(finding.distance ?? NaN)} ${measure.word(side)} over the last day than on the days before`;
+    case "forecast": return forecast(finding, measure);
     case "not_a_number": return "the device sent a value that is not a number";
     default: return null;
   }
@@ -120,6 +122,13 @@ function unknown(alarm, measure) {
 function limit({ value, side, bound, bounds = [] }, measure) {
   const numbers = (bound === undefined ? bounds : [bound]).map((one) => measure.of(one)).join(" to ");
   return `${value === undefined ? "" : `${measure.of(value)}, `}${side ?? "not yet safely within"} ${numbers ? `the limit of ${numbers}` : "its limit"}`;
+}
+
+/** @param {Finding} finding @param {Measure} measure */
+function forecast({ bound = NaN, seconds = 0 }, measure) {
+  if (seconds === 0) return `has reached ${measure.of(bound)}, as was forecast`;
+  const days = Math.round(seconds / 86400);
+  return `reaches ${measure.of(bound)} ${days > 0 ? `in about ${counted(days, "day")}, or sooner` : "within hours"}`;
 }
 
 /** @param {number} seconds */

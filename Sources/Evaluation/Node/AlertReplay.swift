@@ -22,6 +22,10 @@ struct AlertReplay: Sendable {
         step(.heard(episodes), at: now)
     }
 
+    mutating func foresee(_ forecasts: [Forecast], at now: Instant) {
+        step(.foreseen(forecasts, isWhole: true), at: now)
+    }
+
     mutating func wait(until now: Instant) {
         while let due = core.heldUntil.map({ Instant(microseconds: $0.microseconds) }), due <= now {
             step(.tick, at: due)
@@ -72,6 +76,7 @@ struct AlertReplay: Sendable {
 
     private static func kind(of episode: AnomalyEpisode) -> ReplayedAlarm.Kind {
         if episode.kind == .silence { return .silence }
+        if episode.strand == .forecast { return .forecast }
         return episode.model == DevicePanel.model ? .disagreement : .unusual
     }
 }

@@ -30,6 +30,7 @@ package struct NodeReplay: AlarmReplay {
     private var alerts: AlertReplay
     private var silent: Set<Series> = []
     private var now: Instant
+    private var hasLimits = false
     private var messagesCount: UInt64 = 0
 
     /// Delay before an alarm is sent, in microseconds.
@@ -53,6 +54,12 @@ package struct NodeReplay: AlarmReplay {
         for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] {
             _ = slot.handle(event, now: Moment(start), models: &models)
         }
+    }
+
+    mutating func watch(_ limits: [AlarmLimit]) { (models.limits, hasLimits) = (LimitIndex(limits), !limits.isEmpty) }
+
+    private var forecasts: [Forecast] {
+        series.compactMap { slot.series?[$0]?.forecast(for: $0, models.limits.limits(of: $0)) }
     }
 
     /// Delivers a device message to the node without delay.
@@ -81,6 +88,7 @@ package struct NodeReplay: AlarmReplay {
             }
         }
         tell(news)
+        if hasLimits { alerts.foresee(forecasts, at: now) }
         if hasOperator { acceptOldAlarms() }
         training.train(&models, at: now)
     }

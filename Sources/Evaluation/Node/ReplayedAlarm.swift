@@ -9,6 +9,8 @@ package struct ReplayedAlarm: Hashable, Sendable {
         case silence
         /// The metrics of a device no longer follow their usual correlation.
         case disagreement
+        /// A series is heading for its limit.
+        case forecast
     }
 
     package let kind: Kind

@@ -105,6 +105,9 @@ package struct AlertMessage: Sendable {
         if finding["unwatched"] == .boolean(true) {
             return "The limit of \(subject) was removed, which ends its alarm."
         }
+        if finding["kind"]?.text == Finding.Kind.forecast.rawValue {
+            return "\(subject) is no longer forecast to reach its limit. This ends only that forecast."
+        }
         if isSilence, !isOnMetric, !isAccepted { return "\(subject) reports again after \(length)." }
         let ending = "\(subject): " + (isAccepted ? "this \(over), which ends the alarm." : "the alarm \(over).")
         return isOnMetric && !isSilence && !isAccepted ? ending + " At its worst it was \(value)." : ending

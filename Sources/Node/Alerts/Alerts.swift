@@ -19,6 +19,7 @@ actor Alerts {
         /// The flock's id; empty while no store has ever answered.
         var flock: @Sendable () -> String
         var health: @Sendable () async -> FlockHealth
+        var forecasts: @Sendable () async -> (all: [Forecast], isWhole: Bool)
         /// Hears after each look at the flock whether it works and can reach a person.
         var note: @Sendable (_ isWorking: Bool) -> Void
         var activeDevices: @Sendable () async -> Int
@@ -40,6 +41,7 @@ actor Alerts {
     static let tickPeriod = Duration.milliseconds(200)
     /// How often the sender asks all nodes how they are.
     private static let examinePeriod = Duration.seconds(1)
+    private static let foreseePeriod = Duration.seconds(5)
     /// Maximum number of buffered batches of the live feed. Dropped episodes are later found in the store.
     static let heardMax = 64
 
@@ -80,6 +82,7 @@ actor Alerts {
             group.addTask { await self.tickAlways() }
             group.addTask { await self.listen() }
             group.addTask { await self.examineAlways() }
+            group.addTask { await self.foreseeAlways() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -105,6 +108,14 @@ actor Alerts {
             let health = await node.health()
             step(.examined(health))
             node.note(health.isWorking && !core.reachesNobody(now: node.clock.moment))
+        }
+    }
+
+    private func foreseeAlways() async {
+        while (try? await Task.sleep(for: Self.foreseePeriod)) != nil {
+            guard core.isSender else { continue }
+            let (forecasts, isWhole) = await node.forecasts()
+            step(.foreseen(forecasts, isWhole: isWhole))
         }
     }
 
@@ -205,38 +216,11 @@ actor Alerts {
 
     private nonisolated func look(_ request: AlertPoll.Request) async -> (AlertPoll?, StoreError?) {
         var look = AlertPoll(request)
-        let store = node.store
-        do throws(StoreError) {
-            look.mutes = try await store.mutes()
-            look.shelvings = try await store.shelvings(at: node.clock.instant, limit: Node.shelvingsMax)
-            let (rows, now) = (AlertPoll.Request.rowsMax, node.clock.instant)
-            look.faults = try await store.newFaults(limit: AlertPoll.Request.faultsMax)
-            if !poster.targets.isEmpty {
-                let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
-                look.handled = try await store.handledAlarms(endedSince: since, limit: rows)
-            }
-            guard request.isFull else { return (look, nil) }
-            look.incidentShelvings = try await IncidentMembers(store: store, now: node.clock.instant).shelvings()
-            look.alerts = try await store.alerts(endedSince: request.alertsFrom, limit: rows)
-            if !poster.targets.isEmpty {
-                look.told = try await store.deliveries(of: Array(Set(look.alerts.map(\.id) + request.unsettled)))
-            }
-            // Deliveries that are expired or for other targets must not use up the row limit.
-            look.deliveries = try await store.pendingDeliveries(
-                to: poster.targets.map(\.id), after: node.clock.instant.advanced(byMicroseconds: -deliveriesSent),
-                limit: rows)
-            var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
-            query.lateFrom = node.clock.instant.advanced(byMicroseconds: -ReadingBatch.historyAge)
-            let anomalies = try await store.episodes(of: .anomaly, query, at: now)
-            // A device that fell silent before the clock went back has its silence in the future.
-            let ever = AnomalyQuery(from: request.from, to: .distantFuture, limit: rows)
-            look.episodes = try await anomalies.episodes + typed(store.episodes(of: .silence, ever, at: now).episodes)
-            look.cutAt = anomalies.cutAt
-            for one in request.followed + look.unknownIncidents {
-                let answer = try await store.episodes(of: one.cause, one.query, at: now)
-                look.followed[one.alert] = answer.episodes
-                if answer.cutAt != nil { look.partial.insert(one.alert) }
-            }
+        do {
+            try await look.read(
+                from: node.store, at: node.clock.instant, targets: poster.targets.map(\.id),
+                givenUpAfter: deliveriesSent
+            ) { await typed($0) }
         } catch {
             return (nil, error)
         }

@@ -25,6 +25,7 @@ extension Scoring: WireActor {
                 _ = try await $0.learn(FeedbackCall(.accept, device: DeviceID(unchecked: "-"), metric: nil))
             },
             WireCall(10, "offline") { _ = try await $0.offline(OfflineCall([])) },
+            WireCall(11, "forecasts") { _ = try await $0.forecasts() },
         ]
     }
 }

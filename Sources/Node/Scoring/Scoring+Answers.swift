@@ -57,6 +57,10 @@ extension Scoring {
         return whole
     }
 
+    package distributed func forecasts() async throws -> ForecastReply {
+        ForecastReply(Array(slots.flatMap(\.forecasts).prefix(Forecast.countMax)))
+    }
+
     /// True if this node has scored any reading of the device, even if none is stored yet.
     package distributed func knows(_ device: DeviceID) async throws -> Flag {
         Flag(!slots[Int(Slot(of: device).number)].metrics(of: device).isEmpty)
@@ -70,6 +74,7 @@ extension Scoring {
     /// Records that an operator restored a hidden device.
     package distributed func show(_ device: DeviceID) async throws {
         shown.show(device, at: clock.instant, inactiveAfter: inactiveAfter)
+        if retired.devices.remove(device) != nil { slots[Int(Slot(of: device).number)].askForRows() }
         noteChange(in: Int(Slot(of: device).number))
         // A full list of restored devices drops its oldest, whatever that one's slot.
         if shown.isFull { fleetRows = [nil, nil] }

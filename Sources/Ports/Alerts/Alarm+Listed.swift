@@ -58,10 +58,10 @@ extension Alarm {
         let series: Series?
         let kind: AnomalyEpisode.Kind
         let fate: Alert.Fate
-        let isOfSeries: Bool
+        let strand: AnomalyEpisode.Strand
 
         init(_ alert: Alert) {
-            (kind, fate, isOfSeries) = (alert.episode.kind, alert.fate, alert.episode.isSilenceOfSeries)
+            (kind, fate, strand) = (alert.episode.kind, alert.fate, alert.episode.strand)
             series = kind == .fleet && alert.cause == .silence ? nil : alert.episode.series
         }
     }
@@ -114,7 +114,7 @@ extension AnomalyEpisode {
     }
 
     package func overlaps(_ other: AnomalyEpisode) -> Bool {
-        kind == other.kind && isSilenceOfSeries == other.isSilenceOfSeries && start < other.end ?? .distantFuture
+        kind == other.kind && strand == other.strand && start < other.end ?? .distantFuture
             && other.start < end ?? .distantFuture
     }
 }

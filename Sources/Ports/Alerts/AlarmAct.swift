@@ -90,6 +90,7 @@ extension Alarm {
                 device's next reading
                 """
         }
+        if alert.what == .forecast { return "this alarm is a forecast: acknowledge it, or change the limit" }
         if alert.cause == .system { return "only an unusual value can become normal: acknowledge or shelve the alarm" }
         if alert.cause == .silence {
             return "only an unusual value can become normal: shelve the alarm, or delete the device"
@@ -108,6 +109,9 @@ extension Alarm {
             alarm.acknowledgement = Acknowledgement(
                 by: act.by, at: act.at, note: act.note, priority: alert.priority, value: alert.episode.value,
                 acceptedThrough: act.kind == .accept ? alert.through : nil)
+        case .shelve where alert.what == .forecast:
+            return .refused(
+                "shelving would also hold back the alarm of the limit itself: acknowledge the forecast instead")
         case .shelve(let until):
             alarm.shelved = Remark(by: act.by, at: act.at, note: act.note)
             alarm.shelvedUntil = until

@@ -12,7 +12,7 @@ extension Alert {
     package var offDelay: Int64 {
         guard episode.kind == .anomaly else { return 0 }
         return switch what {
-        case .silence, .pattern, .system: 0
+        case .silence, .pattern, .forecast, .system: 0
         case .limit: 60_000_000
         case .together, .drift: Self.offDelayMax
         case .far, .level, .contact, .stuck: episode.usual.isEmpty ? 0 : 600_000_000
@@ -21,7 +21,7 @@ extension Alert {
 
     /// Whether this alert is an incident and `other` began together with its episodes.
     package func includes(_ other: AnomalyEpisode) -> Bool {
-        episode.kind == .fleet && other.kind == cause && !other.isSilenceOfSeries && other.start <= through
+        episode.kind == .fleet && other.kind == cause && other.strand == .main && other.start <= through
             && other.due >= episode.start
             && (cause == .silence || other.series.metric == episode.series.metric)
     }

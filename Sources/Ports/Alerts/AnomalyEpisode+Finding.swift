@@ -9,6 +9,19 @@ extension AnomalyEpisode {
     /// Whether one series is silent while its device goes on.
     package var isSilenceOfSeries: Bool { kind == .silence && ReasonText.isOfSeries(reason) }
 
+    /// Tells apart the alarms of one kind that a series can have at the same time.
+    package enum Strand: Int, Hashable, Sendable { case main, silenceOfSeries, forecast }
+
+    package var strand: Strand {
+        model == Self.forecastModel ? .forecast : isSilenceOfSeries ? .silenceOfSeries : .main
+    }
+
+    /// Marks a forecast. No reading is judged by it, and no model of a metric has the version 0.
+    package static let forecastModel = ModelID(name: "time-to-limit", version: 0)
+
+    /// Whether the episode may become part of a fleet incident. The demo must not draw real devices into its own.
+    package var mayJoinIncident: Bool { strand == .main && !series.device.isOfDemo }
+
     /// Whether this is a fault of a watched series: a broken limit, or the silence of that series.
     package var isWatchedFault: Bool { kind == .anomaly ? AlarmLimit.priority(of: model) != nil : isSilenceOfSeries }
 
@@ -50,7 +63,7 @@ extension AnomalyEpisode {
     /// The range that the value has left, and the change that counts as a move. Nil where the value says nothing:
     /// that of a counter is a total, but its usual range describes the rate.
     private var measure: (range: ClosedRange<Double>, step: Double)? {
-        guard kind != .silence else { return nil }
+        guard kind != .silence, strand != .forecast else { return nil }
         let finding = finding
         let width = finding.usual.first.map { $0.upperBound - $0.lowerBound } ?? 0
         if let bound = finding.bound, bound.isFinite {

@@ -103,6 +103,12 @@ extension Finding {
         }
         if text.take(ReasonText.rarePrefix) { return text.number().map { value in with(.rare) { $0.value = value } } }
         if text.take("stuck at 0, the counter stands still") { return with(.stopped) }
+        if text.take(ReasonText.forecastPrefix) {
+            guard let side = text.side(), text.take(" "), let bound = text.number(), text.take(" in "),
+                let seconds = text.seconds()
+            else { return nil }
+            return with(.forecast) { ($0.side, $0.bound, $0.seconds) = (side, bound, seconds) }
+        }
         if text.take("its last day was ") {
             guard let distance = text.number(), text.take(" "), let side = text.side() else { return nil }
             return with(.drift) { ($0.distance, $0.side) = (distance, side) }

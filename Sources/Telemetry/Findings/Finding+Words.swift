@@ -68,6 +68,7 @@ extension Finding {
             return "\(side == .above ? "above" : "at or below") \(measure.of(value)) \(lasted), longer than ever before"
         case .drift:
             return "drifting: \(measure.of(distance)) \(measure.word(side)) over the last day than on the days before"
+        case .forecast: return forecastWords(measure)
         case .notANumber: return "the device sent a value that is not a number"
         case .offLevel:
             let metric = metrics.first ?? subject.metric
@@ -88,6 +89,14 @@ extension Finding {
         let numbers = (bound.map { [$0] } ?? bounds).map(measure.of).joined(separator: " to ")
         let limit = numbers.isEmpty ? "its limit" : "the limit of \(numbers)"
         return "\(value.map { measure.of($0) + ", " } ?? "")\(side?.rawValue ?? "not yet safely within") \(limit)"
+    }
+
+    /// Wear speeds up, so a straight line is more often late than early.
+    private func forecastWords(_ measure: Measure) -> String {
+        guard let seconds, seconds > 0 else { return "has reached \(measure.of(bound)), as was forecast" }
+        let days = (seconds / 86_400).rounded()
+        return "reaches \(measure.of(bound)) "
+            + (days > 0 ? "in about \(PlainNumber.counted(days, "day")), or sooner" : "within hours")
     }
 
     private var silenceWords: String {
@@ -123,6 +132,7 @@ extension Finding {
         case .together: "its values do not fit together as they usually do"
         case .silence: "no readings"
         case .limit: "outside its limit"
+        case .forecast: "heading for its limit"
         case .system: "Starling itself is in trouble"
         }
     }

@@ -30,6 +30,8 @@ package struct Finding: Hashable, Sendable {
         case staying
         /// The last day's mean is `distance` on `side` of the days before.
         case drift
+        /// The series will pass `bound` to its `side` in about `seconds`, or has done so if that is 0.
+        case forecast
         case notANumber = "not_a_number"
         /// The one of `metrics` stays on `side` of its level.
         case offLevel = "off_level"
@@ -77,7 +79,7 @@ package struct Finding: Hashable, Sendable {
     package var deviations: Double?
     package var times: Double?
     package var hour: Int?
-    /// How long the state had lasted when the reason was written.
+    /// How long the state had lasted when the reason was written, or how far off a forecast was then.
     package var seconds: Double?
     /// The usual time between two readings, in seconds.
     package var interval: Double?

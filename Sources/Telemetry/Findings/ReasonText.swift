@@ -23,12 +23,14 @@ package enum ReasonText {
     package static let seriesExpired = seriesPrefix + " within its announced expiry time"
     /// Begins the reason of a rare value or state.
     package static let rarePrefix = "a rare value: "
+    static let forecastPrefix = "heading "
     static let statePrefix = "in the state "
     static let seriesPrefix = "nothing heard of this metric"
     static let usualMark = "; usually "
     private static let openings: [(words: String, sign: AlarmSign)] = [
         ("outside everything seen", .far), ("far outside ", .far), ("not a number", .far), ("a rare value", .contact),
         ("stuck at ", .stuck), ("above ", .pattern), ("not above ", .pattern), ("its last day", .drift),
+        (forecastPrefix, .forecast),
     ]
 
     /// The category of a reason produced by a per-series detector.
@@ -42,6 +44,11 @@ package enum ReasonText {
     package static func seriesSilence(usualInterval: Int64) -> String {
         guard usualInterval > 0 else { return seriesPrefix }
         return "\(seriesPrefix): it usually reports every \(SpanText(microseconds: usualInterval))"
+    }
+
+    /// - Parameter hours: The time until the series reaches the bound; 0 once it has.
+    package static func forecast(_ side: Finding.Side, _ bound: Double, hours: Int) -> String {
+        "\(forecastPrefix)\(side.rawValue) \(bound) in \(hours) h"
     }
 
     /// The reason without what says why its alarm has ended.

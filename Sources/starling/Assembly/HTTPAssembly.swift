@@ -2,6 +2,7 @@ import Formats
 import Gate
 import HTTPAPI
 import Logging
+import Node
 import Ports
 import ServiceLifecycle
 import Telemetry

@@ -32,6 +32,8 @@ interface ChartView {
   errors: ChartPoint[];
   usual: UsualSpan[];
   limits: Bounds[];
+  /** The two ends of the line that heads for a limit. */
+  forecast?: { x: number; y: number }[];
   unit: string;
   reasonAt(x: number): string;
   states?: State[];
