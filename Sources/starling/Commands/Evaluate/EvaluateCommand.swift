@@ -23,15 +23,21 @@ struct EvaluateCommand: AsyncParsableCommand {
             timestamp and value. An alarm outside the known events counts as false. The report begins with a node that \
             nobody attends, and compares it with an attended one and with three simple rules.
 
+            The family 'machines' also runs only on request. It replays machines with many sensors, and counts the \
+            known faults that are found, the false incidents and the limits that are warned of. DIR holds devices.csv \
+            (set, device, judged_from, context), events.csv (set, device, start, end, kind), optionally limits.csv \
+            (set, device, metric, side, limit, reached), and SET/DEVICE.csv.gz with a column for each metric.
+
             Examples:
               starling evaluate --data ./data
               starling evaluate --data ./data --family skab
               starling evaluate --data ./data --json
               starling evaluate --data ./recordings --family recordings --list
+              starling evaluate --data ./machines --family machines
             """)
 
     enum Family: String, CaseIterable, ExpressibleByArgument {
-        case nab, skab, wsn, points, recordings
+        case nab, skab, wsn, points, recordings, machines
 
         /// The families that run without `--family`.
         static let usual: [Family] = [.nab, .skab, .wsn, .points]
@@ -43,7 +49,7 @@ struct EvaluateCommand: AsyncParsableCommand {
     @Option(help: "Evaluate only this family.")
     var family: Family?
 
-    @Flag(help: "With --family recordings: list each false alarm with its time and reason.")
+    @Flag(help: "With --family recordings: list each false alarm with its time and reason. With machines: each alarm.")
     var list = false
 
     @Flag(help: "With --family recordings: add error codes, a warm start and dropouts to every recording.")
@@ -56,7 +62,7 @@ struct EvaluateCommand: AsyncParsableCommand {
     var json = false
 
     func validate() throws {
-        let flags = [("--list", list), ("--glitches", glitches), ("--mixed", mixed)]
+        let flags = [("--list", list && family != .machines), ("--glitches", glitches), ("--mixed", mixed)]
         guard family != .recordings, let flag = flags.first(where: \.1) else { return }
         throw ValidationError("\(flag.0) needs --family recordings")
     }
@@ -103,6 +109,8 @@ struct EvaluateCommand: AsyncParsableCommand {
             var devices = try RecordingFiles(data).devices()
             if glitches { devices = devices.map { Glitches.added(to: $0, seed: RecordingTrials.seed) } }
             report.recordings = await RecordingTrials.report(on: devices, isMixed: mixed, isListed: list)
+        case .machines:
+            report.machines = await MachinesReport.sets(of: try MachineFiles(data).machines(), isListed: list)
         }
     }
 }

@@ -36,6 +36,7 @@ struct EvaluationReport: Encodable {
     var wsn: Ranking?
     var points: [String: Ranking]?
     var recordings: RecordingsComparison?
+    var machines: [String: MachinesReport]?
 
     func json() throws -> [UInt8] {
         let encoder = JSONEncoder()
@@ -47,6 +48,7 @@ struct EvaluationReport: Encodable {
     /// The report as text, with one line per family.
     var text: ShownText {
         if let recordings { return recordings.text }
+        if let machines { return MachinesReport.text(of: machines) }
         var rows: [[String]] = []
         if let nab {
             let (standard, told) = ((nab.standard * 10).rounded() / 10, (nab.told * 10).rounded() / 10)

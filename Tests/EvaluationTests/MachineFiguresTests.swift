@@ -1,0 +1,38 @@
+import Evaluation
+import Telemetry
+import Testing
+
+@Suite struct MachineFiguresTests {
+    private let metric = Metric(unchecked: "level")
+
+    private func time(_ hour: Double) -> Instant { Instant(microseconds: 1_700_000_000_000_000 + Int64(hour * 3.6e9)) }
+
+    /// A reading every five minutes for 30 days, judged from the second.
+    private func machine(_ course: (Double) -> Double = { _ in 1 }) throws -> Machine {
+        let readings = (0...8_640).map { (time(Double($0) / 12), course(Double($0) / 288)) }
+        return try Machine(set: "s", name: DeviceID(unchecked: "m"), judgedFrom: time(24), series: [(metric, readings)])
+    }
+
+    @Test func eventsIncidentsAndQuietTimeAreCountedByTheRules() throws {
+        var machine = try machine()
+        machine.events = [(10.0, true), (100, true), (200, true), (300, false)].map {
+            Machine.Event(time($0)...time($0 + 1), isSure: $1)
+        }
+        // Too early; within the grace; just too late; in an unsure event; three that are two incidents.
+        let alarms = [10, 101.1, 201.2, 300, 400, 400.9, 402].map {
+            ReplayedAlarm(kind: .unusual, metric: metric, start: time($0), told: time($0), end: nil, reason: "")
+        }
+        let figures = MachineFigures([(machine, alarms)])
+        #expect([figures.events, figures.found, figures.falseIncidents, figures.falseAlerts] == [2, 1, 2, 3])
+        #expect(abs(figures.weeks * 168 - (29 * 24 - 9.25)) < 0.01)
+        #expect((0.005...0.02).contains(figures.byChance))
+    }
+
+    @Test func aNodeWarnsOfTheLimitThatIsReached() throws {
+        var (worn, steady) = (try machine { 20 + 2.5 * $0 }, try machine())
+        worn.limits = [Machine.Limit(metric, .above, 90, reached: time(28 * 24))]
+        steady.limits = worn.limits
+        let figures = MachineFigures([worn, steady].map { ($0, $0.alarms(ReplaySettings(trainEvery: nil))) })
+        #expect(figures.limits == 2 && figures.warned == 1)
+    }
+}
