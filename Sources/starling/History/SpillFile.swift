@@ -1,7 +1,7 @@
 import Formats
 import Foundation
 
-/// A temporary file of readings. It has no name, so the system frees its space however the process ends.
+/// A temporary file of readings.
 final class SpillFile: Sendable {
     private static let stride = MemoryLayout<HistoryReading>.stride
     /// `/tmp` is in memory on many systems, and `/var/tmp` is not.
@@ -13,12 +13,9 @@ final class SpillFile: Sendable {
 
     /// - Parameter folder: nil for that of temporary files.
     init(in folder: String?) throws {
-        self.folder = folder ?? Self.usualFolder
-        var path = Array("\(self.folder)/starling-XXXXXX".utf8CString)
-        let descriptor = mkstemp(&path)
-        guard descriptor >= 0 else { throw Self.failure(errno, in: self.folder) }
-        unlink(path)
-        self.descriptor = descriptor
+        let folder = folder ?? Self.usualFolder
+        do { descriptor = try NamelessFile.open(in: folder) } catch { throw Self.failure(error.code, in: folder) }
+        self.folder = folder
     }
 
     deinit { close(descriptor) }

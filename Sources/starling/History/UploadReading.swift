@@ -71,12 +71,8 @@ struct UploadReading: Sendable {
         content.next = { try await queue.run { Result(catching: cursor.next) }.get() }
     }
 
-    /// The file has no name, so the system frees its space however the process ends.
     private func keep(_ bytes: ByteBuffer) throws -> FileHandle {
-        var path = Array("\(folder)/upload-XXXXXX".utf8CString)
-        let descriptor = mkstemp(&path)
-        unlink(path)
-        let file = descriptor >= 0 ? FileHandle(fileDescriptor: descriptor, closeOnDealloc: true) : nil
+        let file = (try? NamelessFile.open(in: folder)).map { FileHandle(fileDescriptor: $0, closeOnDealloc: true) }
         guard let file, (try? file.write(contentsOf: Data(bytes.readableBytesView))) != nil else {
             throw Failure("the node cannot keep the file while it reads it: make room in \(folder)")
         }
