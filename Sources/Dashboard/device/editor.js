@@ -2,6 +2,9 @@
 
 import { element, find, focusedElement, say } from "../parts/dom.js";
 
+/** Attributes of an input for an address or an ID, which a phone must not correct. */
+export const VERBATIM = { autocapitalize: "off", spellcheck: "false" };
+
 /** @param {string} label @param {HTMLElement} control */
 export const field = (label, control) => element("label.editor-field", {}, element("span", { text: label }), control);
 /** @param {string} name @param {string} value @param {Record<string, string>} more */

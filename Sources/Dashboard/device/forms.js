@@ -5,7 +5,7 @@ import { names } from "../live/names.js";
 import { element } from "../parts/dom.js";
 import { exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
-import { button, field, input, mistake, select, suggestions } from "./editor.js";
+import { VERBATIM, button, field, input, mistake, select, suggestions } from "./editor.js";
 import { relearn } from "./requests.js";
 
 /** The node deletes readings for up to 30 s before it answers. */
@@ -119,7 +119,7 @@ export async function retire(id) {
 
 /** @param {string} id */
 export function deleteForm(id) {
-  const typed = input("confirm", "", { size: "18", autocapitalize: "off", spellcheck: "false" });
+  const typed = input("confirm", "", { size: "18", ...VERBATIM });
   const text = "Its readings and alarms are deleted for good. A device that sends again comes back as a new one. To keep the readings of a silent one, retire it instead.";
   return {
     title: "Delete the device",

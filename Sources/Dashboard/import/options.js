@@ -1,6 +1,6 @@
 // The form that answers what a file leaves open. Its fields are the options of `starling import`.
 
-import { field, input, select, suggestions } from "../device/editor.js";
+import { VERBATIM, field, input, select, suggestions } from "../device/editor.js";
 import { element, focusedElement } from "../parts/dom.js";
 
 const FOUND = ["", "as the file shows"];
@@ -50,7 +50,7 @@ export class ImportOptions {
   /** @param {() => void} changed */
   constructor(changed) {
     for (const [name, { label, choices, example = "" }] of Object.entries(OPTIONS)) {
-      const control = choices ? select(name, "", choices) : input(name, "", { placeholder: example, autocapitalize: "off", spellcheck: "false" });
+      const control = choices ? select(name, "", choices) : input(name, "", { placeholder: example, ...VERBATIM });
       const box = field(label, control);
       if (name === "time-zone") box.append(suggestions(control, [...new Set([Intl.DateTimeFormat().resolvedOptions().timeZone, "UTC"])]));
       this.#fields.set(name, { control, box });

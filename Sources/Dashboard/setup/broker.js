@@ -1,6 +1,6 @@
 // The Broker panel of the Set-up page: connects, changes, tests and removes the MQTT broker.
 
-import { button, field, input, mistake } from "../device/editor.js";
+import { VERBATIM, button, field, input, mistake } from "../device/editor.js";
 import { BrokerWatch } from "../live/broker.js";
 import { element } from "../parts/dom.js";
 import { counted, isolated } from "../parts/format.js";
@@ -8,7 +8,6 @@ import { confirmed } from "../parts/notice.js";
 import { Panel, attempt, item } from "./panel.js";
 import * as requests from "./requests.js";
 
-const PLAIN = { autocapitalize: "off", spellcheck: "false" };
 const ADDRESS_HINT = "A host, such as 192.168.1.5 or broker:1883, is not encrypted. For TLS, write mqtts://broker:8883.";
 const TOPICS_HINT = "“presets” reads Tasmota, Shelly, Zigbee2MQTT, ESPHome, Home Assistant and LoRaWAN. Add your own topics after a comma: plant/{device}/{type}";
 const SHADOWED = "The node's settings set this broker, so the one that was set up here is not read.";
@@ -47,7 +46,8 @@ export class BrokerSetup {
   /** @param {BrokerSetting} broker */
   #item(broker) {
     const { source, is_stored, address, user, topics, trouble } = broker;
-    const readers = this.#watch.view?.broker === address?.split("?")[0] ? (this.#watch.view?.readers ?? []) : [];
+    const shown = address?.split("?")[0];
+    const readers = this.#watch.view?.broker === shown ? (this.#watch.view?.readers ?? []) : [];
     const troubles = trouble ? [trouble] : [...new Set(readers.flatMap((reader) => reader.trouble))];
     const readings = readers.reduce((total, { counts }) => total + counts.readings, 0);
     const isConnected = readers.length > 0 && readers.every(({ state }) => state === "connected");
@@ -60,7 +60,7 @@ export class BrokerSetup {
       source === "settings" && is_stored ? element("span.setting-more.setting-doubt", { text: SHADOWED }) : null,
     ];
     const change = source === "store" ? button("change", "Change", () => this.#edit(broker)) : is_stored ? button("forget", "Remove the other", () => attempt(() => this.#remove(false))) : null;
-    return item(address?.split("?")[0] ?? "The stored broker", facts, [button("test", "Test", () => this.#test()), change], troubles.length > 0 ? "high" : "none");
+    return item(shown ?? "The stored broker", facts, [button("test", "Test", () => this.#test()), change], troubles.length > 0 ? "high" : "none");
   }
 
   add() {
@@ -69,10 +69,10 @@ export class BrokerSetup {
 
   /** @param {BrokerSetting | null} known */
   #edit(known) {
-    const address = input("address", known?.address ?? "", { size: "24", required: "", ...PLAIN });
-    const user = input("user", known?.user ?? "", { size: "12", ...PLAIN });
+    const address = input("address", known?.address ?? "", { size: "24", required: "", ...VERBATIM });
+    const user = input("user", known?.user ?? "", { size: "12", ...VERBATIM });
     const password = input("password", "", { type: "password", size: "12", autocomplete: "new-password", placeholder: known?.user ? "as it is" : "" });
-    const topics = input("topics", known?.topics.join(", ") ?? "presets", { size: "30", ...PLAIN });
+    const topics = input("topics", known?.topics.join(", ") ?? "presets", { size: "30", ...VERBATIM });
     const save = async () => {
       const isSame = Boolean(known?.address) && [address, user, password].every(({ value, defaultValue }) => value === defaultValue);
       // The stored password goes to no other host, and the page does not know it.

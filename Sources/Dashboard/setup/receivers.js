@@ -1,6 +1,6 @@
 // The Receivers panel of the Set-up page: adds, changes, tests and removes them.
 
-import { button, field, input, mistake, select } from "../device/editor.js";
+import { VERBATIM, button, field, input, mistake, select } from "../device/editor.js";
 import { reach } from "../live/reach.js";
 import { element, say } from "../parts/dom.js";
 import { isolated } from "../parts/format.js";
@@ -54,8 +54,7 @@ export class ReceiversSetup {
 
   add() {
     const kind = select("kind", "phone", Object.entries(KINDS).map(([value, { words }]) => [value, words]));
-    const plain = { autocapitalize: "off", spellcheck: "false" };
-    const [name, address, rules] = [input("name", "", { size: "10", ...plain }), input("address", "", { size: "44", ...plain }), input("rules", "", { size: "22", ...plain })];
+    const [name, address, rules] = [input("name", "", { size: "10", ...VERBATIM }), input("address", "", { size: "44", ...VERBATIM }), input("rules", "", { size: "22", ...VERBATIM })];
     const hint = element("p.editor-hint");
     const fill = () => {
       [name.value, address.value] = [freeName(kind.value), KINDS[kind.value].start()];
@@ -85,7 +84,7 @@ export class ReceiversSetup {
   /** @param {string} name */
   #change(name) {
     const known = reach.receivers?.find((one) => one.name === name);
-    const address = input("address", "", { size: "44", autocapitalize: "off", spellcheck: "false", placeholder: "as it is" });
+    const address = input("address", "", { size: "44", ...VERBATIM, placeholder: "as it is" });
     const rules = input("rules", known?.own_rules?.join(", ") ?? "", { size: "30", autocapitalize: "off" });
     const save = async () => {
       await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.value });
