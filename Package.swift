@@ -251,6 +251,13 @@ func closure(of names: [String], in targets: [Target]) -> [Target] {
 }
 
 let whole = pure + drivers + systemLibraries + testTools + testTargets
+// SwiftPM compiles a target again only if a module that it names has changed. One that gets a type through another target
+// would keep that type's old layout, and crash.
+for target in whole where !isFuzzing {
+    let named = target.dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
+    let used = closure(of: named, in: whole).filter { $0.type == .regular && !named.contains($0.name) }
+    target.dependencies += used.map { .byName(name: $0.name) }
+}
 let all = isFuzzing ? fuzzed + fuzzers : whole
 let chosen =
     Context.environment["STARLING_ONLY"].map {
