@@ -34,8 +34,14 @@ package struct IndirectOptional<Value: Hashable & Sendable>: Hashable, Sendable 
     @inlinable package var wrappedValue: Value? {
         get { box.isEmpty ? nil : box[0] }
         _modify {
-            var value = box.isEmpty ? nil : box[0].take()
-            defer { if value == nil { box = [] } else if box.isEmpty { box = [value] } else { box[0] = value } }
+            guard box.isEmpty else {
+                // A comparison with nil would copy the value.
+                defer { if case .none = box[0] { box = [] } }
+                yield &box[0]
+                return
+            }
+            var value: Value?
+            defer { if case .some = value { box = [value] } }
             yield &value
         }
     }
