@@ -50,6 +50,17 @@ extension Scoring {
         }
     }
 
+    /// Call it before loading rows. Once a flush has told the store of a device's return, nothing shows that its rows were
+    /// left out.
+    func noteRetired() async throws(StoreError) {
+        retired.devices.formUnion(try await store.retiredDevices(limit: Self.warmTombstonesMax).keys)
+    }
+
+    /// Has the next owner load the rows of the devices that have returned and not been welcomed yet.
+    func passOnReturned(in leaving: Set<Slot>) {
+        for slot in Set(returned.map(Slot.init(of:))).intersection(leaving) { slots[Int(slot.number)].askForRows() }
+    }
+
     /// Forces another tombstone check, since a slot's previous owner may have missed deletions.
     func noteGifts() {
         giftsCount &+= 1

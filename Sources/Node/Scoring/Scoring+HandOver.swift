@@ -140,6 +140,7 @@ extension Scoring {
     /// pulling itself.
     package distributed func pull(_ call: PullCall) async throws -> PullReply {
         var tickets: [(want: PullCall.Want, ticket: SlotCore.PullTicket)] = []
+        passOnReturned(in: Set(call.wants.map(\.slot)))
         for want in call.wants {
             handOver.ticketsCount &+= 1
             let ticket = SlotCore.PullTicket(handOver.ticketsCount)

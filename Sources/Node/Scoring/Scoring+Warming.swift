@@ -84,6 +84,7 @@ extension Scoring {
         toWarm = []
         guard !asked.isEmpty else { return }
         do throws(StoreError) {
+            try await noteRetired()
             let rows = Dictionary(grouping: try await store.latest(in: asked)) { Slot(of: $0.series.device) }
             let tombstones = Dictionary(
                 grouping: try await store.tombstones(in: asked, limit: Self.warmTombstonesMax)

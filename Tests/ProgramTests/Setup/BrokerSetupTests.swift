@@ -96,9 +96,9 @@ extension ProgramTests {
             try node.wait(for: "The MQTT broker is not read", at: "/alarms")
         }
 
-        @Test func aSilentDeviceIsRetiredOnItsPage() async throws {
+        @Test(arguments: [false, true]) func aSilentDeviceIsRetiredOnItsPage(returnsAtStart: Bool) async throws {
             let broker = try Broker()
-            let node = try NodeProcess.ready(at: ProgramTests.place(in: folder, ["--mqtt", broker.address]))
+            var node = try NodeProcess.ready(at: ProgramTests.place(in: folder, ["--mqtt", broker.address]))
             let client = SetupClient(port: node.port)
             func report(_ value: Int) throws {
                 try broker.publish("tele/hall/SENSOR", #"{"AM":{"Humidity":\#(value)}}"#)
@@ -111,8 +111,8 @@ extension ProgramTests {
             #expect(try client.ask("POST", "/devices/nobody/retire").status == 404)
             try broker.publish("tele/hall/LWT", "Offline")
             try node.wait(for: "reported offline", at: "/alarms?device_id=hall")
-            try await Browser.run { browser in
-                try await browser.open("http://127.0.0.1:\(node.port)/#/device/hall")
+            try await Browser.run { [port = node.port] browser in
+                try await browser.open("http://127.0.0.1:\(port)/#/device/hall")
                 try await browser.click("[data-act=retire]")
                 try await browser.click("dialog button", saying: "Retire")
                 try await Walk(browser).see("is retired", in: "#notices")
@@ -121,7 +121,14 @@ extension ProgramTests {
                 try node.expect("it leaves \(path)") { try !node.get(path).text.contains("hall") }
             }
             #expect(try node.get("/history?device_id=hall&type=Humidity[AM]").text.contains(#""value":40"#))
-            try report(41)
+            if returnsAtStart {
+                try ProgramTests.stop(node)
+                node = try NodeProcess.ready(at: ProgramTests.place(in: folder))
+                let message = #"{"device_id":"hall","metrics":[{"type":"Humidity[AM]","value":41}]}"#
+                try SetupClient(port: node.port).must("POST", "/data", message)
+            } else {
+                try report(41)
+            }
             for path in ["/devices", "/latest"] { try node.wait(for: "hall", at: path) }
             try node.wait(for: "Temperature[DS]", at: "/latest")
         }
