@@ -126,6 +126,9 @@ package struct DetectorState: Hashable, Sendable {
     /// Whether the series has only risen so far, apart from resets.
     package var isCounter: Bool { counter.isKnown || counter.isLikely }
 
+    /// Whether the series is judged by its rate. A call that is not `mutating` would copy the state.
+    @inline(never) package mutating func isKnownCounter() -> Bool { counter.isKnown }
+
     package var usualMean: Double { picture.mean }
 
     /// How wide the range is in which the series' values usually are; 0 for a counter, which has none.

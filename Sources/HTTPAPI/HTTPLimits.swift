@@ -107,6 +107,9 @@ package enum HTTPLimits {
     /// The number of series in one JSON answer of `/history`. Exports have no such limit.
     package static let chartsDefault = 100
     package static let chartsMax = 1_000
+    /// The most series that are searched for what else changed around an alarm, and how many are given by default.
+    package static let relatedSeriesMax = 500
+    package static let relatedDefault = 20
     /// Maximum number of patterns in `devices` or `types`.
     package static let patternsMax = 256
     /// The number of series in one scrape of `/metrics/readings`.

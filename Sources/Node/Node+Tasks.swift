@@ -18,6 +18,7 @@ extension Node {
             group.addTask { await self.watchLimits() }
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepCopies() }
+            group.addTask { await self.comparePeers() }
         }
     }
 

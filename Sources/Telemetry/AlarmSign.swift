@@ -14,6 +14,8 @@ package enum AlarmSign: String, Sendable, CaseIterable {
     case drift
     /// Metrics of a device disagree.
     case together
+    /// A series has left the others of its family or its group.
+    case peers
     case silence
     /// An operator-defined limit is breached.
     case limit

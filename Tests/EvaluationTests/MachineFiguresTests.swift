@@ -32,7 +32,8 @@ import Testing
         var (worn, steady) = (try machine { 20 + 2.5 * $0 }, try machine())
         worn.limits = [Machine.Limit(metric, .above, 90, reached: time(28 * 24))]
         steady.limits = worn.limits
-        let figures = MachineFigures([worn, steady].map { ($0, $0.alarms(ReplaySettings(trainEvery: nil))) })
+        let figures = MachineFigures(
+            [worn, steady].map { ($0, Machine.alarms(of: [$0], ReplaySettings(trainEvery: nil))[0]) })
         #expect(figures.limits == 2 && figures.warned == 1)
     }
 }

@@ -38,6 +38,12 @@ import Testing
             "at or below 5 °C for at least 3 days, longer than ever before"
         ),
         ("heading above 90.0 in 110 h", .forecast, "reaches 90 °C in about 5 days, or sooner"),
+        ("unlike its peers: 9, where 10 have 4", .peers, "warmer than its 10 peers: 9 °C, where they have 4 °C"),
+        (
+            "unlike its peers: 9, where 8 have 4 and 4 are apart", .split,
+            "its group has split: 4 of 12 are near 9 °C, and the others near 4 °C"
+        ),
+        ("flow is 12, where the other metrics say 31", .context, "flow is 12 °C, where the other metrics say 31 °C"),
         ("heading below 2.5 in 3 h", .forecast, "reaches 2.5 °C within hours"),
         ("heading below 2.5 in 0 h", .forecast, "has reached 2.5 °C, as was forecast"),
         (

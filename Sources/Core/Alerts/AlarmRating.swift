@@ -19,7 +19,7 @@ extension AlertCore {
                 Series(device: episode.series.device, metric: $0)
             }
             return series.flatMap(valueLimits.limits).map(\.priority).max() ?? .low
-        case .level, .stuck, .pattern, .drift, .together, .forecast, .system: return .low
+        case .level, .stuck, .pattern, .drift, .together, .peers, .forecast, .system: return .low
         }
     }
 

@@ -133,6 +133,7 @@ extension AlertCore {
     mutating func add(_ entry: AlertEntry, to line: AlertLine) {
         lines[line, default: []].append(entry)
         entriesCount += 1
+        index(entry)
         if entriesCount > limits.entriesMax { forgetEntries() }
     }
 
@@ -154,7 +155,7 @@ extension AlertCore {
     mutating func releaseHeld(_ step: inout Step) {
         let due = held.prefix { $0.until <= step.moment }
         guard !due.isEmpty else { return }
-        let released = Array(due)
+        let released = ranked(Array(due), step)
         held.removeFirst(released.count)
         for one in released {
             guard !resume(from: one.start, in: one.line, &step),
@@ -176,6 +177,11 @@ extension AlertCore {
         if isMuted(entry.episode, at: step.time) {
             entry.fate = .muted
             return noteMuted(entry, &step)
+        }
+        if isLed(entry, step) {
+            (entry.fate, entry.isPart) = (.unwanted, true)
+            step.effects.append(.note(.joined(entry.written(.unwanted))))
+            return write(entry.written(.unwanted))
         }
         entry.fate = .told
         write(entry.written(.told))
@@ -217,6 +223,11 @@ extension AlertCore {
             guard kept.count < entries.count else { continue }
             lines[line] = kept.isEmpty ? nil : kept
             entriesCount -= entries.count - kept.count
+            guard kept.isEmpty else { continue }
+            let device = line.series.device
+            deviceLines[device]?.all.remove(line)
+            deviceLines[device]?.told.remove(line)
+            if deviceLines[device]?.all.isEmpty == true { deviceLines[device] = nil }
         }
     }
 }

@@ -133,7 +133,7 @@ extension AlertCore {
             for entry in lines[line] ?? [] where !entry.isOver && !stands(entry, at: step.moment) {
                 let episode = entry.episode
                 guard episode.finding.kind == .silence else { continue }
-                let end = max(step.time, entry.alert.through.advanced(byMicroseconds: 1))
+                let end = entry.end(notBefore: step.time)
                 hear(episode.with(end: end).with(reason: episode.reason + ReasonText.unwatchedSuffix), .store, &step)
             }
         }
@@ -155,7 +155,7 @@ extension AlertCore {
                     time > through
                         || (entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin)
                 else { return nil }
-                return entry.episode.with(start: through, end: max(time, through.advanced(byMicroseconds: 1)))
+                return entry.episode.with(start: through, end: entry.end(notBefore: time))
             }
         }
     }

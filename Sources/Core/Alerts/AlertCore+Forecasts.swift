@@ -46,8 +46,7 @@ extension AlertCore {
         let since = max(entry.missingSince ?? step.moment, answersSince ?? step.moment)
         if let index = lines[line]?.firstIndex(of: entry) { lines[line]?[index].missingSince = since }
         guard step.moment.microseconds(since: since) >= patience else { return }
-        let end = max(step.time, entry.alert.through.advanced(byMicroseconds: 1))
-        hear(entry.episode.with(end: end), .live, &step)
+        hear(entry.episode.with(end: entry.end(notBefore: step.time)), .live, &step)
     }
 }
 

@@ -74,6 +74,7 @@ extension AlertCore {
         endAlarms(of: look.deleted, &step)
         endAlarms(ofRetired: look.retired, &step)
         endUnwatched(&step)
+        endUncompared(&step)
         rateOpen(&step)
         forgetOver(step)
     }
@@ -170,7 +171,7 @@ extension AlertCore {
             let last = heard[line.series.device] ?? .distantPast
             for entry in lines[line] ?? []
             where !entry.isOver && entry.alert.through.microseconds(since: last) <= Alert.aheadMax {
-                let episode = entry.episode.with(end: max(step.time, entry.alert.through.advanced(byMicroseconds: 1)))
+                let episode = entry.episode.with(end: entry.end(notBefore: step.time))
                 hear(
                     episode.with(reason: ReasonText.withoutEnding(episode.reason) + ReasonText.retiredSuffix), .store,
                     &step)
@@ -207,7 +208,7 @@ extension AlertCore {
         let incidents = fleets.values.filter { !$0.isOver && (!window.contains($0.alert.episode.start) || !$0.isWhole) }
             .map { AlertPoll.Followed($0.alert) }
         let singles = lines.values.joined().filter {
-            $0.fate.written != nil && !$0.isOver && $0.episode.strand != .forecast && !window.contains($0.alert.through)
+            $0.fate.written != nil && !$0.isOver && $0.episode.strand.isInReadings && !window.contains($0.alert.through)
         }.map { AlertPoll.Followed($0.alert, device: $0.episode.series.device) }
         let all = (incidents + singles).sorted { $0.alert < $1.alert }
         guard all.count > limits.followedMax else { return all }

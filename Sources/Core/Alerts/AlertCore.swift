@@ -1,3 +1,4 @@
+package import Detection
 package import Ports
 package import Telemetry
 
@@ -36,6 +37,8 @@ package struct AlertCore: Hashable, Sendable {
         case examined(FlockHealth)
         /// The forecasts of all owners that answered. Send it every few seconds.
         case foreseen([Forecast], isWhole: Bool)
+        /// The nodes' answers to `peerAlarms`. Send it every few seconds.
+        case compared([PeerAlarm], PeerGroup.Kind)
         case looked(AlertPoll)
         /// - Parameter activeDevices: the count according to the nodes.
         case lookFailed(activeDevices: Int)
@@ -60,6 +63,8 @@ package struct AlertCore: Hashable, Sendable {
         case told(Alert, AlertDelivery.Event)
         case muted(Alert)
         case grouped
+        /// The alarm is not sent, because another of its device speaks for it.
+        case joined(Alert)
         case delivered(AlertDelivery.Key)
         /// The attempt failed and will be retried.
         case failed(AlertDelivery.Key, reason: String)
@@ -78,6 +83,7 @@ package struct AlertCore: Hashable, Sendable {
     // Known episodes and incidents
     var lines: [AlertLine: [AlertEntry]] = [:]
     var entriesCount = 0
+    var deviceLines: [DeviceID: DeviceLines] = [:]
     var held: [HeldEpisode] = []
     var groups: [AlertGroup: [GroupedEpisode]] = [:]
     var changedGroups: Set<AlertGroup> = []
@@ -164,6 +170,7 @@ package struct AlertCore: Hashable, Sendable {
             for episode in episodes { hearLive(episode, &step) }
         case .examined(let health): take(health, &step)
         case .foreseen(let forecasts, let isWhole): take(forecasts, isWhole: isWhole, &step)
+        case .compared(let alarms, let kind): take(alarms, of: kind, &step)
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
         case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)
@@ -191,7 +198,7 @@ package struct AlertCore: Hashable, Sendable {
         guard isSender != self.isSender else { return }
         self.isSender = isSender
         sendingSince = step.time
-        lines = [:]
+        (lines, deviceLines) = ([:], [:])
         entriesCount = 0
         held = []
         closing = []

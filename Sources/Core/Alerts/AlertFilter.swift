@@ -11,6 +11,9 @@ package struct AlertFilter: Hashable, Sendable {
     /// Microseconds for which an alarm of each priority must hold until it is sent; a priority without an entry is sent at once.
     package var after: [AlarmPriority: Int64] = [:]
 
+    /// How long a doubtful alarm must last until it is sent, in microseconds.
+    package static let doubtedFor: Int64 = 86_400_000_000
+
     package init(types: [GlobPattern] = [.all], devices: [GlobPattern] = [.all]) {
         self.types = types
         self.devices = devices
@@ -36,10 +39,12 @@ package struct AlertFilter: Hashable, Sendable {
         return types.contains { type in all.contains(where: type.covers) } ? nil : "by the setting --webhook-types"
     }
 
-    /// Whether the alarm has lasted as long as its priority requires. A start far ahead dates from before the clock
+    /// Whether the alarm has lasted as long as its priority and its evidence require. A start far ahead dates from before the clock
     /// was set back.
     func hasLasted(_ alert: Alert, at time: Instant) -> Bool {
-        guard let after = after[alert.priority] else { return true }
+        guard let after = alert.isDoubtful ? max(Self.doubtedFor, after[.low] ?? 0) : after[alert.priority] else {
+            return true
+        }
         let lasted = (alert.episode.end ?? time).microseconds(since: alert.episode.start)
         return lasted >= after || lasted < -Alert.aheadMax
     }

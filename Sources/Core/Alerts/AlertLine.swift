@@ -77,6 +77,8 @@ struct AlertEntry: Hashable, Sendable {
     var knownScore: Double?
     /// Whether this is a separate alarm because it is much worse than the previous one.
     var isWorse = false
+    /// Whether the alarm was not sent at first because another of its device led it.
+    var isPart = false
     /// The worst reading of the latest occurrence, if an earlier one was worse.
     var present: AnomalyEpisode?
     /// Whether the fault was heard with values so far apart that each could have been a message of its own.
@@ -112,6 +114,9 @@ struct AlertEntry: Hashable, Sendable {
 
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.
     func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }
+
+    /// The time at which to end the alarm, which must be later than its last start.
+    func end(notBefore time: Instant) -> Instant { max(time, alert.through.advanced(byMicroseconds: 1)) }
 
     /// The alert to store, with the given fate.
     func written(_ fate: Alert.Fate) -> Alert {

@@ -4,9 +4,6 @@ package import Telemetry
 
 /// An owner's word that a series is heading for one of its limits.
 package struct Forecast: Hashable, Sendable {
-    /// Maximum number of forecasts that one owner reports.
-    package static let countMax = 10_000
-
     package let series: Series
     /// The time of the newest reading, and the trend's value then.
     package let time: Instant

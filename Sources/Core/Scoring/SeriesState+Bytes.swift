@@ -3,7 +3,7 @@ package import Ports
 package import Telemetry
 
 /// The encoding for the store and for hand-over: the detector state, then the rhythm, any limit breaches,
-/// states and trend, and the device's panel if the series carries a validated one.
+/// states, trend and context, and the device's panel if the series carries a validated one.
 extension SeriesState {
     /// Marks a length-prefixed detector state followed by more sections. Never a valid detector state version.
     private static let restMark: UInt8 = 0xFE
@@ -13,18 +13,21 @@ extension SeriesState {
     private static let limitsMark: UInt8 = 0xFC
     /// Marks the watch of states, which has a two-byte length prefix too. Older releases lose the panel behind it.
     private static let statesMark: UInt8 = 0xFA
-    /// Marks the trend, which is written like the states.
+    /// Mark the trend and the context, which are written like the states.
     private static let trendMark: UInt8 = 0xF9
+    private static let contextMark: UInt8 = 0xF8
     static let bytesMax =
         3 + DetectorState.encodedCountMax + 2 + Rhythm.encodedCountMax + 3 + LimitWatch.encodedCountMax
-        + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + DevicePanel.encodedCountMax
+        + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + 3 + ContextModel.encodedCountMax
+        + DevicePanel.encodedCountMax
 
     /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in older releases.
     var encoded: [UInt8] {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
         for (mark, part) in [
-            (Self.trendMark, trend?.encoded() ?? []), (Self.statesMark, states?.encoded() ?? []),
+            (Self.contextMark, context?.encoded() ?? []), (Self.trendMark, trend?.encoded() ?? []),
+            (Self.statesMark, states?.encoded() ?? []),
             (Self.limitsMark, markedLimits.encoded()),
         ]
         where !part.isEmpty {
@@ -61,6 +64,7 @@ extension SeriesState {
         3 + detector.encodedCount + 2 + Rhythm.encodedCountMax + 3 + markedLimits.encoded().count
             + (states == nil ? 0 : 3 + StateWatch.encodedCountMax)
             + (hasTrend ? 3 + LimitForecast.encodedCountMax : 0)
+            + (context.map { 3 + $0.encodedCount } ?? 0)
             + (panel?.watch == nil ? 0 : DevicePanel.encodedCountMax)
     }
 
@@ -73,6 +77,7 @@ extension SeriesState {
         var limits = LimitWatch()
         var states: StateWatch?
         var trend: LimitForecast?
+        var context: ContextModel?
         var panel: DevicePanel?
     }
 
@@ -98,6 +103,7 @@ extension SeriesState {
         known.limits = part(limitsMark).flatMap { LimitWatch(decoding: $0) } ?? LimitWatch()
         known.states = part(statesMark).flatMap(StateWatch.init(decoding:))
         known.trend = part(trendMark).flatMap(LimitForecast.init(decoding:))
+        known.context = part(contextMark).flatMap(ContextModel.init(decoding:))
         known.panel = DevicePanel(decoding: rest)
         return known
     }

@@ -30,6 +30,12 @@ extension SeriesState {
         return measured.result == .learning ? normal(StateWatch.model) : (measured, true)
     }
 
+    /// Passes a reading on to the comparison with its peers, unless it is a sensor's error.
+    mutating func sample(_ reading: Reading, isApart: Bool, _ models: inout ModelRegistry) {
+        let isExcluded = isApart && (hasStates || models.roles.role(of: reading.series) != .watched)
+        if isExcluded || !isApart { models.peers.add(detector.sample(of: reading, isApart: isExcluded)) }
+    }
+
     /// When the detector will have learned what is usual. Nil once it has, and if it does not judge the series.
     package func learnsUntil(as series: Series, _ models: ModelRegistry) -> Instant? {
         guard let until = detector.learnsUntil, !hasStates else { return nil }

@@ -21,6 +21,8 @@ package struct SeriesState: Hashable, Sendable {
     @IndirectOptional private var past: SeriesPast?
     /// The device's panel, if this series is its carrier.
     @IndirectOptional package internal(set) var panel: DevicePanel?
+    /// Nil unless this series carries a model of its device.
+    @IndirectOptional var context: ContextModel?
     var unsaved = UnsavedChanges()
     /// Whether a reading arrived since the last write to the store. Loading or transferring the state does not count.
     package internal(set) var isHeard = false
@@ -43,28 +45,22 @@ package struct SeriesState: Hashable, Sendable {
         verdict = row.verdict
         lastHeard = row.lastHeard
         // A state in an unknown format is reset.
-        let known = Self.decoded(row.state)
-        rhythm = known.rhythm ?? Rhythm(usualInterval: row.usualInterval)
-        detector = known.detector ?? DetectorState()
-        (limits, panel, states, trend) = (known.limits, known.panel, known.states, known.trend)
-        takeMarks()
+        take(Self.decoded(row.state), usualInterval: row.usualInterval)
     }
 
     /// Creates a state received from another owner.
     init(
-        time: Instant?, value: Double, verdict: Verdict, lastHeard: Instant, rhythm: Rhythm,
-        detector: DetectorState, limits: LimitWatch, panel: DevicePanel?, states: StateWatch? = nil, isHeard: Bool
+        time: Instant?, value: Double, verdict: Verdict, lastHeard: Instant, learned: Decoded, usualInterval: Int64,
+        isHeard: Bool
     ) {
-        self.time = time
-        self.value = value
-        self.verdict = verdict
-        self.lastHeard = lastHeard
-        self.rhythm = rhythm
-        self.detector = detector
-        self.limits = limits
-        self.panel = panel
-        self.states = states
-        self.isHeard = isHeard
+        (self.time, self.value, self.verdict, self.lastHeard, self.isHeard) = (time, value, verdict, lastHeard, isHeard)
+        take(learned, usualInterval: usualInterval)
+    }
+
+    private mutating func take(_ known: Decoded, usualInterval: Int64) {
+        rhythm = known.rhythm ?? Rhythm(usualInterval: usualInterval)
+        detector = known.detector ?? DetectorState()
+        (limits, panel, states, trend, context) = (known.limits, known.panel, known.states, known.trend, known.context)
         takeMarks()
     }
 
@@ -152,6 +148,9 @@ package struct SeriesState: Hashable, Sendable {
             !isFirst && !wasBreached && !limits.isBreached && !isApart && verdict.result != .anomaly
             && verdict.result == self.verdict.result && isHeard(by: reading)
         if !isRoutine { unsaved.noteNews() }
+        if !reading.isHistory, PeerSample.isDue(at: reading.time, after: time), models.peers.wants(series) {
+            sample(Reading(series: series, time: reading.time, value: reading.value), isApart: isApart, &models)
+        }
         hear(reading, now)
         time = reading.time
         value = reading.value
@@ -243,7 +242,7 @@ package struct SeriesState: Hashable, Sendable {
         rhythm = Rhythm()
         detector = DetectorState()
         limits = LimitWatch()
-        (states, trend, vigil, past, panel) = (nil, nil, nil, nil, nil)
+        (states, trend, vigil, past, panel, context) = (nil, nil, nil, nil, nil, nil)
         unsaved.noteNews()
     }
 

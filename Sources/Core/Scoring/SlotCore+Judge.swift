@@ -44,7 +44,11 @@ extension SlotCore {
         let asker = CallOrigin(writer: call.writer, call: call.number)
         var next = 0
         open.fetchStates(of: call, part)
+        var row = ContextRow()
         for index in part.readings {
+            if index >= row.end, !open.seats.isEmpty {
+                row = open.row(from: index, of: call, before: part.readings.upperBound, &models)
+            }
             let position = call.positions[index]
             let reading = Reading(
                 series: call.series[Int(call.seriesIndices[index])], time: call.times[index], value: call.values[index])
@@ -65,7 +69,7 @@ extension SlotCore {
             let arrival = SeriesState.Arrival(
                 time: reading.time, value: reading.value, receivedAt: call.receivedAt[index],
                 isHistory: call.isHistory(index), arrivedAt: call.arrivedAt)
-            let verdict = judge(reading, arrival, &open, &models, &ended, now)
+            let verdict = judge(reading, arrival, &open, &models, &ended, now, row)
             reply(verdict)
             given.append(CachedVerdict(position: position, reading: reading, verdict: verdict, asker: asker))
         }
@@ -80,7 +84,7 @@ extension SlotCore {
 
     mutating func judge(
         _ reading: Reading, _ arrival: SeriesState.Arrival, _ open: inout Open, _ models: inout ModelRegistry,
-        _ ended: inout [SilenceEnd], _ now: Moment
+        _ ended: inout [SilenceEnd], _ now: Moment, _ row: ContextRow = ContextRow()
     ) -> Verdict {
         let series = reading.series
         if !tombstones.isEmpty, let deleted = tombstones[series.device], arrival.receivedAt <= deleted {
@@ -98,7 +102,7 @@ extension SlotCore {
         guard let judged else { return .unscored }
         if judged.watched.due != nil || !judged.watched.faults.isEmpty { faults.take(judged.watched) }
         guard judged.isNewest else { return judged.verdict }
-        return open.judgeTogether(reading, judged)
+        return open.judgeTogether(reading, judged, row)
     }
 
     /// Records a tombstone, which blocks readings received before it, and removes the device's state from `open`.

@@ -15,7 +15,8 @@ extension SlotCore {
         }
         guard !names.isEmpty else { return nil }
         state = .cold
-        let outcomes = names.compactMap { open.series[$0]?.take(lesson, at: time) }
+        var outcomes = names.compactMap { open.series[$0]?.take(lesson, at: time) }
+        for name in names where open.teachContext(lesson, of: name) { outcomes.append(.done) }
         if lesson == .relearn { open.indexPanels() }
         state = .open(open)
         return outcomes.max() ?? .nothing

@@ -4,8 +4,9 @@ import Telemetry
 /// Multivariate detection for devices with several metrics.
 extension SlotCore.Open {
     /// Scores a series' newest reading together with the device's other readings of the same timestamp.
-    mutating func judgeTogether(_ reading: Reading, _ judged: SeriesState.Judged) -> Verdict {
-        let own = judged.verdict
+    mutating func judgeTogether(_ reading: Reading, _ judged: SeriesState.Judged, _ row: ContextRow) -> Verdict {
+        var own = judged.verdict
+        if !judged.isApart, row.mayChange(own.result) { own = weigh(own, on: reading, by: row) }
         if judged.isFirst { noteNew(reading.series) }
         guard !panels.isEmpty, let carrier = panels[reading.series.device] else { return own }
         guard !judged.isApart else {
@@ -19,6 +20,7 @@ extension SlotCore.Open {
     }
 
     private mutating func noteNew(_ name: Series) {
+        seat(name)
         if let carrier = panels[name.device] {
             series[carrier]?.panel?.add(name.metric)
         } else {
@@ -55,6 +57,7 @@ extension SlotCore.Open {
 
     /// Rebuilds the index `panels` after a bulk change, and starts panels for devices without one.
     mutating func indexPanels() {
+        indexSeats()
         panels = [:]
         witnesses = [:]
         panelsWait = false

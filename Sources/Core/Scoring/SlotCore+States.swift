@@ -85,6 +85,7 @@ extension SlotCore {
         var replies: [LogID: Replies] = [:]
         /// For each device with a panel, the series whose state carries it.
         var panels: [DeviceID: Series] = [:]
+        var seats = ContextSeats()
         /// For a device with many metrics that is not silent, a series that it sent lately.
         var witnesses: [DeviceID: Series] = [:]
         /// Whether some devices wait for a panel because too many others are learning.

@@ -151,16 +151,13 @@ extension SlotState {
         let usualInterval = Int64(clamping: try reader.readVarint())
         let count = try reader.readCount(of: "bytes of a detector", max: Self.detectorBytesMax)
         let known = SeriesState.decoded(Array(try reader.readBytes(count: count)))
-        guard let detector = known.detector else {
+        guard known.detector != nil else {
             awaitsRows = true
             return
         }
         series[name] = SeriesState(
             time: time == .distantPast ? nil : time, value: value, verdict: verdict, lastHeard: lastHeard,
-            rhythm: known.rhythm ?? Rhythm(usualInterval: usualInterval), detector: detector, limits: known.limits,
-            panel: known.panel, states: known.states,
-            isHeard: isHeard == 1)
-        series[name]?.trend = known.trend
+            learned: known, usualInterval: usualInterval, isHeard: isHeard == 1)
     }
 
     private static func readCachedVerdict(_ reader: inout ByteReader) throws(FormatError) -> SlotCore.CachedVerdict {

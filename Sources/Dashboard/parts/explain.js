@@ -17,6 +17,7 @@ const KINDS = {
   pattern: "in one state for longer than ever before",
   drift: "drifting away from its earlier values",
   together: "its values do not fit together as they usually do",
+  peers: "unlike its peers",
   silence: "no readings",
   limit: "outside its limit",
   forecast: "heading for its limit",
@@ -34,7 +35,8 @@ export function explain(alarm) {
   const words = ofValue(finding, measure) ?? ofDevice(finding, alarm);
   // A newer node may know more kinds than this page.
   if (words === null && finding.kind !== "other" && finding.text) return isolated(finding.text);
-  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + (finding.deleted ? "; its readings were deleted" : finding.unwatched ? "; its limit was removed" : finding.retired ? "; the device was retired" : "");
+  const others = finding.expected === undefined || finding.peers !== undefined ? "" : `${finding.kind === "context" ? ", where" : ";"} the other metrics say ${measure.of(finding.expected)}`;
+  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + others + (finding.deleted ? "; its readings were deleted" : finding.unwatched ? "; its limit was removed" : finding.retired ? "; the device was retired" : "");
 }
 
 /**
@@ -82,6 +84,8 @@ function ofValue(finding, measure) {
     case "staying": return `${side === "above" ? "above" : "at or below"} ${measure.of(value)} ${lasted()}, longer than ever before`;
     case "drift": return `drifting: ${measure.of(finding.distance ?? NaN)} ${measure.word(side)} over the last day than on the days before`;
     case "forecast": return forecast(finding, measure);
+    case "peers": return peers(finding, measure);
+    case "split": return split(finding, measure);
     case "not_a_number": return "the device sent a value that is not a number";
     default: return null;
   }
@@ -101,6 +105,7 @@ function ofDevice(finding, alarm) {
     case "off_level": return `${metrics} stays ${new Measure({ device_id, type: types[0], unit: types[0] === alarm.type ? alarm.unit : "" }).word(side)} than usual`;
     case "off_together": return `${metrics} are both away from their usual values`;
     case "disagreement": return `${metrics} do not move together as they usually do`;
+    case "context": return `${metrics} is ${measureOf(alarm).of(finding.value ?? NaN)}`;
     case "silence": return silence(finding, alarm);
     case "offline": return `${silence(finding, alarm)}; it is reported offline`;
     case "expired": return `${silence(finding, alarm)}; its last value has expired`;
@@ -129,6 +134,19 @@ function forecast({ bound = NaN, seconds = 0 }, measure) {
   if (seconds === 0) return `has reached ${measure.of(bound)}, as was forecast`;
   const days = Math.round(seconds / 86400);
   return `reaches ${measure.of(bound)} ${days > 0 ? `in about ${counted(days, "day")}, or sooner` : "within hours"}`;
+}
+
+/** @param {Finding} finding @param {Measure} measure */
+function peers({ value = 0, expected = 0, side, peers: number = 0 }, measure) {
+  const percent = Math.round((100 * Math.abs(value - expected)) / expected);
+  const isShare = !measure.isTemperature && value >= 0 && percent >= 10 && percent <= 100;
+  const than = isShare ? `gives ${count(percent)} % ${value < expected ? "less" : "more"}` : measure.word(side ?? "");
+  return `${than} than its ${counted(number, "peer")}: ${measure.of(value)}, where they have ${measure.of(expected)}`;
+}
+
+/** @param {Finding} finding @param {Measure} measure */
+function split({ value = NaN, expected = NaN, peers: number = 0, apart = 0 }, measure) {
+  return `its group has split: ${count(apart)} of ${count(apart + number)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}`;
 }
 
 /** @param {number} seconds */

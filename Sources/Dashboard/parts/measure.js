@@ -16,7 +16,7 @@ export class Measure {
   #usual;
   #isOfHour;
   #isRate;
-  #isTemperature;
+  isTemperature;
 
   /**
    * @param {Explained} alarm
@@ -29,7 +29,7 @@ export class Measure {
     this.#isRate = isRate;
     this.#isOfHour = isRange(usual_now);
     this.#usual = usual_now && this.#isOfHour ? [usual_now] : usual.filter(isRange);
-    this.#isTemperature = TEMPERATURE_UNIT.test(this.#unit) || (/^[CFK°]?$/.test(this.#unit) && TEMPERATURE_TYPE.test(type));
+    this.isTemperature = TEMPERATURE_UNIT.test(this.#unit) || (/^[CFK°]?$/.test(this.#unit) && TEMPERATURE_TYPE.test(type));
   }
 
   /** @param {number | string} value */
@@ -39,7 +39,7 @@ export class Measure {
 
   /** @param {string} side "above" or "below" */
   word(side) {
-    const [more, less] = this.#isRate ? ["faster", "slower"] : this.#isTemperature ? ["warmer", "colder"] : ["higher", "lower"];
+    const [more, less] = this.#isRate ? ["faster", "slower"] : this.isTemperature ? ["warmer", "colder"] : ["higher", "lower"];
     return side === "above" ? more : less;
   }
 

@@ -17,7 +17,7 @@ package struct DeviceWatch: Hashable, Sendable {
     package static let rowsCountMin = 100
     /// Minimum number of metrics for multivariate detection.
     package static let metricsCountMin = 2
-    package static let metricsCountMax = SymmetricMatrix.countMax
+    package static let metricsCountMax = 16
     /// Alarming rows minus quiet rows after which a change is accepted as normal. Longer than a typical fault.
     package static let acceptCount = 1000.0
     /// On acceptance, the limits rise to this multiple of the current T² and Q.

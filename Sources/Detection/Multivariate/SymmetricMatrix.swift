@@ -1,8 +1,7 @@
 /// A small dense symmetric matrix: the lower triangle, row by row. For dimensions up to `countMax`, where nothing
 /// cleverer is faster.
 package struct SymmetricMatrix: Hashable, Sendable {
-    /// Maximum dimension, and so the most metrics of one device that can be scored together.
-    package static let countMax = 16
+    package static let countMax = 48
 
     /// Number of rows and of columns.
     package let count: Int

@@ -28,6 +28,7 @@ package struct ModelRegistry: Hashable, Sendable {
     /// Operator-defined alarm limits, applied alongside the models.
     package var limits = LimitIndex()
     package var roles = SeriesRoles()
+    package var peers = PeerIntake()
     /// The local time that defines days and weeks.
     package var clock = LocalClock.utc
     /// Microseconds until a steady low-priority alarm is accepted as normal, or nil for never.

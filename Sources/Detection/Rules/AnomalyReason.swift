@@ -82,7 +82,7 @@ package enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Formats with up to three decimals below 1, two below 10, one below 1000, and none above.
-    static func short(_ value: Double) -> String {
+    package static func short(_ value: Double) -> String {
         guard value.isFinite, abs(value) < 1e15 else { return "\(value)" }
         let size = abs(value)
         if size > 0, size < 0.001 { return "\(value)" }

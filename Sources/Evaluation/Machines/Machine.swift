@@ -1,3 +1,5 @@
+import Core
+import Detection
 import Ports
 package import Telemetry
 
@@ -29,6 +31,8 @@ package struct Machine: Hashable, Sendable {
     let judgedFrom: Instant
     /// Inputs such as the weather, whose alarms do not count.
     package var context: Set<Metric> = []
+    /// Machines of one set with the same group are peers.
+    package var group: String?
     package var events: [Event] = []
     package var limits: [Limit] = []
     package let metrics: [Metric]
@@ -51,20 +55,57 @@ package struct Machine: Hashable, Sendable {
         (metrics, self.times, self.values) = (series.map(\.0), times, values)
     }
 
-    /// The alarms that a node without an operator sends, but for silences.
-    package func alarms(_ settings: ReplaySettings) -> [ReplayedAlarm] {
+    /// The alarms that a node without an operator sends or joins to an incident, but for silences.
+    /// - Parameter machines: One machine, or all of one group.
+    package static func alarms(of machines: [Machine], _ settings: ReplaySettings) -> [[ReplayedAlarm]] {
+        var labels = DeviceMap<String>()
+        for machine in machines { labels[machine.name] = machine.group }
+        var nodes = machines.map { $0.node(settings, labels) }
+        var watch = PeerWatch(.labelled)
+        watch.use(labels, now: Moment(microseconds: 0))
+        let rows = machines.indices.flatMap { index in machines[index].times.enumerated().map { ($1, index, $0) } }
+            .sorted(by: <)
+        for (place, (time, index, row)) in rows.enumerated() {
+            let width = machines[index].metrics.count
+            nodes[index].hear(Array(machines[index].values[(row * width)...].prefix(width)), at: time)
+            guard !labels.isEmpty else { continue }
+            watch.take(nodes[index].samples, now: Moment(time))
+            guard place == rows.count - 1 || rows[place + 1].0 > time else { continue }
+            watch.judge(now: Moment(time))
+            guard watch.hasNews else { continue }
+            let news = Dictionary(grouping: watch.answer(nodes.flatMap(\.peerAlarms)), by: \.series.device)
+            for other in machines.indices {
+                if let own = news[machines[other].name] { nodes[other].hear(ofPeers: own, at: time) }
+            }
+        }
+        return machines.indices.map { index in
+            if let last = rows.last?.0 { nodes[index].wait(until: last.advanced(byMicroseconds: NodeReplay.heldBack)) }
+            return nodes[index].alarms.filter { !machines[index].context.contains($0.metric) }.map(\.asCounted)
+                .sorted { $0.start < $1.start }
+        }
+    }
+
+    private func node(_ settings: ReplaySettings, _ labels: DeviceMap<String>) -> NodeReplay {
         var node = NodeReplay(device: name, metrics: metrics, from: times[0], settings: settings)
         node.listens = false
+        node.join(labels)
         node.watch(
             limits.enumerated().map { index, limit in
                 AlarmLimit(
                     id: "limit-\(index)", metric: limit.metric, low: limit.side == .below ? limit.bound : nil,
                     high: limit.side == .above ? limit.bound : nil)
             })
-        for (row, time) in times.enumerated() {
-            node.hear(Array(values[(row * metrics.count)...].prefix(metrics.count)), at: time)
+        return node
+    }
+}
+
+extension ReplayedAlarm {
+    /// An alarm that was held for lack of confirmation counts from when it was sent.
+    fileprivate var asCounted: ReplayedAlarm {
+        var alarm = self
+        if told.microseconds(since: start) >= AlertFilter.doubtedFor, ReasonText.isUnconfirmed(reason) {
+            alarm.start = told
         }
-        node.wait(until: times[times.count - 1].advanced(byMicroseconds: NodeReplay.heldBack))
-        return node.alarms.filter { !context.contains($0.metric) }.sorted { $0.start < $1.start }
+        return alarm
     }
 }

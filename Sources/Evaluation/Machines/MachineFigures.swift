@@ -6,7 +6,7 @@ package struct MachineFigures: Hashable, Sendable {
     package private(set) var found = 0
     /// How many events would be found if each were moved to the quiet places of its set.
     package private(set) var byChance = 0.0
-    /// The incidents and the single alerts that start in quiet time.
+    /// The incidents and the messages that start in quiet time.
     package private(set) var falseIncidents = 0
     package private(set) var falseAlerts = 0
     /// The quiet time of all machines.
@@ -20,13 +20,13 @@ package struct MachineFigures: Hashable, Sendable {
     /// - Parameter replays: Each machine with its alarms, in the order of their starts.
     package init(_ replays: [(machine: Machine, alarms: [ReplayedAlarm])]) {
         let trials = replays.map { Trial($0.machine, starts: $0.alarms.map(\.start)) }
-        for trial in trials {
+        for (trial, replay) in zip(trials, replays) {
             let starts = trial.starts
             let firsts = starts.indices.filter {
                 $0 == 0 || starts[$0].microseconds(since: starts[$0 - 1]) > Trial.hour
             }
             falseIncidents += firsts.count { trial.isQuiet(starts[$0]) }
-            falseAlerts += starts.count(where: trial.isQuiet)
+            falseAlerts += replay.alarms.count { $0.isSent && trial.isQuiet($0.start) }
             weeks += trial.quietWeeks
             for event in trial.machine.events where event.isSure && event.span.lowerBound >= trial.machine.judgedFrom {
                 let length = event.span.length + trial.grace

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Ports
 import Telemetry
 
@@ -26,6 +27,15 @@ struct AlertReplay: Sendable {
         step(.foreseen(forecasts, isWhole: true), at: now)
     }
 
+    mutating func ask(_ watch: inout PeerWatch, at now: Instant) {
+        guard watch.hasNews else { return }
+        step(.compared(watch.answer(core.peerAlarms(of: watch.kind)), watch.kind), at: now)
+    }
+
+    var peerAlarms: [PeerAlarm] { core.peerAlarms(of: .labelled) }
+
+    mutating func hear(ofPeers alarms: [PeerAlarm], at now: Instant) { step(.compared(alarms, .labelled), at: now) }
+
     mutating func wait(until now: Instant) {
         while let due = core.heldUntil.map({ Instant(microseconds: $0.microseconds) }), due <= now {
             step(.tick, at: due)
@@ -52,19 +62,22 @@ struct AlertReplay: Sendable {
                     events.append(.recorded(number, fresh: Set(change.deliveries.map(\.key))))
                 case .post(let delivery):
                     events.append(.posted(delivery.key, .answered(status: 200, retryAfter: nil)))
-                case .note(.told(let alert, .start)): begin(alert.episode, at: now)
+                case .note(.told(let alert, .start)): begin(alert.episode, at: now, isSent: true)
+                case .note(.joined(let alert)): begin(alert.episode, at: now, isSent: false)
                 case .note: break
                 }
             }
         }
     }
 
-    private mutating func begin(_ episode: AnomalyEpisode, at now: Instant) {
+    private mutating func begin(_ episode: AnomalyEpisode, at now: Instant, isSent: Bool) {
+        if let known = places[episode.id], !alarms[known].isSent { return alarms[known].isSent = isSent }
         places[episode.id] = alarms.count
-        alarms.append(
-            ReplayedAlarm(
-                kind: Self.kind(of: episode), metric: episode.series.metric, start: episode.start, told: now, end: nil,
-                reason: episode.reason))
+        var alarm = ReplayedAlarm(
+            kind: Self.kind(of: episode), metric: episode.series.metric, start: episode.start, told: now, end: nil,
+            reason: episode.reason)
+        alarm.isSent = isSent
+        alarms.append(alarm)
     }
 
     private mutating func update(_ alert: Alert) {
@@ -77,6 +90,7 @@ struct AlertReplay: Sendable {
     private static func kind(of episode: AnomalyEpisode) -> ReplayedAlarm.Kind {
         if episode.kind == .silence { return .silence }
         if episode.strand == .forecast { return .forecast }
-        return episode.model == DevicePanel.model ? .disagreement : .unusual
+        if episode.strand.isOfPeers { return .peers }
+        return episode.what == .together ? .disagreement : .unusual
     }
 }

@@ -22,6 +22,9 @@ package struct NodeReplay: AlarmReplay {
     private var triedAt: [Metric: Instant] = [:]
     private static let operatorEvery: Int64 = 86_400_000_000
 
+    /// The last message's samples for a comparison with peers.
+    private(set) var samples: [PeerSample] = []
+
     private let series: [Series]
     private var slot: SlotCore
     private var models = ModelRegistry()
@@ -30,7 +33,7 @@ package struct NodeReplay: AlarmReplay {
     private var alerts: AlertReplay
     private var silent: Set<Series> = []
     private var now: Instant
-    private var hasLimits = false
+    private var families = PeerWatch(.family)
     private var messagesCount: UInt64 = 0
 
     /// Delay before an alarm is sent, in microseconds.
@@ -56,7 +59,17 @@ package struct NodeReplay: AlarmReplay {
         }
     }
 
-    mutating func watch(_ limits: [AlarmLimit]) { (models.limits, hasLimits) = (LimitIndex(limits), !limits.isEmpty) }
+    mutating func watch(_ limits: [AlarmLimit]) { models.limits = LimitIndex(limits) }
+
+    mutating func join(_ labels: DeviceMap<String>) { models.peers.use(labels) }
+
+    /// Hears this device's part of what the comparison of its group has found.
+    mutating func hear(ofPeers found: [PeerAlarm], at time: Instant) {
+        wait(until: time)
+        alerts.hear(ofPeers: found, at: now)
+    }
+
+    var peerAlarms: [PeerAlarm] { alerts.peerAlarms }
 
     private var forecasts: [Forecast] {
         series.compactMap { slot.series?[$0]?.forecast(for: $0, models.limits.limits(of: $0)) }
@@ -88,7 +101,13 @@ package struct NodeReplay: AlarmReplay {
             }
         }
         tell(news)
-        if hasLimits { alerts.foresee(forecasts, at: now) }
+        samples = models.peers.take()
+        if !samples.isEmpty {
+            families.take(samples, now: Moment(now))
+            families.judge(now: Moment(now))
+            alerts.ask(&families, at: now)
+        }
+        if !models.limits.isEmpty { alerts.foresee(forecasts, at: now) }
         if hasOperator { acceptOldAlarms() }
         training.train(&models, at: now)
     }

@@ -11,12 +11,14 @@ package struct ReplayedAlarm: Hashable, Sendable {
         case disagreement
         /// A series is heading for its limit.
         case forecast
+        /// A series has left its peers.
+        case peers
     }
 
     package let kind: Kind
     package let metric: Metric
     /// The time of the triggering reading, or for a silence, of the last reading before it.
-    package let start: Instant
+    package internal(set) var start: Instant
     /// When the notification is sent.
     package let told: Instant
     /// The time of the first normal reading afterwards. Nil while the alarm is active or after it reopened.
@@ -24,6 +26,8 @@ package struct ReplayedAlarm: Hashable, Sendable {
     package let reason: String
     /// The highest priority that the alarm reached.
     package var priority = AlarmPriority.low
+    /// False while another alarm of its device speaks for it.
+    package var isSent = true
     /// How long after `end` the node still lists it as active, in microseconds.
     var offDelay: Int64 = 0
 

@@ -86,7 +86,7 @@ package struct AlertMessage: Sendable {
         guard let end else {
             if kind == "system" { return words + "." }
             if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
-            return "\(subject)\(isSilence ? " is silent" : ""): \(words)."
+            return "\(subject)\(isSilence ? " is silent" : ""): \(words)." + also
         }
         let length = SpanText(microseconds: end.microseconds(since: since))
         let isAccepted = body["accepted"] == .boolean(true)
@@ -142,6 +142,15 @@ package struct AlertMessage: Sendable {
         // Seven digits hide the noise of binary fractions.
         let text = number.magnitude < 1e7 ? Float(number).description : number.rounded().description
         return (text.hasSuffix(".0") ? String(text.dropLast(2)) : text) + (self["unit"].map { " \($0)" } ?? "")
+    }
+
+    private static let alsoNamedMax = 3
+
+    private var also: String {
+        let named = (body["also"]?.elements ?? []).prefix(Self.alsoNamedMax).compactMap(\.text).map(Self.line)
+        guard !named.isEmpty, case .number(let count) = body["also_count"] else { return "" }
+        let more = (Int(exactly: count) ?? 0) > named.count ? Int(count) - named.count : 0
+        return " Also unusual: \(named.joined(separator: ", "))\(more > 0 ? " and \(more) more" : "")."
     }
 
     private var places: String {

@@ -41,7 +41,8 @@ struct Origins: Sendable {
         "accept, authorization, content-encoding, content-type, if-none-match, last-event-id, x-request-id"
     /// Response headers that the node sends and that browsers hide from scripts by default.
     private static let exposedHeaders =
-        "accept-encoding, allow, date, etag, retry-after, www-authenticate, x-request-id, x-starling-partial"
+        "accept-encoding, allow, date, etag, retry-after, www-authenticate, x-request-id, x-starling-partial, "
+        + "x-starling-truncated"
 
     /// The request's origin, if it is allowed.
     private func origin(of headers: RequestHeaders) -> String? {

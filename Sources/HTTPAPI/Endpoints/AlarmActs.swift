@@ -39,12 +39,17 @@ extension Handlers {
         try await act(.reopen, try await alarmRequest(call, mayLast: false), call)
     }
 
-    private func act(_ kind: AlarmAct.Kind, _ request: AlarmRequest, _ call: Call) async throws -> Answer {
+    static func alarmID(of call: Call) throws(Problem) -> AlertID {
         guard let text = PercentCoding.decode(call.parameter, plusIsSpace: false) else {
             throw Problem.badRequest(
                 "the alarm id in the path is not percent-encoded UTF-8: copy it from /alarms")
         }
         guard let id = AlertID(address: text) else { throw Self.unknownAlarm }
+        return id
+    }
+
+    private func act(_ kind: AlarmAct.Kind, _ request: AlarmRequest, _ call: Call) async throws -> Answer {
+        let id = try Self.alarmID(of: call)
         let author = try call.author(request.by)
         let answer: AlarmAnswer
         do {
@@ -69,7 +74,7 @@ extension Handlers {
         }
     }
 
-    private static let unknownAlarm = Problem.notFound("there is no such alarm: /alarms lists the existing ones")
+    static let unknownAlarm = Problem.notFound("there is no such alarm: /alarms lists the existing ones")
 
     private func alarmRequest(_ call: Call, mayLast: Bool) async throws -> AlarmRequest {
         // All members are optional, and so is the body.

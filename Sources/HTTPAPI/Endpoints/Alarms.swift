@@ -25,8 +25,9 @@ extension Handlers {
             throw problem(of: error)
         }
         if let cause { alarms.removeAll { $0.alert.causeName != cause.rawValue } }
-        if let limit { alarms = Self.cut(alarms, to: limit, keepingNewest: states.contains(.ended)) }
         let now = node.receiptTime()
+        if try !parameters.flag("apart"), !wantsCSV { alarms = Alarm.folded(alarms, at: now) }
+        if let limit { alarms = Self.cut(alarms, to: limit, keepingNewest: states.contains(.ended)) }
         if wantsCSV { return Answer(csvOf: alarms, names: names, at: now) }
         alarms = await node.detailed(alarms)
         var json = JSONWriter(capacity: 64 + alarms.count * 400)
@@ -124,6 +125,12 @@ extension JSONWriter {
             json.value(episode.reason)
             json.writeFinding(of: episode, names: names, usualNow: alarm.usualAtPeak)
             json.writeDetails(of: alarm, at: now)
+            if !alarm.parts.isEmpty {
+                json.key("parts")
+                json.array(alarm.parts.sorted { $0.alert.episode.weight > $1.alert.episode.weight }) {
+                    $0.write($1, at: now, names: names)
+                }
+            }
             json.key("muted")
             json.value(alert.fate == .muted)
             json.key("rev")

@@ -94,7 +94,7 @@ extension Handlers {
         }
     }
 
-    func reduced(_ range: Range, points: Int) async throws -> JSONWriter {
+    func chart(of range: Range, points: Int) async throws -> [HistoryPoint] {
         var reducer = HistoryReducer(pointsMax: points)
         if let outline = try await outline(of: range, points: points) {
             for point in outline { reducer.add(point) }
@@ -103,7 +103,11 @@ extension Handlers {
                 for point in page { reducer.add(point) }
             }
         }
-        let kept = reducer.finish()
+        return reducer.finish()
+    }
+
+    func reduced(_ range: Range, points: Int) async throws -> JSONWriter {
+        let kept = try await chart(of: range, points: points)
         let marked = zip(kept, await errors(among: kept, of: range))
         var json = JSONWriter(capacity: 16_384)
         let states = node.names.states(of: range.series)

@@ -110,7 +110,7 @@ extension Handlers {
     }
 
     /// - Returns: nil if the series was deleted after it was listed.
-    @concurrent private func unlessDeleted<Value>(_ read: @concurrent () async throws -> Value) async throws -> Value? {
+    @concurrent func unlessDeleted<Value>(_ read: @concurrent () async throws -> Value) async throws -> Value? {
         do { return try await read() } catch let problem as Problem where problem.kind == .notFound { return nil }
     }
 }

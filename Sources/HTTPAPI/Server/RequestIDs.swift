@@ -47,6 +47,7 @@ final class RequestIDs: Sendable {
 
 extension HTTPField.Name {
     static let partial = HTTPField.Name(unchecked: "X-Starling-Partial")
+    static let truncated = HTTPField.Name(unchecked: "X-Starling-Truncated")
     static let lastEventID = HTTPField.Name(unchecked: "Last-Event-ID")
     /// Disables response buffering in nginx and compatible proxies.
     static let accelBuffering = HTTPField.Name(unchecked: "X-Accel-Buffering")

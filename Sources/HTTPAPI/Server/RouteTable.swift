@@ -76,6 +76,7 @@ extension Route {
     private static let ofAlarms: [Route] = [
         Route("/alarms", .on(.get, .read, Handlers.getAlarms)),
         Route("/alarms/load", .on(.get, .read, Handlers.getAlarmLoad)),
+        Route("/alarms/{id...}/related", .on(.get, .read, Handlers.getRelated)),
         Route("/alarms/{id...}/acknowledge", .on(.post, .operate, Handlers.postAcknowledge)),
         Route("/alarms/{id...}/unacknowledge", .on(.post, .operate, Handlers.postUnacknowledge)),
         Route("/alarms/{id...}/shelve", .on(.post, .operate, Handlers.postShelve)),

@@ -36,7 +36,7 @@ package enum AlertMetrics {
         switch note {
         case .told: told.increment()
         case .muted: muted.increment()
-        case .grouped: grouped.increment()
+        case .grouped, .joined: grouped.increment()
         case .delivered: delivered.increment()
         case .failed: failed.increment()
         case .gaveUp: givenUp.increment()

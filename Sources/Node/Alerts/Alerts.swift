@@ -1,5 +1,6 @@
 import Core
 import CoreMetrics
+import Detection
 import Logging
 import Platform
 import Ports
@@ -20,6 +21,7 @@ actor Alerts {
         var flock: @Sendable () -> String
         var health: @Sendable () async -> FlockHealth
         var forecasts: @Sendable () async -> (all: [Forecast], isWhole: Bool)
+        var peerNews: @Sendable (PeerAlarms) async -> [PeerAlarm]
         /// Hears after each look at the flock whether it works and can reach a person.
         var note: @Sendable (_ isWorking: Bool) -> Void
         var activeDevices: @Sendable () async -> Int
@@ -41,7 +43,7 @@ actor Alerts {
     static let tickPeriod = Duration.milliseconds(200)
     /// How often the sender asks all nodes how they are.
     private static let examinePeriod = Duration.seconds(1)
-    private static let foreseePeriod = Duration.seconds(5)
+    private static let askPeriod = Duration.seconds(5)
     /// Maximum number of buffered batches of the live feed. Dropped episodes are later found in the store.
     static let heardMax = 64
 
@@ -82,7 +84,7 @@ actor Alerts {
             group.addTask { await self.tickAlways() }
             group.addTask { await self.listen() }
             group.addTask { await self.examineAlways() }
-            group.addTask { await self.foreseeAlways() }
+            group.addTask { await self.askOwnersAlways() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -111,11 +113,14 @@ actor Alerts {
         }
     }
 
-    private func foreseeAlways() async {
-        while (try? await Task.sleep(for: Self.foreseePeriod)) != nil {
+    private func askOwnersAlways() async {
+        while (try? await Task.sleep(for: Self.askPeriod)) != nil {
             guard core.isSender else { continue }
             let (forecasts, isWhole) = await node.forecasts()
             step(.foreseen(forecasts, isWhole: isWhole))
+            for kind in PeerGroup.Kind.allCases {
+                step(.compared(await node.peerNews(PeerAlarms(kind, core.peerAlarms(of: kind))), kind))
+            }
         }
     }
 
@@ -249,7 +254,7 @@ actor Alerts {
             logger.info(
                 "alert", metadata: ["id": "\(alert.id)", "event": "\(event.name)", "reason": "\(alert.episode.reason)"])
         case .muted(let alert): logger.info("muted alert", metadata: ["id": "\(alert.id)"])
-        case .grouped: break
+        case .grouped, .joined: break
         case .delivered(let key):
             if failing.remove(key.target) != nil {
                 logger.notice("alerts are delivered again", metadata: ["to": "\(label(of: key))"])

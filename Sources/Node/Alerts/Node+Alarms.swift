@@ -8,6 +8,8 @@ extension Node {
     static let shelvingsMax = 10_000
     /// Maximum number of a device's rows searched for duplicates of an alarm.
     private static let twinsMax = 1_000
+    /// Maximum number of rows searched for the parts of incidents.
+    private static let partsMax = 10_000
     /// Timeout for sending feedback to an owner, which writes to the store before it replies.
     private static let lessonPatience = Duration.seconds(3)
 
@@ -31,6 +33,46 @@ extension Node {
     package func act(
         _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
     ) async throws(StoreError) -> AlarmAnswer {
+        let parts = kind.includesParts ? try await parts(of: alarm) : []
+        let answer = try await actAlone(kind, on: alarm, by: name, note: note, rev: rev)
+        guard case .done(var leader) = answer else { return answer }
+        for part in parts {
+            let own = try await actAlone(kind, on: part.id, by: name, note: note, rev: nil)
+            if case .done(let done) = own { leader.parts.append(done) } else { leader.parts.append(part) }
+        }
+        return .done(leader)
+    }
+
+    private func parts(of id: AlertID) async throws(StoreError) -> [Alarm] {
+        guard let alarm = try await store.alarms(AlarmQuery(id: id, limit: 1)).first, alarm.alert.mayLead else {
+            return []
+        }
+        return try await incidents(around: [alarm], at: clock.instant).first { $0.id == id }?.parts ?? []
+    }
+
+    /// The sent alarms that speak for those of these that were not sent.
+    func leaders(of alarms: [Alarm], at now: Instant) async throws(StoreError) -> [AlertID: Alert] {
+        let unsent = alarms.filter { $0.alert.fate == .unwanted && $0.alert.mayBePart }
+        let pairs = try await incidents(around: unsent, at: now).filter { $0.alert.fate == .told }
+            .flatMap { leader in leader.parts.map { ($0.id, leader.alert) } }
+        return Dictionary(pairs) { first, _ in first }
+    }
+
+    /// The alarms of the same devices and times, with their parts.
+    private func incidents(around alarms: [Alarm], at now: Instant) async throws(StoreError) -> [Alarm] {
+        guard let from = alarms.map(\.alert.episode.start).min(), let to = alarms.map(\.alert.through).max() else {
+            return []
+        }
+        var query = AlarmQuery(
+            from: from.advanced(byMicroseconds: -Alert.partsWithin),
+            to: to.advanced(byMicroseconds: Alert.partsWithin + 1), kind: .anomaly, limit: Self.partsMax)
+        query.among = SeriesSelection(devices: Set(alarms.map(\.alert.episode.series.device)))
+        return Alarm.folded(Alarm.listed(try await store.alarms(query), []), at: now)
+    }
+
+    private func actAlone(
+        _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
+    ) async throws(StoreError) -> AlarmAnswer {
         var act = AlarmAct(kind, by: name, at: clock.instant, note: note, rev: rev)
         guard var known = try await store.alarms(AlarmQuery(id: alarm, limit: 1)).first else { return .unknown }
         let trial = known.after(act)
@@ -51,7 +93,8 @@ extension Node {
         case .done: return try await store.act(act, on: alarm)
         // Only an owner of an earlier release answers so.
         case .moving: return .refused("the value is still changing: wait until it is steady, or shelve the alarm")
-        case .nothing where lesson == .accept && known.alert.what == .together:
+        case .nothing
+        where lesson == .accept && known.alert.what == .together && known.alert.episode.finding.kind != .context:
             return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")
         case .nothing where lesson == .accept:
             return .refused("the device is back to normal: there is nothing to accept")

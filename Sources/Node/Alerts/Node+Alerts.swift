@@ -38,6 +38,7 @@ extension Node {
                 node: Alerts.Surroundings(
                     store: store, clock: clock, isSender: { self.owns(Self.alertSlot) }, flock: flock,
                     health: { await self.health() }, forecasts: { await self.forecasts() },
+                    peerNews: { await self.peerNews($0) },
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) },
@@ -52,18 +53,6 @@ extension Node {
     package func owns(_ slot: Slot) -> Bool {
         guard case .ready = state.withLock({ $0 }) else { return false }
         return ring.withLock { $0.owner(of: slot) } == owner
-    }
-
-    private static let forecastsPatience = Duration.seconds(2)
-
-    private func forecasts() async -> (all: [Forecast], isWhole: Bool) {
-        let (own, peers) = (try? await scoring.forecasts(), peers)
-        let answers = await peers.ask(peers.owners, within: Self.forecastsPatience) { owner in
-            try await peers.scoring(of: owner).forecasts()
-        }
-        return (
-            (own?.forecasts ?? []) + answers.given.flatMap(\.answer.forecasts), own != nil && answers.missing.isEmpty
-        )
     }
 
     /// The cluster's device count, as far as peers have reported it.

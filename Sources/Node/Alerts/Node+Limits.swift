@@ -114,9 +114,9 @@ extension Node {
         return try await store.limits()
     }
 
-    /// Call this after a change of the names, which hold places and roles.
+    /// Call this after a change of the names, which hold places, roles and peers.
     func useNames() async {
-        await scoring.whenLocal { $0.models.roles = self.names.roles }
+        await scoring.whenLocal { $0.use(self.names) }
         if watching.withLock({ $0.limits.take(places: names.places) }) { await useLimits() }
     }
 

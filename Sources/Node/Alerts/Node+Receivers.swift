@@ -35,6 +35,7 @@ extension Node {
         if let from = held.map(\.alert.episode.start).min() {
             causes = try await store.alarms(AlarmQuery(from: from, kind: .system, limit: Self.causesMax)).map(\.alert)
         }
+        let leaders = try await leaders(of: alarms, at: now)
         return alarms.map { alarm in
             var alarm = alarm
             let messages = ([alarm.id] + alarm.twins).flatMap { told[$0] ?? [] }
@@ -43,7 +44,7 @@ extension Node {
                 Conversation(ofTwins: $0, at: now)
             }
             var plan = DeliveryPlan(alarm, conversations: conversations, settings: alerting, names: names, at: now)
-            (plan.members, plan.causes) = (alarm.members.map(Set.init), causes)
+            (plan.members, plan.causes, plan.leader) = (alarm.members.map(Set.init), causes, leaders[alarm.id])
             alarm.deliveries = plan.statuses(mutes: mutes)
             return alarm
         }

@@ -41,6 +41,11 @@ extension ByteWriter {
         if let time { write(time.microseconds) }
     }
 
+    mutating func write(_ series: Series) throws(FormatError) {
+        try series.device.encode(into: &self)
+        write(string: series.metric.text)
+    }
+
     mutating func write(_ verdict: Verdict) {
         write(verdict.result.rawValue)
         write(verdict.score)
@@ -88,6 +93,16 @@ extension ByteReader {
         let (lower, upper) = (try readDouble(), try readDouble())
         guard lower.isFinite, upper.isFinite, lower <= upper else { throw .invalid(what: "range") }
         return lower...upper
+    }
+
+    mutating func readFinite() throws(FormatError) -> Double {
+        let value = try readDouble()
+        guard value.isFinite else { throw .invalid(what: "number") }
+        return value
+    }
+
+    mutating func readSeries() throws(FormatError) -> Series {
+        Series(device: try DeviceID(decoding: &self), metric: try readMetric())
     }
 
     mutating func readMetric() throws(FormatError) -> Metric {

@@ -2,8 +2,28 @@ package import Core
 package import Telemetry
 import Transport
 
-/// The forecasts of an owner, for the node that sends alerts.
+/// Asks for one page of an owner's forecasts.
+package struct ForecastCall: Hashable, Sendable, WireValue {
+    /// So many pages hold a forecast for each series that a node can have.
+    package static let pagesMax = 1_000
+
+    package let page: Int
+
+    package init(page: Int) { self.page = page }
+
+    package func encode(into writer: inout ByteWriter) { writer.writeVarint(page) }
+
+    package init(decoding reader: inout ByteReader) throws(FormatError) {
+        let page = try reader.readVarint()
+        guard page < Self.pagesMax else { throw .invalid(what: "page of forecasts") }
+        self.page = Int(page)
+    }
+}
+
+/// The forecasts of an owner, for the node that sends alerts. A full page is followed by another.
 package struct ForecastReply: Hashable, Sendable, WireValue {
+    package static let countMax = 10_000
+
     package let forecasts: [Forecast]
 
     package init(_ forecasts: [Forecast]) { self.forecasts = forecasts }
@@ -11,8 +31,7 @@ package struct ForecastReply: Hashable, Sendable, WireValue {
     package func encode(into writer: inout ByteWriter) throws(FormatError) {
         writer.writeVarint(forecasts.count)
         for one in forecasts {
-            try one.series.device.encode(into: &writer)
-            writer.write(string: one.series.metric.text)
+            try writer.write(one.series)
             try one.time.encode(into: &writer)
             writer.write(one.level)
             writer.write(string: one.reason)
@@ -20,13 +39,9 @@ package struct ForecastReply: Hashable, Sendable, WireValue {
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
-        forecasts = try (0..<reader.readCount(of: "forecasts", max: Forecast.countMax)).map { _ throws(FormatError) in
-            let device = try DeviceID(decoding: &reader)
-            let metric = Metric(try reader.readString("metric", utf8CountMax: Metric.utf8CountMax))
-            let (time, level) = (try Instant(decoding: &reader), try reader.readDouble())
-            guard let metric, level.isFinite else { throw .invalid(what: "forecast") }
-            return Forecast(
-                series: Series(device: device, metric: metric), time: time, level: level,
+        forecasts = try (0..<reader.readCount(of: "forecasts", max: Self.countMax)).map { _ throws(FormatError) in
+            Forecast(
+                series: try reader.readSeries(), time: try Instant(decoding: &reader), level: try reader.readFinite(),
                 reason: try reader.readString("reason", utf8CountMax: Verdict.reasonUTF8CountMax))
         }
     }

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Ports
 import Telemetry
 package import Transport
@@ -25,7 +26,9 @@ extension Scoring: WireActor {
                 _ = try await $0.learn(FeedbackCall(.accept, device: DeviceID(unchecked: "-"), metric: nil))
             },
             WireCall(10, "offline") { _ = try await $0.offline(OfflineCall([])) },
-            WireCall(11, "forecasts") { _ = try await $0.forecasts() },
+            WireCall(11, "forecasts") { _ = try await $0.forecasts(ForecastCall(page: 0)) },
+            WireCall(12, "compare") { try await $0.compare(CompareCall([])) },
+            WireCall(13, "peerAlarms") { _ = try await $0.peerAlarms(PeerAlarms(.family, [])) },
         ]
     }
 }

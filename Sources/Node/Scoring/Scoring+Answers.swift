@@ -57,8 +57,18 @@ extension Scoring {
         return whole
     }
 
-    package distributed func forecasts() async throws -> ForecastReply {
-        ForecastReply(Array(slots.flatMap(\.forecasts).prefix(Forecast.countMax)))
+    package distributed func forecasts(_ call: ForecastCall) async throws -> ForecastReply {
+        let rest = slots.flatMap(\.forecasts).dropFirst(call.page * ForecastReply.countMax)
+        return ForecastReply(Array(rest.prefix(ForecastReply.countMax)))
+    }
+
+    /// Fetches all pages of `forecasts`.
+    nonisolated func allForecasts() async throws -> [Forecast] {
+        var all: [Forecast] = []
+        for page in 0..<ForecastCall.pagesMax where all.count == page * ForecastReply.countMax {
+            all += try await forecasts(ForecastCall(page: page)).forecasts
+        }
+        return all
     }
 
     /// True if this node has scored any reading of the device, even if none is stored yet.

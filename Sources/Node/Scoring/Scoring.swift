@@ -63,6 +63,8 @@ package distributed actor Scoring {
     var feed = LiveFeed()
     var silences = SilenceLog()
     var faults = FaultLog()
+    var families = PeerWatch(.family)
+    var labelled = PeerWatch(.labelled)
     /// Increases with every event that may change the result of `latest`.
     private(set) var changes: UInt64 = 1
     /// The rows of the active devices and those of all, in that order, while clients ask for them.

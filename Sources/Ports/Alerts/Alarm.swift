@@ -67,6 +67,8 @@ package struct Alarm: Hashable, Sendable {
     package var deliveries: [DeliveryStatus] = []
     /// The other rows that are listed as part of this alarm.
     package var twins: [AlertID] = []
+    /// The device's other alarms that this one speaks for. `folded` adds them.
+    package var parts: [Alarm] = []
 
     package init(
         _ alert: Alert, acknowledgement: Acknowledgement? = nil, shelved: Remark? = nil,

@@ -16,6 +16,14 @@ package struct AlarmAct: Hashable, Sendable {
         /// Undoes an earlier acceptance.
         case reopen
 
+        /// Whether the action is repeated on the alarm's parts. A shelving covers the whole device by itself.
+        package var includesParts: Bool {
+            switch self {
+            case .acknowledge, .unacknowledge, .accept, .reopen: true
+            case .shelve, .unshelve: false
+            }
+        }
+
         /// The feedback that the device's owner must apply before the action is stored.
         package var lesson: OperatorFeedback? {
             switch self {
@@ -91,6 +99,12 @@ extension Alarm {
                 """
         }
         if alert.what == .forecast { return "this alarm is a forecast: acknowledge it, or change the limit" }
+        if alert.what == .peers {
+            return """
+                this alarm compares the series with its peers: take the device out of its group, or give the metric the \
+                role `stored`
+                """
+        }
         if alert.cause == .system { return "only an unusual value can become normal: acknowledge or shelve the alarm" }
         if alert.cause == .silence {
             return "only an unusual value can become normal: shelve the alarm, or delete the device"

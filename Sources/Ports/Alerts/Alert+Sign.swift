@@ -4,6 +4,9 @@ package import Telemetry
 extension Alert {
     package var what: AlarmSign { cause == .silence ? .silence : episode.what }
 
+    /// Whether the device's other metrics leave a slight alarm in doubt.
+    package var isDoubtful: Bool { priority == .low && episode.isUnconfirmed }
+
     /// The longest off-delay, in microseconds.
     package static let offDelayMax: Int64 = 1_800_000_000
 
@@ -12,7 +15,7 @@ extension Alert {
     package var offDelay: Int64 {
         guard episode.kind == .anomaly else { return 0 }
         return switch what {
-        case .silence, .pattern, .forecast, .system: 0
+        case .silence, .pattern, .peers, .forecast, .system: 0
         case .limit: 60_000_000
         case .together, .drift: Self.offDelayMax
         case .far, .level, .contact, .stuck: episode.usual.isEmpty ? 0 : 600_000_000
@@ -47,6 +50,11 @@ extension AnomalyEpisode {
         if AlarmLimit.priority(of: model) != nil { return .limit }
         return model.name == "device-watch" ? .together : ReasonText.sign(of: reason)
     }
+
+    package var isUnconfirmed: Bool { kind == .anomaly && ReasonText.isUnconfirmed(reason) }
+
+    /// How well the episode names the cause of its device's incident. Being at odds with the other metrics counts most.
+    package var weight: Double { score + (ReasonText.hasExpected(reason) ? 1 : 0) }
 
     /// The usual ranges when the episode began, starting with the one the series left; empty if unknown.
     package var usual: [ClosedRange<Double>] { kind == .anomaly ? ReasonText.usual(in: reason) : [] }

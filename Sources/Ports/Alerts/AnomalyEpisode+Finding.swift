@@ -10,14 +10,27 @@ extension AnomalyEpisode {
     package var isSilenceOfSeries: Bool { kind == .silence && ReasonText.isOfSeries(reason) }
 
     /// Tells apart the alarms of one kind that a series can have at the same time.
-    package enum Strand: Int, Hashable, Sendable { case main, silenceOfSeries, forecast }
+    package enum Strand: Int, Hashable, Sendable {
+        case main, silenceOfSeries, forecast, family, peers
 
-    package var strand: Strand {
-        model == Self.forecastModel ? .forecast : isSilenceOfSeries ? .silenceOfSeries : .main
+        /// Whether the stored readings show such an episode.
+        package var isInReadings: Bool { self == .main || self == .silenceOfSeries }
+        package var isOfPeers: Bool { self == .family || self == .peers }
     }
 
-    /// Marks a forecast. No reading is judged by it, and no model of a metric has the version 0.
+    package var strand: Strand {
+        switch model {
+        case Self.forecastModel: .forecast
+        case Self.familyModel: .family
+        case Self.peersModel: .peers
+        default: isSilenceOfSeries ? .silenceOfSeries : .main
+        }
+    }
+
+    /// These mark the episodes of their strands. They judge no reading, and no model of a metric has the version 0.
     package static let forecastModel = ModelID(name: "time-to-limit", version: 0)
+    package static let familyModel = ModelID(name: "family", version: 0)
+    package static let peersModel = ModelID(name: "peers", version: 0)
 
     /// Whether the episode may become part of a fleet incident. The demo must not draw real devices into its own.
     package var mayJoinIncident: Bool { strand == .main && !series.device.isOfDemo }

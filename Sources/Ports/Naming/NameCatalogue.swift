@@ -4,6 +4,8 @@ package import Telemetry
 package struct NameCatalogue: Hashable, Sendable {
     package private(set) var devices = DeviceMap<DeviceNames>()
     package private(set) var places = DeviceMap<Place>()
+    /// The label `peers`, in lower case. Devices that share it are compared with each other.
+    package private(set) var peers = DeviceMap<String>()
     package private(set) var roles = SeriesRoles()
     /// The number of words for states, of all series.
     package private(set) var statesCount = 0
@@ -43,6 +45,7 @@ package struct NameCatalogue: Hashable, Sendable {
             next.digest &+= entry.digest &- NameEntry(entry.device, entry.field, old ?? "").digest
             switch entry.field {
             case .place: next.places[entry.device] = names.place.map(Place.init)
+            case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
             case .state: next.statesCount += (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
             case .role(let metric), .presetRole(let metric):
                 next.roles.set(

@@ -9,6 +9,9 @@ extension JSONWriter {
         list("bounds", finding.bounds) { $0.value($1) }
         member("limit_id", finding.limitID)
         member("edge", finding.edge)
+        member("expected", finding.expected)
+        member("peers", finding.peers.map(Double.init))
+        member("apart", finding.apart.map(Double.init))
         member("distance", finding.distance)
         member("deviations", finding.deviations)
         member("times", finding.times)
@@ -31,6 +34,7 @@ extension JSONWriter {
             }
         }
         flag("rate", finding.isRate)
+        flag("unconfirmed", finding.isUnconfirmed)
         flag("of_series", finding.isOfSeries)
         flag("deleted", finding.isDeleted)
         flag("unwatched", finding.isUnwatched)

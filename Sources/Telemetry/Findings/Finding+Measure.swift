@@ -8,7 +8,7 @@ extension Finding {
         private let usual: [ClosedRange<Double>]
         private let isOfHour: Bool
         private let isRate: Bool
-        private let isTemperature: Bool
+        let isTemperature: Bool
 
         private static let temperatureUnits = Set(
             ["°", "° ", "º", "º ", "deg", "deg "].flatMap { [$0 + "c", $0 + "f"] } + ["℃", "℉", "cel"])

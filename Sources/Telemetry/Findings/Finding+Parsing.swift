@@ -109,6 +109,7 @@ extension Finding {
             else { return nil }
             return with(.forecast) { ($0.side, $0.bound, $0.seconds) = (side, bound, seconds) }
         }
+        if text.take(ReasonText.peersPrefix) { return ofPeers(text) }
         if text.take("its last day was ") {
             guard let distance = text.number(), text.take(" "), let side = text.side() else { return nil }
             return with(.drift) { ($0.distance, $0.side) = (distance, side) }
@@ -118,6 +119,30 @@ extension Finding {
             let seconds = text.seconds()
         else { return nil }
         return with(side == nil ? .stuck : .staying) { ($0.value, $0.side, $0.seconds) = (value, side, seconds) }
+    }
+
+    /// `0, where 6 have 950 and 6 are apart`
+    private func ofPeers(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        guard let value = text.number(), text.take(", where "), let peers = text.count(), text.take(" have "),
+            let expected = text.number()
+        else { return nil }
+        let apart = text.take(" and ") ? text.count() : nil
+        return with(apart == nil ? .peers : .split) {
+            ($0.value, $0.expected, $0.side) = (value, expected, value < expected ? .below : .above)
+            ($0.peers, $0.apart) = (peers, apart)
+        }
+    }
+
+    /// `flow is 12`, once `expected` is known.
+    func ofContext(_ whole: ReasonScanner) -> Finding? {
+        var text = whole
+        guard let expected, var tail = text.cut(atLast: " is "), let value = tail.number(), tail.isEmpty else {
+            return nil
+        }
+        return with(.context) {
+            ($0.metrics, $0.value, $0.side) = ([metric(text)], value, value < expected ? .below : .above)
+        }
     }
 
     /// The reasons about a whole device, which begin with a metric's name and are therefore read from the end.

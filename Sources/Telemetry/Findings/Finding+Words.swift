@@ -38,7 +38,11 @@ extension Finding {
 
     /// Says what is wrong: `9.5 °C, above the limit of 8 °C`. It has no statistics, no limit's ID and no time of day.
     package func text(about subject: Subject) -> String {
-        words(subject, Measure(self, subject)) + (isDeleted ? "; its readings were deleted" : "")
+        let measure = Measure(self, subject)
+        let others = expected.flatMap {
+            peers == nil ? "\(kind == .context ? ", where" : ";") the other metrics say \(measure.of($0))" : nil
+        }
+        return words(subject, measure) + (others ?? "") + (isDeleted ? "; its readings were deleted" : "")
             + (isUnwatched ? "; its limit was removed" : "") + (isRetired ? "; the device was retired" : "")
     }
 
@@ -69,6 +73,11 @@ extension Finding {
         case .drift:
             return "drifting: \(measure.of(distance)) \(measure.word(side)) over the last day than on the days before"
         case .forecast: return forecastWords(measure)
+        case .peers: return peersWords(measure)
+        case .split:
+            let (part, all) = (Double(apart ?? 0), Double(apart ?? 0) + Double(peers ?? 0))
+            return "its group has split: \(PlainNumber.count(part)) of \(PlainNumber.count(all)) are near "
+                + "\(measure.of(value)), and the others near \(measure.of(expected))"
         case .notANumber: return "the device sent a value that is not a number"
         case .offLevel:
             let metric = metrics.first ?? subject.metric
@@ -77,6 +86,7 @@ extension Finding {
             return "\(names) stays \(word) than usual"
         case .offTogether: return "\(names) are both away from their usual values"
         case .disagreement: return "\(names) do not move together as they usually do"
+        case .context: return "\(names) is \(measure.of(value))"
         case .silence: return silenceWords
         case .offline: return "\(silenceWords); it is reported offline"
         case .expired: return "\(silenceWords); its last value has expired"
@@ -97,6 +107,17 @@ extension Finding {
         let days = (seconds / 86_400).rounded()
         return "reaches \(measure.of(bound)) "
             + (days > 0 ? "in about \(PlainNumber.counted(days, "day")), or sooner" : "within hours")
+    }
+
+    /// A share is plainer than two numbers only if it is large, and never for a temperature.
+    private func peersWords(_ measure: Measure) -> String {
+        let (own, theirs) = (value ?? 0, expected ?? 0)
+        let percent = (100 * abs(own - theirs) / theirs).rounded()
+        let isShare = !measure.isTemperature && own >= 0 && (10...100).contains(percent)
+        let than =
+            isShare ? "gives \(PlainNumber.count(percent)) % \(own < theirs ? "less" : "more")" : measure.word(side)
+        return "\(than) than its \(PlainNumber.counted(Double(peers ?? 0), "peer")): \(measure.of(value)), "
+            + "where they have \(measure.of(expected))"
     }
 
     private var silenceWords: String {
@@ -130,6 +151,7 @@ extension Finding {
         case .pattern: "in one state for longer than ever before"
         case .drift: "drifting away from its earlier values"
         case .together: "its values do not fit together as they usually do"
+        case .peers: "unlike its peers"
         case .silence: "no readings"
         case .limit: "outside its limit"
         case .forecast: "heading for its limit"

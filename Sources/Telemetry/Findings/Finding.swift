@@ -32,6 +32,10 @@ package struct Finding: Hashable, Sendable {
         case drift
         /// The series will pass `bound` to its `side` in about `seconds`, or has done so if that is 0.
         case forecast
+        /// The series has `value`, on `side` of its `peers`, which have `expected`.
+        case peers
+        /// Likewise, but the series is one of several that are `apart` from their group.
+        case split
         case notANumber = "not_a_number"
         /// The one of `metrics` stays on `side` of its level.
         case offLevel = "off_level"
@@ -39,6 +43,8 @@ package struct Finding: Hashable, Sendable {
         case offTogether = "off_together"
         /// The two `metrics` no longer follow each other.
         case disagreement
+        /// The one of `metrics` has `value`, where the device's others say `expected`.
+        case context
         /// Nothing was heard for `seconds`, of a sender that reports every `interval`.
         case silence
         case offline
@@ -75,6 +81,10 @@ package struct Finding: Hashable, Sendable {
     package var bounds: [Double] = []
     package var limitID: String?
     package var edge: Double?
+    /// What the peers, or the device's other metrics, say.
+    package var expected: Double?
+    package var peers: Int?
+    package var apart: Int?
     package var distance: Double?
     package var deviations: Double?
     package var times: Double?
@@ -90,6 +100,8 @@ package struct Finding: Hashable, Sendable {
     package var usual: [ClosedRange<Double>] = []
     /// The numbers are a counter's rise per hour.
     package var isRate = false
+    /// The device's other metrics show nothing amiss.
+    package var isUnconfirmed = false
     /// One series is silent while its device goes on.
     package var isOfSeries = false
     /// The alarm ended because its readings were deleted.
@@ -113,7 +125,11 @@ package struct Finding: Hashable, Sendable {
         text.dropReadingCount()
         let whole = text
         if text.cut(atLast: ReasonText.usualMark) != nil { usual = ReasonText.usual(in: whole.string) }
+        isUnconfirmed = text.takeLast(ReasonText.unconfirmedMark)
+        if var said = text.cut(atLast: ReasonText.expectedMark) { expected = said.number() }
         // Device names may hold any of the marks, so a group is read from the whole text.
-        self = ofGroup(whole) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text) ?? unknown(text)
+        self =
+            ofGroup(whole) ?? ofContext(text) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text)
+            ?? unknown(text)
     }
 }

@@ -24,13 +24,17 @@ package enum ReasonText {
     /// Begins the reason of a rare value or state.
     package static let rarePrefix = "a rare value: "
     static let forecastPrefix = "heading "
+    static let peersPrefix = "unlike its peers: "
     static let statePrefix = "in the state "
     static let seriesPrefix = "nothing heard of this metric"
+    /// What the device's other metrics say of a series' fault. One of these may come before `usualMark`.
+    static let expectedMark = ", where the other metrics say "
+    static let unconfirmedMark = ", unconfirmed by the other metrics"
     static let usualMark = "; usually "
     private static let openings: [(words: String, sign: AlarmSign)] = [
         ("outside everything seen", .far), ("far outside ", .far), ("not a number", .far), ("a rare value", .contact),
         ("stuck at ", .stuck), ("above ", .pattern), ("not above ", .pattern), ("its last day", .drift),
-        (forecastPrefix, .forecast),
+        (forecastPrefix, .forecast), (peersPrefix, .peers),
     ]
 
     /// The category of a reason produced by a per-series detector.
@@ -50,6 +54,28 @@ package enum ReasonText {
     package static func forecast(_ side: Finding.Side, _ bound: Double, hours: Int) -> String {
         "\(forecastPrefix)\(side.rawValue) \(bound) in \(hours) h"
     }
+
+    /// - Parameter apart: The number of members that have split off together; 0 for a single one.
+    package static func unlikePeers(_ value: String, peers: Int, at expected: String, apart: Int) -> String {
+        "\(peersPrefix)\(value), where \(peers) have \(expected)" + (apart > 0 ? " and \(apart) are apart" : "")
+    }
+
+    package static func context(_ metric: Metric, _ value: String, expected: String) -> String {
+        "\(metric) is \(value)\(expectedMark)\(expected)"
+    }
+
+    /// Adds what the device's other metrics say to the reason of a series.
+    /// - Parameter expected: nil if they do not confirm the fault.
+    /// - Returns: nil if a verdict has no room for that.
+    package static func weighing(_ reason: String, expected: String?) -> String? {
+        var text = ReasonScanner(reason)
+        let usual = text.cut(atLast: usualMark).map { usualMark + $0.string } ?? ""
+        let marked = text.string + (expected.map { expectedMark + $0 } ?? unconfirmedMark) + usual
+        return marked.utf8.count <= Verdict.reasonUTF8CountMax ? marked : nil
+    }
+
+    package static func isUnconfirmed(_ reason: String) -> Bool { ReasonScanner(reason).contains(unconfirmedMark) }
+    package static func hasExpected(_ reason: String) -> Bool { ReasonScanner(reason).contains(expectedMark) }
 
     /// The reason without what says why its alarm has ended.
     package static func withoutEnding(_ reason: String) -> String {

@@ -135,7 +135,7 @@ import Testing
     @Test func manyAlarmsAreRepeatedInParts() {
         var bench = Self.sender(to: [Self.manager])
         bench.core.settings.limits.repeatedMax = 2
-        bench.give(.heard((0..<5).map { AlertBench.episode("d", 0, metric: "t\($0)") }))
+        bench.give(.heard((0..<5).map { AlertBench.episode("d\($0)", 0, metric: "t\($0)") }))
         _ = Self.run(&bench, for: 10)
         let parts = Self.run(&bench, for: 70, step: 1).map { BodyText($0.body).text.split(separator: "},{").count }
         #expect(parts == [2, 2, 1])
@@ -164,13 +164,13 @@ import Testing
 
     @Test func aChatGetsOneMessageASecond() {
         var bench = Self.sender(to: [AlertTarget(id: "c", label: "", spacing: 1_000_000)])
-        bench.give(.heard((0..<20).map { AlertBench.episode("d", 0, metric: "t\($0)") }))
+        bench.give(.heard((0..<20).map { AlertBench.episode("d\($0)", 0, metric: "t\($0)") }))
         #expect(Self.run(&bench, for: 11.5, step: 0.25).count == 10)
     }
 
     @Test func tooManyRequestsWithoutADelayPauseAllDeliveries() {
         var bench = Self.sender(to: [Self.phone])
-        bench.give(.heard((0..<100).map { AlertBench.episode("d", 0, metric: "t\($0)") }))
+        bench.give(.heard((0..<100).map { AlertBench.episode("d\($0)", 0, metric: "t\($0)") }))
         _ = Self.run(&bench, for: 120, step: 0.25) { _ in .answered(status: 429, retryAfter: nil) }
         let attempts = bench.notes.count { if case .failed = $0 { true } else { false } }
         #expect((5...10).contains(attempts))

@@ -95,7 +95,7 @@ import Testing
         bench.give(.heard([AlertBench.episode("d", start, end, id: AlertID(id))]))
         bench.wait(3)
         #expect(bench.deliverAll() == (end == nil ? [] : ["d/t/1795359600000000/end"]))
-        // A different metric, device or kind is a separate alert. A quick recurrence is the same alert.
+        // A different metric, device or kind is a separate alert, though one message may speak for two. A quick recurrence is the same alert.
         bench.give(.heard([AlertBench.episode("d", 0, 10)]))
         bench.give(
             .heard([
@@ -104,7 +104,8 @@ import Testing
             ]))
         bench.wait(3)
         let starts = bench.deliverAll().filter { $0.hasSuffix("/start") }
-        #expect(starts.count == 4 && starts.contains("d/t/1795359600000000/again-1/start"))
+        #expect(starts.count == 3 && starts.contains("d/t/1795359600000000/again-1/start"))
+        #expect(bench.notes.count { if case .joined = $0 { true } else { false } } == 1)
     }
 
     /// The store has the episode's true start.

@@ -66,6 +66,9 @@ interface Finding {
   bounds?: number[];
   limit_id?: string;
   edge?: number;
+  expected?: number;
+  peers?: number;
+  apart?: number;
   distance?: number;
   times?: number;
   hour?: number;
@@ -130,6 +133,16 @@ interface Episode extends SeriesNames {
   reason: string;
 }
 
+interface RelatedSeries {
+  device_id: string;
+  type: string;
+  moved_at: string;
+  before: number;
+  after: number;
+  from: string;
+  to: string;
+}
+
 interface Alarm extends SeriesNames {
   id: string;
   cause: string;
@@ -151,6 +164,7 @@ interface Alarm extends SeriesNames {
   usual: UsualRange[];
   usual_now?: UsualRange;
   members?: string[];
+  parts?: Alarm[];
   muted: boolean;
   acknowledged: AlarmAct | null;
   shelved?: AlarmAct | null;

@@ -3,17 +3,19 @@ package import Telemetry
 
 /// The JSON body of a delivery. It is encoded once and stored, so that every attempt is identical.
 package enum AlertBody {
-    /// Maximum number of device names, and of places, in the message of a fleet incident.
+    /// Maximum number of device names, of places and of other metrics in one message.
     private static let listedMax = 20
 
     /// - Parameter event: the alert event to report.
     /// - Parameter members: the devices of a fleet incident.
+    /// - Parameter also: the metrics of the device's alarms that this one speaks for.
     /// - Parameter publicURL: the dashboard's address, for a link to the alert.
     /// - Parameter isAccepted: an operator has accepted the alarm as normal.
     package static func bytes(
         of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion? = nil,
         isAccepted: Bool = false, flock: String, node: String,
-        names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], publicURL: String? = nil
+        names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], also: [Metric] = [],
+        publicURL: String? = nil
     ) -> [UInt8] {
         let episode = alert.episode
         let (device, metric) = (names.of(episode), episode.series.metric)
@@ -40,6 +42,10 @@ package enum AlertBody {
             json.write(labelsOf: device)
             json.member("type_name", device.metrics[metric]?.name)
             json.member("unit", device.metrics[metric]?.unit)
+            if !also.isEmpty {
+                json.member("also", also.prefix(listedMax).map { device.metrics[$0]?.name ?? $0.text })
+                json.member("also_count", Double(also.count))
+            }
             list("device_names", members.compactMap { names[$0].name }, in: &json)
             list("places", members.compactMap { names[$0].place }, in: &json)
             json.member("url", publicURL.map { AlertLink.text(of: alert, isEnded: event.isEnd, under: $0) })

@@ -8,6 +8,7 @@ extension AlertCore {
     /// - Parameter isNews: The sender has just learned of the alarm, or of its return.
     mutating func follow(_ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, _ step: inout Step) {
         guard entry.fate == .told, hasTargets else { return }
+        index(entry)
         let line = AlertLine(entry.episode)
         let others = (lines[line] ?? []).filter { $0.episode.id != entry.episode.id }
         var plan = plan(for: alarm(of: entry, beside: others), step)
@@ -55,7 +56,7 @@ extension AlertCore {
         return plan
     }
 
-    private func alarm(of alert: Alert) -> Alarm {
+    func alarm(of alert: Alert) -> Alarm {
         var alarm = handled[alert.id] ?? Alarm(alert)
         alarm.alert = alert
         return alarm
@@ -158,7 +159,8 @@ extension AlertCore {
     private func body(of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?) -> [UInt8] {
         AlertBody.bytes(
             of: alert, event, on: occasion, isAccepted: alarm(of: alert).isAccepted, flock: settings.flock,
-            node: settings.node, names: names, members: fleets[alert.id]?.devices ?? [], publicURL: settings.publicURL)
+            node: settings.node, names: names, members: fleets[alert.id]?.devices ?? [],
+            also: event.isEnd ? [] : metrics(ledBy: alert), publicURL: settings.publicURL)
     }
 
     /// Looks at all active alarms, because rules, mutes and reminders change with time alone. With many alarms it does

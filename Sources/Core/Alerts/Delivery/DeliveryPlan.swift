@@ -27,6 +27,8 @@ package struct DeliveryPlan {
     package var members: Set<DeviceID>?
     /// The system alarms of the alarm's time.
     package var causes: [Alert] = []
+    /// The alarm of the same device that was sent in this one's place.
+    package var leader: Alert?
     var isMuted = false
     /// Whether the sender has just learned of the fault, which is then told even if it is over.
     var isNews = false
@@ -217,6 +219,10 @@ package struct DeliveryPlan {
         {
             return DeliveryStatus(name, .held, "because its cause is told: Starling's \(cause.whatName)")
         }
+        if alert.fate == .unwanted, let metric = leader?.episode.series.metric {
+            let shown = names.of(alert.episode).metrics[metric]?.name ?? metric.text
+            return DeliveryStatus(name, .held, "because the alarm of \(shown) tells of this device")
+        }
         switch owed(to: target) {
         case .muted:
             return DeliveryStatus(
@@ -240,6 +246,9 @@ package struct DeliveryPlan {
     /// What keeps the alarm from all receivers.
     private var filterHolding: String? {
         if let refusal = settings.filter.refusal(of: alert.episode, names: names) { return refusal }
-        return settings.filter.hasLasted(alert, at: time) ? nil : "by the setting --webhook-after"
+        guard !settings.filter.hasLasted(alert, at: time) else { return nil }
+        return alert.isDoubtful
+            ? "until it has lasted \(SpanText(microseconds: AlertFilter.doubtedFor)), because the device's other metrics do not confirm it"
+            : "by the setting --webhook-after"
     }
 }

@@ -25,7 +25,7 @@ struct EvaluateCommand: AsyncParsableCommand {
 
             The family 'machines' also runs only on request. It replays machines with many sensors, and counts the \
             known faults that are found, the false incidents and the limits that are warned of. DIR holds devices.csv \
-            (set, device, judged_from, context), events.csv (set, device, start, end, kind), optionally limits.csv \
+            (set, device, group, judged_from, context), events.csv (set, device, start, end, kind), optionally limits.csv \
             (set, device, metric, side, limit, reached), and SET/DEVICE.csv.gz with a column for each metric.
 
             Examples:

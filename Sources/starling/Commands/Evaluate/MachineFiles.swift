@@ -61,6 +61,7 @@ struct MachineFiles {
         return try devices.map { row in
             var machine = try machine(of: row)
             machine.context = Set(row["context"].split(separator: " ").compactMap { Metric(String($0)) })
+            machine.group = row["group"].isEmpty ? nil : row["group"]
             machine.events = try (events[row.machine] ?? []).map(Self.event)
             machine.limits = try (limits[row.machine] ?? []).map { try Self.limit($0, of: machine.metrics) }
             return machine

@@ -10,6 +10,8 @@ struct MachinesReport: Encodable {
         let start: String
         let end: String?
         let reason: String
+        /// False if another alarm of the device spoke for it.
+        let sent: Bool
     }
 
     let events: Int
@@ -37,7 +39,7 @@ struct MachinesReport: Encodable {
                 Listed(
                     device: machine.name.text, metric: $0.metric.text, start: "\($0.start)",
                     end: $0.end.map { "\($0)" },
-                    reason: $0.reason)
+                    reason: $0.reason, sent: $0.isSent)
             }
         }
     }
@@ -45,9 +47,12 @@ struct MachinesReport: Encodable {
     /// Replays the machines on all processors.
     static func sets(of machines: [Machine], isListed: Bool) async -> [String: MachinesReport] {
         let settings = RecordingTrials.settings
-        let replays = await withTaskGroup(of: (machine: Machine, alarms: [ReplayedAlarm]).self) { group in
-            for machine in machines { group.addTask { (machine, machine.alarms(settings)) } }
-            return await group.reduce(into: []) { $0.append($1) }.sorted { $0.machine.name < $1.machine.name }
+        let units = Dictionary(grouping: machines) { [$0.set, $0.group ?? "", $0.group == nil ? $0.name.text : ""] }
+        let replays = await withTaskGroup(of: [(machine: Machine, alarms: [ReplayedAlarm])].self) { tasks in
+            for unit in units.values {
+                tasks.addTask { zip(unit, Machine.alarms(of: unit, settings)).map { ($0, $1) } }
+            }
+            return await tasks.reduce(into: []) { $0 += $1 }.sorted { $0.machine.name < $1.machine.name }
         }
         return Dictionary(grouping: replays, by: \.machine.set).mapValues { MachinesReport($0, isListed: isListed) }
     }

@@ -1,0 +1,77 @@
+import Ports
+import Telemetry
+
+/// The lines of one device that may lead an incident or be part of one.
+struct DeviceLines: Hashable, Sendable {
+    var all: Set<AlertLine> = []
+    /// Those of them with an alarm that was sent.
+    var told: Set<AlertLine> = []
+}
+
+/// Sends one message for the alarms of a device that start close together (docs/develop/decisions/0052).
+extension AlertCore {
+    mutating func index(_ entry: AlertEntry) {
+        guard entry.alert.mayLead else { return }
+        let line = AlertLine(entry.episode)
+        deviceLines[line.series.device, default: DeviceLines()].all.insert(line)
+        if entry.fate == .told { deviceLines[line.series.device]?.told.insert(line) }
+    }
+
+    /// Whether all who would get this alarm have heard of another that leads it, and not yet of that one's end.
+    func isLed(_ entry: AlertEntry, _ step: Step) -> Bool {
+        guard let told = deviceLines[entry.episode.series.device]?.told, entry.alert.mayBePart else { return false }
+        return told.contains { line in
+            (lines[line] ?? []).contains { other in
+                // Alarms that ended before the sender heard of them come together, and are told together.
+                let isPresent =
+                    !other.alert.isEndSure(at: step.time)
+                    || (entry.isOver && other.episode.meets(entry.episode))
+                guard other.fate == .told, isPresent else { return false }
+                var leader = alarm(of: other.alert)
+                // All parts of an incident rise in priority at about the same time.
+                leader.alert.priority = max(other.alert.priority, priority(of: other, at: step.time))
+                return leader.leads(entry.alert) && reaches(leader.alert, asFarAs: entry.alert)
+            }
+        }
+    }
+
+    /// A receiver of some metrics only must not miss one of them.
+    private func reaches(_ leader: Alert, asFarAs part: Alert) -> Bool {
+        let device = part.episode.series.device
+        return settings.rules.allSatisfy {
+            $0.admits(leader, of: device, names: names) || !$0.admits(part, of: device, names: names)
+        }
+    }
+
+    /// The metrics of the alarms that are not sent because of this one, those that have moved most first.
+    func metrics(ledBy alert: Alert) -> [Metric] {
+        guard alert.mayLead, let all = deviceLines[alert.episode.series.device]?.all, all.count > 1 else { return [] }
+        let leader = alarm(of: alert)
+        let parts = all.flatMap { lines[$0] ?? [] }.filter {
+            ($0.fate == .held || $0.isPart) && $0.fate != .told && leader.leads($0.alert)
+        }
+        var named: Set = [alert.episode.series.metric]
+        return parts.sorted { ($1.episode.weight, $0.episode.id) < ($0.episode.weight, $1.episode.id) }
+            .map(\.episode.series.metric).filter { named.insert($0).inserted }
+    }
+
+    /// Held episodes in the order in which to send them: of one device, the one that should lead comes first.
+    func ranked(_ due: [HeldEpisode], _ step: Step) -> [HeldEpisode] {
+        guard due.count > 1 else { return due }
+        var firsts: [DeviceID: Int] = [:]
+        return due.enumerated().map { index, one in
+            let entry = lines[one.line]?.first { $0.fate == .held && $0.episode.start == one.start }
+            let first = firsts[one.line.series.device] ?? index
+            firsts[one.line.series.device] = first
+            guard let entry, entry.alert.mayBePart else { return ((first, 0, 0, 0, index), one) }
+            let priority = Int(priority(of: entry, at: step.time).rawValue)
+            return ((first, 1, -priority, -entry.episode.weight, index), one)
+        }.sorted { (one: (rank: (Int, Int, Int, Double, Int), HeldEpisode), other) in one.rank < other.rank }.map(\.1)
+    }
+}
+
+extension AnomalyEpisode {
+    fileprivate func meets(_ other: AnomalyEpisode) -> Bool {
+        start <= other.end ?? .distantFuture && other.start <= end ?? .distantFuture
+    }
+}

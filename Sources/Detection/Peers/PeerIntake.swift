@@ -1,0 +1,30 @@
+package import Telemetry
+
+/// Who has peers, and the samples that wait to be compared with them.
+package struct PeerIntake: Hashable, Sendable {
+    /// The label `peers` of each device that has one. A lookup in the shared map would cost a reading several times as much.
+    package private(set) var labels: [DeviceID: String] = [:]
+    private var shared = DeviceMap<String>()
+    private var samples: [PeerSample] = []
+
+    /// A node takes the samples every second. Leaving further ones out only delays a comparison.
+    private static let samplesMax = 500_000
+
+    package init() {}
+
+    package mutating func use(_ labels: DeviceMap<String>) {
+        guard labels != shared else { return }
+        (shared, self.labels) = (labels, Dictionary(labels.map { ($0.key, $0.value) }) { first, _ in first })
+    }
+
+    /// It changes nothing, but a call that is not `mutating` would copy the intake.
+    package mutating func wants(_ series: Series) -> Bool {
+        series.metric.familyBytes != nil || (!labels.isEmpty && labels[series.device] != nil)
+    }
+
+    package mutating func add(_ sample: PeerSample) {
+        if samples.count < Self.samplesMax { samples.append(sample) }
+    }
+
+    package mutating func take() -> [PeerSample] { exchange(&samples, with: []) }
+}

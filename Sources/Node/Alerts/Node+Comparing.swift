@@ -1,0 +1,55 @@
+import Core
+import Detection
+import Distributed
+import Ports
+import Synchronization
+import Telemetry
+
+/// Brings together what single owners cannot judge or tell: the samples of peers, their alarms, and forecasts.
+extension Node {
+    private static let comparePeriod = Duration.seconds(1)
+    private static let comparePatience = Duration.seconds(2)
+
+    /// Samples wait this many rounds for a node that does not answer. By then the ring names another.
+    private static let compareTriesMax = 30
+
+    func comparePeers() async {
+        var (unsent, triesCount) = ([Slot: [PeerSample]](), 0)
+        while (try? await Task.sleep(for: Self.comparePeriod)) != nil {
+            unsent.merge(await scoring.whenLocal { $0.judgePeers() } ?? [:], uniquingKeysWith: +)
+            unsent = await send(unsent).mapValues { Array($0.suffix(CompareCall.samplesMax)) }
+            triesCount = unsent.isEmpty ? 0 : triesCount + 1
+            if triesCount == Self.compareTriesMax { (unsent, triesCount) = ([:], 0) }
+        }
+    }
+
+    /// - Returns: The samples whose node did not answer.
+    private func send(_ samples: [Slot: [PeerSample]]) async -> [Slot: [PeerSample]] {
+        guard !samples.isEmpty else { return [:] }
+        let ring = ring.withLock { $0 }
+        let parts = Dictionary(samples.map { (ring.owner(of: $0.key) ?? owner, $0.value) }, uniquingKeysWith: +)
+        let answers = await peers.ask(Array(parts.keys), within: Self.comparePatience) { other in
+            var rest = (parts[other] ?? [])[...]
+            while !rest.isEmpty {
+                try await self.scoring(of: other).compare(CompareCall(Array(rest.prefix(CompareCall.samplesMax))))
+                rest = rest.dropFirst(CompareCall.samplesMax)
+            }
+        }
+        return samples.filter { answers.missing.contains(ring.owner(of: $0.key) ?? owner) }
+    }
+
+    private func scoring(of other: Owner) throws -> Scoring { other == owner ? scoring : try peers.scoring(of: other) }
+
+    func peerNews(_ active: PeerAlarms) async -> [PeerAlarm] {
+        await peers.ask([owner] + peers.owners, within: Self.comparePatience) {
+            try await self.scoring(of: $0).peerAlarms(active)
+        }.given.flatMap(\.answer.alarms)
+    }
+
+    func forecasts() async -> (all: [Forecast], isWhole: Bool) {
+        let answers = await peers.ask([owner] + peers.owners, within: Self.comparePatience) {
+            try await self.scoring(of: $0).allForecasts()
+        }
+        return (answers.given.flatMap(\.answer), answers.missing.isEmpty)
+    }
+}
