@@ -8,7 +8,7 @@ import { counted, span, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
 import { act, newest } from "./acts.js";
 import { DeliveryLine } from "./delivery.js";
-import { isActive, isGroup, isLimitLater, isOnMetric, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
+import { alsoOf, isActive, isGroup, isLimitLater, isOnMetric, isSystem, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
 import { NAMELESS } from "./person.js";
 import { askRepair } from "./repair-dialog.js";
 
@@ -31,7 +31,7 @@ const LABELS = {
  */
 function actionsFor(alarm) {
   const isOn = alarm.end === null && !alarm.accepted;
-  const canBeNormal = isOn && isOnMetric(alarm) && !["limit", "forecast", "silence"].includes(alarm.what);
+  const canBeNormal = isOn && isOnMetric(alarm) && !["limit", "forecast", "peers", "silence"].includes(alarm.what);
   return [
     alarm.accepted ? "" : alarm.acknowledged ? "unacknowledge" : "acknowledge",
     alarm.shelved_until ? "unshelve" : (isOn || alarm.state === "unseen") && alarm.what !== "forecast" ? "shelve" : "",
@@ -67,6 +67,7 @@ export class AlarmRow {
     place: element("bdi.alarm-place"),
     reason: element("span.alarm-reason"),
     present: element("span.alarm-present"),
+    related: element("button.link.alarm-related", { type: "button", text: "What else changed?", on: { click: () => this.#showRelated() } }),
     length: element("b.alarm-length"),
     start: element("time.alarm-start"),
     record: element("p.alarm-record", { "aria-live": "polite" }),
@@ -91,7 +92,7 @@ export class AlarmRow {
       { data: { alarm: alarm.id, of: alarm.device_id } },
       part.priority,
       element("p.alarm-subject", {}, part.device, " ", part.metric, " ", part.place),
-      element("p.alarm-why", {}, part.reason, " ", part.present),
+      element("p.alarm-why", {}, part.reason, " ", part.present, " ", part.related),
       element("p.alarm-time", {}, part.length, " ", part.start),
       this.#delivery.element,
       part.actions,
@@ -136,7 +137,8 @@ export class AlarmRow {
     say(part.place, subject.place);
     say(part.reason, isGroup(alarm) ? explain(alarm).replace(`${subject.device} `, "") : explain(alarm));
     const earlier = isLimitLater(alarm) && `the alarm began ${when(Date.parse(alarm.start))}`;
-    say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`].filter(Boolean).join(", "));
+    say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`, alsoOf(alarm)].filter(Boolean).join(", "));
+    part.related.hidden = isSystem(alarm) || alarm.what === "forecast";
     part.device.href = linkOf(alarm);
     part.limit.href = `${linkOf(alarm)}&edit=limit`;
     this.#showTime(isOver);
@@ -146,6 +148,14 @@ export class AlarmRow {
     if (record.map((one) => one.textContent).join("") !== part.record.textContent) part.record.replaceChildren(...record);
     part.actions.setAttribute("aria-label", `Actions for ${subject.device} ${subject.metric}`.trim());
     this.#showActions();
+  }
+
+  async #showRelated() {
+    try {
+      await (await import("./related.js")).showRelated(this.alarm);
+    } catch (error) {
+      tell(`Not shown: ${error.message}`, "bad");
+    }
   }
 
   /** @param {boolean} isOver */

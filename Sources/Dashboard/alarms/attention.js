@@ -9,7 +9,7 @@ import { isHeld } from "../parts/hand.js";
 import { closedByHand, newest } from "./acts.js";
 import { AlarmList } from "./alarm-list.js";
 import { AlarmTools, ofKind } from "./alarm-tools.js";
-import { byUrgency, devicesOf, isActive, isMissing, isOnMetric, isSetAside, isUrgent, subjectOf } from "./facts.js";
+import { byUrgency, devicesOf, isActive, isMissing, isOnMetric, isSetAside, isUrgent, subjectOf, withParts } from "./facts.js";
 import { Fold } from "./fold.js";
 import { personField } from "./person.js";
 import { Removals } from "./removals.js";
@@ -82,7 +82,7 @@ export class Attention {
     const { q, place } = this.#choice;
     const ids = devicesOf(alarm);
     if ((!q && !place) || !names.isKnown || ids.length === 0) return true;
-    return ids.some((id) => names.inPlace(id, place) && names.matches(id, q, [alarm.type]));
+    return ids.some((id) => names.inPlace(id, place) && names.matches(id, q, withParts(alarm).map(({ type }) => type)));
   }
 
   /** Called after a change of the alarms, the names or the filter. */

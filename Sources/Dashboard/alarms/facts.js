@@ -2,10 +2,11 @@
 
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
-import { counted } from "../parts/format.js";
+import { count, counted, isolated } from "../parts/format.js";
 
 export const PRIORITIES = ["high", "medium", "low"];
 const MINUTE_MILLISECONDS = 60000;
+const ALSO_NAMED_MAX = 3;
 
 /** @param {Alarm} alarm */
 export const isGroup = (alarm) => alarm.cause === "fleet";
@@ -20,7 +21,12 @@ export const isSystem = (alarm) => alarm.cause === "system";
  */
 export const isMissing = (alarm) => alarm.what === "silence" && !alarm.finding?.of_series;
 /** @param {Alarm} alarm */
-export const isOnMetric = (alarm) => !isMissing(alarm) && !isSystem(alarm) && alarm.what !== "together";
+export const isOnMetric = (alarm) => !isMissing(alarm) && !isSystem(alarm) && (alarm.what !== "together" || alarm.finding?.kind === "context");
+/**
+ * The alarm, and the others of its device that it speaks for.
+ * @param {Alarm} alarm
+ */
+export const withParts = (alarm) => [alarm, ...(alarm.parts ?? [])];
 /** @param {Alarm} alarm */
 export const isUnseen = (alarm) => alarm.state === "open" || alarm.state === "unseen";
 /** @param {Alarm} alarm */
@@ -58,6 +64,16 @@ export function subjectOf(alarm) {
     place: alarm.place ?? sharedPlace(devicesOf(alarm)),
     unit: alarm.unit ?? names.unit(id, type),
   };
+}
+
+/**
+ * Names the other metrics of an incident, or returns "".
+ * @param {Alarm} alarm
+ */
+export function alsoOf(alarm) {
+  const others = [...new Set((alarm.parts ?? []).filter(({ type }) => type !== alarm.type).map((part) => subjectOf(part).metric).filter(Boolean))];
+  const more = others.length > ALSO_NAMED_MAX ? ` and ${count(others.length - ALSO_NAMED_MAX)} more` : "";
+  return others.length > 0 ? `also unusual: ${others.slice(0, ALSO_NAMED_MAX).map(isolated).join(", ")}${more}` : "";
 }
 
 /**

@@ -22,9 +22,10 @@ export class Sparkline {
    * @param {number[]} values
    * @param {string} priority of the metric's alarm, or "none"
    * @param {number[]} times of the values, rising. Without them, the values are spaced evenly.
+   * @param {number[]} edges the times of the left and the right edge
    * @returns the lowest and highest value, or null if there are too few for a line
    */
-  draw(values, priority, times = []) {
+  draw(values, priority, times = [], [from, to] = [times[0], times[times.length - 1]]) {
     if (values.length < 2) {
       for (const path of [this.#line, this.#dot]) path.removeAttribute("d");
       return null;
@@ -32,9 +33,9 @@ export class Sparkline {
     const [low, high] = [Math.min(...values), Math.max(...values)];
     const { min, span } = valueScale(drawable(low), drawable(high), 0);
     const last = values.length - 1;
-    const length = times[last] - times[0];
+    const length = to - from;
     const points = values.map((value, index) => {
-      const x = length > 0 ? (times[index] - times[0]) / length : index / last;
+      const x = length > 0 ? (times[index] - from) / length : index / last;
       return `${Math.round(x * SIZE)} ${Math.round((1 - (drawable(value) - min) / span) * SIZE)}`;
     });
     if (this.element.dataset.priority !== priority) this.element.dataset.priority = priority;

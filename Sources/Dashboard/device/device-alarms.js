@@ -1,6 +1,7 @@
 // The alarms of one device with their actions, and below them the accepted ones that can still be reopened.
 
 import { AlarmList } from "../alarms/alarm-list.js";
+import { withParts } from "../alarms/facts.js";
 import { alarms, gravestFirst } from "../live/alarms.js";
 import { element, say } from "../parts/dom.js";
 import { counted } from "../parts/format.js";
@@ -55,7 +56,7 @@ export class DeviceAlarms {
     this.#acceptedRows.show(accepted);
     this.#details.hidden = accepted.length === 0;
     say(this.#summary, `${counted(accepted.length, "alarm")} called normal`);
-    this.#changed(current);
+    this.#changed(current.flatMap(withParts));
   }
 
   dispose() {

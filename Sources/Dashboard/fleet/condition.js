@@ -1,6 +1,6 @@
 // How a device and its metrics stand, from their newest readings and their alarms. Cards and list rows share it.
 
-import { PRIORITIES, isActive, isOnMetric } from "../alarms/facts.js";
+import { PRIORITIES, isActive, isOnMetric, withParts } from "../alarms/facts.js";
 import { isUnusual } from "../device/events.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
@@ -22,7 +22,7 @@ export function conditionOf(device) {
  * @returns {ShownMetric[]}
  */
 export function metricsOf(device, max, chosen) {
-  const own = alarms.ofDevice(device.id).filter((alarm) => isActive(alarm) && isOnMetric(alarm));
+  const own = alarms.ofDevice(device.id).flatMap(withParts).filter((alarm) => isActive(alarm) && isOnMetric(alarm));
   // Single unusual readings come and go, so they change the order only if they would otherwise be out of sight.
   const isCrowded = device.metrics.size > max;
   const ranked = [...device.metrics.values()].map((row) => {
@@ -51,5 +51,5 @@ function wordFor(row, priority) {
  * @param {string} chosen
  */
 export function stampOf(device, chosen) {
-  return [device.revision, names.revision, chosen, ...alarms.ofDevice(device.id).map((alarm) => `${alarm.rev}${alarm.state}`)].join();
+  return [device.revision, names.revision, chosen, ...alarms.ofDevice(device.id).flatMap(withParts).map((alarm) => `${alarm.rev}${alarm.state}`)].join();
 }

@@ -1,6 +1,7 @@
 // The Names page: which devices have a name, a place and units, and the sheet that sets many at once.
 
 import { names } from "../live/names.js";
+import { PeerGroups } from "../naming/peers.js";
 import { Sheet } from "../naming/sheet.js";
 import { namesTable, refill } from "../naming/table.js";
 import { setQuery } from "../parts/address.js";
@@ -18,6 +19,7 @@ export class NamesPage {
   #site;
   #filter;
   #places;
+  #peers;
   #shownMax = SHOWN_STEP;
   /** The sizes of the fleet and the rows that are on the page, to skip rendering while they stay the same. */
   #shown = { fleet: "", rows: "" };
@@ -34,6 +36,7 @@ export class NamesPage {
     this.#site = site;
     this.#filter = { q: query.get("q") ?? "", place: query.get("place") ?? "", unnamed: query.get("unnamed") === "true" };
     this.#places = new PlaceSelect(this.#filter.place, (place) => this.#set({ place }));
+    this.#peers = new PeerGroups(site);
     const tools = element(
       "div.tools",
       {},
@@ -41,7 +44,7 @@ export class NamesPage {
       this.#places.element,
       element("label.check", {}, element("input", { type: "checkbox", checked: this.#filter.unnamed, on: { change: (event) => this.#set({ unnamed: event.currentTarget.checked }) } }), " Without a name"),
     );
-    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: "Names" }), this.#part.said), new Sheet().element, tools, this.#part.list, this.#part.more);
+    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: "Names" }), this.#part.said), new Sheet().element, this.#peers.element, tools, this.#part.list, this.#part.more);
     this.#stop = names.onChange(() => this.show());
   }
 
@@ -62,6 +65,7 @@ export class NamesPage {
   show() {
     const { fleet, isKnown } = this.#site;
     const { q, place, unnamed } = this.#filter;
+    this.#peers.show();
     const all = [...fleet.devices];
     const found = all.filter((device) => !(unnamed && isNamed(device)) && names.inPlace(device.id, place) && (!q || names.matches(device.id, q, device.metrics.keys())));
     const { compare } = new Intl.Collator(undefined, { numeric: true });
