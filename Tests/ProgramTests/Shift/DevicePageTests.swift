@@ -130,7 +130,7 @@ extension ProgramTests {
             try await shift.waitForChart("panel.points === '1' && panel.limits === '1'")
             try await shift.see("not known", in: ".past-events")
             let offered = try await shift.browser.texts(of: ":is(.device-head, .device-alarms, .panels) button")
-            #expect(offered == ["ch-287", "CSV"])
+            #expect(offered == ["What else changed?", "ch-287", "CSV"])
             try await shift.openDevice("pump")
             try await shift.see(exactly: ["flow", "power", "speed"], in: ".metric-panel[data-anomalies='0'] h2")
             try await shift.see("may be unmarked", in: ".plot-note")
