@@ -85,7 +85,9 @@ package struct PeerGroup: Hashable, Sendable {
             if isSending { through = min(through, members[index].newest.time) }
         }
         times.sort()
-        judge(through: times.isEmpty ? through : min(through, times[times.count / Self.lateOneIn]), &news)
+        // In a very small group, the one that is left out may be the only sound one.
+        let lateCount = times.count > Self.lateOneIn ? times.count / Self.lateOneIn : 0
+        judge(through: times.isEmpty ? through : min(through, times[lateCount]), &news)
         return isDue && through < .distantFuture
     }
 
