@@ -16,13 +16,12 @@ struct ContextColumn: Hashable, Sendable {
     var explained = 0.0
     /// The residual of the last quarter of an hour. What a reading adds to it is its error.
     var level = 0.0
+    /// The residual of the last days. How far `level` is from it is the drift, which shows a relation that breaks slowly.
+    var base = 0.0
+    private var drifts = DailyWorst()
     /// Whether the last error was above the line.
     var wasOut = false
-    /// The largest error of today and of the last days, newest first, and their median.
-    private var today = 0.0
-    private var worsts = SIMD8<Float>.zero
-    private var daysCount: UInt8 = 0
-    private var usual = 0.0
+    private var errors = DailyWorst()
     /// The largest error of about the last week.
     private var peak = 0.0
 
@@ -31,13 +30,19 @@ struct ContextColumn: Hashable, Sendable {
     /// The scale is at least this part of `peak`.
     private static let peakPart = 0.3
     private static let peakMemory: Seconds = .week
+    private static let baseMemory: Seconds = 2 * .day
 
     init(_ metric: Metric) { self.metric = metric }
 
     /// The size of an error that is common; 0 while that is unknown, and for a metric that never moves.
     func scale(atLeast deviationPart: Double) -> Double {
-        guard daysCount >= Self.daysMin, deviation > 0 else { return 0 }
-        return max(usual, deviationPart * deviation, Self.peakPart * peak)
+        guard errors.daysCount >= Self.daysMin, deviation > 0 else { return 0 }
+        return max(errors.usual, deviationPart * deviation, Self.peakPart * peak)
+    }
+
+    /// The same for the drift. No past fault raises it.
+    func driftScale(atLeast deviationPart: Double) -> Double {
+        drifts.daysCount >= Self.daysMin && deviation > 0 ? max(drifts.usual, deviationPart * deviation) : 0
     }
 
     /// - Returns: The value's distance from the mean.
@@ -53,35 +58,35 @@ struct ContextColumn: Hashable, Sendable {
         defer { (wasOut, isFresh) = (isOut, false) }
         guard !isOut || wasOut || isWhole else { return }
         if !isOut { level += gain * error }
-        today = max(today, abs(error))
-        if daysCount > 0 { peak = max(peak, abs(error)) }
+        errors.take(abs(error))
+        if errors.daysCount > 0 { peak = max(peak, abs(error)) }
+    }
+
+    mutating func followLevel(after pause: Seconds) {
+        drifts.take(abs(level - base))
+        base += min(1, pause / Self.baseMemory) * (level - base)
+    }
+
+    /// Moves both residuals, which keeps the drift.
+    mutating func shift(by distance: Double) {
+        (level, base) = (EWMAResidual.bounded(level + distance), EWMAResidual.bounded(base + distance))
     }
 
     mutating func fade(after pause: Seconds) { peak *= max(0, 1 - pause / Self.peakMemory) }
 
-    /// A day without an error, such as one without readings, teaches nothing.
     mutating func closeDay() {
-        guard today > 0 else { return }
-        for day in (1..<worsts.scalarCount).reversed() { worsts[day] = worsts[day - 1] }
-        (worsts[0], today) = (Float(min(today, 1e36)), 0)
-        daysCount = min(daysCount, UInt8(worsts.scalarCount)) + 1
-        measure()
-    }
-
-    private mutating func measure() {
-        let known = (0..<min(max(0, Int(daysCount) - 1), worsts.scalarCount)).map { worsts[$0] }.sorted()
-        usual = known.isEmpty ? 0 : Double(known[known.count / 2])
+        errors.closeDay()
+        drifts.closeDay()
     }
 
     mutating func code(with coder: inout some StateCoder) {
         coder.code(&value)
         coder.code(&mean)
         coder.code(&level)
-        coder.code(&today)
+        coder.code(&base)
         coder.code(&peak)
-        for day in worsts.indices { coder.code(&worsts[day]) }
-        coder.code(&daysCount)
+        errors.code(with: &coder)
+        drifts.code(with: &coder)
         (hasValue, wasOut, _, _) = coder.code(flags: hasValue, wasOut, false, false)
-        measure()
     }
 }

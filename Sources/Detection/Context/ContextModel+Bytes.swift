@@ -3,9 +3,9 @@ import Telemetry
 /// Layout: version · count · length-prefixed names · times · alarm · columns, each with its deviation · correlations in
 /// 16 bits. The weights follow from these.
 extension ContextModel {
-    private static let version: UInt8 = 1
+    private static let version: UInt8 = 2
     private static let fixedCount = 64
-    private static let columnCount = 96
+    private static let columnCount = 144
     private static let correlationSteps = Double(Int16.max)
 
     package static let encodedCountMax = encodedCount(metrics: metricsMax, names: metricsMax * Metric.utf8CountMax)
@@ -57,6 +57,7 @@ extension ContextModel {
         else { return nil }
         offsets = columns.map { $0.value - $0.mean }
         for column in columns.indices { columns[column].heardAge = age }
+        driftAge = age
         weigh()
     }
 

@@ -53,9 +53,7 @@ extension ContextModel {
     mutating func solve() {
         let before = columns.indices.map(residual)
         weigh()
-        for column in columns.indices {
-            columns[column].level = EWMAResidual.bounded(columns[column].level + residual(of: column) - before[column])
-        }
+        for column in columns.indices { columns[column].shift(by: residual(of: column) - before[column]) }
     }
 
     mutating func weigh() {

@@ -49,6 +49,9 @@ package struct ContextModel: Hashable, Sendable {
     private static let alarmTimes = 3.5
     /// Among many metrics, one that the others do not explain starts an alarm from this multiple.
     private static let unexplainedTimes = 5.0
+    /// A drift starts an alarm from this multiple of its scale. It is looked at this often.
+    private static let driftTimes = 3.5
+    private static let driftEvery: Seconds = 5 * .minute
     /// An alarm ends below this part of its line.
     private static let backPart = 0.5
     /// The share of a metric's variance that the others must explain, for an alarm and for an opinion.
@@ -71,6 +74,7 @@ package struct ContextModel: Hashable, Sendable {
     var age: Seconds = 0
     var stirredAge: Seconds = 0
     var learnedAge: Seconds = 0
+    var driftAge: Seconds = 0
     var rowsCount = 0.0
     var unlearnedCount = 0
 
@@ -142,9 +146,28 @@ package struct ContextModel: Hashable, Sendable {
         {
             row.odd = opinion
         }
+        if alarm == nil, age - driftAge >= Self.driftEvery { followDrifts(floor: floor) }
         unlearnedCount += freshCount
         if alarm == nil { learn() }
         return row
+    }
+
+    /// Starts the alarm of the metric that has drifted furthest from the others. Its next reading shows that alarm.
+    private mutating func followDrifts(floor: Double) {
+        let pause = min(age - exchange(&driftAge, with: age), Self.pauseMax)
+        var worst = (times: Self.driftTimes, alarm: Alarm?.none)
+        for column in columns.indices {
+            let (drift, scale) = (
+                abs(columns[column].level - columns[column].base), columns[column].driftScale(atLeast: floor)
+            )
+            if scale > 0, drift > worst.times * scale, columns[column].explained >= Self.explainedForAlarm {
+                worst = (drift / scale, Alarm(column: UInt8(column), line: Self.driftTimes * scale))
+            }
+            columns[column].followLevel(after: pause)
+        }
+        alarm = worst.alarm
+        // The other metrics' levels have followed the fault too.
+        if alarm != nil { for column in columns.indices { columns[column].level = columns[column].base } }
     }
 
     /// The multiple of its scale from which a metric's error starts an alarm.
@@ -180,7 +203,10 @@ package struct ContextModel: Hashable, Sendable {
     package mutating func accept(_ column: Int) -> Bool {
         guard alarm.map({ Int($0.column) }) == column else { return false }
         alarm = nil
-        for other in columns.indices { columns[other].level = residual(of: other) }
+        for other in columns.indices {
+            columns[other].level = residual(of: other)
+            columns[other].base = columns[other].level
+        }
         return true
     }
 }

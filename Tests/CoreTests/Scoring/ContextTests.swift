@@ -79,6 +79,22 @@ import Testing
         #expect(plant.run(rows: 30).allSatisfy { $0.finding.kind != .context })
     }
 
+    /// The metric loses three fifths of the swing in 16 hours. A fault before that has raised the line for sudden ones.
+    @Test(arguments: [4, 20], [false, true]) func aRelationThatBreaksOverHoursIsNamed(count: Int, hadFault: Bool) {
+        var plant = Plant(count)
+        _ = plant.run(rows: Self.learningRows)
+        plant.fault = { $0 == 2 && hadFault ? $1 - 25 : $1 }
+        _ = plant.run(rows: 2)
+        plant.fault = { $1 }
+        _ = plant.run(rows: 142)
+        plant.restart()
+        let found = (1...96).flatMap { row in
+            plant.fault = { $0 == 2 ? $1 - Double(row) / 8 : $1 }
+            return plant.run(rows: 1)
+        }
+        #expect(Set(found.filter { $0.finding.expected != nil }.map(\.metric)) == [2])
+    }
+
     @Test func anAcceptedRelationRaisesNoMore() {
         var plant = Plant(4)
         _ = plant.run(rows: Self.learningRows)
