@@ -59,10 +59,13 @@ package struct Metric: ByteName {
     /// `cpu` for `cpu[3]`: the instances of a family share one model. Nil for a name of any other form.
     package var family: Metric? { familyBytes.map { Metric(unchecked: String(decoding: $0, as: UTF8.self)) } }
 
+    /// A test that is much faster than asking for the family.
+    package var mayBeInstance: Bool { text.utf8.last == UInt8(ascii: "]") }
+
     /// The name of the family, without the allocation that a copy may need.
     package var familyBytes: Substring.UTF8View? {
         let bytes = text.utf8
-        guard bytes.last == UInt8(ascii: "]"), let bracket = bytes.firstIndex(of: UInt8(ascii: "[")),
+        guard mayBeInstance, let bracket = bytes.firstIndex(of: UInt8(ascii: "[")),
             bracket != bytes.startIndex
         else { return nil }
         return bytes[..<bracket]

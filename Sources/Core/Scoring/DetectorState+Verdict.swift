@@ -12,7 +12,7 @@ extension DetectorState {
         if isInvalid, isLate {
             return Verdict(result: .normal, score: 0, model: Detector.errorModel, isLate: true)
         }
-        guard let model = models.model(for: series.metric) else {
+        guard let model = models.rememberedModel(for: series.metric) else {
             let error = isLate ? nil : learn(reading.value, at: reading.time, isInvalid: isInvalid)
             if let error, let reason = error.text {
                 return Verdict(

@@ -71,6 +71,7 @@ package struct DevicePanel: Hashable, Sendable {
         row = .init(repeating: .nan, count: metrics.count)
     }
 
+    var isApart: Bool { if case .apart = stage { true } else { false } }
     var isLearning: Bool { if case .learning = stage { true } else { false } }
 
     /// Abandons learning for a device that fell silent, to make room for another.
@@ -94,7 +95,7 @@ package struct DevicePanel: Hashable, Sendable {
 
     /// Learns again without a metric that no model judges.
     mutating func remove(_ metric: Metric) {
-        guard stage != .apart, metrics.contains(metric) else { return }
+        guard !isApart, metrics.contains(metric) else { return }
         self = DevicePanel(metrics.filter { $0 != metric })
         if metrics.count < Self.metricsMin { stage = .apart }
     }
@@ -102,7 +103,7 @@ package struct DevicePanel: Hashable, Sendable {
     /// Adds the newest reading of a series to the current row.
     /// - Returns: The finding, if the reading completes a row that raises an alarm.
     mutating func take(_ value: Double, of metric: Metric, at time: Instant) -> DeviceWatch.Finding? {
-        guard stage != .apart, let place = metrics.firstIndex(of: metric) else { return nil }
+        guard !isApart, let place = metrics.firstIndex(of: metric) else { return nil }
         if let open = self.time {
             // The reading is older than the current row, so its own row can no longer be scored.
             guard time >= open else { return nil }

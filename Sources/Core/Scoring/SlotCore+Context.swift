@@ -33,6 +33,8 @@ struct ContextRow {
     var found = ContextModel.Row()
     /// The series that `found.odd` is about.
     var odd: Int?
+    /// Whether the device's panel is known to take no readings.
+    var skipsPanel = false
 
     /// False for nearly all readings, which then skip `weigh`.
     func mayChange(_ result: ScoreResult) -> Bool { odd != nil || (found.isCalm && result == .anomaly) }
@@ -61,6 +63,9 @@ extension SlotCore.Open {
             let found = series[at: carrier]?.context?.judge(at: time, acceptAfter: models.acceptAfter)
         else { return row }
         row.found = found
+        if row.end - start > DevicePanel.metricsMax, let name = panels[series.series(at: carrier).device] {
+            row.skipsPanel = series[name]?.panel?.isApart == true
+        }
         if let odd = found.odd, let metric = series[at: carrier]?.context?.metrics[odd.column] {
             row.odd = series.number(of: Series(device: series.series(at: carrier).device, metric: metric))
         }

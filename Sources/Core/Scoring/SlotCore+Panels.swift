@@ -8,7 +8,7 @@ extension SlotCore.Open {
         var own = judged.verdict
         if !judged.isApart, row.mayChange(own.result) { own = weigh(own, on: reading, by: row) }
         if judged.isFirst { noteNew(reading.series) }
-        guard !panels.isEmpty, let carrier = panels[reading.series.device] else { return own }
+        guard !row.skipsPanel, !panels.isEmpty, let carrier = panels[reading.series.device] else { return own }
         guard !judged.isApart else {
             series[carrier]?.panel?.remove(reading.series.metric)
             return own

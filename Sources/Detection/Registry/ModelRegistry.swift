@@ -19,6 +19,9 @@ package struct ModelRegistry: Hashable, Sendable {
     private var entries: [Metric: Entry] = [:]
     /// The keys of `entries` by their hash, so that a reading finds its family without copying the name.
     private var names: [UInt64: Metric] = [:]
+    /// The models that instances of families have found, so that their next readings need one lookup.
+    private var instances: [Metric: Model] = [:]
+    private static let instancesMax = 50_000
     private var shadows: [Metric: Model] = [:]
     private var shadowScores: [ShadowScore] = []
 
@@ -46,7 +49,7 @@ package struct ModelRegistry: Hashable, Sendable {
 
     /// The name under which a metric's model is kept: its family's, unless the full name has a model of its own.
     package func modelName(of metric: Metric) -> Metric {
-        guard let family = metric.familyBytes, entries[metric] == nil else { return metric }
+        guard metric.mayBeInstance, entries[metric] == nil, let family = metric.familyBytes else { return metric }
         let known = family.withContiguousStorageIfAvailable { bytes in
             names[Self.hash(bytes)].flatMap { $0.text.utf8.elementsEqual(bytes) ? $0 : nil }
         }
@@ -62,6 +65,14 @@ package struct ModelRegistry: Hashable, Sendable {
     /// The model that scores a metric; nil while its readings are `learning`.
     package func model(for metric: Metric) -> Model? {
         guard case .active(let model) = entries[metric] ?? entries[modelName(of: metric)] else { return nil }
+        return model
+    }
+
+    /// The same as `model(for:)`, but faster for the instance of a family.
+    package mutating func rememberedModel(for metric: Metric) -> Model? {
+        if metric.mayBeInstance, let known = instances[metric] { return known }
+        let model = model(for: metric)
+        if metric.mayBeInstance, instances.count < Self.instancesMax { instances[metric] = model }
         return model
     }
 
@@ -163,6 +174,7 @@ package struct ModelRegistry: Hashable, Sendable {
         guard entries[metric] != nil || entries.count < Self.metricsCountMax else { return false }
         names[Self.hash(metric.text.utf8)] = metric
         entries[metric] = .active(model)
+        instances = [:]
         return true
     }
 }
