@@ -15,12 +15,13 @@ extension Handlers {
         let listed = try await asking { () async throws(StoreError) in
             try await node.alarms(query, in: Set(Alarm.State.allCases))
         }
-        guard let alarm = await node.detailed(listed).first else { throw Self.unknownAlarm }
+        guard let alarm = listed.first else { throw Self.unknownAlarm }
         let episode = alarm.alert.episode
         let moment = episode.limitBrokenSince ?? episode.start
-        let devices = episode.kind.isOfDevice ? [episode.series.device] : alarm.members ?? []
-        let (candidates, isCut) = try await neighbours(of: devices, metric: episode.series.metric)
+        let devices =
+            episode.kind.isOfDevice ? [episode.series.device] : await node.detailed([alarm]).first?.members ?? []
         let (span, split) = Movement.window(around: moment, interval: try await interval(of: episode, until: moment))
+        let (candidates, isCut) = try await neighbours(of: devices, metric: episode.series.metric, during: span)
         var moved: [(series: Series, movement: Movement)] = []
         for series in candidates where series != episode.series {
             try Task.checkCancellation()
@@ -59,22 +60,39 @@ extension Handlers {
         return steps.isEmpty ? 0 : steps[steps.count / 2]
     }
 
-    /// The devices' own series, then the metric on their peers, then the series of their places.
-    private func neighbours(of devices: [DeviceID], metric: Metric) async throws -> (all: [Series], isCut: Bool) {
+    /// The devices' own series, the metric on their peers, and the series of their places. If they are too many, these
+    /// three share the room, and series that had an alarm come first.
+    private func neighbours(of devices: [DeviceID], metric: Metric, during span: Swift.Range<Instant>) async throws -> (
+        all: [Series], isCut: Bool
+    ) {
         let (names, most) = (node.names, HTTPLimits.relatedSeriesMax)
         let own = Set(devices.prefix(most))
         let (labels, places) = (Set(own.compactMap { names.peers[$0] }), Set(own.compactMap { names.places[$0] }))
-        let peers = labels.isEmpty ? [] : names.peers.filter { labels.contains($0.value) }.map(\.key)
-        let near = names.places.filter { other in places.contains { $0.contains(other.value) } }.map(\.key)
-        let whole = own.union(near)
-        var seen: Set<DeviceID> = []
-        var found: [Series] = []
-        for device in own.sorted() + peers.sorted() + near.sorted() where seen.insert(device).inserted {
-            guard found.count <= most, seen.count <= 2 * most else { return (Array(found.prefix(most)), true) }
-            let row = try await asking { () async throws(StoreError) in try await node.device(device) }
-            let metrics = (row?.metrics ?? []).filter { whole.contains(device) || $0 == metric }
-            found += metrics.map { Series(device: device, metric: $0) }
+        let near = Set(names.places.filter { other in places.contains { $0.contains(other.value) } }.map(\.key))
+        let peers = Set(labels.isEmpty ? [] : names.peers.filter { labels.contains($0.value) }.map(\.key))
+        let query = AlarmQuery(from: span.lowerBound, to: span.upperBound, kind: .anomaly, limit: most)
+        let alarms = try await asking { () async throws(StoreError) in
+            try await node.alarms(query, in: Set(Alarm.State.allCases))
         }
-        return (Array(found.prefix(most)), found.count > most)
+        let alarmed = Set(alarms.map(\.alert.episode.series))
+        let alarmedDevices = Set(alarmed.map(\.device))
+        var (ranked, isCut) = ([(rank: Int, series: Series)](), false)
+        for (group, isWhole) in [
+            (own, true), (peers.subtracting(own).subtracting(near), false), (near.subtracting(own), true),
+        ] {
+            var found: [Series] = []
+            let order = group.intersection(alarmedDevices).sorted() + group.subtracting(alarmedDevices).sorted()
+            for device in order.prefix(most) where found.count <= most {
+                let row = try await asking { () async throws(StoreError) in try await node.device(device) }
+                found += (row?.metrics ?? []).filter { isWhole || $0 == metric }.map {
+                    Series(device: device, metric: $0)
+                }
+            }
+            isCut = isCut || order.count > most
+            ranked += (found.filter(alarmed.contains) + found.filter { !alarmed.contains($0) }).enumerated().map {
+                ($0, $1)
+            }
+        }
+        return (ranked.sorted { $0.rank < $1.rank }.prefix(most).map(\.series), isCut || ranked.count > most)
     }
 }
