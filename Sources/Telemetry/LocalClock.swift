@@ -29,6 +29,17 @@ package struct LocalClock: Hashable, Sendable {
         String(time.advanced(byMicroseconds: offset(at: time)).description.prefix { $0 != "T" })
     }
 
+    /// The local date and time: `2026-11-22 16:04`.
+    package func minute(of time: Instant) -> String {
+        String(time.advanced(byMicroseconds: offset(at: time)).description.prefix(16).map { $0 == "T" ? " " : $0 })
+    }
+
+    /// When the clocks show so many minutes more than at `start`, even if they are changed in between.
+    package func time(minutes: Int, after start: Instant) -> Instant {
+        let guess = start.advanced(byMicroseconds: Int64(minutes) * 60_000_000)
+        return guess.advanced(byMicroseconds: offset(at: start) - offset(at: guess))
+    }
+
     /// The UTC offset at a time, in microseconds.
     package func offset(at time: Instant) -> Int64 {
         guard let newest = changes.last else { return first }

@@ -198,7 +198,8 @@ extension AlertCore {
     /// Drops entries that ended too long ago for a store poll to return them.
     mutating func forgetOver(_ step: Step) {
         let line = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
-        keepEntries { !($0.isOver && $0.touched < line) }
+        let gone = Set(lines.values.joined().filter { $0.isOver && $0.touched < line && !awaitsLeader($0) })
+        keepEntries { !($0.isOver && gone.contains($0)) }
         let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
         fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
         let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(troubles.keys).union(

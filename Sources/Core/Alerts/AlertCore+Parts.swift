@@ -44,15 +44,30 @@ extension AlertCore {
     }
 
     /// The metrics of the alarms that are not sent because of this one, those that have moved most first.
-    func metrics(ledBy alert: Alert) -> [Metric] {
+    /// - Parameter isEnd: The end also names the parts that came and went after the start, which another sender may have seen.
+    func metrics(ledBy alert: Alert, isEnd: Bool) -> [Metric] {
         guard alert.mayLead, let all = deviceLines[alert.episode.series.device]?.all, all.count > 1 else { return [] }
         let leader = alarm(of: alert)
         let parts = all.flatMap { lines[$0] ?? [] }.filter {
-            ($0.fate == .held || $0.isPart) && $0.fate != .told && leader.leads($0.alert)
+            let isUnsent =
+                isEnd
+                ? $0.fate == .unwanted && settings.filter.accepts($0.episode, names: names)
+                : $0.fate == .held || ($0.isPart && $0.fate != .told)
+            return isUnsent && leader.leads($0.alert)
         }
         var named: Set = [alert.episode.series.metric]
         return parts.sorted { ($1.episode.weight, $0.episode.id) < ($0.episode.weight, $1.episode.id) }
             .map(\.episode.series.metric).filter { named.insert($0).inserted }
+    }
+
+    /// Whether the end of a sent alarm has yet to name this one.
+    func awaitsLeader(_ entry: AlertEntry) -> Bool {
+        entry.fate == .unwanted && entry.alert.mayBePart
+            && (deviceLines[entry.episode.series.device]?.told ?? []).contains { line in
+                (lines[line] ?? []).contains {
+                    $0.fate == .told && (!$0.isOver || closing.contains(line)) && alarm(of: $0.alert).leads(entry.alert)
+                }
+            }
     }
 
     /// Held episodes in the order in which to send them: of one device, the one that should lead comes first.

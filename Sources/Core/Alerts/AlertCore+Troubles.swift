@@ -120,7 +120,9 @@ extension AlertCore {
         guard alarm.alert.subject != Trouble.loss, !health.missing.contains(observer),
             health.reports.first(where: { $0.node == observer })?.hasLookedAround != false
         else { return false }
-        guard alarm.alert.part == .member, let member = alarm.alert.subject else { return true }
+        guard alarm.alert.part == .member, let member = alarm.alert.subject, !member.hasSuffix(" peers") else {
+            return true
+        }
         return health.left.contains(member) || health.reports.contains { $0.node == member }
     }
 

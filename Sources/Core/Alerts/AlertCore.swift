@@ -39,6 +39,8 @@ package struct AlertCore: Hashable, Sendable {
         case foreseen([Forecast], isWhole: Bool)
         /// The nodes' answers to `peerAlarms`. Send it every few seconds.
         case compared([PeerAlarm], PeerGroup.Kind)
+        /// What a `Bulletin` has made.
+        case composed([AlertDelivery])
         case looked(AlertPoll)
         /// - Parameter activeDevices: the count according to the nodes.
         case lookFailed(activeDevices: Int)
@@ -171,6 +173,7 @@ package struct AlertCore: Hashable, Sendable {
         case .examined(let health): take(health, &step)
         case .foreseen(let forecasts, let isWhole): take(forecasts, isWhole: isWhole, &step)
         case .compared(let alarms, let kind): take(alarms, of: kind, &step)
+        case .composed(let deliveries): take(composed: deliveries, &step)
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
         case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)

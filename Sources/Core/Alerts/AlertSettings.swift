@@ -164,6 +164,8 @@ package struct AlertLimits: Hashable, Sendable {
     /// How often all active alarms are compared with what the targets have heard: at least so long for each entry.
     package var reviewEvery: Int64 = 1_000_000
     package var reviewPerEntry: Int64 = 1_000
+    /// How often a bulletin that had nothing to tell is composed again. A rule's hours or a late upload may change that.
+    package var composeEvery: Int64 = 3_600_000_000
     /// How often a target that forgets alerts is told their state.
     package var repeatEvery: Int64 = 60_000_000
     /// Maximum number of alerts in one request, and the pause before the next part.

@@ -84,6 +84,22 @@ package struct NodeCondition: Sendable {
         return dead + unanswering + [strange].compactMap(\.self)
     }
 
+    /// - Parameters:
+    ///   - deaf: The nodes that did not take the last samples of their groups of peers.
+    ///   - isBehind: Whether this node has left samples out.
+    package static func troubles(ofComparingOn node: String, deaf: Set<String>, isBehind: Bool) -> [Trouble] {
+        let own = "Node \(node) gets more readings than it can compare with their peers. Add a node"
+        let others = deaf.sorted().map {
+            (
+                $0,
+                "Node \($0) does not compare its groups of peers, so a weak member may go unnoticed. Upgrade or restart it"
+            )
+        }
+        return (others + (isBehind ? [(node, own)] : [])).map {
+            Trouble(.member, of: $0 + " peers", .medium, after: memberPatience, $1)
+        }
+    }
+
     private static let namedMax = 10
     private static let deletionPatience: Int64 = 10_000_000
 

@@ -119,7 +119,7 @@ package struct PeerWatch: Sendable {
     }
 
     /// The alarms that have begun, lasted or ended, oldest first.
-    /// - Parameter active: The sender's active alarms of this kind, or the first `alarmsMax`.
+    /// - Parameter active: The sender's active alarms of this kind, or `alarmsMax` of them.
     package mutating func answer(_ active: [PeerAlarm]) -> [PeerAlarm] {
         guard !active.isEmpty || !news.isEmpty else { return [] }
         let ended = Set(news.values.lazy.filter { $0.alarm.end != nil }.map(\.alarm.series))

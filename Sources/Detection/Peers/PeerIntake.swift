@@ -7,10 +7,13 @@ package struct PeerIntake: Hashable, Sendable {
     private var shared = DeviceMap<String>()
     private var samples: [PeerSample] = []
 
-    /// A node takes the samples every second. Leaving further ones out only delays a comparison.
+    /// A node takes the samples every second.
     private static let samplesMax = 500_000
 
     package init() {}
+
+    /// Whether further samples are left out.
+    package var isFull: Bool { samples.count >= Self.samplesMax }
 
     package mutating func use(_ labels: DeviceMap<String>) {
         guard labels != shared else { return }
@@ -19,12 +22,16 @@ package struct PeerIntake: Hashable, Sendable {
 
     /// It changes nothing, but a call that is not `mutating` would copy the intake.
     package mutating func wants(_ series: Series) -> Bool {
-        series.metric.familyBytes != nil || (!labels.isEmpty && labels[series.device] != nil)
+        series.metric.mayBeInstance || (!labels.isEmpty && labels[series.device] != nil)
     }
 
     package mutating func add(_ sample: PeerSample) {
-        if samples.count < Self.samplesMax { samples.append(sample) }
+        if !isFull { samples.append(sample) }
     }
 
-    package mutating func take() -> [PeerSample] { exchange(&samples, with: []) }
+    package mutating func take() -> [PeerSample] {
+        let taken = exchange(&samples, with: [])
+        samples.reserveCapacity(taken.count)
+        return taken
+    }
 }

@@ -2,7 +2,7 @@ package import Telemetry
 
 /// An alert in words, made from the JSON of its webhook. All forms for people share these texts.
 ///
-/// Each text is one line. Escaping is left to the form.
+/// Each text is one line, except the sentence of a bulletin. Escaping is left to the form.
 package struct AlertMessage: Sendable {
     /// The same for the start, the end and all repetitions of an alarm.
     let id: String
@@ -18,6 +18,7 @@ package struct AlertMessage: Sendable {
 
     /// The kind of the message that `starling alerts test` sends.
     package static let testKind = "test"
+    private static let alarmKinds: Set = ["anomaly", "silence", "fleet", "system"]
     /// Why a start is told once more.
     private static let occasions = [
         "returned": "again", "graver": "worse", "worse": "worse", "reminder": "still not seen",
@@ -55,6 +56,9 @@ package struct AlertMessage: Sendable {
     /// A member of the webhook's body, as one line that cannot reorder the text around it.
     subscript(key: String) -> String? { body[key]?.text.map(Self.line) }
 
+    /// Whether the message tells of no alarm, so that no end will follow.
+    var isNotice: Bool { !Self.alarmKinds.contains(kind) }
+
     var link: String? { self["url"] }
     /// Opening it shows a button. A POST acknowledges the alarm.
     package var acknowledgeLink: String? { end == nil ? self["acknowledge_url"] : nil }
@@ -74,14 +78,16 @@ package struct AlertMessage: Sendable {
     }
 
     package var title: String {
-        if kind == Self.testKind { return "Test of Starling's alerts" }
+        if isNotice { return self["title"] ?? "Test of Starling's alerts" }
         if kind == "system" { return "\(heading): Starling's \(self["what"] ?? "system")" }
         return heading + ": " + (kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device)
     }
 
     /// An end does not say that all is well: an alarm also ends when its limit is removed or its series relearned.
     package var sentence: String {
-        if kind == Self.testKind { return words }
+        if isNotice {
+            return ([words] + (body["lines"]?.elements ?? []).compactMap(\.text).map(Self.line)).joined(separator: "\n")
+        }
         let subject = (isOnMetric ? "\(metric) of " : "") + device + (self["place"].map { " in \($0)" } ?? "")
         guard let end else {
             if kind == "system" { return words + "." }
@@ -110,7 +116,7 @@ package struct AlertMessage: Sendable {
         }
         if isSilence, !isOnMetric, !isAccepted { return "\(subject) reports again after \(length)." }
         let ending = "\(subject): " + (isAccepted ? "this \(over), which ends the alarm." : "the alarm \(over).")
-        return isOnMetric && !isSilence && !isAccepted ? ending + " At its worst it was \(value)." : ending
+        return ending + (isOnMetric && !isSilence && !isAccepted ? " At its worst it was \(value)." : "") + also
     }
 
     /// The sentence with its occasion, for forms without a title.
@@ -118,6 +124,7 @@ package struct AlertMessage: Sendable {
 
     /// Priority, local time, and a number by which readers match an end to its start.
     var details: String {
+        if let title = self["title"] { return "\(title), \(time(start))." }
         let span = end.map { "from \(time(since)) to \(time($0))" } ?? "since \(time(since))"
         return "Alarm \(digest.prefix(8)), \(priority.name) priority, \(span)."
     }
@@ -150,7 +157,8 @@ package struct AlertMessage: Sendable {
         let named = (body["also"]?.elements ?? []).prefix(Self.alsoNamedMax).compactMap(\.text).map(Self.line)
         guard !named.isEmpty, case .number(let count) = body["also_count"] else { return "" }
         let more = (Int(exactly: count) ?? 0) > named.count ? Int(count) - named.count : 0
-        return " Also unusual: \(named.joined(separator: ", "))\(more > 0 ? " and \(more) more" : "")."
+        return
+            " Also unusual\(end == nil ? "" : " meanwhile"): \(named.joined(separator: ", "))\(more > 0 ? " and \(more) more" : "")."
     }
 
     private var places: String {
@@ -158,11 +166,7 @@ package struct AlertMessage: Sendable {
         return all.isEmpty ? "" : " They are in \(all.joined(separator: ", "))."
     }
 
-    /// `2026-11-22 16:04` in the flock's time zone.
-    private func time(_ instant: Instant) -> String {
-        let text = instant.advanced(byMicroseconds: clock.offset(at: instant)).description
-        return String(text.prefix(16).map { $0 == "T" ? " " : $0 })
-    }
+    private func time(_ instant: Instant) -> String { clock.minute(of: instant) }
 
     private static func line(_ text: String) -> String {
         String(String.UnicodeScalarView(text.unicodeScalars.map { ShownText.isHarmful($0) ? " " : $0 }))

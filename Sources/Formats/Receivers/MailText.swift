@@ -9,7 +9,9 @@ extension AlertMessage {
     package func mail(from sender: Mailbox, to recipient: Mailbox, delivery: String, at now: Instant) -> [UInt8] {
         var hash = FNV1a()
         for part in [delivery, recipient.text] { hash.combine(part.utf8) }
-        let text = ([news, "", details] + linkLines).joined(separator: "\r\n") + "\r\n"
+        let text =
+            (news.split(separator: "\n").map(String.init) + ["", details] + linkLines).joined(separator: "\r\n")
+            + "\r\n"
         let lines = [
             "From: Starling <\(sender.text)>",
             "To: <\(recipient.text)>",

@@ -66,7 +66,7 @@ extension ReceiverAddress.Form {
 extension AlertMessage {
     /// How long Alertmanager keeps an alarm firing without a repetition, in microseconds. It outlasts the retries.
     private static let firingFor: Int64 = 3 * 86_400_000_000
-    private static let testFiringFor: Int64 = 300_000_000
+    private static let noticeFiringFor: Int64 = 300_000_000
 
     /// The labels identify the alert, so everything that can change is an annotation.
     fileprivate func alertmanager(labels: [String: String], at now: Instant) -> JSONTree {
@@ -78,7 +78,7 @@ extension AlertMessage {
         for key in ["device_name", "place", "type_name", "unit", "acknowledge_url"] { annotations[key] = self[key] }
         // A device's clock may be ahead, and Alertmanager resolves only at an end that has passed.
         let startsAt = min(start, now)
-        let expiry = now.advanced(byMicroseconds: kind == Self.testKind ? Self.testFiringFor : Self.firingFor)
+        let expiry = now.advanced(byMicroseconds: isNotice ? Self.noticeFiringFor : Self.firingFor)
         return [
             "labels": JSONTree(labels.merging(own) { $1 }), "annotations": JSONTree(annotations),
             "startsAt": .text(startsAt.description),
@@ -94,8 +94,8 @@ extension AlertMessage {
         return [
             "topic": .text(topic), "sequence_id": .text(digest), "title": .text(title.cut(toBytes: 250)),
             "message": .text(sentence.cut(toBytes: 2_000) + "\n" + details),
-            "priority": .number(end != nil ? 2 : 3 + Double(priority.rawValue)),
-            "tags": .array([.text(end != nil ? "white_check_mark" : priority == .high ? "rotating_light" : "warning")]),
+            "priority": .number(end != nil || isBulletin ? 2 : 3 + Double(priority.rawValue)),
+            "tags": .array([.text(sign.name)]),
             "click": link.map(JSONTree.text), "actions": acknowledgeLink.map { .array([Self.ntfyButton(posting: $0)]) },
         ]
     }
@@ -108,7 +108,13 @@ extension AlertMessage {
         ]
     }
 
-    private var mark: String { end != nil ? "✅ " : priority == .high ? "🚨 " : "⚠️ " }
+    private var isBulletin: Bool { self["title"] != nil }
+    private var mark: String { sign.emoji + " " }
+
+    private var sign: (emoji: String, name: String) {
+        if isBulletin { return ("📋", "clipboard") }
+        return end != nil ? ("✅", "white_check_mark") : priority == .high ? ("🚨", "rotating_light") : ("⚠️", "warning")
+    }
 
     /// The details and the links. If only one link fits, it is the one that acknowledges.
     private func footer(bytesMax: Int) -> String {
@@ -167,7 +173,7 @@ extension AlertMessage {
     }
 
     fileprivate func pagerDuty(routingKey: String) -> JSONTree {
-        let severity = priority == .high ? "critical" : priority == .medium ? "error" : "warning"
+        let severity = isBulletin ? "info" : priority == .high ? "critical" : priority == .medium ? "error" : "warning"
         let payload: JSONTree = [
             "summary": .text(sentence.cut(toBytes: 1_024)), "source": .text(kind == "fleet" ? "fleet" : device),
             "severity": .text(severity), "timestamp": .text(start.description),

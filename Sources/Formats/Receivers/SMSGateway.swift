@@ -76,7 +76,7 @@ extension AlertMessage {
 
     /// Only the alarm and the link that acknowledges it.
     var sms: String {
-        let head = (kind == Self.testKind || end != nil ? sentence : "\(heading): \(sentence)")
+        let head = (isNotice || end != nil ? sentence : "\(heading): \(sentence)")
             .cut(toBytes: Self.smsSentenceBytesMax).map { Self.gsmSpellings[$0] ?? String($0) }.joined()
         let whole = head + (acknowledgeLink.map { "\nSeen: " + $0 } ?? "")
         return whole.utf8.count <= Self.smsBytesMax ? whole : head

@@ -22,6 +22,8 @@ actor Alerts {
         var health: @Sendable () async -> FlockHealth
         var forecasts: @Sendable () async -> (all: [Forecast], isWhole: Bool)
         var peerNews: @Sendable (PeerAlarms) async -> [PeerAlarm]
+        /// Gives nil while the store does not answer.
+        var compose: @Sendable (Bulletin, AlertSettings) async -> [AlertDelivery]?
         /// Hears after each look at the flock whether it works and can reach a person.
         var note: @Sendable (_ isWorking: Bool) -> Void
         var activeDevices: @Sendable () async -> Int
@@ -60,8 +62,7 @@ actor Alerts {
     /// The store's deletion count when tombstones were last read.
     private var deletionsKnown: Int64?
     private var listener: AlertListener?
-    /// Targets whose last request failed, so that the warning is logged once.
-    private var failing: Set<String> = []
+    private var log: AlertLog
     private var isStoreStuck = false
     /// The cluster's number of active devices at the last count.
     private var activeDevices = 0
@@ -71,6 +72,7 @@ actor Alerts {
         self.node = node
         self.poster = poster
         self.logger = logger
+        log = AlertLog(logger: logger, poster: poster)
         core = AlertCore(settings: settings, seed: seed)
         deliveriesSent = settings.limits.givenUpAfter
         // Bounded by the core, which has at most one poll, one write and a few posts in flight.
@@ -85,6 +87,7 @@ actor Alerts {
             group.addTask { await self.listen() }
             group.addTask { await self.examineAlways() }
             group.addTask { await self.askOwnersAlways() }
+            group.addTask { await self.composeAlways() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -114,12 +117,27 @@ actor Alerts {
     }
 
     private func askOwnersAlways() async {
-        while (try? await Task.sleep(for: Self.askPeriod)) != nil {
+        for round in 0... {
+            guard (try? await Task.sleep(for: Self.askPeriod)) != nil else { return }
             guard core.isSender else { continue }
             let (forecasts, isWhole) = await node.forecasts()
             step(.foreseen(forecasts, isWhole: isWhole))
             for kind in PeerGroup.Kind.allCases {
-                step(.compared(await node.peerNews(PeerAlarms(kind, core.peerAlarms(of: kind))), kind))
+                step(.compared(await node.peerNews(PeerAlarms(kind, core.peerAlarms(of: kind, round: round))), kind))
+            }
+        }
+    }
+
+    private func composeAlways() async {
+        var composedAt: [Bulletin: Moment] = [:]
+        while (try? await Task.sleep(for: Self.askPeriod)) != nil {
+            let now = node.clock.moment
+            composedAt = composedAt.filter { core.isSender && now.microseconds(since: $1) < core.limits.composeEvery }
+            for one in Bulletin.due(core.settings, at: node.clock.instant) where core.isSender && composedAt[one] == nil
+            {
+                guard let deliveries = await node.compose(one, core.settings) else { continue }
+                composedAt[one] = now
+                step(.composed(deliveries))
             }
         }
     }
@@ -174,7 +192,7 @@ actor Alerts {
             case .look(let request): ordersInput.yield(.look(request))
             case .record(let number, let change): ordersInput.yield(.record(number, change))
             case .post(let delivery): ordersInput.yield(.post(delivery))
-            case .note(let note): tell(note)
+            case .note(let note): log.tell(note)
             }
         }
         AlertMetrics.pending.set(core.pendingCount)
@@ -247,35 +265,4 @@ actor Alerts {
         }
     }
 
-    private func tell(_ note: AlertCore.Note) {
-        AlertMetrics.count(note)
-        switch note {
-        case .told(let alert, let event):
-            logger.info(
-                "alert", metadata: ["id": "\(alert.id)", "event": "\(event.name)", "reason": "\(alert.episode.reason)"])
-        case .muted(let alert): logger.info("muted alert", metadata: ["id": "\(alert.id)"])
-        case .grouped, .joined: break
-        case .delivered(let key):
-            if failing.remove(key.target) != nil {
-                logger.notice("alerts are delivered again", metadata: ["to": "\(label(of: key))"])
-            }
-        case .failed(let key, let reason):
-            let metadata: Logger.Metadata = [
-                "to": "\(label(of: key))", "id": "\(key.deliveryID)", "reason": "\(reason)",
-            ]
-            if failing.insert(key.target).inserted {
-                logger.warning("an alert could not be delivered; retrying", metadata: metadata)
-            } else {
-                logger.debug("an alert could not be delivered; retrying", metadata: metadata)
-            }
-        case .gaveUp(let key, let reason):
-            logger.warning(
-                "gave up delivering an alert",
-                metadata: ["to": "\(label(of: key))", "id": "\(key.deliveryID)", "reason": "\(reason)"])
-        }
-    }
-
-    private func label(of key: AlertDelivery.Key) -> String {
-        poster.targets.first { $0.id == key.target }?.label ?? key.target
-    }
 }

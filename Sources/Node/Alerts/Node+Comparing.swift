@@ -16,10 +16,18 @@ extension Node {
     func comparePeers() async {
         var (unsent, triesCount) = ([Slot: [PeerSample]](), 0)
         while (try? await Task.sleep(for: Self.comparePeriod)) != nil {
-            unsent.merge(await scoring.whenLocal { $0.judgePeers() } ?? [:], uniquingKeysWith: +)
+            let (isBehind, samples) =
+                await scoring.whenLocal { ($0.isLeavingSamplesOut, $0.judgePeers()) } ?? (false, [:])
+            unsent.merge(samples, uniquingKeysWith: +)
             unsent = await send(unsent).mapValues { Array($0.suffix(CompareCall.samplesMax)) }
             triesCount = unsent.isEmpty ? 0 : triesCount + 1
-            if triesCount == Self.compareTriesMax { (unsent, triesCount) = ([:], 0) }
+            let deaf = ring.withLock { ring in unsent.keys.compactMap { ring.owner(of: $0)?.name } }
+            let troubles = NodeCondition.troubles(ofComparingOn: settings.name, deaf: Set(deaf), isBehind: isBehind)
+            care.state.withLock { $0.comparisons = troubles }
+            // One sample of each group stays, so that its node's silence shows without a pause.
+            if triesCount == Self.compareTriesMax {
+                (unsent, triesCount) = (unsent.mapValues { Array($0.suffix(1)) }, 0)
+            }
         }
     }
 

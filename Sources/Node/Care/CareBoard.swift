@@ -14,6 +14,7 @@ package final class CareBoard: Sendable {
         /// Data that is gone, and when this was noticed.
         var losses: [(trouble: Trouble, at: Moment)] = []
         var deletions: [Trouble] = []
+        var comparisons: [Trouble] = []
         /// Why the last look at the store failed.
         var storeFailure: StoreError?
         var makesBackups = false

@@ -103,6 +103,7 @@ extension Node {
             state.disks = room.disks
             state.losses.removeAll { now.microseconds(since: $0.at) > Self.lossReportedFor }
             var all = condition.troubles + room.troubles + others + state.deletions + state.losses.map(\.trouble)
+            all += state.comparisons
             let wrongClock = state.clock.look(
                 node: settings.name, isSynchronised: isSynchronised, now: clock.continuousMoment, at: time)
             if let wrongClock { all.append(wrongClock) }

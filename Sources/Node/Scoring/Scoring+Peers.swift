@@ -13,6 +13,8 @@ extension Scoring {
         labelled.use(names.peers, now: clock.moment)
     }
 
+    var isLeavingSamplesOut: Bool { models.peers.isFull }
+
     /// Compares what has come since the last call.
     /// - Returns: The samples of labelled groups, which the caller passes to `compare` on their nodes.
     func judgePeers() -> [Slot: [PeerSample]] {

@@ -35,7 +35,7 @@ extension SettingValues {
             else {
                 throw ValueError(
                     expected: """
-                        a rule in place of '\(entry)', such as 'night: only high', 'only low|medium', \
+                        a rule in place of '\(entry)', such as 'night: only high', 'only low|medium', 'digest at 08:00', \
                         'phone: only place Barn|Yard', 'only type temp*', 'phone: mon-fri 18:00-07:00: nothing', \
                         'phone: repeat 30m' or 'boss: unseen for 15m'
                         """)

@@ -77,6 +77,17 @@ import Testing
         #expect(listed == [["a", "d"], ["b", "c"]])
     }
 
+    @Test mutating func theEndNamesAPartThatCameAndWentHoursBefore() {
+        #expect(
+            hear(episode("a"), for: 60) + hear(episode("b", 60), for: 60) + hear(episode("b", 60, 120)) == ["start a"])
+        for _ in 0..<5 {
+            _ = hear(for: 3_600)
+            bench.answerLook { $0.episodes = [AlertBench.episode("pump", 0, metric: "a")] }
+        }
+        #expect(hear(episode("a", 0, 18_000)) == ["end a"])
+        #expect(bodies.last?.contains(#""also":["b"]"#) == true)
+    }
+
     @Test mutating func aFaultThatBeginsAfterTheAcknowledgementIsTold() throws {
         _ = hear(episode("a"))
         let seen = Alarm.Acknowledgement(by: "anna", at: bench.time, note: "", priority: .low)

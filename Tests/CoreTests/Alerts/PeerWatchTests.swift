@@ -164,6 +164,20 @@ import Testing
         #expect(cores == [], "the load wanders from core to core")
     }
 
+    @Test func allActiveAlarmsAreNamedInTurns() {
+        var bench = AlertBench.sender { $0.targets = [] }
+        let alarms = (0...PeerWatch.alarmsMax).map { AlertBench.episode("i\($0)", 0) }.map {
+            PeerAlarm($0.series, start: $0.start, peak: $0.start, end: nil, score: 0.7, value: 1, reason: "off")
+        }
+        bench.give(.compared(alarms, .labelled))
+        #expect(Set((7...8).flatMap { bench.core.peerAlarms(of: .labelled, round: $0) }) == Set(alarms))
+    }
+
+    @Test func aGroupThatNoNodeComparesIsATrouble() {
+        let troubles = NodeCondition.troubles(ofComparingOn: "n0", deaf: ["n1"], isBehind: true)
+        #expect(troubles.map(\.key.text) == ["member[n1 peers]", "member[n0 peers]"])
+    }
+
     @Test func theSenderTellsItBesideOtherAlarmsAndEndsItWithoutTheLabel() throws {
         var bench = AlertBench.sender()
         let own = AlertBench.episode("i7", 0)

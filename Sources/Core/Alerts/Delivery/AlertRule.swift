@@ -14,6 +14,8 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         case unseen(Int64)
         /// Repeats unacknowledged alarms at this interval, or never.
         case repeats(Int64?)
+        /// Sends a bulletin at these minutes after midnight.
+        case sends(Bulletin.Kind, at: [Int])
     }
 
     /// The name of the receiver; nil for all receivers.
@@ -47,6 +49,12 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     private static func condition(_ words: ArraySlice<Substring>) -> Condition? {
         if words == ["nothing"] { return .priorities([]) }
         if words == ["repeat", "never"] { return .repeats(nil) }
+        if let kind = words.first.flatMap({ Bulletin.Kind(rawValue: String($0)) }) {
+            if words.dropFirst() == ["never"] { return .sends(kind, at: []) }
+            let times = words.dropFirst(2).joined().split(separator: "|", omittingEmptySubsequences: false)
+            let minutes = times.compactMap(WeekHours.minutes)
+            return words.dropFirst().first == "at" && minutes.count == times.count ? .sends(kind, at: minutes) : nil
+        }
         if let length = words.last.flatMap({ Mute.length(String($0)) }) {
             if words.dropLast() == ["repeat"] { return .repeats(length) }
             if words.dropLast() == ["unseen", "for"] { return .unseen(length) }
@@ -83,7 +91,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
                 return true
             }
             return patterns.contains { pattern in all.contains(where: pattern.covers) }
-        case .unseen, .repeats: return true
+        case .unseen, .repeats, .sends: return true
         }
     }
 
@@ -119,6 +127,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         }
         switch (condition, other.condition) {
         case (.repeats, .repeats), (.unseen, .unseen): return rank == other.rank && condition != other.condition
+        case (.sends, _), (_, .sends): return false
         case (.priorities([]), _), (_, .priorities([])):
             return receiver == other.receiver && hours == other.hours && condition != other.condition
         case (.priorities(let own), .priorities(let others)): return own.isDisjoint(with: others)

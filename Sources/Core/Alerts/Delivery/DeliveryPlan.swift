@@ -183,9 +183,7 @@ package struct DeliveryPlan {
             if case .unseen(let wait) = rule.condition { times.insert(unseenSince.advanced(byMicroseconds: wait)) }
             for end in rule.hours == .always ? [] : rule.hours.ends {
                 let ahead = (end - minute + WeekHours.minutesPerWeek) % WeekHours.minutesPerWeek
-                let guess = whole.advanced(byMicroseconds: Int64(ahead) * 60_000_000)
-                times.insert(
-                    guess.advanced(byMicroseconds: settings.clock.offset(at: time) - settings.clock.offset(at: guess)))
+                times.insert(settings.clock.time(minutes: ahead, after: whole))
             }
         }
         return times.sorted().first { $0 > time && obstacle(to: target, at: $0) == nil }
@@ -248,7 +246,9 @@ package struct DeliveryPlan {
         if let refusal = settings.filter.refusal(of: alert.episode, names: names) { return refusal }
         guard !settings.filter.hasLasted(alert, at: time) else { return nil }
         return alert.isDoubtful
-            ? "until it has lasted \(SpanText(microseconds: AlertFilter.doubtedFor)), because the device's other metrics do not confirm it"
+            ? (alarm.isOver
+                ? "for the digest" : "until it has lasted \(SpanText(microseconds: AlertFilter.doubtedFor))")
+                + ", because the device's other metrics do not confirm it"
             : "by the setting --webhook-after"
     }
 }

@@ -51,7 +51,8 @@ struct WeekHours: Hashable, Sendable {
         return (from, to)
     }
 
-    private static func minutes(_ text: Substring) -> Int? {
+    /// Parses `6` or `06:30` into minutes since midnight.
+    static func minutes(_ text: Substring) -> Int? {
         let parts = text.split(separator: ":", omittingEmptySubsequences: false).map { UInt8($0).map(Int.init) }
         guard parts.count <= 2, let hour = parts[0], let minute = parts.count == 2 ? parts[1] : 0, minute < 60,
             hour * 60 + minute <= minutesPerDay

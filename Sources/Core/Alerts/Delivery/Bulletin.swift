@@ -1,0 +1,108 @@
+package import Ports
+package import Telemetry
+
+/// A message to one receiver that is due at a set time, and tells of no single alarm (docs/develop/decisions/0054).
+package struct Bulletin: Hashable, Sendable {
+    /// Raw values are the words of rules, and the `kind` of the message.
+    package enum Kind: String, Sendable, CaseIterable {
+        /// The unconfirmed alarms that ended before they were sent.
+        case digest
+
+        /// The minutes after midnight at which it is due without a rule.
+        fileprivate var usualTimes: [Int] { self == .digest ? [8 * 60] : [] }
+    }
+
+    package let kind: Kind
+    package let target: AlertTarget
+    package let time: Instant
+
+    /// A bulletin that no node could send in time is still sent on this many further days.
+    private static let lateDaysMax: Int64 = 3
+    static let day: Int64 = 86_400_000_000
+
+    /// It is the same on every node, so the store keeps a second sender from repeating the message.
+    package var key: AlertDelivery.Key {
+        AlertDelivery.Key(alert: AlertID("*/\(kind.rawValue)/\(time.microseconds)"), event: .start, target: target.id)
+    }
+
+    /// The newest bulletin of each kind and receiver.
+    package static func due(_ settings: AlertSettings, at now: Instant) -> [Bulletin] {
+        settings.targets.flatMap { target in
+            Kind.allCases.compactMap { kind in
+                times(of: kind, for: target, settings, until: now, days: lateDaysMax).first.map {
+                    Bulletin(kind: kind, target: target, time: $0)
+                }
+            }
+        }
+    }
+
+    /// The set times of the last days, newest first. Rules that name the receiver replace the others.
+    static func times(
+        of kind: Kind, for target: AlertTarget, _ settings: AlertSettings, until now: Instant, days: Int64
+    )
+        -> [Instant]
+    {
+        let rules = settings.rules(of: target)
+        var plans = rules.compactMap { rule -> (isOwn: Bool, hours: WeekHours, minutes: [Int])? in
+            guard case .sends(kind, let minutes) = rule.condition else { return nil }
+            return (rule.receiver != nil, rule.hours, minutes)
+        }
+        if plans.contains(where: \.isOwn) { plans.removeAll { !$0.isOwn } }
+        if plans.isEmpty, !rules.contains(where: \.isWait) { plans = [(false, .always, kind.usualTimes)] }
+        let clock = settings.clock
+        var (found, midnight) = (Set<Instant>(), now.advanced(byMicroseconds: 1))
+        for _ in 0...days {
+            midnight = CalendarUnit.day.period(around: midnight.advanced(byMicroseconds: -1), on: clock).lowerBound
+            for (_, hours, minutes) in plans {
+                let times = minutes.map { clock.time(minutes: $0, after: midnight) }
+                found.formUnion(times.filter { $0 <= now && hours.contains(WeekHours.minute(of: $0, on: clock)) })
+            }
+        }
+        return found.sorted(by: >)
+    }
+
+    /// The message has the members of an alert, so that a program that receives webhooks can read it.
+    func delivery(
+        title: String, text: String, lines: [String], page: String, _ settings: AlertSettings, at now: Instant
+    )
+        -> AlertDelivery
+    {
+        let body = JSONWriter.object { json in
+            json.member("id", key.alert.text)
+            json.member("event", "start")
+            json.member("kind", kind.rawValue)
+            json.member("device_id", Alert.fleetDevice.text)
+            json.member("type", kind.rawValue)
+            json.member("start", time.description)
+            json.member("peak", time.description)
+            json.key("end")
+            json.value(Instant?.none)
+            json.member("score", 0)
+            json.member("value", 0)
+            json.member("reason", text)
+            json.member("model", ModelID.none.description)
+            json.member("priority", AlarmPriority.low.name)
+            json.member("url", settings.publicURL.map { $0 + page })
+            json.member("flock", settings.flock)
+            json.member("node", settings.node)
+            json.key("finding")
+            json.write(Finding(phrase: text), text: text)
+            json.member("title", title)
+            json.member("lines", lines)
+        }
+        return AlertDelivery(key: key, body: body, created: now, next: now)
+    }
+}
+
+extension AlertCore {
+    /// Queues bulletins, and stores the marks that come with them.
+    mutating func take(composed deliveries: [AlertDelivery], _ step: inout Step) {
+        for delivery in deliveries where isSender && outbox[delivery.key] == nil {
+            if delivery.state == .pending {
+                push(delivery, &step)
+            } else {
+                unwritten.deliveries[delivery.key] = delivery
+            }
+        }
+    }
+}

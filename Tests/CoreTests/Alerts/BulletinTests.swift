@@ -1,0 +1,52 @@
+import Core
+import Ports
+import Telemetry
+import Testing
+
+/// Messages at set times.
+@Suite struct BulletinTests {
+    private static let hour: Int64 = 3_600_000_000
+
+    private func settings(_ rules: String...) throws -> AlertSettings {
+        var settings = AlertSettings(targets: [AlertTarget(id: "t", label: "t", name: "phone")], node: "n0")
+        settings.rules = try rules.map { try #require(AlertRule($0)) }
+        let summer = LocalClock.Change(time: try time("2026-03-29T01:00:00Z"), offset: 2 * Self.hour)
+        settings.clock = LocalClock(first: Self.hour, changes: [summer])
+        return settings
+    }
+
+    private func time(_ text: String) throws -> Instant { try #require(Instant(rfc3339: text)) }
+
+    private func slight(_ device: String, end: Double? = 600, fate: Alert.Fate = .unwanted) -> Alarm {
+        let plain = AlertBench.episode(device, 0, end)
+        let episode = AnomalyEpisode(
+            id: plain.id, kind: .anomaly, series: plain.series, start: plain.start, peak: plain.peak, end: plain.end,
+            score: 0.53, value: 1, reason: "odd, unconfirmed by the other metrics", model: plain.model)
+        return Alarm(Alert(episode, fate: fate))
+    }
+
+    @Test func theTimesFollowTheRulesAndTheClocks() throws {
+        func due(_ settings: AlertSettings) throws -> [String] {
+            Bulletin.due(settings, at: try time("2026-03-29T12:00:00Z")).map { settings.clock.minute(of: $0.time) }
+        }
+        #expect(try due(settings()) == ["2026-03-29 08:00"])
+        #expect(try due(settings("digest at 5", "phone: mon-fri: digest at 06:30|18:00")) == ["2026-03-27 18:00"])
+        #expect(try due(settings("digest never")) + due(settings("unseen for 10m")) == [])
+        for wrong in ["digest", "digest at", "digest at 25:00", "digest at 6|"] { #expect(AlertRule(wrong) == nil) }
+    }
+
+    @Test func theDigestTellsWhatEndedUnsentAndMarksIt() throws {
+        let (settings, now) = (try settings("only device p*"), try time("2026-11-23T09:00:00Z"))
+        let bulletin = try #require(Bulletin.due(settings, at: now).first)
+        let alarms = [slight("pump"), slight("press", end: nil), slight("pipe", fate: .told), slight("tank")]
+        let untold = bulletin.untold(among: alarms, settings, names: NameCatalogue(), at: now)
+        #expect(untold == [alarms[0].alert])
+        var bench = AlertBench.sender()
+        bench.give(.composed(bulletin.digest(of: untold, settings, names: NameCatalogue(), at: now)))
+        #expect(
+            Set(bench.records.flatMap(\.change.deliveries).map(\.key)) == [bulletin.key, bulletin.mark(of: untold[0])])
+        bench.recordAll()
+        #expect(bench.posts.count == 1 && BodyText(bench.posts).text.contains("2026-11-22 17:00 pump, t: "))
+        #expect(bulletin.digest(of: [], settings, names: NameCatalogue(), at: now) == [])
+    }
+}
