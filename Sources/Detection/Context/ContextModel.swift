@@ -50,7 +50,7 @@ package struct ContextModel: Hashable, Sendable {
     /// Among many metrics, one that the others do not explain starts an alarm from this multiple.
     private static let unexplainedTimes = 5.0
     /// A drift starts an alarm from this multiple of its scale. It is looked at this often.
-    private static let driftTimes = 3.5
+    private static let driftTimes = 5.5
     private static let driftEvery: Seconds = 5 * .minute
     /// An alarm ends below this part of its line.
     private static let backPart = 0.5

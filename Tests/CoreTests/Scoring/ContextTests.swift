@@ -79,7 +79,7 @@ import Testing
         #expect(plant.run(rows: 30).allSatisfy { $0.finding.kind != .context })
     }
 
-    /// The metric loses three fifths of the swing in 16 hours. A fault before that has raised the line for sudden ones.
+    /// The metric loses nine tenths of the swing in a day. A fault before that has raised the line for sudden ones.
     @Test(arguments: [4, 20], [false, true]) func aRelationThatBreaksOverHoursIsNamed(count: Int, hadFault: Bool) {
         var plant = Plant(count)
         _ = plant.run(rows: Self.learningRows)
@@ -88,7 +88,7 @@ import Testing
         plant.fault = { $1 }
         _ = plant.run(rows: 142)
         plant.restart()
-        let found = (1...96).flatMap { row in
+        let found = (1...144).flatMap { row in
             plant.fault = { $0 == 2 ? $1 - Double(row) / 8 : $1 }
             return plant.run(rows: 1)
         }
