@@ -76,7 +76,11 @@ private final class LockedFile {
         guard isStillAt(path) else { return nil }
     }
 
-    deinit { close(descriptor) }
+    /// A child that is being started has a copy of the descriptor, so closing alone would leave the file locked for a moment.
+    deinit {
+        _ = flock(descriptor, LOCK_UN)
+        close(descriptor)
+    }
 
     /// Maximum length of the flock name that is read from the file, in bytes.
     static let textMax = 100
