@@ -58,7 +58,7 @@ extension ProgramTests {
                 try await browser.wait(until: "\(rowCount) === '\(1 + Self.placesCount + Self.devicesCount)'")
                 try await Self.tell(browser, after: "the start")
                 try await Self.run(browser)
-                print("frames while it scrolls, ms:", try await browser.value(of: Self.scroll) ?? "")
+                try await Self.scroll(browser, at: urls[0])
                 let rows = try #require(try await browser.value(of: "document.querySelectorAll('.row').length") as? Int)
                 #expect(rows < 60)
                 // On a busy machine a node may miss one response, so wait for the next.
@@ -123,28 +123,54 @@ extension ProgramTests {
             return try await browser.value(of: sample) as? String ?? ""
         }
 
+        /// On a saturated machine Chromium now and then stops drawing a tab for good, although the page's thread runs.
+        /// The remaining frames are then scrolled in a new tab.
+        private static func scroll(_ browser: Browser, at url: String) async throws {
+            var frames: [Int] = []
+            for _ in 0..<tabsMax {
+                frames += try #require(
+                    try await browser.value(of: "(\(scrolling))(\(framesCount - frames.count))") as? [Int])
+                guard frames.count < framesCount else { break }
+                print("Chromium stopped drawing after \(frames.count) frames")
+                try await browser.open("about:blank")
+                try await browser.newTab()
+                try await browser.command("Emulation.setFocusEmulationEnabled", ["enabled": true])
+                try await browser.resize(1440, 900, isDark: false)
+                try await browser.open(url)
+                try await browser.wait(until: "document.querySelector('.count b')?.textContent === '10,000'")
+            }
+            try #require(frames.count == framesCount)
+            frames.sort()
+            let (median, p95, p99) = (
+                frames[framesCount / 2], frames[framesCount * 95 / 100], frames[framesCount * 99 / 100]
+            )
+            print(
+                "frames while it scrolls, ms: median \(median), p95 \(p95), p99 \(p99), longest \(frames.last ?? 0),",
+                "\(frames.count { $0 > 50 }) stalls over 50")
+        }
+
+        private static let (framesCount, tabsMax) = (600, 6)
+
         /// Only a page that stands still fails. The pace of its frames depends on what the load leaves of the machine.
-        private static let scroll = """
-            new Promise((resolve, reject) => {
-                let stall;
+        private static let scrolling = """
+            count => new Promise((resolve, reject) => {
                 const frames = [];
-                const watch = () => {
-                    clearTimeout(stall);
-                    stall = setTimeout(() => reject(new Error(`no frame for 30 s after ${frames.length}`)), 30000);
-                };
-                let last = performance.now();
+                let [last, beat] = [0, performance.now()];
+                const start = beat;
+                const watch = setInterval(() => {
+                    const now = performance.now();
+                    if (now - beat > 30000) reject(new Error(`the page stood still for 30 s after ${frames.length} frames`));
+                    beat = now;
+                    if (frames.length < count && now - Math.max(last, start) < 10000) return;
+                    clearInterval(watch);
+                    resolve(frames);
+                }, 250);
                 const step = time => {
-                    watch();
-                    frames.push(time - last);
+                    if (last > 0) frames.push(Math.round(time - last));
                     last = time;
                     scrollBy(0, 137);
-                    if (frames.length <= 600) return requestAnimationFrame(step);
-                    frames.shift();
-                    frames.sort((one, other) => one - other);
-                    const at = share => frames[Math.floor(frames.length * share)].toFixed(1);
-                    resolve(`median ${at(0.5)}, p95 ${at(0.95)}, p99 ${at(0.99)}, longest ${frames.at(-1).toFixed(0)}, ${frames.filter(length => length > 50).length} stalls over 50`);
+                    if (frames.length < count) requestAnimationFrame(step);
                 };
-                watch();
                 requestAnimationFrame(step);
             })
             """
