@@ -109,6 +109,15 @@ package enum HTTPLimits {
     package static let chartsMax = 1_000
     /// The most series that are searched for what else changed around an alarm, and how many are given by default.
     package static let relatedSeriesMax = 500
+    /// The most derived metrics of a device, saved views, and values whose durations are summed up.
+    static let formulasMax = 64
+    static let viewsMax = 200
+    static let durationsMax = 64
+    static let localeBytesMax = 35
+    /// The most microseconds for which work may be announced at once.
+    static let workMax: Int64 = 31 * 86_400_000_000
+    /// How many microseconds ahead an entry of the journal may begin.
+    static let recordAheadMax: Int64 = 366 * 86_400_000_000
     package static let relatedDefault = 20
     /// Maximum number of patterns in `devices` or `types`.
     package static let patternsMax = 256

@@ -1,6 +1,7 @@
 import Foundation
 import NIOCore
 import Platform
+import Telemetry
 
 /// The dashboard's sign-in page, where the user enters a name and a password, or an API key.
 struct SignInPage: Sendable {
@@ -8,20 +9,17 @@ struct SignInPage: Sendable {
     let contentSecurityPolicy: String
     /// The style sheet, which the page of a link shares.
     let style: String
-    private let before: String
-    private let after: String
+    private let template: String
 
     /// The placeholder for the message.
     private static let messageMark = "__MESSAGE__"
 
     /// - Returns: nil if the template lacks the message placeholder, the style sheet or the script.
     init?(_ text: String) {
-        guard let mark = text.firstRange(of: Self.messageMark), let style = Self.content(of: "style", in: text),
+        guard text.contains(Self.messageMark), let style = Self.content(of: "style", in: text),
             let script = Self.content(of: "script", in: text)
         else { return nil }
-        self.style = style
-        before = String(text[..<mark.lowerBound])
-        after = String(text[mark.upperBound...])
+        (self.style, template) = (style, text)
         contentSecurityPolicy =
             "default-src 'none'; style-src \(Self.source(style)); script-src \(Self.source(script)); img-src data:; "
             + "form-action 'self'; base-uri 'none'; frame-ancestors 'none'"
@@ -36,10 +34,20 @@ struct SignInPage: Sendable {
     }
 
     /// The policy's hash source for an element's content.
-    private static func source(_ content: String) -> String {
+    static func source(_ content: String) -> String {
         "'sha256-\(Data(SHA256.hash(Array(content.utf8))).base64EncodedString())'"
     }
 
     /// - Parameter message: Trusted text without markup. It is not escaped.
-    func page(saying message: String) -> ByteBuffer { ByteBuffer(string: before + message + after) }
+    func page(saying message: String, in say: Language) -> ByteBuffer {
+        let command = "<code>sudo starling setup</code>"
+        let texts = [
+            Self.messageMark: message, "__LANGUAGE__": say.rawValue, "__SIGN_IN__": say("Sign in"),
+            "__NAME__": say("Name"),
+            "__NAME_HINT__": say("not needed with a key"), "__KEY__": say("Password or key"),
+            "__HINT__": say("An administrator invites you, or resets your password, on the Set-up page.") + " "
+                + say("On the node's machine, \(command) does the same."),
+        ]
+        return ByteBuffer(string: texts.reduce(template) { $0.replacing($1.key, with: $1.value) })
+    }
 }

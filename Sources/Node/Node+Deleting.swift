@@ -1,3 +1,4 @@
+import Platform
 package import Ports
 import Telemetry
 
@@ -11,6 +12,9 @@ extension Node {
         try await store.note(
             .drop, of: series.device,
             reason: "\(name): deletes \(which) readings of \(series.metric) from \(from) to \(to)")
+        var entry = JournalEntry(.deletion, Alarm.Remark(by: name, at: clock.instant, note: ""))
+        (entry.device, entry.metric, entry.span) = (series.device, series.metric, choice.range)
+        _ = try await add(entry)
         let count = try await store.delete(choice)
         await store.sweep(for: Self.sweepOnDelete)
         return count

@@ -43,29 +43,13 @@ extension Node: NodeService {
 
     package func receiptTime() -> Instant { receipts.next() }
 
-    package func history(
-        of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
-    ) async throws(StoreError) -> [HistoryPoint] {
-        try await store.history(of: series, from: from, to: to, after: after, limit: limit)
-    }
-
     package var localClock: LocalClock { settings.wallClock }
-
-    package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
-        try await store.summarise(series, with: summariser)
-    }
-
-    package func outline(
-        of series: Series, from: Instant, to: Instant, points: Int
-    ) async throws(StoreError) -> [HistoryPoint]? {
-        try await store.outline(of: series, from: from, to: to, points: points)
-    }
 
     package func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
         var rows = query
         rows.limit = min(
             query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
-        let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await store.anomalies(rows)))
+        let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await unstruck(rows)))
         let silences = try await store.silences(query)
         let incidents = try await IncidentMembers(store: store, now: clock.instant).incidents(query).map(\.episode)
         // Most faults are also in the readings, and are listed once.

@@ -19,6 +19,9 @@ extension Node {
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepCopies() }
             group.addTask { await self.comparePeers() }
+            group.addTask { await self.storeDerived() }
+            group.addTask { await self.deriveLate() }
+            group.addTask { await self.retireReplaced() }
         }
     }
 

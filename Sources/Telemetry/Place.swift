@@ -7,6 +7,9 @@ package struct Place: Hashable, Sendable {
             .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
     }
 
+    /// In lower case.
+    package var text: String { levels.joined(separator: "/") }
+
     /// Whether `text` is this place or lies below it.
     package func contains(_ text: String?) -> Bool { contains(Place(text ?? "")) }
 

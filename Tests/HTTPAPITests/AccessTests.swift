@@ -55,6 +55,9 @@ import Testing
             ("/alarms/{id}/accept", _), ("/alarms/{id}/reopen", _), ("/devices/{device_id}/relearn", _),
             ("/limits/{id}", _):
             .operate
+        case ("/notes", .post), ("/work", .post), ("/views", .post), ("/history/strike", .post), ("/notes/{id}", _),
+            ("/work/{id}", _), ("/views/{id}", _), ("/history/strike/{id}", _), ("/devices/{device_id}/replace", _):
+            .operate
         case (_, .post), (_, .put), (_, .delete): .admin
         default: .read
         }

@@ -37,6 +37,7 @@ final class FakeNode: NodeService {
         var alarms: [Alarm] = []
         var alarmQueries: [AlarmQuery] = []
         var mutes: [Mute] = []
+        var journal: [JournalEntry] = []
         var health = FlockHealth([])
         var isClockBehind = false
         var limits: [AlarmLimit] = []

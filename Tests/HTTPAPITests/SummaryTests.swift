@@ -64,6 +64,18 @@ import Testing
         #expect(try await uses([(1, 5_000), (2, 5_010), (3, 3_000), (4, 3_004)]) == [14])
     }
 
+    @Test(arguments: [0, 4_600, 99_999, 1e30], [24...24, 30...33]) func aTotalThatLeapsAndReturnsIsNoUse(
+        wrong: Double, hours: ClosedRange<Int>
+    ) async throws {
+        let days = try await uses(
+            (0...72).map { (Double($0), hours.contains($0) ? wrong : Double(5_000 + $0)) }, hours: 0..<72)
+        #expect(days.compactMap(\.self).reduce(0, +) == 72 && days.allSatisfy { abs(($0 ?? 0) - 24) <= 1 })
+    }
+
+    @Test func aSmallCounterMayReachItsOldTotalAfterAReset() async throws {
+        #expect(try await uses([(1, 0), (2, 5), (3, 0), (4, 5), (5, 0), (6, 1)]) == [11])
+    }
+
     @Test func moreThanAPageIsSummedUpAndTooManyPeriodsAreRefused() async throws {
         let node = node("t", (0..<12_000).map { (Double($0), 1) })
         let months = try await answer(node, .get, path("t", hours: 0..<12_000) + "&every=1mo").object["periods"]

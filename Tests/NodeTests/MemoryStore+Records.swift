@@ -1,4 +1,5 @@
 import Ports
+import Telemetry
 
 extension MemoryStore: RecordStore {
     func sourceRecords() async throws(StoreError) -> [SourceRecord.Key: String] { try access { $0.sourceRecords } }
@@ -19,5 +20,34 @@ extension MemoryStore: SetupStore {
             content.setup = new
             return true
         }
+    }
+}
+
+extension MemoryStore: JournalStore {
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
+        try access { $0.journal.filter(query.admits) }
+    }
+
+    func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
+        try access { $0.journal.insert(entry, at: 0) }
+        return true
+    }
+
+    func withdraw(_ id: String, _ remark: Alarm.Remark) async throws(StoreError) {
+        try access { content in
+            for index in content.journal.indices where content.journal[index].id == id {
+                content.journal[index].withdrawal = remark
+            }
+        }
+    }
+
+    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+        var log = log
+        for point in try await history(
+            of: series, from: log.window.lowerBound, to: log.window.upperBound, after: nil, limit: .max)
+        {
+            log.add(point.value, at: point.time)
+        }
+        return log
     }
 }

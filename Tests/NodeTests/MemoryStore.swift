@@ -22,6 +22,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         /// Every entry ever written; its position is its revision.
         var names: [NameEntry] = []
         var sourceRecords: [SourceRecord.Key: String] = [:]
+        var journal: [JournalEntry] = []
         var isAway = false
         var answersLost = 0
         /// Makes `latest` hang until the test releases it.

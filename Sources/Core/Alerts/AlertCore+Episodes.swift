@@ -42,6 +42,7 @@ extension AlertCore {
         _ heard: AnomalyEpisode, in line: AlertLine, _ source: EpisodeSource, isWorse: Bool = false,
         _ step: inout Step
     ) {
+        guard !names.expects(heard) else { return }
         let isTaken = taken[heard.id].map { $0 != heard.series } == true
         let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
         var entry = AlertEntry(Alert(episode, fate: .unwanted), .held, touched: step.moment)

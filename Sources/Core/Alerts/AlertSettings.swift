@@ -13,6 +13,7 @@ package struct AlertSettings: Hashable, Sendable {
     package var rules: [AlertRule] = []
     /// The time zone of the rules' hours.
     package var clock = LocalClock.utc
+    package var language = Language.english
     /// The dashboard's address for links, without a slash at its end.
     package var publicURL: String?
 

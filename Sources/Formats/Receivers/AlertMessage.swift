@@ -13,24 +13,22 @@ package struct AlertMessage: Sendable {
     let end: Instant?
     private let body: JSONTree
     private let clock: LocalClock
+    let say: Language
     /// The members of `finding`, which are made from the reason if an older release stored the message.
     private let finding: JSONTree
 
     /// The kind of the message that `starling alerts test` sends.
     package static let testKind = "test"
     private static let alarmKinds: Set = ["anomaly", "silence", "fleet", "system"]
-    /// Why a start is told once more.
-    private static let occasions = [
-        "returned": "again", "graver": "worse", "worse": "worse", "reminder": "still not seen",
-    ]
 
     /// - Parameter body: One alert, or an array of them.
     /// - Returns: Nothing for a body that is damaged.
-    package static func all(in body: [UInt8], clock: LocalClock) -> [AlertMessage] {
-        JSONTree(parsing: body[...])?.elements.compactMap { AlertMessage($0, clock: clock) } ?? []
+    package static func all(in body: [UInt8], clock: LocalClock, language: Language = .english) -> [AlertMessage] {
+        JSONTree(parsing: body[...])?.elements.compactMap { AlertMessage($0, clock: clock, language) } ?? []
     }
 
-    private init?(_ body: JSONTree, clock: LocalClock) {
+    private init?(_ body: JSONTree, clock: LocalClock, _ language: Language) {
+        say = language
         guard let id = body["id"]?.text, let kind = body["kind"]?.text,
             let start = body["start"]?.text.flatMap(Instant.init(rfc3339:))
         else { return nil }
@@ -62,7 +60,7 @@ package struct AlertMessage: Sendable {
     var link: String? { self["url"] }
     /// Opening it shows a button. A POST acknowledges the alarm.
     package var acknowledgeLink: String? { end == nil ? self["acknowledge_url"] : nil }
-    var linkLines: [String] { [link, acknowledgeLink.map { "Acknowledge: " + $0 }].compactMap(\.self) }
+    var linkLines: [String] { [link, acknowledgeLink.map { say("Acknowledge") + ": " + $0 }].compactMap(\.self) }
     var device: String { kind == "system" ? "Starling" : self["device_name"] ?? self["device_id"] ?? "" }
 
     /// Stands for `id` where that is too long or has forbidden characters.
@@ -74,49 +72,64 @@ package struct AlertMessage: Sendable {
 
     /// `Urgent alarm, still not seen`.
     var heading: String {
-        end != nil ? "Ended" : (priority == .high ? "Urgent alarm" : "Alarm") + (occasion.map { ", \($0)" } ?? "")
+        end != nil
+            ? say("Ended")
+            : (priority == .high ? say("Urgent alarm") : say("Alarm")) + (occasion.map { ", \($0)" } ?? "")
     }
 
     package var title: String {
-        if isNotice { return self["title"] ?? "Test of Starling's alerts" }
-        if kind == "system" { return "\(heading): Starling's \(self["what"] ?? "system")" }
+        if isNotice { return self["title"] ?? say("Test of Starling's alerts") }
+        if kind == "system" { return heading + ": " + say("Starling's \(say(word: self["what"] ?? "system"))") }
         return heading + ": " + (kind == "fleet" ? incident : isOnMetric ? "\(device), \(metric)" : device)
     }
 
-    /// An end does not say that all is well: an alarm also ends when its limit is removed or its series relearned.
     package var sentence: String {
         if isNotice {
             return ([words] + (body["lines"]?.elements ?? []).compactMap(\.text).map(Self.line)).joined(separator: "\n")
         }
-        let subject = (isOnMetric ? "\(metric) of " : "") + device + (self["place"].map { " in \($0)" } ?? "")
-        guard let end else {
-            if kind == "system" { return words + "." }
-            if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
-            return "\(subject)\(isSilence ? " is silent" : ""): \(words)." + also
-        }
-        let length = SpanText(microseconds: end.microseconds(since: since))
+        let subject =
+            (isOnMetric ? say("\(metric) of \(device)") : device) + (self["place"].map { say(" in \($0)") } ?? "")
+        if let end { return ending(of: subject, after: SpanText(microseconds: end.microseconds(since: since))) }
+        if kind == "system" { return words + "." }
+        if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
+        return "\(isSilence ? say("\(subject) is silent") : subject): \(words)." + also
+    }
+
+    /// An end does not say that all is well: an alarm also ends when its limit is removed or its series relearned.
+    private func ending(of subject: String, after length: SpanText) -> String {
         let isAccepted = body["accepted"] == .boolean(true)
-        let over = isAccepted ? "was accepted as normal after \(length)" : "is over after \(length)"
+        let over = isAccepted ? say("was accepted as normal after \(length)") : say("is over after \(length)")
         if kind == "system", self["type"]?.hasPrefix("store[deletion") == true {
-            return "The warning \(over): its devices have been deleted, unless they reported again or were kept."
+            return say("The warning \(over): its devices have been deleted, unless they reported again or were kept.")
         }
-        if kind == "system" { return "This trouble \(over): \(words.split(separator: ". ").first ?? "")." }
-        if kind == "fleet" { return "The incident \(over). It began when \(words)." + places }
+        if kind == "system" { return say("This trouble \(over): \(words.split(separator: ". ").first ?? "").") }
+        if kind == "fleet" { return say("The incident \(over). It began when \(words).") + places }
         if finding["deleted"] == .boolean(true) {
-            return "The readings of \(subject) were deleted, which ends its alarm."
+            return say("The readings of \(subject) were deleted, which ends its alarm.")
         }
         if finding["retired"] == .boolean(true) {
-            return "\(subject) is still silent and has been retired, which ends its alarm. Its history stays."
+            return say("\(subject) is still silent and has been retired, which ends its alarm. Its history stays.")
         }
         if finding["unwatched"] == .boolean(true) {
-            return "The limit of \(subject) was removed, which ends its alarm."
+            return say("The limit of \(subject) was removed, which ends its alarm.")
         }
         if finding["kind"]?.text == Finding.Kind.forecast.rawValue {
-            return "\(subject) is no longer forecast to reach its limit. This ends only that forecast."
+            return say("\(subject) is no longer forecast to reach its limit. This ends only that forecast.")
         }
-        if isSilence, !isOnMetric, !isAccepted { return "\(subject) reports again after \(length)." }
-        let ending = "\(subject): " + (isAccepted ? "this \(over), which ends the alarm." : "the alarm \(over).")
-        return ending + (isOnMetric && !isSilence && !isAccepted ? " At its worst it was \(value)." : "") + also
+        if isSilence, !isOnMetric, !isAccepted { return say("\(subject) reports again after \(length).") }
+        let ending =
+            isAccepted ? say("\(subject): this \(over), which ends the alarm.") : say("\(subject): the alarm \(over).")
+        return ending + (isOnMetric && !isSilence && !isAccepted ? say(" At its worst it was \(value).") : "") + also
+    }
+
+    /// The files of a bulletin, which only mail carries.
+    var attachments: [(name: String, type: String, text: String)] {
+        (body["attachments"]?.elements ?? []).compactMap { file in
+            guard let name = file["name"]?.text, let type = file["type"]?.text, let text = file["text"]?.text else {
+                return nil
+            }
+            return (Self.line(name), Self.line(type), text)
+        }
     }
 
     /// The sentence with its occasion, for forms without a title.
@@ -125,13 +138,23 @@ package struct AlertMessage: Sendable {
     /// Priority, local time, and a number by which readers match an end to its start.
     var details: String {
         if let title = self["title"] { return "\(title), \(time(start))." }
-        let span = end.map { "from \(time(since)) to \(time($0))" } ?? "since \(time(since))"
-        return "Alarm \(digest.prefix(8)), \(priority.name) priority, \(span)."
+        let span = end.map { say("from \(time(since)) to \(time($0))") } ?? say("since \(time(since))")
+        return say("Alarm \(digest.prefix(8)), \(say(word: priority.name)) priority, \(span).")
     }
 
     /// An alarm may be older than the breach of its limit.
     private var since: Instant { self["limit_since"].flatMap(Instant.init(rfc3339:)) ?? start }
-    private var occasion: String? { end == nil ? self["occasion"].flatMap { Self.occasions[$0] } : nil }
+
+    /// Why a start is told once more.
+    private var occasion: String? {
+        switch end == nil ? self["occasion"] : nil {
+        case "returned": say("again")
+        case "graver", "worse": say("worse")
+        case "reminder": say("still not seen")
+        default: nil
+        }
+    }
+
     private var words: String { Self.line(finding["text"]?.text ?? "") }
     /// An incident's words without its list of devices: `9 devices fell silent together`.
     private var incident: String { String(words.prefix { $0 != ":" }) }
@@ -145,10 +168,10 @@ package struct AlertMessage: Sendable {
     private var metric: String { self["type_name"] ?? self["type"] ?? "" }
 
     private var value: String {
-        guard case .number(let number) = body["value"] else { return "not a number" }
+        guard case .number(let number) = body["value"] else { return say("not a number") }
         // Seven digits hide the noise of binary fractions.
         let text = number.magnitude < 1e7 ? Float(number).description : number.rounded().description
-        return (text.hasSuffix(".0") ? String(text.dropLast(2)) : text) + (self["unit"].map { " \($0)" } ?? "")
+        return say.marks(text.hasSuffix(".0") ? String(text.dropLast(2)) : text) + (self["unit"].map { " \($0)" } ?? "")
     }
 
     private static let alsoNamedMax = 3
@@ -157,13 +180,13 @@ package struct AlertMessage: Sendable {
         let named = (body["also"]?.elements ?? []).prefix(Self.alsoNamedMax).compactMap(\.text).map(Self.line)
         guard !named.isEmpty, case .number(let count) = body["also_count"] else { return "" }
         let more = (Int(exactly: count) ?? 0) > named.count ? Int(count) - named.count : 0
-        return
-            " Also unusual\(end == nil ? "" : " meanwhile"): \(named.joined(separator: ", "))\(more > 0 ? " and \(more) more" : "")."
+        let list = named.joined(separator: ", ") + (more > 0 ? say(" and \(more) more") : "")
+        return end == nil ? say(" Also unusual: \(list).") : say(" Also unusual meanwhile: \(list).")
     }
 
     private var places: String {
         let all = body["places"]?.elements.compactMap(\.text).map(Self.line) ?? []
-        return all.isEmpty ? "" : " They are in \(all.joined(separator: ", "))."
+        return all.isEmpty ? "" : say(" They are in \(all.joined(separator: ", ")).")
     }
 
     private func time(_ instant: Instant) -> String { clock.minute(of: instant) }

@@ -21,13 +21,26 @@ extension AlertMessage {
             "References: <\(digest)@\(sender.domain)>",
             "Auto-Submitted: auto-generated",
             "MIME-Version: 1.0",
-            "Content-Type: text/plain; charset=utf-8",
-            "Content-Transfer-Encoding: base64",
-            "",
-            Data(text.utf8).base64EncodedString(options: .lineLength76Characters),
-            "",
         ]
-        return Array(lines.joined(separator: "\r\n").utf8)
+        var content = Self.part(text, type: "text/plain")
+        if case let files = attachments, !files.isEmpty {
+            // No line of base64 has a hyphen.
+            let parts =
+                [content]
+                + files.map {
+                    [#"Content-Disposition: attachment; filename="\#($0.name)""#] + Self.part($0.text, type: $0.type)
+                }
+            content =
+                ["Content-Type: multipart/mixed; boundary=part", ""] + parts.flatMap { ["--part"] + $0 } + ["--part--"]
+        }
+        return Array((lines + content + [""]).joined(separator: "\r\n").utf8)
+    }
+
+    private static func part(_ text: String, type: String) -> [String] {
+        [
+            "Content-Type: \(type); charset=utf-8", "Content-Transfer-Encoding: base64", "",
+            Data(text.utf8).base64EncodedString(options: .lineLength76Characters),
+        ]
     }
 
     /// RFC 2047: a line with encoded words has at most 76 characters, and each word holds whole characters.

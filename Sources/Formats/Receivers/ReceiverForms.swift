@@ -96,14 +96,14 @@ extension AlertMessage {
             "message": .text(sentence.cut(toBytes: 2_000) + "\n" + details),
             "priority": .number(end != nil || isBulletin ? 2 : 3 + Double(priority.rawValue)),
             "tags": .array([.text(sign.name)]),
-            "click": link.map(JSONTree.text), "actions": acknowledgeLink.map { .array([Self.ntfyButton(posting: $0)]) },
+            "click": link.map(JSONTree.text), "actions": acknowledgeLink.map { .array([ntfyButton(posting: $0)]) },
         ]
     }
 
     /// `clear` removes the notification once the request has succeeded.
-    private static func ntfyButton(posting url: String) -> JSONTree {
+    private func ntfyButton(posting url: String) -> JSONTree {
         [
-            "action": .text("http"), "label": .text("Seen"), "url": .text(url), "method": .text("POST"),
+            "action": .text("http"), "label": .text(say("Seen")), "url": .text(url), "method": .text("POST"),
             "clear": .boolean(true),
         ]
     }
@@ -188,7 +188,8 @@ extension AlertMessage {
     }
 
     private var buttons: [(label: String, url: String)] {
-        [("Open the alarm", link), ("Acknowledge", acknowledgeLink)].compactMap { label, url in url.map { (label, $0) }
+        [(isBulletin ? say("Open") : say("Open the alarm"), link), (say("Acknowledge"), acknowledgeLink)].compactMap {
+            label, url in url.map { (label, $0) }
         }
     }
 

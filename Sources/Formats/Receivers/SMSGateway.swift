@@ -1,4 +1,5 @@
 import Foundation
+import Telemetry
 
 /// The body of the POST to an SMS gateway, with a placeholder for the message.
 package enum SMSTemplate: Hashable, Sendable {
@@ -78,7 +79,7 @@ extension AlertMessage {
     var sms: String {
         let head = (isNotice || end != nil ? sentence : "\(heading): \(sentence)")
             .cut(toBytes: Self.smsSentenceBytesMax).map { Self.gsmSpellings[$0] ?? String($0) }.joined()
-        let whole = head + (acknowledgeLink.map { "\nSeen: " + $0 } ?? "")
+        let whole = head + (acknowledgeLink.map { "\n" + say("Seen") + ": " + $0 } ?? "")
         return whole.utf8.count <= Self.smsBytesMax ? whole : head
     }
 }

@@ -2,17 +2,32 @@
 package struct CSVWriter: Sendable {
     package private(set) var bytes: [UInt8]
     private var isWithinRow = false
+    private let decimalComma: Bool
 
-    /// - Parameter byteOrderMark: Excel needs the mark to read the file as UTF-8.
-    package init(byteOrderMark: Bool = false) { bytes = byteOrderMark ? TableEncoding.utf8Mark : [] }
+    /// - Parameters:
+    ///   - byteOrderMark: Excel needs the mark to read the file as UTF-8.
+    ///   - decimalComma: A spreadsheet that writes 4,5 expects semicolons between cells.
+    package init(byteOrderMark: Bool = false, decimalComma: Bool = false) {
+        (bytes, self.decimalComma) = (byteOrderMark ? TableEncoding.utf8Mark : [], decimalComma)
+    }
+
+    package mutating func number(_ number: Double?) {
+        separate()
+        let text = number.map { abs($0) < 1e15 && $0 == $0.rounded() ? "\(Int64($0))" : "\($0)" } ?? ""
+        bytes += text.utf8.map { $0 == UInt8(ascii: ".") && decimalComma ? .comma : $0 }
+    }
+
+    private mutating func separate() {
+        if isWithinRow { bytes.append(decimalComma ? .semicolon : .comma) }
+        isWithinRow = true
+    }
 
     /// Writes a user's text, with an apostrophe before it if a spreadsheet would run it as a formula.
     package mutating func text(_ cell: String) { plain(Self.needsGuard(cell) ? "'" + cell : cell) }
 
     /// Writes a number or a time, which must keep a leading minus sign.
     package mutating func plain(_ cell: String) {
-        if isWithinRow { bytes.append(.comma) }
-        isWithinRow = true
+        separate()
         let text = cell.utf8
         // Other separators are quoted too, because spreadsheets in many countries split at them.
         let needsQuotes =

@@ -3,7 +3,7 @@ import Telemetry
 
 /// What names no device passes. What no route in `Route.forPlaces` needs is refused, in case one is added.
 extension PlaceView {
-    private static let refused = StoreError(.refused, "this is not for a person of some places")
+    static let refused = StoreError(.refused, "this is not for a person of some places")
 
     var localClock: LocalClock { node.localClock }
     var unreadiness: String? { node.unreadiness }

@@ -25,7 +25,7 @@ final class PlaceView: NodeService {
 
     private var selection: SeriesSelection { SeriesSelection(devices: Set(names.places.map(\.key))) }
 
-    private func known(_ series: Series) throws(StoreError) -> Series {
+    func known(_ series: Series) throws(StoreError) -> Series {
         guard has(series.device) else { throw StoreError(.unknownSeries, "the device is in another place") }
         return series
     }

@@ -80,6 +80,24 @@ struct JSONObject {
         return metric
     }
 
+    func device(_ name: String) throws(Problem) -> DeviceID? {
+        guard let text = try text(name) else { return nil }
+        guard let device = DeviceID(text) else {
+            throw Self.bad(name, "must be 1 to \(DeviceID.utf8CountMax) bytes without control characters")
+        }
+        return device
+    }
+
+    /// A time as in a reading.
+    func instant(_ name: String) throws(Problem) -> Instant? {
+        guard let value = members[name] else { return nil }
+        guard
+            let time = (value as? String).map({ Instant(iso8601: $0, plusMayBeSpace: false) })
+                ?? (try? number(name)).flatMap({ Instant(epoch: $0) })
+        else { throw Self.bad(name, "must be a time such as 2026-11-23T06:00:00+01:00") }
+        return time
+    }
+
     static func bad(_ name: String, _ reason: String) -> Problem {
         .badRequest("`\(name)` \(reason)", items: [Problem.Item(index: nil, field: name, reason: reason)])
     }

@@ -43,7 +43,7 @@ extension Handlers {
         return answer
     }
 
-    private func lastPoint(before range: Range) async throws -> HistoryPoint? {
+    func lastPoint(before range: Range) async throws -> HistoryPoint? {
         var last: HistoryPoint?
         for back in Self.lookBacks where last == nil {
             let earlier = Range(series: range.series, from: range.from.advanced(byMicroseconds: -back), to: range.from)

@@ -45,6 +45,7 @@ extension JSONWriter {
                     json.member("priority", trouble.priority.name)
                     json.member("since", alert.episode.start.description)
                     json.member("text", trouble.words)
+                    json.writeTranslations(of: trouble.words)
                 }
             }
         }

@@ -67,13 +67,7 @@ private struct MuteRequest {
     init(_ body: ByteBuffer) throws(Problem) {
         let body = try JSONObject(
             body, members: ["device_id", "type", "for", "reason"], example: #"{"device_id":"press-7","for":"1h"}"#)
-        if let text = try body.text("device_id") {
-            guard let device = DeviceID(text) else {
-                throw JSONObject.bad(
-                    "device_id", "must be 1 to \(DeviceID.utf8CountMax) bytes without control characters")
-            }
-            scope.device = device
-        }
+        scope.device = try body.device("device_id")
         scope.metric = try body.metric("type")
         if let text = try body.text("for") {
             guard let length = Mute.length(text) else {

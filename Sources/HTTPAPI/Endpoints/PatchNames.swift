@@ -34,11 +34,13 @@ extension Handlers {
     func patchMetric(_ call: Call) async throws -> Answer {
         let (device, metric) = (try Self.device(of: call), try Self.metric(of: call))
         let patch = try await patch(
-            call, members: ["name", "unit", "role", "valid"], example: #"{"name":"Milk temperature","unit":"°C"}"#)
+            call, members: ["name", "unit", "role", "valid", "formula"],
+            example: #"{"name":"Milk temperature","unit":"°C"}"#)
         let role = try roleField(of: Series(device: device, metric: metric), in: patch)
         var values = try Self.values(
             of: [("name", .metricName(metric)), ("unit", .unit(metric)), ("role", role)], in: patch)
         values[.valid(metric)] = try Self.validRange(in: patch)
+        values[.formula(metric)] = try await formula(of: Series(device: device, metric: metric), in: patch)
         try await rename(NameChange(by: .person(call.caller.name), [device: values]))
         var json = JSONWriter()
         json.object { json in
@@ -55,6 +57,38 @@ extension Handlers {
             let range = ValidRange(low: try bounds.number("low"), high: try bounds.number("high"))
         else { throw JSONObject.bad("valid", "must have a low, a high above it or both, and nothing else") }
         return range.text
+    }
+
+    /// - Returns: The same as `validRange`.
+    private func formula(of series: Series, in patch: JSONObject) async throws(Problem) -> String? {
+        guard let given = try patch.object("formula") else { return patch.names.contains("formula") ? "" : nil }
+        let (names, scale, offset) = (
+            try given.texts("of") ?? [], try given.number("scale"), try given.number("offset")
+        )
+        guard given.names.allSatisfy(["operation", "of", "scale", "offset"].contains),
+            let operation = Formula.Operation(rawValue: try given.text("operation") ?? "sum"),
+            let formula = Formula(
+                operation, of: names.map(Metric.init(unchecked:)), scale: scale ?? 1, offset: offset ?? 0)
+        else {
+            throw JSONObject.bad(
+                "formula", #"must be like {"operation":"difference","of":["flow","return"],"scale":1,"offset":0}"#)
+        }
+        let known = node.names.formulas[series.device] ?? [:]
+        let sent =
+            try await asking { () async throws(StoreError) in try await node.device(series.device) }?.metrics ?? []
+        if let odd = formula.operands.first(where: { !sent.contains($0) || known[$0] != nil || $0 == series.metric }) {
+            throw JSONObject.bad("formula", "needs metrics that the device has sent, and \(odd) is none")
+        }
+        guard !known.values.contains(where: { $0.operands.contains(series.metric) }),
+            known.count < HTTPLimits.formulasMax || known[series.metric] != nil
+        else {
+            throw JSONObject.bad(
+                "formula", "cannot be added: another one uses this metric, or the device has \(HTTPLimits.formulasMax)")
+        }
+        guard known[series.metric] != nil || !sent.contains(series.metric) else {
+            throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
+        }
+        return formula.text
     }
 
     func rename(_ change: NameChange) async throws(Problem) {

@@ -1,13 +1,14 @@
 import HTTPTypes
 import NIOCore
+import Telemetry
 
 /// The pages for people who are not signed in. They load no other file, because all other files require a key.
 extension Handlers {
     /// - Parameter content: Trusted markup.
-    func plainPage(_ status: HTTPResponse.Status, title: String, _ content: String) -> Answer {
+    func plainPage(_ status: HTTPResponse.Status, title: String, in language: Language, _ content: String) -> Answer {
         let html = """
             <!doctype html>
-            <html lang="en">
+            <html lang="\(language.rawValue)">
             <head>
               <meta charset="utf-8">
               <meta name="viewport" content="width=device-width, initial-scale=1">
@@ -34,8 +35,9 @@ extension Handlers {
         answer.isCompressible = false
         return answer
     }
+}
 
-    static func escaped(_ text: String) -> String {
-        text.unicodeScalars.map { ["&": "&amp;", "<": "&lt;", ">": "&gt;", "\"": "&quot;"][$0] ?? String($0) }.joined()
-    }
+extension Request {
+    /// The language that the reader's browser prefers.
+    var language: Language { Language(preferredIn: headers[.acceptLanguage]) }
 }

@@ -7,8 +7,6 @@ import Telemetry
 
 /// `/session`: signs in to and out of the dashboard, and tells who is signed in and what they may do.
 extension Handlers {
-    static let signInMessage = "This flock requires an API key, or your name and password."
-
     func getSession(_ call: Call) -> Answer {
         let key: AccessKey? = if case .holder(let key) = call.caller { key } else { nil }
         // Only the proxy could sign such a person out.
@@ -32,7 +30,7 @@ extension Handlers {
 
     /// Handles the sign-in form. Its field `key` holds a key, or the password that goes with `name`.
     func postSession(_ call: Call) async throws -> Answer {
-        let fields = try await formFields(call)
+        let (fields, say) = (try await formFields(call), call.request.language)
         let secret = fields?.text("password") ?? fields?.text("key") ?? ""
         // A key that was copied often comes with a space or a line end.
         let shown = secret.trimmingCharacters(in: .whitespacesAndNewlines)
@@ -40,7 +38,8 @@ extension Handlers {
         for text in [secret, shown] {
             guard let key = gatekeeper.find(text[...]) else { continue }
             guard key.allows(.read) else {
-                return signInPage(.forbidden, "This key lacks the read scope. Sign in with a key that has it.")
+                return signInPage(
+                    .forbidden, in: say, say("This key lacks the read scope. Sign in with a key that has it."))
             }
             return signedIn(with: text, call)
         }
@@ -48,20 +47,25 @@ extension Handlers {
             return await signIn(name, password: secret, book, call)
         }
         guard !gatekeeper.isOpen else { return seeDashboard() }
-        return signInPage(.unauthorized, "This key is not recognized. Check it. With a password, give your name too.")
+        return signInPage(
+            .unauthorized, in: say, say("This key is not recognized. Check it. With a password, give your name too."))
     }
 
     private func signIn(_ name: String, password: String, _ book: SetupBook, _ call: Call) async -> Answer {
+        let say = call.request.language
         do {
             if let session = try await book.signIn(name, password: password) { return signedIn(with: session, call) }
             return signInPage(
-                .unauthorized, "This name or password is not recognized. An administrator can send you a new link.")
+                .unauthorized, in: say,
+                say("This name or password is not recognized. An administrator can send you a new link."))
         } catch {
             guard case .wait(let seconds) = error else {
                 return signInPage(
-                    .serviceUnavailable, "The store does not answer, so nobody can sign in. Try again later.")
+                    .serviceUnavailable, in: say,
+                    say("The store does not answer, so nobody can sign in. Try again later."))
             }
-            var answer = signInPage(.tooManyRequests, "There were too many tries. Try again in \(seconds) s.")
+            var answer = signInPage(
+                .tooManyRequests, in: say, say("There were too many tries. Try again in \(seconds) s."))
             answer.headers[.retryAfter] = String(seconds)
             return answer
         }
@@ -99,8 +103,9 @@ extension Handlers {
     }
 
     /// The page that browsers get instead of a problem response.
-    func signInPage(_ status: HTTPResponse.Status, _ message: String) -> Answer {
-        var answer = page(status, files.signIn.page(saying: message))
+    func signInPage(_ status: HTTPResponse.Status, in say: Language, _ message: String? = nil) -> Answer {
+        let message = message ?? say("This flock requires an API key, or your name and password.")
+        var answer = page(status, files.signIn.page(saying: message, in: say))
         if status == .unauthorized { answer.headers[.wwwAuthenticate] = "Bearer realm=\"starling\"" }
         return answer
     }

@@ -8,6 +8,8 @@ extension JSONWriter {
         object { json in
             json.member("device_id", device.text)
             json.writeMembers(of: catalogue[device])
+            json.member("replaces", catalogue[device].predecessor?.device.text)
+            json.member("replaced_by", catalogue.successors[device]?.device.text)
             json.writeMetrics(of: device, in: catalogue)
         }
     }
@@ -37,6 +39,10 @@ extension JSONWriter {
                 if valid.low.isFinite { json.member("low", valid.low) }
                 if valid.high.isFinite { json.member("high", valid.high) }
             }
+        }
+        if let formula = catalogue.formulas[series.device]?[series.metric] {
+            key("formula")
+            write(formula)
         }
         let states = catalogue.states(of: series)
         guard !states.isEmpty else { return }

@@ -71,7 +71,7 @@ struct FrontDoor: Sendable {
             && MediaType.preferred(of: [MediaType.json, "text/html"], by: request.headers[.accept]) == "text/html"
         return EarlyAnswer(
             answer: wantsPage
-                ? handlers.signInPage(problem.kind.status, Handlers.signInMessage) : request.dialect.answer(problem),
+                ? handlers.signInPage(problem.kind.status, in: request.language) : request.dialect.answer(problem),
             pause: isUnknown && request.shownKey != nil ? HTTPLimits.wrongKeyPause : .zero,
             // A flood of small requests with bad keys costs less on open connections than on new ones.
             closes: !(isUnknown && request.isSmall) && request.hasBody, isStranger: true)

@@ -4,7 +4,9 @@ import Ports
 /// Every route with its methods, their scopes and their handlers. Routing, keys, `405` with `Allow` and the labels of
 /// metrics all follow from these rows. A test compares them with `openapi.json`.
 extension Route {
-    package static let all: [Route] = [forSenders, ofReadings, ofDevices, ofAlarms, ofModels, ofSetup, ofNode].flatMap(
+    package static let all: [Route] = [
+        forSenders, ofReadings, ofDevices, ofAlarms, ofJournal, ofModels, ofSetup, ofNode,
+    ].flatMap(
         \.self)
 
     static let data = Route("/data", for: .starling, .readings)
@@ -18,7 +20,7 @@ extension Route {
     static let seen = Route("/seen/{token}", .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen))
 
     /// The routes that a person of some places may use, as far as the role goes. They see the node through a `PlaceView`.
-    static let forPlaces = Set(ofReadings + ofAlarms).union(
+    static let forPlaces = Set(ofReadings + ofAlarms + ofJournal).union(
         all.filter {
             ["/", "/session", "/openapi.json", "/cluster", "/names", "/roles", "/audit"].contains($0.template)
                 || ["/devices", "/assets/", "/manual"].contains(where: $0.template.hasPrefix)
@@ -46,6 +48,7 @@ extension Route {
         Route("/latest", .on(.get, .read, Handlers.getLatest)),
         Route("/history", .on(.get, .read, Handlers.getHistory), .on(.delete, .admin, Handlers.deleteHistory)),
         Route("/history/remove", .on(.post, .admin, Handlers.postRemove)),
+        Route("/history/durations", .on(.get, .read, Handlers.getDurations)),
         Route("/stream", .on(.get, .read, Handlers.getStream)),
         Route("/usual", .on(.get, .read, Handlers.getUsual)),
         Route("/anomalies", .on(.get, .read, Handlers.getAnomalies)),
@@ -62,6 +65,7 @@ extension Route {
         Route("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
         Route("/devices/{device_id}/retire", .on(.post, .admin, Handlers.postRetire)),
         Route("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
+        Route("/devices/{device_id}/replace", .on(.post, .operate, Handlers.postReplace)),
         Route("/names", .on(.get, .read, Handlers.getNames), .on(.post, .operate, Handlers.postNames)),
         Route("/roles", .on(.get, .read, Handlers.getRoles)),
         Route("/audit", .on(.get, .read, Handlers.getAudit)),
@@ -89,6 +93,18 @@ extension Route {
         Route("/mutes", .on(.get, .read, Handlers.getMutes)),
         Route("/receivers", .on(.get, .read, Handlers.getReceivers)),
         seen,
+    ]
+
+    private static let ofJournal: [Route] = [
+        Route("/report", .on(.get, .read, Handlers.getReport)),
+        Route("/history/strike", .on(.get, .read, Handlers.getStrikes), .on(.post, .operate, Handlers.postStrike)),
+        Route("/history/strike/{id}", .on(.delete, .operate, Handlers.deleteStrike)),
+        Route("/notes", .on(.get, .read, Handlers.getNotes), .on(.post, .operate, Handlers.postNote)),
+        Route("/notes/{id}", .on(.delete, .operate, Handlers.deleteNote)),
+        Route("/work", .on(.get, .read, Handlers.getWork), .on(.post, .operate, Handlers.postWork)),
+        Route("/work/{id}", .on(.delete, .operate, Handlers.deleteWork)),
+        Route("/views", .on(.get, .read, Handlers.getViews), .on(.post, .operate, Handlers.postView)),
+        Route("/views/{id}", .on(.delete, .operate, Handlers.deleteView)),
     ]
 
     private static let ofSetup: [Route] = [

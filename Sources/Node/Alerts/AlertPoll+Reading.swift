@@ -9,11 +9,12 @@ extension AlertPoll {
     ///   - givenUpAfter: Maximum age of a delivery that is still sent, in microseconds.
     ///   - typed: Adds their devices' metrics to silences.
     mutating func read(
-        from store: any Store, at now: Instant, targets: [String], givenUpAfter: Int64,
+        from store: any Store, at now: Instant, names: NameCatalogue, targets: [String], givenUpAfter: Int64,
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
         mutes = try await store.mutes()
         shelvings = try await store.shelvings(at: now, limit: Node.shelvingsMax)
+        shelvings += try await store.journal(.work(at: now)).shelvings(at: now, names)
         let rows = Request.rowsMax
         faults = try await store.newFaults(limit: Request.faultsMax)
         if !targets.isEmpty {

@@ -10,6 +10,7 @@ package struct AlertSending: Sendable {
     /// The targets of `poster` and their rules, which may change at any time.
     package var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
     package var publicURL: String?
+    package var language = Language.english
     package var heartbeat: Heartbeat?
 
     package init(

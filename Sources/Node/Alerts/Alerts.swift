@@ -241,7 +241,7 @@ actor Alerts {
         var look = AlertPoll(request)
         do {
             try await look.read(
-                from: node.store, at: node.clock.instant, targets: poster.targets.map(\.id),
+                from: node.store, at: node.clock.instant, names: node.names(), targets: poster.targets.map(\.id),
                 givenUpAfter: deliveriesSent
             ) { await typed($0) }
         } catch {

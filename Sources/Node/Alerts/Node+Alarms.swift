@@ -25,7 +25,8 @@ extension Node {
             found += try await members.incidents(query)
         }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
-        let shelvings = try await store.shelvings(at: now, limit: Self.shelvingsMax) + members.shelvings()
+        let shelvings =
+            try await store.shelvings(at: now, limit: Self.shelvingsMax) + members.shelvings() + plannedWork(at: now)
         let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
         return Alarm.inOrder(alarms, at: now)
     }
@@ -81,6 +82,11 @@ extension Node {
             try await IncidentMembers(store: store, now: act.at).shelvings().contains(where: { $0.covers(known.alert) })
         {
             return .refused("this device was shelved as part of a fleet incident: unshelve that incident")
+        }
+        if kind == .unshelve, known.shelvedUntil == nil,
+            try await plannedWork(at: act.at).contains(where: { $0.covers(known.alert) })
+        {
+            return .refused("work was announced on this device or its place: end that work")
         }
         if let joined = try await mergeDuplicates(of: known) {
             known.alert = joined

@@ -21,7 +21,7 @@ extension Node {
         let (targets, rules) = telling.audience()
         var alerting = AlertSettings(targets: targets, filter: telling.filter, node: settings.name)
         (alerting.limits, alerting.rules, alerting.publicURL) = (telling.limits, rules, telling.publicURL)
-        alerting.clock = settings.wallClock
+        (alerting.clock, alerting.language) = (settings.wallClock, telling.language)
         return alerting
     }
 

@@ -1,4 +1,5 @@
 import Core
+import Formats
 import Platform
 import Ports
 import Telemetry
@@ -16,6 +17,42 @@ extension Node {
             let marks = try await stored(untold.map(bulletin.mark))
             return bulletin.digest(
                 of: untold.filter { !marks.contains(bulletin.mark(of: $0)) }, settings, names: names, at: now)
+        case .handOver:
+            let since = bulletin.since(settings)
+            let current = try await alarms(AlarmQuery(limit: Self.handedOverMax), in: [.open, .acknowledged, .shelved])
+            let over = try await alarms(AlarmQuery(from: since, limit: Self.handedOverMax), in: [.unseen, .ended])
+            let notes = try await journal(JournalQuery(.note)).filter { $0.remark.at >= since }
+            let work = try await journal(
+                JournalQuery(.work, in: now..<now.advanced(byMicroseconds: CalendarUnit.day.length)))
+            return [bulletin.handOver(alarms: current + over, entries: notes + work, settings, names: names, at: now)]
+        case .report:
+            let month = CalendarUnit.month.period(around: bulletin.time, on: settings.clock).lowerBound.advanced(
+                byMicroseconds: -1)
+            let places = bulletin.places(settings).map { place in
+                names.devices.first { Place($0.value.place ?? "") == place }?.value.place ?? place.text
+            }
+            var reports: [Report] = []
+            for place in places.isEmpty ? [nil] : places as [String?] {
+                reports.append(try await report(of: place, around: month, on: settings.clock))
+            }
+            return [
+                bulletin.message(
+                    of: reports, files: { Self.files(of: reports, in: settings.language) }, settings, at: now)
+            ]
+        }
+    }
+
+    private static let handedOverMax = 10_000
+
+    private static func files(of reports: [Report], in language: Language) -> [Bulletin.File] {
+        let comma = language.marks(".") == ","
+        return reports.enumerated().flatMap { index, report -> [Bulletin.File] in
+            let name = "log-" + report.monthText + (reports.count > 1 ? "-\(index + 1)" : "")
+            let sheet = report.document(in: language, isSheet: true).csv(decimalComma: comma)
+            return [
+                (name + ".html", "text/html", report.document(in: language, isSheet: false).html(decimalComma: comma)),
+                (name + ".csv", "text/csv", String(decoding: sheet, as: UTF8.self)),
+            ]
         }
     }
 

@@ -100,6 +100,14 @@ extension Scoring {
         return FeedbackReply(outcome)
     }
 
+    package distributed func adopt(_ call: DetectorCall) async throws -> FeedbackReply {
+        let slot = Int(Slot(of: call.series.device).number)
+        guard slots[slot].adopt(call.detector, for: call.series) else { return FeedbackReply(nil) }
+        noteChange(in: slot)
+        _ = await settle()
+        return FeedbackReply(.done)
+    }
+
     /// The readings scored here since the call's cursor.
     package distributed func changes(_ call: LiveCall) async throws -> LiveReply {
         feed.changes(since: call.cursor, now: clock.moment) {

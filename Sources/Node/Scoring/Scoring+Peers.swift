@@ -8,7 +8,7 @@ import Telemetry
 /// Compares series with their peers: a family on its device's owner, and a labelled group on the owner of its slot.
 extension Scoring {
     func use(_ names: NameCatalogue) {
-        models.roles = names.roles
+        (self.names, models.roles) = (names, names.roles)
         models.peers.use(names.peers)
         labelled.use(names.peers, now: clock.moment)
     }

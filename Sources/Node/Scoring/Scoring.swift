@@ -63,6 +63,10 @@ package distributed actor Scoring {
     var feed = LiveFeed()
     var silences = SilenceLog()
     var faults = FaultLog()
+    var names = NameCatalogue()
+    var derived = DerivedQueue()
+    var lateOperands: [Series: ClosedRange<Instant>] = [:]
+    let derivedOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     var families = PeerWatch(.family)
     var labelled = PeerWatch(.labelled)
     /// Increases with every event that may change the result of `latest`.
@@ -70,6 +74,8 @@ package distributed actor Scoring {
     /// The rows of the active devices and those of all, in that order, while clients ask for them.
     var fleetRows: [FleetRows?] = [nil, nil]
 
+    /// The most derived readings that wait for the log.
+    static let derivedMax = 1_000_000
     /// Maximum number of rows per flush.
     package static let flushRowsMax = 20_000
     /// A periodic flush that has this many rows skips the further series whose saving can wait.
@@ -113,6 +119,7 @@ package distributed actor Scoring {
         var isPending = false
         var parts = ArraySlice(call.parts)
         var training = TrainingWatch(models)
+        let derivation = names.formulas.isEmpty ? nil : derivation(of: call)
         while let part = parts.popFirst() {
             let (next, rest) = training.split(part, of: call, models)
             if let rest { parts = [rest] + parts }
@@ -149,6 +156,7 @@ package distributed actor Scoring {
         }
         let answer = isPending ? try await answer(to: ticket) : ScoreAnswer(verdicts: verdicts)
         count(answer.verdicts)
+        if let derivation { pass(derivation) }
         if feed.isWatched(clock.moment), answer.moved.isEmpty { feed.note(call, answer.verdicts) }
         return ScoreReply(answer)
     }

@@ -178,7 +178,10 @@ package struct Shelving: Hashable, Sendable {
         self.until = until
     }
 
+    /// A silence starts at the last reading, which may be before the work. So it counts from when it was noticed.
     package func covers(_ alert: Alert) -> Bool {
-        alert.episode.kind.isOfDevice && alert.episode.series.device == device && alert.episode.start >= since
+        let episode = alert.episode
+        return episode.kind.isOfDevice && episode.series.device == device
+            && (episode.kind == .silence ? episode.peak : episode.start) >= since
     }
 }

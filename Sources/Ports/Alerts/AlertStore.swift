@@ -91,8 +91,10 @@ package protocol LimitStore: Sendable {
 
 /// Alert retention periods, shared by all stores.
 package enum AlertRetention {
-    /// How long an alert is kept after it ends, in microseconds.
-    package static let alertsKept: Int64 = 30 * 86_400_000_000
+    /// How long an alert is kept after it ends, in microseconds. An inspector may ask for the last thirteen months.
+    package static let alertsKept: Int64 = 430 * 86_400_000_000
+    /// How long a fault is kept after an alert has taken it, in microseconds.
+    package static let faultsKept: Int64 = 30 * 86_400_000_000
     /// How long a delivery is kept after it is created and after its alert has ended, in microseconds.
     package static let deliveriesKept: Int64 = 7 * 86_400_000_000
     /// How long a numbered delivery is kept after a later one is created, in microseconds.

@@ -58,14 +58,17 @@ extension AnomalyEpisode {
         return side != others
     }
 
-    package func words(names: NameCatalogue, usualNow: ClosedRange<Double>? = nil) -> String {
+    package func words(names: NameCatalogue, usualNow: ClosedRange<Double>? = nil, in language: Language = .english)
+        -> String
+    {
         let own = names.of(self)
-        return finding.text(
-            about: Finding.Subject(
-                metric: series.metric, value: value, unit: own.metrics[series.metric]?.unit,
-                states: own.metrics[series.metric]?.states ?? [:], what: what,
-                usualNow: usualNow, metricName: { own.metrics[$0]?.name ?? $0.text },
-                deviceName: { names[$0].name ?? $0.text }, metricUnit: { own.metrics[$0]?.unit }))
+        var subject = Finding.Subject(
+            metric: series.metric, value: value, unit: own.metrics[series.metric]?.unit,
+            states: own.metrics[series.metric]?.states ?? [:], what: what,
+            usualNow: usualNow, metricName: { own.metrics[$0]?.name ?? $0.text },
+            deviceName: { names[$0].name ?? $0.text }, metricUnit: { own.metrics[$0]?.unit })
+        subject.language = language
+        return finding.text(about: subject)
     }
 
     // MARK: Getting worse
@@ -119,10 +122,11 @@ extension AnomalyEpisode {
 extension JSONWriter {
     /// Writes the members `finding` and, for a broken limit, `limit_since`.
     package mutating func writeFinding(
-        of episode: AnomalyEpisode, names: NameCatalogue, usualNow: ClosedRange<Double>? = nil
+        of episode: AnomalyEpisode, names: NameCatalogue, usualNow: ClosedRange<Double>? = nil,
+        in language: Language = .english
     ) {
         key("finding")
-        write(episode.finding, text: episode.words(names: names, usualNow: usualNow))
+        write(episode.finding, text: episode.words(names: names, usualNow: usualNow, in: language))
         member("limit_since", episode.limitBrokenSince?.description)
     }
 }

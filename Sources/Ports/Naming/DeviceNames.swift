@@ -10,6 +10,7 @@ package struct DeviceNames: Hashable, Sendable {
         var role: String?
         var presetRole: String?
         var valid: String?
+        package var formula: String?
     }
 
     package private(set) var name: String?
@@ -23,8 +24,19 @@ package struct DeviceNames: Hashable, Sendable {
 
     package var isEmpty: Bool { !hasNames && notes.isEmpty }
     /// Whether there is anything to show to a person.
-    package var hasNames: Bool { name != nil || place != nil || !labels.isEmpty || !metrics.isEmpty }
+    package var hasNames: Bool {
+        name != nil || place != nil || !labels.isEmpty || !metrics.isEmpty || predecessor != nil || successor != nil
+    }
     package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
+
+    package var predecessor: Succession? { notes[.predecessor].flatMap(Succession.init) }
+    package var successor: Succession? { notes[.successor].flatMap(Succession.init) }
+
+    /// What a new sensor takes over. The rest describes the old sender.
+    var settings: [NameField: String] {
+        let own = fields.compactMap { field, text in notes[field] == nil ? text.map { (field, $0) } : nil }
+        return Dictionary(own) { first, _ in first }
+    }
 
     var fields: [(NameField, String?)] {
         var all: [(NameField, String?)] = [(.name, name), (.place, place)]
@@ -33,6 +45,7 @@ package struct DeviceNames: Hashable, Sendable {
         for (metric, own) in metrics {
             all += [(.metricName(metric), own.name), (.unit(metric), own.unit)]
             all += [(.role(metric), own.role), (.presetRole(metric), own.presetRole), (.valid(metric), own.valid)]
+            all.append((.formula(metric), own.formula))
             for (number, word) in own.states { all.append((.state(metric, Int64(number)), word)) }
         }
         return all
@@ -49,7 +62,8 @@ package struct DeviceNames: Hashable, Sendable {
         case .role(let metric): metrics[metric]?.role
         case .presetRole(let metric): metrics[metric]?.presetRole
         case .valid(let metric): metrics[metric]?.valid
-        case .roleRule, .sentUnit, .source, .alias: notes[field]
+        case .formula(let metric): metrics[metric]?.formula
+        case .roleRule, .sentUnit, .source, .alias, .predecessor, .successor: notes[field]
         }
     }
 
@@ -66,7 +80,8 @@ package struct DeviceNames: Hashable, Sendable {
         case .role(let metric): swap(&metrics[metric, default: OfMetric()].role, &text)
         case .presetRole(let metric): swap(&metrics[metric, default: OfMetric()].presetRole, &text)
         case .valid(let metric): swap(&metrics[metric, default: OfMetric()].valid, &text)
-        case .roleRule, .sentUnit, .source, .alias: swap(&notes[field], &text)
+        case .formula(let metric): swap(&metrics[metric, default: OfMetric()].formula, &text)
+        case .roleRule, .sentUnit, .source, .alias, .predecessor, .successor: swap(&notes[field], &text)
         }
         if let metric = field.metric, metrics[metric] == OfMetric() { metrics[metric] = nil }
         return text

@@ -6,6 +6,8 @@ package struct NameCatalogue: Hashable, Sendable {
     package private(set) var places = DeviceMap<Place>()
     /// The label `peers`, in lower case. Devices that share it are compared with each other.
     package private(set) var peers = DeviceMap<String>()
+    package private(set) var successors = DeviceMap<Succession>()
+    package private(set) var formulas = DeviceMap<[Metric: Formula]>()
     package private(set) var roles = SeriesRoles()
     /// The number of words for states, of all series.
     package private(set) var statesCount = 0
@@ -46,6 +48,11 @@ package struct NameCatalogue: Hashable, Sendable {
             switch entry.field {
             case .place: next.places[entry.device] = names.place.map(Place.init)
             case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
+            case .successor: next.successors[entry.device] = names.successor
+            case .formula(let metric):
+                var own = next.formulas[entry.device] ?? [:]
+                own[metric] = Formula(entry.value)
+                next.formulas[entry.device] = own.isEmpty ? nil : own
             case .state: next.statesCount += (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
             case .role(let metric), .presetRole(let metric):
                 next.roles.set(

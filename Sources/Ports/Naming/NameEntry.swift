@@ -31,6 +31,10 @@ package enum NameField: Hashable, Sendable {
     case source(Metric)
     /// The metric under which a probe is stored, by the probe's own name.
     case alias(Metric)
+    /// The text of a `Formula`.
+    case formula(Metric)
+    /// The texts of a `Succession`.
+    case predecessor, successor
 
     private static let labelPrefix = "label:"
     private static let statePrefix = "state:"
@@ -51,6 +55,9 @@ package enum NameField: Hashable, Sendable {
         case .sentUnit(let metric): (metric.text, "sent unit")
         case .source(let metric): (metric.text, "source")
         case .alias(let metric): (metric.text, "alias")
+        case .formula(let metric): (metric.text, "formula")
+        case .predecessor: ("", "predecessor")
+        case .successor: ("", "successor")
         }
     }
 
@@ -68,6 +75,9 @@ package enum NameField: Hashable, Sendable {
         case (let metric?, "sent unit"): self = .sentUnit(metric)
         case (let metric?, "source"): self = .source(metric)
         case (let metric?, "alias"): self = .alias(metric)
+        case (let metric?, "formula"): self = .formula(metric)
+        case (nil, "predecessor"): self = .predecessor
+        case (nil, "successor"): self = .successor
         case (let metric?, _) where field.hasPrefix(Self.statePrefix):
             guard let number = Int64(field.dropFirst(Self.statePrefix.count)),
                 number == 0 || number == 1 || StateWord.isCode(Double(number))
@@ -82,10 +92,10 @@ package enum NameField: Hashable, Sendable {
 
     package var metric: Metric? {
         switch self {
-        case .name, .place, .label: nil
+        case .name, .place, .label, .predecessor, .successor: nil
         case .metricName(let metric), .unit(let metric), .state(let metric, _), .role(let metric),
             .presetRole(let metric), .roleRule(let metric), .sentUnit(let metric), .source(let metric),
-            .alias(let metric), .valid(let metric):
+            .alias(let metric), .valid(let metric), .formula(let metric):
             metric
         }
     }

@@ -1,7 +1,7 @@
 package import Telemetry
 
 /// The operations that a node offers to clients. `HTTPAPI` uses the node only through this protocol.
-package protocol NodeService: ModelService, OperatorService, NameService, CareService {
+package protocol NodeService: ModelService, OperatorService, NameService, CareService, JournalService {
     /// Appends to the ingest log and returns when the batch is synced to this node's disk.
     func accept(_ batch: ReadingBatch) async throws(AcceptError)
 
@@ -39,6 +39,7 @@ package protocol NodeService: ModelService, OperatorService, NameService, CareSe
     /// The whole fleet's latest readings, sorted bytewise by device id.
     func latest(_ query: LatestQuery) async -> LatestAnswer
 
+    /// A series' history includes that of the devices which its own has replaced, and lacks the readings that are struck out.
     func history(
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
     ) async throws(StoreError) -> [HistoryPoint]

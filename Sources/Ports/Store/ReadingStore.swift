@@ -78,9 +78,12 @@ package protocol ReadingStore: Sendable {
         of series: Series, from: Instant, to: Instant, points: Int
     ) async throws(StoreError) -> [HistoryPoint]?
 
-    /// Gives the summariser the readings of a series in its range.
+    /// Gives the summariser the readings of a series in its window.
     /// - Throws: `.unknownSeries` if the store never saw the series.
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser
+
+    /// The same for a log of days.
+    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog
 
     /// Deletes the oldest of the chosen readings, as many as suit one transaction.
     /// - Returns: nil if the choice's range has no readings.
@@ -128,7 +131,7 @@ extension ReadingStore {
 
     package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
         var summariser = summariser
-        let (range, pageMax) = (summariser.range, 10_000)
+        let (range, pageMax) = (summariser.window, 10_000)
         try await summariser.add { last throws(StoreError) in
             try await history(of: series, from: range.lowerBound, to: range.upperBound, after: last, limit: pageMax)
         }

@@ -9,7 +9,7 @@ package struct PeriodSummary: Hashable, Sendable {
     package let first: Double
     package private(set) var last: Double
     /// How much a counter rose. It means nothing for another series.
-    package private(set) var use = 0.0
+    package fileprivate(set) var use = 0.0
     private var scaledSum = 0.0
 
     fileprivate init(_ span: Range<Instant>, first: Double) {
@@ -40,6 +40,8 @@ package struct Summariser: Sendable {
     /// The number of states and errors in the range.
     package private(set) var leftOut = 0
     package let range: Range<Instant>
+    /// The part of the range whose readings a store is to give next.
+    package var window: Range<Instant>
     private let periodsMax: Int
     private let isKnownCounter: Bool
     private var sieve: ErrorSieve
@@ -51,7 +53,23 @@ package struct Summariser: Sendable {
     private var rises = 0
     private var resets = 0
     private var hasFallen = false
+    private var lastRise = 0.0
+    private var doubt: Doubt?
 
+    /// How things stood before a leap. If the total leaps back, the readings between were wrong and count as no use.
+    private struct Doubt {
+        let total: Double
+        let isDrop: Bool
+        let periodsCount: Int
+        let use: Double
+        let rises: Int
+        let resets: Int
+        let hasFallen: Bool
+    }
+
+    /// A leap is a step of more than this many of the last rise. It is believed after this many further rises.
+    private static let leapTimes = 10.0
+    private static let doubtRisesMax = 3
     /// A counter rises at least this often, and as often for each reset.
     private static let risesMin = 20
     /// A counter was reset if it drops below this part of its value. It has then counted up from 0.
@@ -66,7 +84,7 @@ package struct Summariser: Sendable {
         sieve: ErrorSieve = ErrorSieve(valid: nil, codes: []), isCounter: Bool = false, periodsMax: Int = .max
     ) {
         (self.range, self.unit, self.clock, self.sieve) = (range, unit, clock, sieve)
-        (isKnownCounter, self.periodsMax) = (isCounter, periodsMax)
+        (isKnownCounter, self.periodsMax, window) = (isCounter, periodsMax, range)
     }
 
     /// Readings show a counter by rising. A fall that is no dip or reset rules that out.
@@ -81,10 +99,16 @@ package struct Summariser: Sendable {
         if advance(to: value, at: time) { periods[periods.count - 1].add(value) }
     }
 
+    /// The next readings come from another meter, so the step to them is neither use nor a fall.
+    package mutating func changeMeter() { (total, doubt) = (nil, nil) }
+
     /// Takes the next readings at once, if their digest tells all that matters.
     /// - Returns: false if they must be added one by one.
     package mutating func add(_ span: SpanDigest) -> Bool {
-        let onlyRises = !span.falls && span.first >= total?.value ?? span.first
+        let start = total?.value ?? span.first
+        let onlyRises =
+            !span.falls && span.first >= start && doubt == nil
+            && span.last - start <= Self.leapTimes * lastRise * Double(span.rises + 1)
         guard onlyRises || (hasFallen && !isKnownCounter), range.contains(span.start), range.contains(span.end),
             let period = periods.last?.span, period.contains(span.start), period.contains(span.end),
             !StateWord.hasCode(from: span.low, through: span.high), sieve.pass(span)
@@ -92,7 +116,7 @@ package struct Summariser: Sendable {
         _ = advance(to: span.first, at: span.start)
         periods[periods.count - 1].add(span)
         periods[periods.count - 1].add(use: max(0, span.last - span.first))
-        (total, rises) = ((span.end, span.last), rises + span.rises)
+        (total, rises, doubt) = ((span.end, span.last), rises + span.rises, nil)
         return true
     }
 
@@ -133,11 +157,32 @@ package struct Summariser: Sendable {
         return true
     }
 
+    /// - Returns: The total from which the step to a value counts.
+    private mutating func weigh(stepTo value: Double, from last: Double) -> Double {
+        let (isDrop, step) = (value < last, abs(value - last))
+        if let known = doubt {
+            if isDrop != known.isDrop, step > 0, value >= known.total, value - known.total <= step / 2 {
+                for index in periods.indices.dropFirst(max(0, known.periodsCount - 1)) {
+                    periods[index].use = index < known.periodsCount ? known.use : 0
+                }
+                (rises, resets, hasFallen, doubt) = (known.rises, known.resets, known.hasFallen, nil)
+                return known.total
+            }
+            if rises - known.rises >= Self.doubtRisesMax { doubt = nil }
+        }
+        if last > 0, step > Self.leapTimes * lastRise, doubt?.isDrop != isDrop {
+            doubt = Doubt(
+                total: last, isDrop: isDrop, periodsCount: periods.count, use: periods.last?.use ?? 0, rises: rises,
+                resets: resets, hasFallen: hasFallen)
+        }
+        return last
+    }
+
     private mutating func rise(to value: Double, at time: Instant) -> Double {
-        let last = total?.value ?? value
+        let last = weigh(stepTo: value, from: total?.value ?? value)
         let hasDipped = value < last && last - value <= Self.dipPart * abs(last)
         total = (time, hasDipped ? last : value)
-        if value > last { rises += 1 }
+        if value > last { (rises, lastRise) = (rises + 1, value - last) }
         if value >= last || hasDipped { return min(max(0, value - last), .greatestFiniteMagnitude) }
         let isReset = value >= 0 && value < Self.resetPart * last
         if isReset { resets += 1 } else { hasFallen = true }

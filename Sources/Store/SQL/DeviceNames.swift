@@ -44,9 +44,10 @@ extension SQLStore {
 }
 
 extension SQLConnection {
-    /// Deletes the names of devices, within the transaction that deletes the devices.
+    /// Deletes the names of devices and their entries in the journal, within the transaction that deletes the devices.
     func forgetNames(of devices: [DeviceID]) throws(Fault) {
         let stamp = try nameStamp(locking: true)
+        try run("DELETE FROM journal WHERE device IN (\(dialect.rows("$1", 1)))", [.rows(devices.map { [$0.text] })])
         let gone = try select(
             "DELETE FROM device_names WHERE device IN (\(dialect.rows("$1", 1))) RETURNING \(NameRows.columns)",
             [.rows(devices.map { [$0.text] })]

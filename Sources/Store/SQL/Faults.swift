@@ -61,7 +61,7 @@ extension SQLStore {
                 DELETE FROM faults WHERE id IN (SELECT id FROM faults WHERE start < $1 AND taken = 1 AND NOT EXISTS (
                     SELECT 1 FROM alerts WHERE alerts.device = faults.device AND ended IS NULL) ORDER BY start LIMIT $2)
                 """,
-                [.time(time.advanced(byMicroseconds: -AlertRetention.alertsKept)), .limit(AlertRetention.forgottenMax)])
+                [.time(time.advanced(byMicroseconds: -AlertRetention.faultsKept)), .limit(AlertRetention.forgottenMax)])
         }
     }
 }

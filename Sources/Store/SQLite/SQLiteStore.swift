@@ -9,7 +9,7 @@ package import Telemetry
 /// One connection writes and a few read. Write-ahead logging keeps them from blocking each other, and
 /// `synchronous=FULL` makes commits durable. `FairWriteLock` serializes the writes of different nodes.
 package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, RecordStore,
-    CareStore, SetupStore
+    CareStore, SetupStore, JournalStore
 {
     private struct State {
         var readers: SQLiteReaders?

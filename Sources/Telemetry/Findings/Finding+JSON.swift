@@ -27,6 +27,7 @@ extension JSONWriter {
             member("total", group.total.map(Double.init))
         }
         member("phrase", finding.phrase)
+        if finding.kind == .other, let phrase = finding.phrase { writeTranslations(of: phrase) }
         list("usual", finding.usual) { json, range in
             json.object {
                 $0.member("low", range.lowerBound)

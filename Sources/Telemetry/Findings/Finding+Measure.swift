@@ -9,6 +9,7 @@ extension Finding {
         private let isOfHour: Bool
         private let isRate: Bool
         let isTemperature: Bool
+        let say: Language
 
         private static let temperatureUnits = Set(
             ["°", "° ", "º", "º ", "deg", "deg "].flatMap { [$0 + "c", $0 + "f"] } + ["℃", "℉", "cel"])
@@ -19,7 +20,7 @@ extension Finding {
         init(_ finding: Finding, _ subject: Subject) {
             value = finding.isRate || subject.value?.isFinite != true ? nil : subject.value
             unit = subject.unit ?? ""
-            states = subject.states
+            (states, say) = (subject.states, subject.language)
             let now = subject.usualNow.flatMap { $0.lowerBound.isFinite && $0.upperBound.isFinite ? [$0] : nil }
             (usual, isOfHour, isRate) = (now ?? finding.usual, now != nil, finding.isRate)
             isTemperature = Self.isTemperature(subject.metric, unit: unit)
@@ -31,18 +32,19 @@ extension Finding {
             return words.contains(where: temperatureWords.contains)
         }
 
-        static func word(_ side: Side?, isTemperature: Bool) -> String {
-            side == .above ? (isTemperature ? "warmer" : "higher") : (isTemperature ? "colder" : "lower")
+        func word(_ side: Side?, isTemperature: Bool) -> String {
+            side == .above
+                ? (isTemperature ? say("warmer") : say("higher")) : (isTemperature ? say("colder") : say("lower"))
         }
 
         func word(_ side: Side?) -> String {
-            isRate ? (side == .above ? "faster" : "slower") : Self.word(side, isTemperature: isTemperature)
+            isRate ? (side == .above ? say("faster") : say("slower")) : word(side, isTemperature: isTemperature)
         }
 
         func of(_ value: Double?) -> String {
             if let state = value.flatMap({ states[$0] }) { return state }
-            let hasUnit = !unit.isEmpty && value?.isFinite == true
-            return PlainNumber.measured(value ?? .nan) + (hasUnit ? " \(unit)" : "") + (isRate ? " per hour" : "")
+            let amount = say.number(value ?? .nan) + (!unit.isEmpty && value?.isFinite == true ? " \(unit)" : "")
+            return isRate ? say("\(amount) per hour") : amount
         }
 
         /// The words, followed by the value if that is known.
@@ -58,13 +60,15 @@ extension Finding {
             // Without a unit, "18 warmer" would be no sentence.
             let amount = unit.isEmpty || isRate ? "" : of(PlainNumber.roughly(abs(distance))) + " "
             let ranges = usual.map { range in
-                let (low, high) = (PlainNumber.measured(range.lowerBound), PlainNumber.measured(range.upperBound))
-                return low == high ? low : "\(low) to \(high)"
+                let (low, high) = (say.number(range.lowerBound), say.number(range.upperBound))
+                return low == high ? low : say("\(low) to \(high)")
             }
-            let words = than(distance > 0 ? .above : .below, isOfHour ? "usual at this hour" : "usual")
-            return "\(amount)\(words): \(of(value)), usually \(ranges.joined(separator: " or "))"
+            let words = than(distance > 0 ? .above : .below, isOfHour ? say("usual at this hour") : say("usual"))
+            return say("\(amount + words): \(of(value)), usually \(ranges.joined(separator: say(" or ")))")
         }
 
-        func than(_ side: Side?, _ what: String) -> String { "\(isRate ? "counts " : "")\(word(side)) than \(what)" }
+        func than(_ side: Side?, _ what: String) -> String {
+            isRate ? say("counts \(word(side)) than \(what)") : say("\(word(side)) than \(what)")
+        }
     }
 }

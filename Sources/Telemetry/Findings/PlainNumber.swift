@@ -1,4 +1,4 @@
-/// Numbers and durations for sentences, as the page writes them in British English (Dashboard/parts/format.js).
+/// Numbers for sentences, as the page writes them in British English (Dashboard/parts/format.js).
 enum PlainNumber {
     /// A measured value: two decimals, three significant digits below 1, an exponent at the extremes.
     static func measured(_ value: Double) -> String {
@@ -28,18 +28,6 @@ enum PlainNumber {
         let digits = Digits(abs(size).rounded()).plain
         let length = digits.count
         return digits.enumerated().map { $0 > 0 && (length - $0) % 3 == 0 ? ",\($1)" : "\($1)" }.joined()
-    }
-
-    /// `1 device`, `2 devices`
-    static func counted(_ size: Double, _ noun: String) -> String { "\(count(size)) \(noun)\(size == 1 ? "" : "s")" }
-
-    /// `40 minutes`
-    static func duration(seconds: Double) -> String {
-        let seconds = max(0, seconds.rounded())
-        func whole(_ unit: Double, _ noun: String) -> String { counted((seconds / unit).rounded(.down), noun) }
-        if seconds < 60 { return whole(1, "second") }
-        if seconds < 7_200, seconds != 3_600 { return whole(60, "minute") }
-        return seconds < 172_800 ? whole(3_600, "hour") : whole(86_400, "day")
     }
 
     /// The shortest decimal digits of a finite size. Rounding these, not the binary value, makes 1.005 into 1.01.
@@ -77,5 +65,21 @@ enum PlainNumber {
             let whole = all.prefix(max(1, point)).map(String.init).joined()
             return fraction.isEmpty ? whole : whole + "." + fraction.map(String.init).joined()
         }
+    }
+}
+
+/// Numbers and durations in a language.
+extension Language {
+    package func number(_ value: Double) -> String { marks(PlainNumber.measured(value)) }
+    func count(_ size: Double) -> String { marks(PlainNumber.count(size)) }
+
+    /// `40 minutes`
+    func duration(seconds: Double) -> String {
+        let (say, seconds) = (self, max(0, seconds.rounded()))
+        func whole(_ unit: Double) -> String { count((seconds / unit).rounded(.down)) }
+        if seconds < 60 { return seconds == 1 ? say("1 second") : say("\(whole(1)) seconds") }
+        if seconds == 3_600 { return say("1 hour") }
+        if seconds < 7_200 { return seconds < 120 ? say("1 minute") : say("\(whole(60)) minutes") }
+        return seconds < 172_800 ? say("\(whole(3_600)) hours") : say("\(whole(86_400)) days")
     }
 }

@@ -10,7 +10,7 @@ enum WebhookAssembly {
     static func telling(_ settings: NodeSettings, to receivers: Receivers, version: String) throws -> AlertSending {
         var sending = AlertSending(filter: filter(settings), poster: receivers)
         sending.audience = { receivers.audience }
-        sending.publicURL = settings.publicURL
+        (sending.publicURL, sending.language) = (settings.publicURL, settings.language)
         sending.heartbeat = try settings.heartbeat.map {
             Heartbeat(
                 try ReceiverAddress($0.revealed), every: settings.heartbeatEvery, version: version,
@@ -26,9 +26,11 @@ enum WebhookAssembly {
         var fixed = Receivers.Fixed(
             urls: urls, rules: settings.webhookRules.map { AlertRule($0.description, receivers: names) ?? $0 })
         (fixed.hasMailServer, fixed.node, fixed.publicURL) = (mail != nil, settings.name, settings.publicURL)
+        fixed.language = settings.language
         return Receivers(fixed) { urls in
             WebhookPoster(
                 urls, secret: settings.webhookSecret?.revealed, version: version, mail: mail, clock: clock,
+                language: settings.language,
                 environment: settings.outboundVariables.mapValues(\.revealed))
         }
     }

@@ -29,6 +29,7 @@ struct SalvageCommand: AsyncParsableCommand {
         "alerts": "alarms", "deliveries": "what receivers were told", "mutes": "mutes", "audit": "the audit log",
         "models": "trained models; nodes train new ones", "latest": "last values and what is usual",
         "silences": "past silences", "setup": "people, keys and receivers; nodes set them again from their copies",
+        "journal": "notes, planned work, saved views and strikes; struck readings count again",
         "devices": "when devices were first heard; whole devices if their index is damaged too",
         "series": "whole series, if their index is damaged too", "flock": "the flock's id; it gets a new one",
     ]

@@ -3,6 +3,7 @@ import Formats
 import Foundation
 package import Logging
 package import Ports
+package import Telemetry
 
 /// The settings of one node, parsed and checked: plain values, no text left to interpret.
 package struct NodeSettings: Hashable, Sendable {
@@ -60,6 +61,7 @@ package struct NodeSettings: Hashable, Sendable {
     package var publishesMQTTAlarms = true
     /// The time zone of the devices' daily and weekly patterns.
     package var timeZone = NamedTimeZone.ofMachine
+    package var language = Language.english
     /// The time after which a steady low-priority alarm is accepted as the new normal. Nil means never.
     package var acceptAfter: Duration? = .seconds(7 * 86_400)
     /// The receivers of alerts. Each address may contain a password or be a secret itself.

@@ -109,6 +109,9 @@ package struct SettingTable: Sendable {
             Time zone of the devices' daily and weekly cycles, of rules and of messages, such as `Europe/Berlin`. \
             Use the same on all nodes.
             """)
+    package let language = Setting(
+        "language", \.language, .language,
+        help: "Language of messages and of mailed reports: `en` or `de`. The page follows the reader's browser.")
     package let acceptAfter = Setting(
         "accept-after", \.acceptAfter, .durationOrNever,
         help: "Accept a steady low-priority alarm as the new normal after this time, or `never`.")

@@ -2,6 +2,7 @@ import Foundation
 package import Logging
 import Platform
 package import Ports
+import Telemetry
 
 /// Parsers and range checks for the values of settings.
 package enum SettingValues {
@@ -241,6 +242,11 @@ package enum SettingValues {
             throw ValueError(expected: Logger.Level.allCases.map(\.rawValue).joined(separator: ", "))
         }
         return level
+    }
+
+    static func language(_ text: String) throws(ValueError) -> Language {
+        guard let language = Language(rawValue: text.lowercased()) else { throw ValueError(expected: "en or de") }
+        return language
     }
 
     package static func logFormat(_ text: String) throws(ValueError) -> NodeSettings.LogFormat {

@@ -76,6 +76,13 @@ import Testing
         #expect(try plan(file).others == ["role of rssi on *"])
     }
 
+    @Test func aFormulaIsExportedAndApplied() throws {
+        let file = #"{"devices":[{"device_id":"t3","metrics":[{"type":"f","formula":{"of":["t"],"scale":1.8}}]}]}"#
+        let exported = String(decoding: try Configuration(file: Array(file.utf8)).text, as: UTF8.self)
+        let body = #"{"formula":{"operation":"sum","of":["t"],"scale":1.8,"offset":0}}"#
+        #expect(try requests(exported) == ["patch /devices/-/metrics/-?device_id=t3&type=f " + body])
+    }
+
     @Test func othersGoOnlyOnRequestAndASeriesKeepsItsRole() throws {
         #expect(try requests("{}").isEmpty)
         let file = #"{"devices":[{"device_id":"t3","metrics":[{"type":"rssi","role":"stored"}]}]}"#

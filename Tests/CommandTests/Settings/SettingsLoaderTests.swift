@@ -49,7 +49,7 @@ import starling
                     + "frequency,fstype,mode,source,SSID,topic,unit",
                 "--named-tags blower,burner,compressor,damper,fan,heater,motor,pump,valve",
                 "--mqtt none", "--mqtt-topics presets", "--mqtt-readers 1", "--mqtt-alarms on",
-                "--time-zone \(NamedTimeZone.ofMachine.name)", "--accept-after 7d",
+                "--time-zone \(NamedTimeZone.ofMachine.name)", "--language en", "--accept-after 7d",
                 "--webhook none",
                 "--webhook-secret none", "--webhook-types *", "--webhook-devices *", "--webhook-places none",
                 "--webhook-after 0", "--webhook-rules none", "--smtp none", "--public-url none", "--heartbeat none",

@@ -35,6 +35,27 @@ import Testing
         for wrong in ["digest", "digest at", "digest at 25:00", "digest at 6|"] { #expect(AlertRule(wrong) == nil) }
     }
 
+    @Test func theReportIsDueOnTheFirstOfAMonth() throws {
+        let settings = try settings("digest never", "report at 06:00")
+        let due = try ["2026-04-01T03:59:00Z", "2026-04-02T12:00:00Z", "2026-04-09T12:00:00Z"].map {
+            Bulletin.due(settings, at: try time($0)).map { settings.clock.minute(of: $0.time) }
+        }
+        #expect(due == [[], ["2026-04-01 06:00"], []])
+    }
+
+    @Test func theHandOverTellsWhatHappenedSinceTheOneBefore() throws {
+        var settings = try settings("digest never", "hand-over at 06:00|14:00|22:00")
+        settings.language = .german
+        let now = try time("2026-11-22T21:01:00Z")
+        let bulletin = try #require(Bulletin.due(settings, at: now).first)
+        let note = JournalEntry(.note, Alarm.Remark(by: "Anna", at: now, note: "Dichtung getauscht"))
+        let message = bulletin.handOver(
+            alarms: [slight("pump"), slight("press", end: nil)], entries: [note], settings, names: NameCatalogue(),
+            at: now)
+        let text = String(decoding: message.body, as: UTF8.self)
+        #expect(text.contains(/Seit 2026-11-22 14:00: 1 offen.*press.*Anna: Dichtung getauscht.*pump/), "\(text)")
+    }
+
     @Test func theDigestTellsWhatEndedUnsentAndMarksIt() throws {
         let (settings, now) = (try settings("only device p*"), try time("2026-11-23T09:00:00Z"))
         let bulletin = try #require(Bulletin.due(settings, at: now).first)

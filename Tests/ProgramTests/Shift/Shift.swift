@@ -34,15 +34,18 @@ final class Shift {
         }
     }
 
-    /// Opens the first screen and expects `steps` to need at most `clicksMax` clicks and to end on an accessible page.
-    func job(_ name: String, sourceLocation: SourceLocation = #_sourceLocation, _ steps: () async throws -> Void)
+    /// Opens the first screen and expects `steps` to need at most `clicks` clicks and to end on an accessible page.
+    func job(
+        _ name: String, clicks most: Int = clicksMax, sourceLocation: SourceLocation = #_sourceLocation,
+        _ steps: () async throws -> Void
+    )
         async throws
     {
         try await browser.open("about:blank")
         try await browser.open(url)
         clicks = 0
         try await steps()
-        #expect(clicks <= Self.clicksMax, "\(name)", sourceLocation: sourceLocation)
+        #expect(clicks <= most, "\(name)", sourceLocation: sourceLocation)
         #expect(try await browser.audit() == [], "\(name)", sourceLocation: sourceLocation)
     }
 

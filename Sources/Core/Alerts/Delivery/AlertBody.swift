@@ -15,7 +15,7 @@ package enum AlertBody {
         of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion? = nil,
         isAccepted: Bool = false, flock: String, node: String,
         names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], also: [Metric] = [],
-        publicURL: String? = nil
+        publicURL: String? = nil, language: Language = .english
     ) -> [UInt8] {
         let episode = alert.episode
         let (device, metric) = (names.of(episode), episode.series.metric)
@@ -51,7 +51,7 @@ package enum AlertBody {
             json.member("url", publicURL.map { AlertLink.text(of: alert, isEnded: event.isEnd, under: $0) })
             json.member("flock", flock)
             json.member("node", node)
-            json.writeFinding(of: episode, names: names)
+            json.writeFinding(of: episode, names: names, in: language)
             json.member("occasion", occasion?.rawValue)
             guard isAccepted, event.isEnd else { return }
             json.key("accepted")

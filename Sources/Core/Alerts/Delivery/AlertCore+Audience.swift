@@ -160,7 +160,7 @@ extension AlertCore {
         AlertBody.bytes(
             of: alert, event, on: occasion, isAccepted: alarm(of: alert).isAccepted, flock: settings.flock,
             node: settings.node, names: names, members: fleets[alert.id]?.devices ?? [],
-            also: metrics(ledBy: alert, isEnd: event.isEnd), publicURL: settings.publicURL)
+            also: metrics(ledBy: alert, isEnd: event.isEnd), publicURL: settings.publicURL, language: settings.language)
     }
 
     /// Looks at all active alarms, because rules, mutes and reminders change with time alone. With many alarms it does

@@ -4,7 +4,7 @@ package import Telemetry
 /// The digest. Each alarm in it gets a mark in the store, so that none is told twice and a late upload's is told too.
 extension Bulletin {
     private static let alarmsMax = 10_000
-    static let linesMax = 20
+    private static let linesMax = 20
 
     /// The alarms among which a digest chooses. Their marks are kept for a day longer.
     package var digestQuery: AlarmQuery {
@@ -41,21 +41,30 @@ extension Bulletin {
         let devices = Dictionary(grouping: alerts.map(\.episode), by: \.series.device).values.compactMap { own in
             own.max { ($0.score, $0.id) < ($1.score, $1.id) }.map { (worst: $0, count: own.count) }
         }.sorted { ($1.count, $0.worst.id) < ($0.count, $1.worst.id) }
-        var lines = devices.prefix(Self.linesMax).map { worst, count in
-            Self.line(of: worst, names: names, settings) + (count > 1 ? " (and \(count - 1) more)" : "")
+        let say = settings.language
+        let lines = devices.map { worst, count in
+            Self.line(of: worst, names: names, settings) + (count > 1 ? say(" (and \(count - 1) more)") : "")
         }
-        if devices.count > lines.count { lines.append("Further devices: \(devices.count - lines.count)") }
         let message = delivery(
-            title: "Digest of slight alarms",
-            text: "Slight alarms that are over, and that no other metric confirmed: \(alerts.count).", lines: lines,
+            title: say("Digest of slight alarms"),
+            text: say("Slight alarms that are over, and that no other metric confirmed: \(alerts.count)."),
+            lines: Self.cut(lines, say),
             page: "/#/anomalies?from=\(from.microseconds / 1_000)&to=\(time.microseconds / 1_000)", settings, at: now)
         return [message]
             + alerts.map { AlertDelivery(key: mark(of: $0), body: [], created: now, state: .delivered, next: now) }
     }
 
+    static func cut(_ lines: [String], _ say: Language) -> [String] {
+        lines.prefix(linesMax) + (lines.count > linesMax ? ["…" + say(" and \(lines.count - linesMax) more")] : [])
+    }
+
     static func line(of episode: AnomalyEpisode, names: NameCatalogue, _ settings: AlertSettings) -> String {
         let (own, series) = (names.of(episode), episode.series)
-        let subject = "\(own.name ?? series.device.text), \(own.metrics[series.metric]?.name ?? series.metric.text)"
-        return "\(settings.clock.minute(of: episode.start)) \(subject): \(episode.words(names: names))"
+        let metric =
+            episode.kind == .anomaly || episode.isSilenceOfSeries
+            ? ", " + (own.metrics[series.metric]?.name ?? series.metric.text) : ""
+        let subject = episode.kind.isOfDevice ? (own.name ?? series.device.text) + metric + ": " : ""
+        return
+            "\(settings.clock.minute(of: episode.start)) \(subject)\(episode.words(names: names, in: settings.language))"
     }
 }

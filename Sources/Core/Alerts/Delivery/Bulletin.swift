@@ -7,10 +7,15 @@ package struct Bulletin: Hashable, Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         /// The unconfirmed alarms that ended before they were sent.
         case digest
+        case handOver = "hand-over"
+        /// The log of the last month, on the first day of the next.
+        case report
 
         /// The minutes after midnight at which it is due without a rule.
         fileprivate var usualTimes: [Int] { self == .digest ? [8 * 60] : [] }
     }
+
+    package typealias File = (name: String, type: String, text: String)
 
     package let kind: Kind
     package let target: AlertTarget
@@ -18,6 +23,8 @@ package struct Bulletin: Hashable, Sendable {
 
     /// A bulletin that no node could send in time is still sent on this many further days.
     private static let lateDaysMax: Int64 = 3
+    /// A hand-over tells how things stand now, so it would mislead if it came more than these microseconds late.
+    private static let handOverLateMax = day / 6
     static let day: Int64 = 86_400_000_000
 
     /// It is the same on every node, so the store keeps a second sender from repeating the message.
@@ -29,8 +36,9 @@ package struct Bulletin: Hashable, Sendable {
     package static func due(_ settings: AlertSettings, at now: Instant) -> [Bulletin] {
         settings.targets.flatMap { target in
             Kind.allCases.compactMap { kind in
-                times(of: kind, for: target, settings, until: now, days: lateDaysMax).first.map {
-                    Bulletin(kind: kind, target: target, time: $0)
+                times(of: kind, for: target, settings, until: now, days: lateDaysMax).first.flatMap {
+                    kind == .handOver && now.microseconds(since: $0) > handOverLateMax
+                        ? nil : Bulletin(kind: kind, target: target, time: $0)
                 }
             }
         }
@@ -53,6 +61,8 @@ package struct Bulletin: Hashable, Sendable {
         var (found, midnight) = (Set<Instant>(), now.advanced(byMicroseconds: 1))
         for _ in 0...days {
             midnight = CalendarUnit.day.period(around: midnight.advanced(byMicroseconds: -1), on: clock).lowerBound
+            guard kind != .report || CalendarUnit.month.period(around: midnight, on: clock).lowerBound == midnight
+            else { continue }
             for (_, hours, minutes) in plans {
                 let times = minutes.map { clock.time(minutes: $0, after: midnight) }
                 found.formUnion(times.filter { $0 <= now && hours.contains(WeekHours.minute(of: $0, on: clock)) })
@@ -63,7 +73,8 @@ package struct Bulletin: Hashable, Sendable {
 
     /// The message has the members of an alert, so that a program that receives webhooks can read it.
     func delivery(
-        title: String, text: String, lines: [String], page: String, _ settings: AlertSettings, at now: Instant
+        title: String, text: String, lines: [String], page: String, files: [File] = [], _ settings: AlertSettings,
+        at now: Instant
     )
         -> AlertDelivery
     {
@@ -89,6 +100,15 @@ package struct Bulletin: Hashable, Sendable {
             json.write(Finding(phrase: text), text: text)
             json.member("title", title)
             json.member("lines", lines)
+            guard !files.isEmpty else { return }
+            json.key("attachments")
+            json.array(files) { json, file in
+                json.object {
+                    $0.member("name", file.name)
+                    $0.member("type", file.type)
+                    $0.member("text", file.text)
+                }
+            }
         }
         return AlertDelivery(key: key, body: body, created: now, next: now)
     }

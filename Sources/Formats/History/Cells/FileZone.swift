@@ -1,4 +1,5 @@
 import Foundation
+package import Telemetry
 
 /// The time zone of a file's times: an IANA zone or a fixed offset.
 package struct FileZone: Sendable {
@@ -37,6 +38,25 @@ package struct FileZone: Sendable {
         let zones = (words + ends + text.words).compactMap { FileZone($0) }
         guard let found = zones.first(where: { $0.zone != nil }) ?? zones.first else { return nil }
         self = found
+    }
+
+    /// Its offsets in the two months before and after a time.
+    package func clock(around time: Instant) -> LocalClock {
+        guard let zone else { return LocalClock(first: steadyOffset) }
+        // Clocks change at whole quarters of an hour.
+        let (step, reach): (Int64, Int64) = (900, 62 * 86_400)
+        let middle = time.microseconds / 1_000_000 / step * step
+        func offset(_ second: Int64) -> Int64 {
+            Int64(zone.secondsFromGMT(for: Date(timeIntervalSince1970: Double(second)))) * 1_000_000
+        }
+        let changes = stride(from: middle - reach, to: middle + reach, by: 86_400).filter {
+            offset($0) != offset($0 + 86_400)
+        }.compactMap { day in
+            stride(from: day, through: day + 86_400, by: Int(step)).first { offset($0) != offset(day) }
+        }
+        return LocalClock(
+            first: offset(middle - reach),
+            changes: changes.map { .init(time: Instant(microseconds: $0 * 1_000_000), offset: offset($0)) })
     }
 
     mutating func offsets(ofLocal local: Int64) -> Offsets {

@@ -13,6 +13,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
         package var rules: [AlertRule]
         package var hasMailServer = false
         package var node = ""
+        package var language = Language.english
         package var publicURL: String?
 
         package init(urls: [WebhookURL], rules: [AlertRule]) { (self.urls, self.rules) = (urls, rules) }
@@ -144,7 +145,8 @@ package final class Receivers: AlertPoster, ReceiverControl {
     package func test(_ target: AlertTarget) async -> ReceiverTest {
         let now = SystemClock().instant
         let id = AlertID("starling-test/test/\(now.microseconds)")
-        let text = "This is a test of Starling's alerts, sent from \(fixed.node). Nothing is wrong."
+        let say = fixed.language
+        let text = say("This is a test of Starling's alerts, sent from \(fixed.node). Nothing is wrong.")
         let body: JSONTree = [
             "id": .text(id.text), "event": .text("start"), "kind": .text(AlertMessage.testKind),
             "device_id": .text("starling-test"), "type": .text("test"), "start": .text(now.description),

@@ -30,6 +30,7 @@ package final class WebhookPoster: AlertPoster {
     private let client: HTTPClient
     private let mailer: Mailer?
     private let clock: LocalClock
+    private let language: Language
     package let targets: [AlertTarget]
 
     /// - Parameters:
@@ -38,10 +39,11 @@ package final class WebhookPoster: AlertPoster {
     ///   - clock: the time zone of the times in messages for people.
     package init(
         _ urls: [WebhookURL], secret: String?, version: String, mail: MailServer? = nil, clock: LocalClock = .utc,
+        language: Language = .english,
         limits: Limits = Limits(), environment: [String: String] = ProcessInfo.processInfo.environment
     ) {
         mailer = mail.map(Mailer.init)
-        self.clock = clock
+        (self.clock, self.language) = (clock, language)
         var known: Set<String> = []
         targets = urls.map(\.target).filter { known.insert($0.id).inserted }
         self.urls = Dictionary(urls.map { ($0.target.id, $0) }) { first, _ in first }
@@ -60,7 +62,8 @@ package final class WebhookPoster: AlertPoster {
         guard let address = urls[delivery.key.target]?.address else {
             return .unanswered(reason: "unknown webhook target")
         }
-        let messages = address.form == .webhook ? [] : AlertMessage.all(in: delivery.body, clock: clock)
+        let messages =
+            address.form == .webhook ? [] : AlertMessage.all(in: delivery.body, clock: clock, language: language)
         if case .mail(let recipient) = address.form, let message = messages.first {
             guard let mailer else { return .unanswered(reason: "mailto: needs the mail server in --smtp") }
             let sender = mailer.server.sender(to: recipient)

@@ -70,7 +70,7 @@ extension SQLiteStore {
         try await scanning("summing up readings") { tables in
             let id = try SeriesLookUp.id(of: series, tables.connection)
             var summariser = summariser
-            guard let times = ClosedRange(from: summariser.range.lowerBound, to: summariser.range.upperBound) else {
+            guard let times = ClosedRange(from: summariser.window.lowerBound, to: summariser.window.upperBound) else {
                 return summariser
             }
             try tables.scan(id, times) { _, block throws(FormatError) in
@@ -80,6 +80,21 @@ extension SQLiteStore {
                 return !summariser.isOverfull
             }
             return summariser
+        }
+    }
+
+    package func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+        try await scanning("reading for a report") { tables in
+            let id = try SeriesLookUp.id(of: series, tables.connection)
+            var log = log
+            guard let times = ClosedRange(from: log.window.lowerBound, to: log.window.upperBound) else { return log }
+            try tables.scan(id, times) { readings in
+                for index in readings.indices {
+                    log.add(readings[index].value, at: Instant(microseconds: readings[index].time))
+                }
+                return true
+            }
+            return log
         }
     }
 

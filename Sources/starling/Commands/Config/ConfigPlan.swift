@@ -122,6 +122,11 @@ struct ConfigPlan {
                 json.key("valid")
                 json.write(valid)
             }
+            if let formula = metric.formula, formula != old.formula ?? nil {
+                words.append("formula \(Self.words(of: old.formula ?? nil)) → \(Self.words(of: formula))")
+                json.key("formula")
+                json.write(formula)
+            }
         }
         patch("device \(device), \(metric.type)", words, path: Self.path(device.text, metric.type.text), body)
     }
@@ -169,6 +174,13 @@ struct ConfigPlan {
 
     private static func words(_ field: String, _ old: String?, _ new: String?) -> String {
         "\(field) " + [old ?? "", new ?? ""].map { $0.isEmpty ? "none" : "\"\($0)\"" }.joined(separator: " → ")
+    }
+
+    private static func words(of formula: Formula?) -> String {
+        guard let formula else { return "none" }
+        let operands = formula.operands.map(\.text).joined(separator: " and ")
+        return
+            "\(formula.operation) of \(operands), times \(AlarmLimit.short(formula.scale)), plus \(AlarmLimit.short(formula.offset))"
     }
 
     private static func words(of range: ValidRange?) -> String {

@@ -97,7 +97,7 @@ extension Configuration {
     }
 
     private static func metric(_ value: ConfigValue, of device: DeviceID) throws(ConfigFault) -> OfMetric {
-        try value.allow("type", "name", "unit", "role", "valid")
+        try value.allow("type", "name", "unit", "role", "valid", "formula")
         let type = try value.required("type").name(Metric.self)
         var metric = OfMetric(
             type: type, name: try text(value["name"], as: .metricName(type)),
@@ -109,7 +109,23 @@ extension Configuration {
             metric.role = given.isNull ? "" : try role(given).rawValue
         }
         if let given = value["valid"] { metric.valid = .some(given.isNull ? nil : try range(given)) }
+        if let given = value["formula"] { metric.formula = .some(given.isNull ? nil : try formula(given)) }
         return metric
+    }
+
+    private static func formula(_ value: ConfigValue) throws(ConfigFault) -> Formula {
+        try value.allow("operation", "of", "scale", "offset")
+        let operands = try value.required("of").list(
+            { item throws(ConfigFault) in try item.name(Metric.self) }, identity: \.text)
+        guard let operation = Formula.Operation(rawValue: try value.given("operation")?.text() ?? "sum"),
+            let formula = Formula(
+                operation, of: operands, scale: try value.given("scale")?.number() ?? 1,
+                offset: try value.given("offset")?.number() ?? 0)
+        else {
+            throw value.fault(
+                "must be the difference or ratio of two metrics, or the sum of 1 to \(Formula.operandsMax)")
+        }
+        return formula
     }
 
     private static func range(_ value: ConfigValue) throws(ConfigFault) -> ValidRange {

@@ -21,6 +21,7 @@ struct Configuration {
         var role: String?
         /// `.some(nil)` removes the range.
         var valid: ValidRange??
+        var formula: Formula??
     }
 
     struct Receiver {
@@ -85,7 +86,9 @@ extension Configuration.Device {
             if metric.role == rules.role(of: id, metric.type) || (id.text + metric.type.text).contains("*") {
                 metric.role = nil
             }
-            let isEmpty = [metric.name, metric.unit, metric.role].allSatisfy { $0 == nil } && metric.valid == nil
+            let isEmpty =
+                [metric.name, metric.unit, metric.role].allSatisfy { $0 == nil } && metric.valid == nil
+                && metric.formula == nil
             return isEmpty ? nil : metric
         }
         return name == nil && place == nil && labels == nil && device.metrics.isEmpty ? nil : device
@@ -138,6 +141,10 @@ extension JSONWriter {
                     json.member("name", metric.name)
                     json.member("unit", metric.unit)
                     json.member("role", metric.role)
+                    if let formula = metric.formula {
+                        json.key("formula")
+                        json.write(formula)
+                    }
                     guard let valid = metric.valid else { return }
                     json.key("valid")
                     json.write(valid)

@@ -1,0 +1,124 @@
+package import Ports
+package import Telemetry
+
+/// Computes the readings of derived metrics on their device's owner, which sees all operands (docs/develop/decisions/0055).
+package struct Derivation: Sendable {
+    /// The newest reading of an operand.
+    package struct Operand: Hashable, Sendable {
+        let time: Instant
+        let value: Double
+        /// For how many microseconds it holds, and how many usually pass until the next; 0 if that is unknown.
+        var holdsFor = SilenceTimeout.shortest
+        var interval: Int64 = 0
+    }
+
+    package private(set) var live: [Reading] = []
+    package private(set) var history: [Reading] = []
+    /// The times of readings that came after newer ones of another operand. Only the store has their partners.
+    package private(set) var late: [Series: ClosedRange<Instant>] = [:]
+
+    /// Operands belong together if one comes within this part of its own pause after the others.
+    fileprivate static let togetherPart = 0.6
+    /// An operand comes less often than another if its interval is this many times as long.
+    fileprivate static let rarerTimes = 1.5
+
+    /// Call it before the call is scored.
+    /// - Parameter newest: What the owner knows of a series.
+    package init(_ call: ScoreCall, _ names: NameCatalogue, newest: (Series) -> Operand?) {
+        let isWanted = call.series.map { names.formulas[$0.device] != nil }
+        var indices: [Series: [Int]] = [:]
+        for index in 0..<call.count where isWanted[Int(call.seriesIndices[index])] {
+            indices[call.series[Int(call.seriesIndices[index])], default: []].append(index)
+        }
+        for device in Set(indices.keys.map(\.device)).sorted() {
+            let formulas = names.formulas[device] ?? [:]
+            // Two nodes could each have accepted one half of a circle.
+            for (metric, formula) in formulas.sorted(by: { $0.key < $1.key })
+            where formula.operands.allSatisfy({ formulas[$0] == nil }) {
+                let (series, operands) = (
+                    Series(device: device, metric: metric), formula.operands.map { Series(device: device, metric: $0) }
+                )
+                let arrivals = operands.enumerated().flatMap { place, operand in
+                    (indices[operand] ?? []).map { (place: place, index: $0) }
+                }
+                guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { continue }
+                derive(
+                    series, from: arrivals, of: call, known: operands.map(newest),
+                    result: Self.result(of: formula, device, names))
+            }
+        }
+    }
+
+    /// The readings of a derived series at the times that all its operands have.
+    /// - Parameter columns: The stored readings of each operand.
+    package static func joined(
+        _ columns: [[HistoryPoint]], by formula: Formula, as series: Series, _ names: NameCatalogue
+    ) -> [Reading] {
+        let values = columns.map { Dictionary($0.map { ($0.time, $0.value) }) { $1 } }
+        let result = result(of: formula, series.device, names)
+        return (values.first ?? [:]).keys.sorted().compactMap { time in
+            let row = values.compactMap { $0[time] }
+            return row.count == formula.operands.count
+                ? result(row).map { Reading(series: series, time: time, value: $0) } : nil
+        }
+    }
+
+    private static func result(of formula: Formula, _ device: DeviceID, _ names: NameCatalogue) -> ([Double]) -> Double?
+    {
+        let valid = formula.operands.map { names.roles.validRange(of: Series(device: device, metric: $0)) }
+        return { values in
+            zip(values, valid).allSatisfy { !StateWord.isCode($0) && $1?.contains($0) != false }
+                ? formula.result(of: values) : nil
+        }
+    }
+
+    private mutating func derive(
+        _ series: Series, from arrivals: [(place: Int, index: Int)], of call: ScoreCall, known: [Operand?],
+        result: ([Double]) -> Double?
+    ) {
+        var known = known
+        for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
+        {
+            let own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
+            let before = own.keys.compactMap { known[$0]?.time }.max()
+            let values = known.indices.compactMap {
+                own[$0] ?? known[$0].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
+            }
+            for (place, value) in own where known[place]?.time ?? .distantPast <= time {
+                known[place] = Operand(
+                    time: time, value: value, holdsFor: known[place]?.holdsFor ?? SilenceTimeout.shortest,
+                    interval: known[place]?.interval ?? 0)
+            }
+            if values.count < known.count, known.allSatisfy({ $0?.time ?? .distantPast >= time }) {
+                late[series] = (late[series]?.lowerBound ?? time)...time
+            }
+            guard values.count == known.count, let value = result(values) else { continue }
+            let reading = Reading(series: series, time: time, value: value)
+            if call.isHistory(row[0].index) { history.append(reading) } else { live.append(reading) }
+        }
+    }
+}
+
+extension Derivation.Operand {
+    /// Whether it goes with another operand's reading. It does if it has just come, or if it comes less often and still
+    /// holds. Otherwise its next reading is about to follow.
+    /// - Parameter before: The time of the other operand's reading before.
+    fileprivate func belongs(to other: Instant, after before: Instant?) -> Bool {
+        let age = other.microseconds(since: time)
+        guard age <= holdsFor, let before, before < other else {
+            return age == 0 || (before == nil && (0...holdsFor).contains(age))
+        }
+        let pause = Double(other.microseconds(since: before))
+        if age > 0, Double(interval) > Derivation.rarerTimes * pause { return true }
+        // A reading that is further ahead belongs to a later row, however long the pause was.
+        return Double(abs(age)) < Derivation.togetherPart * (interval > 0 ? min(pause, Double(interval)) : pause)
+    }
+}
+
+extension SlotCore {
+    package func operand(_ name: Series) -> Derivation.Operand? {
+        guard let state = series?[name], let time = state.time else { return nil }
+        return Derivation.Operand(
+            time: time, value: state.value, holdsFor: state.silentAfter, interval: state.rhythm.usualInterval)
+    }
+}

@@ -1,0 +1,28 @@
+import Ports
+import Telemetry
+
+/// An entry about the whole plant may name any device, so a person of some places sees none.
+extension PlaceView {
+    func owns(_ entry: JournalEntry) -> Bool { entry.device.map { has($0) } ?? has(entry.place.map(Place.init)) }
+
+    /// Work on a place around theirs holds back their alarms too.
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
+        try await node.journal(query).filter { entry in
+            owns(entry) || (entry.kind == .work && places.contains { entry.concerns($0, node.names) })
+        }
+    }
+
+    func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
+        guard owns(entry) else { throw Self.refused }
+        return try await node.add(entry)
+    }
+
+    func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
+        guard owns(entry) else { throw Self.refused }
+        try await node.withdraw(entry, by: name)
+    }
+
+    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+        try await node.fill(log, from: known(series))
+    }
+}

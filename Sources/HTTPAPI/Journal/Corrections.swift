@@ -1,0 +1,56 @@
+import HTTPTypes
+import Ports
+import Telemetry
+
+/// Strikes readings out, puts them back, and replaces a sensor.
+extension Handlers {
+    func getStrikes(_ call: Call) async throws -> Answer { try await entries(.strike, call) }
+    func deleteStrike(_ call: Call) async throws -> Answer { try await withdraw(.strike, call) }
+
+    /// The span shrinks to the readings in it, so that it hides none that comes after them.
+    func postStrike(_ call: Call) async throws -> Answer {
+        let example =
+            #"{"device_id":"freezer","type":"temperature","from":"2026-11-22T15:00:00Z","to":"2026-11-22T15:05:00Z","reason":"Loose plug"}"#
+        let body = try await journalBody(call, ["device_id", "type", "from", "to", "reason"], example)
+        var entry = try entry(.strike, text: "reason", in: body, call)
+        guard let device = entry.device, let metric = entry.metric, let from = try body.instant("from"),
+            let to = try body.instant("to"), from <= to
+        else { throw Problem.badRequest("give `device_id`, `type`, `from`, and a `to` that is not before it") }
+        let range = Range(
+            series: Series(device: device, metric: metric), from: from, to: max(to, from.advanced(byMicroseconds: 1)))
+        var (struck, last) = (JournalEntry.Readings(), from)
+        let first = try await page(of: range)
+        guard let start = first.first?.time else {
+            throw Problem.notFound("no reading that counts is stored in this span: check its ends")
+        }
+        try await forEachPage(of: range, from: first) { page in
+            for point in page { struck.add(point.value) }
+            last = page.last?.time ?? last
+        }
+        (entry.span, entry.readings) = (start..<last.advanced(byMicroseconds: 1), struck)
+        return try await added(entry)
+    }
+
+    func postReplace(_ call: Call) async throws -> Answer {
+        let old = try Self.device(of: call)
+        let body = try await journalBody(call, ["note"], #"{"by":"28ff641e"}"#)
+        guard let new = try body.device("by"), new != old else {
+            throw JSONObject.bad("by", "must be the id of the new device")
+        }
+        let remark = try remark("note", isNeeded: false, by: nil, in: body, call)
+        guard
+            try await asking({ () async throws(StoreError) in try await node.device(old) }) != nil
+                || node.names[old].predecessor != nil
+        else {
+            throw Problem.notFound("there is no such device: /devices lists the known ones")
+        }
+        try await permit { $0.has(new) }
+        if let refusal = try await asking({ () async throws(StoreError) in try await node.replace(old, by: new, remark)
+        }) {
+            throw Problem(kind: .conflict, detail: refusal)
+        }
+        var json = JSONWriter()
+        json.write(namesOf: new, in: node.names)
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+}

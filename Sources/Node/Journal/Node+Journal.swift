@@ -1,0 +1,87 @@
+import Core
+import Detection
+import Distributed
+import Platform
+package import Ports
+import Telemetry
+
+/// Keeps the journal, and acts on its entries. Any node does so through the store.
+extension Node {
+    private static let idBytes = 8
+    private static let restudyPage = 5_000
+    private static let adoptPatience = Duration.seconds(3)
+    private static let retirePeriod = Duration.seconds(10)
+
+    package func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
+        try await store.journal(query)
+    }
+
+    package func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
+        var entry = entry
+        entry.id = HexText.text(of: (0..<Self.idBytes).map { _ in UInt8.random(in: .min ... .max) })
+        guard try await store.add(entry) else { return nil }
+        try await restudy(after: entry)
+        return entry
+    }
+
+    package func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
+        try await store.withdraw(entry.id, Alarm.Remark(by: name, at: clock.instant, note: ""))
+        try await restudy(after: entry)
+    }
+
+    /// The shelvings that planned work amounts to.
+    func plannedWork(at now: Instant) async throws(StoreError) -> [Shelving] {
+        try await store.journal(.work(at: now)).shelvings(at: now, names)
+    }
+
+    /// Has the owner of a struck series replace its detector by one that has seen only the readings that count.
+    private func restudy(after entry: JournalEntry) async throws(StoreError) {
+        let now = clock.instant
+        guard entry.kind == .strike, let device = entry.device, let metric = entry.metric,
+            now.microseconds(since: entry.span.upperBound) < Restudy.span,
+            let models = await scoring.whenLocal({ $0.models })
+        else { return }
+        let series = Series(device: device, metric: metric)
+        var from = max(now.advanced(byMicroseconds: -Restudy.span), names[device].predecessor?.time ?? .distantPast)
+        var page = try await history(of: series, from: from, to: .distantFuture, after: nil, limit: Self.restudyPage)
+        if page.count == Self.restudyPage, let first = page.first, let last = page.last {
+            let reach = last.time.microseconds(since: first.time) * (Restudy.readingsMax / Int64(page.count))
+            from = max(from, now.advanced(byMicroseconds: -reach))
+        }
+        var study = Restudy(series, models)
+        page = []
+        repeat {
+            page = try await history(
+                of: series, from: from, to: .distantFuture, after: page.last, limit: Self.restudyPage)
+            study.take(page)
+        } while page.count == Self.restudyPage
+        let (call, peers) = (DetectorCall(series, study.detector), peers)
+        _ = try? await scoring.adopt(call)
+        _ = await peers.ask(peers.owners, within: Self.adoptPatience) { try await peers.scoring(of: $0).adopt(call) }
+    }
+
+    /// Takes silent sensors off the dashboard once their successors report, and keeps the pruner from deleting their history.
+    func retireReplaced() async {
+        var done: Set<DeviceID> = []
+        while (try? await Task.sleep(for: Self.retirePeriod)) != nil {
+            guard owns(Self.alertSlot) else { continue }
+            for (device, succession) in names.successors where !done.contains(device) {
+                guard let row = try? await store.device(device) else { continue }
+                let author = "its replacement by \(succession.device)"
+                guard await isTakenOver(device, succession, author) else { continue }
+                if !row.isRetired, row.lastHeard < succession.end, (try? await retire(device, by: author)) != true {
+                    continue
+                }
+                if (try? await store.setKept(true, [device], by: author)) != nil { done.insert(device) }
+            }
+        }
+    }
+
+    private func isTakenOver(_ device: DeviceID, _ succession: Succession, _ author: String) async -> Bool {
+        guard !succession.isTakenOver else { return true }
+        guard (try? await store.device(names.heir(of: device))) != nil else { return false }
+        var succession = succession
+        succession.isTakenOver = true
+        return (try? await rename(NameChange(by: .person(author), [device: [.successor: succession.text]]))) == .done
+    }
+}

@@ -1,0 +1,134 @@
+package import Telemetry
+
+/// Something that a person has put on record (docs/develop/decisions/0055).
+package struct JournalEntry: Hashable, Sendable {
+    /// Raw values are stored and in the API.
+    package enum Kind: String, Sendable, CaseIterable {
+        case note
+        /// The readings of a series in the span count nowhere.
+        case strike
+        case deletion
+        /// The alarms of a device or a place are not sent during the span.
+        case work
+        /// `link` is the id of the new device.
+        case replacement
+        /// `text` is the name of a chart, and `link` its address on the page.
+        case view
+    }
+
+    /// The number and the extremes of the readings that an entry concerns.
+    package struct Readings: Hashable, Sendable {
+        package var count = 0
+        package var low = Double.infinity
+        package var high = -Double.infinity
+
+        package init() {}
+
+        package mutating func add(_ value: Double) {
+            (count, low, high) = (count + 1, min(low, value), max(high, value))
+        }
+    }
+
+    package var id: String
+    package let kind: Kind
+    package var device: DeviceID?
+    package var metric: Metric?
+    package var place: String?
+    /// For a note, the address of its alarm.
+    package var link: String?
+    /// It is empty for an entry about one moment.
+    package var span: Range<Instant>
+    package var readings: Readings?
+    /// The author, the time of writing, and the text or reason.
+    package let remark: Alarm.Remark
+    /// Who took the entry back. It stays on record.
+    package var withdrawal: Alarm.Remark?
+
+    package static let textBytesMax = 4_096
+    /// The most entries in a store, and in one answer.
+    package static let countMax = 500_000
+    package static let answerMax = 10_000
+
+    package init(_ kind: Kind, _ remark: Alarm.Remark) {
+        (self.kind, self.remark, span) = (kind, remark, remark.at..<remark.at)
+        id = ""
+    }
+
+    /// Whether it is about this device, or about a place in which the device is.
+    package func concerns(_ device: DeviceID, _ names: NameCatalogue) -> Bool {
+        self.device.map { $0 == device } ?? place.map { Place($0).contains(names[device].place) } ?? false
+    }
+
+    /// Whether it is about something in this place, about a place around it, or about the whole plant.
+    package func concerns(_ place: Place, _ names: NameCatalogue) -> Bool {
+        if let device { return place.contains(names[device].place) }
+        return self.place.map { place.contains($0) || Place($0).contains(place) } ?? true
+    }
+}
+
+package struct JournalQuery: Hashable, Sendable {
+    package var kinds: Set<JournalEntry.Kind>
+    /// Selects the entries whose span meets `from..<to`.
+    package var from = Instant.distantPast
+    package var to = Instant.distantFuture
+    package var device: DeviceID?
+    package var metric: Metric?
+    package var id: String?
+    package var withWithdrawn = false
+    package var limit = JournalEntry.answerMax
+
+    package init(_ kinds: JournalEntry.Kind..., in range: Range<Instant>? = nil) {
+        self.kinds = Set(kinds)
+        if let range { (from, to) = (range.lowerBound, range.upperBound) }
+    }
+
+    package static func work(at now: Instant) -> JournalQuery {
+        JournalQuery(.work, in: now..<now.advanced(byMicroseconds: 1))
+    }
+
+    package func admits(_ entry: JournalEntry) -> Bool {
+        kinds.contains(entry.kind) && entry.span.lowerBound < to && entry.span.upperBound >= from
+            && (device == nil || entry.device == device) && (metric == nil || entry.metric == metric)
+            && id ?? entry.id == entry.id && (withWithdrawn || entry.withdrawal == nil)
+    }
+}
+
+/// Stores the journal. Deleting a device deletes its entries.
+package protocol JournalStore: Sendable {
+    /// Latest start first.
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry]
+
+    /// - Returns: false if the journal is full.
+    func add(_ entry: JournalEntry) async throws(StoreError) -> Bool
+
+    /// The first withdrawal stays.
+    func withdraw(_ id: String, _ remark: Alarm.Remark) async throws(StoreError)
+}
+
+/// The part of `NodeService` that keeps records.
+package protocol JournalService: Sendable {
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry]
+
+    /// Gives the entry an id and stores it. A struck series learns anew what is usual.
+    /// - Returns: nil if the journal is full.
+    func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry?
+
+    func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError)
+
+    /// Gives the log the readings of a series in its window.
+    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog
+}
+
+extension [JournalEntry] {
+    /// What this planned work amounts to for each of its devices.
+    package func shelvings(at now: Instant, _ names: NameCatalogue) -> [Shelving] {
+        filter { $0.span.contains(now) }.flatMap { work in
+            let place = work.place.map(Place.init)
+            let devices =
+                work.device.map { [$0] } ?? names.places.filter { place?.contains($0.value) == true }.map(\.key)
+            return devices.map {
+                Shelving(device: $0, since: work.span.lowerBound, until: work.span.upperBound, remark: work.remark)
+            }
+        }
+    }
+}

@@ -1,0 +1,106 @@
+extension Language {
+    /// The sentences of system alarms, as a language model has translated them. The first that fits is used.
+    static let germanTroubles: KeyValuePairs<String, String> = [
+        "Node {} accepts no readings: {}": "Knoten {} nimmt keine Messwerte an: {}",
+        "The store is damaged: {}": "Die Datenbank ist beschädigt: {}",
+        "The ingest log of node {} is full, so it refuses readings":
+            "Das Eingangsprotokoll von Knoten {} ist voll, daher lehnt er Messwerte ab",
+        "Readings wait on the nodes' disks, and limits are still judged":
+            "Messwerte warten auf den Datenträgern der Knoten, und Grenzwerte werden weiter geprüft",
+        "The disk of the database server is full": "Der Datenträger des Datenbankservers ist voll",
+        "Make room there": "Schaffen Sie dort Platz",
+        "The store does not answer": "Die Datenbank antwortet nicht",
+        "The cause: {}": "Die Ursache: {}",
+        "it takes no readings; look at the database server and its disk":
+            "Sie nimmt keine Messwerte an; prüfen Sie den Datenbankserver und seinen Datenträger",
+        "Node {} is down": "Knoten {} ist ausgefallen",
+        "The others have taken over, but devices that send only to it cannot deliver":
+            "Die anderen haben übernommen, aber Geräte, die nur an ihn senden, können nichts abliefern",
+        "Start it again; if it is gone for good, run 'starling prune --approve' and mark this alarm as seen":
+            "Starten Sie ihn wieder; ist er für immer fort, führen Sie 'starling prune --approve' aus und markieren Sie diesen Alarm als gesehen",
+        "Node {} does not answer node {}, so readings of its devices are stored without a verdict":
+            "Knoten {} antwortet Knoten {} nicht, daher werden Messwerte seiner Geräte ungeprüft gespeichert",
+        "Check that it is not overloaded, and that its gossip port is open for TCP too":
+            "Prüfen Sie, dass er nicht überlastet und sein Gossip-Port auch für TCP offen ist",
+        "The node at {} has another cluster key than node {}, so they do not work together":
+            "Der Knoten unter {} hat einen anderen Cluster-Schlüssel als Knoten {}, daher arbeiten sie nicht zusammen",
+        "Give all nodes the same --cluster-key": "Geben Sie allen Knoten denselben --cluster-key",
+        "Node {} gets more readings than it can compare with their peers":
+            "Knoten {} erhält mehr Messwerte, als er mit ihren Gruppen vergleichen kann",
+        "Add a node": "Fügen Sie einen Knoten hinzu",
+        "Node {} does not compare its groups of peers, so a weak member may go unnoticed":
+            "Knoten {} vergleicht seine Gruppen nicht, daher kann ein schwaches Mitglied unbemerkt bleiben",
+        "Upgrade or restart it": "Aktualisieren Sie ihn oder starten Sie ihn neu",
+        "Because of --delete-after, devices that have been silent since {} will be deleted with their history within a day":
+            "Wegen --delete-after werden Geräte, die seit {} stumm sind, binnen eines Tages mit ihrem Verlauf gelöscht",
+        "To keep one, run 'starling prune --refuse --device ID'":
+            "Um eines zu behalten, führen Sie 'starling prune --refuse --device ID' aus",
+        "They are {}": "Es sind {}",
+        "The receiver {} takes no messages, so it hears of no alarm":
+            "Der Empfänger {} nimmt keine Nachrichten an und erfährt daher von keinem Alarm",
+        "Check its address with 'starling alerts test'": "Prüfen Sie seine Adresse mit 'starling alerts test'",
+        "The receiver {} does not get its alarms: {}": "Der Empfänger {} erhält seine Alarme nicht: {}",
+        "The flock has reached its limit of {} series, so new devices and metrics are refused":
+            "Der Verbund hat seine Grenze von {} Messreihen erreicht, daher werden neue Geräte und Messgrößen abgelehnt",
+        "The System page lists them": "Die Seite „System“ listet sie auf",
+        "Delete unused devices, or raise --series-max": "Löschen Sie ungenutzte Geräte oder erhöhen Sie --series-max",
+        "The MQTT broker is not read, so its devices are not watched: {}":
+            "Der MQTT-Broker wird nicht gelesen, daher werden seine Geräte nicht überwacht: {}",
+        "No readings come from the MQTT broker {}, so its devices are not watched":
+            "Vom MQTT-Broker {} kommen keine Messwerte, daher werden seine Geräte nicht überwacht",
+        "Check that it runs and can be reached": "Prüfen Sie, ob er läuft und erreichbar ist",
+        "Mark this alarm as seen to end it": "Markieren Sie diesen Alarm als gesehen, um ihn zu beenden",
+        "The store of node {} is empty or another one than before, so the earlier history is missing":
+            "Die Datenbank von Knoten {} ist leer oder eine andere als zuvor, daher fehlt der frühere Verlauf",
+        "Unless you meant this, stop the nodes and run 'starling restore' with a backup":
+            "War das keine Absicht, stoppen Sie die Knoten und führen Sie 'starling restore' mit einer Sicherung aus",
+        "The ingest log of node {} is damaged, so readings that were not stored yet are lost":
+            "Das Eingangsprotokoll von Knoten {} ist beschädigt, daher sind noch nicht gespeicherte Messwerte verloren",
+        "The System page counts them": "Die Seite „System“ zählt sie",
+        "Check the disk of {}": "Prüfen Sie den Datenträger von {}",
+        "The heartbeat does not reach {}": "Das Lebenszeichen erreicht {} nicht",
+        "Check the address in --heartbeat": "Prüfen Sie die Adresse in --heartbeat",
+        "The disk of {} is full, so readings wait or are refused":
+            "Der Datenträger von {} ist voll, daher warten Messwerte oder werden abgelehnt",
+        "The disk of {} is all but full": "Der Datenträger von {} ist fast voll",
+        "The disk of {} is running out of room": "Auf dem Datenträger von {} wird der Platz knapp",
+        "The disk of {} will be full on {}, in about {}": "Der Datenträger von {} ist am {} voll, in etwa {}",
+        "Of {}, {} are free": "Von {} sind {} frei",
+        "It holds {}": "Er enthält {}",
+        "{} for other files": "{} für andere Dateien",
+        "{} for the ingest log": "{} für das Eingangsprotokoll",
+        "{} for the store": "{} für die Datenbank",
+        "Remove other files, move to a larger disk, or let old readings be deleted with --retention 365d":
+            "Entfernen Sie andere Dateien, nehmen Sie einen größeren Datenträger oder lassen Sie alte Messwerte mit --retention 365d löschen",
+        "The clock of node {} is at least {} behind and not synchronised{}":
+            "Die Uhr von Knoten {} geht mindestens {} nach und wird nicht synchronisiert{}",
+        ", so it refuses readings with the right time": ", daher lehnt er Messwerte mit richtiger Zeit ab",
+        "The clock of node {} jumped {} ahead; if the new time is right, this ends in a day":
+            "Die Uhr von Knoten {} sprang {} vor; stimmt die neue Zeit, endet dies in einem Tag",
+        "The clock of node {} jumped {} back; if the new time is right, this ends in a day":
+            "Die Uhr von Knoten {} sprang {} zurück; stimmt die neue Zeit, endet dies in einem Tag",
+        "The clock of node {} is {} behind that of {}": "Die Uhr von Knoten {} geht {} nach (Vergleich: {})",
+        "The clock of node {} is {} ahead of that of {}": "Die Uhr von Knoten {} geht {} vor (Vergleich: {})",
+        "the database server": "der Datenbankserver",
+        "Turn on the machine's time service with 'timedatectl set-ntp true'":
+            "Schalten Sie den Zeitdienst des Rechners mit 'timedatectl set-ntp true' ein",
+        "The store exceeds --disk-limit {}, and no readings are deleted until they are packed, which makes them much smaller":
+            "Die Datenbank überschreitet --disk-limit {}, und Messwerte werden erst gelöscht, wenn sie gepackt und damit viel kleiner sind",
+        "The store exceeds --disk-limit {}, and no readings are deleted":
+            "Die Datenbank überschreitet --disk-limit {}, und es werden keine Messwerte gelöscht",
+        "Upgrade all nodes, or run 'starling convert-store --to blocks'":
+            "Aktualisieren Sie alle Knoten oder führen Sie 'starling convert-store --to blocks' aus",
+        "Of its {}, too little is history": "Von ihren {} ist zu wenig Verlauf",
+        "Raise the limit": "Erhöhen Sie die Grenze",
+        "Today's backup has failed on node {}": "Die heutige Sicherung ist auf Knoten {} fehlgeschlagen",
+        "The earlier ones are kept": "Die früheren bleiben erhalten",
+        "Check the folder in --backup-dir and its disk; the node tries again":
+            "Prüfen Sie den Ordner in --backup-dir und seinen Datenträger; der Knoten versucht es erneut",
+        "A certificate in {} expires on {}, after which devices and browsers refuse the node":
+            "Ein Zertifikat in {} läuft am {} ab; danach lehnen Geräte und Browser den Knoten ab",
+        "A certificate in {} expired on {}, after which devices and browsers refuse the node":
+            "Ein Zertifikat in {} ist am {} abgelaufen; seitdem lehnen Geräte und Browser den Knoten ab",
+        "Get a new one from its issuer and put it there; the node needs no restart":
+            "Holen Sie beim Aussteller ein neues und legen Sie es dort ab; der Knoten braucht keinen Neustart",
+    ]
+}

@@ -1,0 +1,25 @@
+import Ports
+import Telemetry
+
+extension FakeNode {
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] { now.journal.filter(query.admits) }
+
+    func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
+        var entry = entry
+        entry.id = "e\(now.journal.count)"
+        change { [entry] in $0.journal.insert(entry, at: 0) }
+        return entry
+    }
+
+    func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
+        change { $0.journal.removeAll { $0.id == entry.id } }
+    }
+
+    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+        var log = log
+        for point in now.history[series] ?? [] where log.window.contains(point.time) {
+            log.add(point.value, at: point.time)
+        }
+        return log
+    }
+}

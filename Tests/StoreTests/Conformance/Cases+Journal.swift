@@ -1,0 +1,48 @@
+import Ports
+import Telemetry
+import Testing
+
+extension ConformanceCase {
+    static let journal: [ConformanceCase] = [
+        .init("an entry of the journal stays on record when it is withdrawn", entriesAreKept),
+        .init("a log gets each reading of its window once, in order", logIsFilled),
+    ]
+
+    private static func entriesAreKept(_ store: any Store) async throws {
+        let remark = Alarm.Remark(by: "Änne", at: Make.time(0), note: "it's <loose>\n")
+        var (strike, note, struck) = (
+            JournalEntry(.strike, remark), JournalEntry(.note, remark), JournalEntry.Readings()
+        )
+        struck.add(850)
+        (strike.id, strike.device, strike.metric) = ("s", Make.series("d").device, Make.series("d").metric)
+        (strike.span, strike.readings) = (Make.time(-20)..<Make.time(-10), struck)
+        (note.id, note.place, note.link) = ("n", "Hall", "alarm")
+        for entry in [strike, note, strike] { #expect(try await store.add(entry)) }
+        #expect(try await store.journal(JournalQuery(.note, .strike)) == [note, strike])
+        #expect(try await store.journal(JournalQuery(.note, .strike, in: Make.time(-15)..<Make.time(0))) == [strike])
+        let withdrawal = Alarm.Remark(by: "Bo", at: Make.time(5), note: "")
+        for remark in [withdrawal, remark] { try await store.withdraw("s", remark) }
+        var query = JournalQuery(.strike)
+        #expect(try await store.journal(query) == [])
+        (query.withWithdrawn, query.device, strike.withdrawal) = (true, strike.device, withdrawal)
+        #expect(try await store.journal(query) == [strike])
+    }
+
+    private static func logIsFilled(_ store: any Store) async throws {
+        let series = Make.series("d")
+        let readings = stride(from: Int64(-400_000), to: 0, by: 50).map { Make.reading(series, $0, Double($0 % 7)) }
+        try await store.append(
+            Array(readings[4_000...]) + Make.readings(Make.series("d", "other"), -200_000 ..< -199_000))
+        try await store.append(Array(readings[..<4_000]))
+        let empty = DayLog(
+            days: [Make.time(-300_000)..<Make.time(-200_000), Make.time(-200_000)..<Make.time(-100_000)],
+            limits: [AlarmLimit(id: "l", metric: series.metric, low: -3, high: nil)],
+            sieve: ErrorSieve(valid: nil, codes: []), hasStates: false)
+        var expected = empty
+        for reading in readings where empty.window.contains(reading.time) {
+            expected.add(reading.value, at: reading.time)
+        }
+        let log = try await store.fill(empty, from: series)
+        #expect(log.days == expected.days && log.days.map(\.count) == [2_000, 2_000] && log.gaps == [])
+    }
+}
