@@ -10,17 +10,19 @@ import { History, storage } from "./fleet/history.js";
 import { alarms } from "./live/alarms.js";
 import { ClusterWatch } from "./live/cluster-watch.js";
 import { Feed } from "./live/feed.js";
+import { journal } from "./live/journal.js";
 import { names } from "./live/names.js";
 import { reach } from "./live/reach.js";
 import { sessionKnown } from "./live/session.js";
 import { Announcer } from "./parts/announcer.js";
-import { byId, find, say } from "./parts/dom.js";
+import { byId, element, find, say } from "./parts/dom.js";
 import { wellBeing } from "./parts/format.js";
 import { Freshness } from "./parts/freshness.js";
 import { manualOf } from "./parts/manual.js";
 import { offerSignOut } from "./parts/sign-out.js";
 import { currentTheme, nextTheme, onThemeChange } from "./parts/theme.js";
-import { loadOtherPages, pageNamed } from "./pages/routes.js";
+import { headOf, loadOtherPages, pageNamed } from "./pages/routes.js";
+import { LANGUAGES, chooseLanguage, language, t, translate } from "./words/language.js";
 
 /** Render interval. The stream sends at most four updates a second for each series. */
 const SHOW_EVERY_MILLISECONDS = 250;
@@ -28,6 +30,13 @@ const SHOW_EVERY_MILLISECONDS = 250;
 const REMEMBERED_FLEET_MAX = 200;
 /** A device with more metrics would crowd the others out of the history, so only those on its card are remembered. */
 const REMEMBERED_METRICS_MAX = 10;
+
+document.documentElement.lang = language;
+translate(document.body);
+byId("node").dataset.lead = t("served by");
+const languages = find(document, "select#language");
+languages.append(...Object.entries(LANGUAGES).map(([value, text]) => element("option", { value, text, lang: value, selected: value === language })));
+languages.addEventListener("change", () => chooseLanguage(languages.value));
 
 const fleet = new Fleet();
 const history = new History(storage());
@@ -121,7 +130,7 @@ async function go() {
   page = new Page(site, new URLSearchParams(query), id);
   byId("page").replaceChildren(page.element);
   for (const link of document.querySelectorAll(".nav a")) {
-    if (link.getAttribute("href") === `#/${name}`) link.setAttribute("aria-current", "page");
+    if (link.getAttribute("href") === `#/${headOf(name)}`) link.setAttribute("aria-current", "page");
     else link.removeAttribute("aria-current");
   }
   byId("help").setAttribute("href", manualOf(name));
@@ -166,8 +175,8 @@ clusterWatch.onChange(() => {
 
 function showTheme() {
   /** @type {Record<string, string>} */
-  const words = { auto: "as the system", light: "light", dark: "dark" };
-  byId("theme").setAttribute("aria-label", `Colours: ${words[currentTheme()]}. Change`);
+  const words = { auto: t("as the system"), light: t("light"), dark: t("dark") };
+  byId("theme").setAttribute("aria-label", t`Colours: ${words[currentTheme()]}. Change`);
   byId("theme").dataset.theme = currentTheme();
 }
 byId("theme").addEventListener("click", nextTheme);
@@ -187,7 +196,7 @@ document.addEventListener("visibilitychange", () => {
   else show();
 });
 // The receivers wait for the alarms, which the first screen needs.
-alarms.run().then(() => reach.run());
+alarms.run().then(() => Promise.all([reach.run(), journal.run()]));
 names.run();
 sessionKnown.then(go);
 freshness.show();

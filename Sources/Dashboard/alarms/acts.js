@@ -2,9 +2,9 @@
 
 import { alarms } from "../live/alarms.js";
 import { actOnAlarm, list, query, time } from "../live/api.js";
-import { signedInPerson } from "../live/session.js";
 import { isAlarm } from "../live/shapes.js";
-import { person } from "./person.js";
+import { t } from "../words/language.js";
+import { author } from "./person.js";
 
 /** Maximum remembered answers, and maximum alarms in each request for ended ones. */
 const KEPT_MAX = 500;
@@ -34,7 +34,7 @@ export function newest(alarm) {
 export async function act(alarm, action, details = {}) {
   let answer;
   try {
-    answer = await actOnAlarm(alarm, action, { ...details, by: signedInPerson() ? undefined : person() || undefined });
+    answer = await actOnAlarm(alarm, action, { ...details, by: author() });
   } catch (error) {
     throw new Error(inPlainWords(error));
   }
@@ -47,9 +47,9 @@ export async function act(alarm, action, details = {}) {
 /** @param {Error & {status?: number}} error */
 function inPlainWords({ status, message }) {
   // Without an answer, the node may or may not have stored the action.
-  if (status === undefined) return `Not confirmed: ${message}. Check the alarm, then try again.`;
-  if (message.includes("now at rev")) return "Not done: the alarm has just changed. Look at it again, then repeat the action.";
-  return `Not done: ${message.replace("shelve the alarm", "mark it as under repair")}.`;
+  if (status === undefined) return t`Not confirmed: ${message}. Check the alarm, then try again.`;
+  if (message.includes("now at rev")) return t("Not done: the alarm has just changed. Look at it again, then repeat the action.");
+  return t`Not done: ${message.replace("shelve the alarm", "mark it as under repair")}.`;
 }
 
 /** @param {Alarm} alarm */

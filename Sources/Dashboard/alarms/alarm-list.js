@@ -5,6 +5,7 @@ import { arrange } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
 import { isAimedAt, isHeld } from "../parts/hand.js";
+import { t } from "../words/language.js";
 import { AlarmRow } from "./alarm-row.js";
 import { isUnseen, isUrgent } from "./facts.js";
 
@@ -22,7 +23,7 @@ export class AlarmList {
   element;
   #list = element("ol.alarm-rows", { tabindex: "-1" });
   #more = element("button.link.alarm-more", { type: "button", hidden: true, on: { click: () => this.#resize(this.#extra + STEP) } });
-  #fewer = element("button.link", { type: "button", text: "Show fewer", hidden: true, on: { click: () => this.#resize(0) } });
+  #fewer = element("button.link", { type: "button", text: t("Show fewer"), hidden: true, on: { click: () => this.#resize(0) } });
   /** @type {Map<string, AlarmRow>} In the order on screen. */
   #rows = new Map();
   /** @type {Alarm[]} */
@@ -92,8 +93,8 @@ export class AlarmList {
   #showRest(isWaiting) {
     const rest = this.#alarms.filter(({ id }) => !this.#rows.has(id));
     const unseen = rest.filter(isUnseen).length;
-    const more = rest.length > STEP ? `Show ${STEP} of ${count(rest.length)} more` : `Show ${count(rest.length)} more`;
-    say(this.#more, unseen > 0 ? `${more} (${count(unseen)} not seen)` : more);
+    const more = rest.length > STEP ? t`Show ${STEP} of ${count(rest.length)} more` : t`Show ${count(rest.length)} more`;
+    say(this.#more, unseen > 0 ? t`${more} (${count(unseen)} not seen)` : more);
     if (isWaiting && !isAimedAt(this.#list)) return;
     this.#more.hidden = rest.length === 0;
     this.#fewer.hidden = this.#extra === 0 || this.#rows.size <= this.#limit;

@@ -1,11 +1,13 @@
 // One alarm: what is wrong, since when, who was told, what people did, and the actions. Each button turns into its own undo.
 
 import { alarms } from "../live/alarms.js";
+import { journal } from "../live/journal.js";
 import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { explain } from "../parts/explain.js";
 import { counted, span, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { act, newest } from "./acts.js";
 import { DeliveryLine } from "./delivery.js";
 import { alsoOf, isActive, isGroup, isLimitLater, isOnMetric, isSystem, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
@@ -17,12 +19,12 @@ const FRESH_MILLISECONDS = 30000;
 
 /** @type {Record<string, string>} */
 const LABELS = {
-  acknowledge: "Seen",
-  unacknowledge: "Undo seen",
-  shelve: "Under repair until …",
-  unshelve: "Back in service",
-  accept: "This is normal from now on",
-  reopen: "Not normal after all",
+  acknowledge: t("Seen"),
+  unacknowledge: t("Undo seen"),
+  shelve: t("Under repair until …"),
+  unshelve: t("Back in service"),
+  accept: t("This is normal from now on"),
+  reopen: t("Not normal after all"),
 };
 
 /**
@@ -43,17 +45,18 @@ function actionsFor(alarm) {
 function told(words, deed, timeText) {
   if (!deed) return element("span", { text: words });
   const note = deed.note ? [": ", element("bdi", { text: deed.note })] : [];
-  const by = deed.by === NAMELESS ? [] : [" by ", element("bdi", { text: deed.by }), ","];
+  const by = deed.by === NAMELESS ? [] : [t(" by "), element("bdi", { text: deed.by }), ","];
   return element("span", {}, words, ...by, ` ${timeText(Date.parse(deed.at))}`, ...note);
 }
 
 /** @param {Alarm} alarm @param {(time: number) => string} timeText */
 export function recordOf(alarm, timeText = when) {
   const record = [];
-  if (alarm.accepted) record.push(told("Called normal", alarm.accepted, timeText));
-  else if (alarm.acknowledged) record.push(told("Seen", alarm.acknowledged, timeText));
-  if (alarm.shelved_until) record.push(told(`Under repair until ${timeText(Date.parse(alarm.shelved_until))}${alarm.shelved ? ", set" : ""}`, alarm.shelved, timeText));
-  if (alarm.muted) record.push(told("Muted: no notification was sent", null, timeText));
+  if (alarm.accepted) record.push(told(t("Called normal"), alarm.accepted, timeText));
+  else if (alarm.acknowledged) record.push(told(t("Seen"), alarm.acknowledged, timeText));
+  if (alarm.shelved_until) record.push(told(t`Under repair until ${timeText(Date.parse(alarm.shelved_until))}${alarm.shelved ? t(", set") : ""}`, alarm.shelved, timeText));
+  if (alarm.muted) record.push(told(t("Muted: no notification was sent"), null, timeText));
+  for (const { by, written, text = "" } of journal.ofAlarm(alarm.id)) record.push(told(t("Noted"), { by, at: written, note: text }, timeText));
   return record;
 }
 
@@ -67,11 +70,12 @@ export class AlarmRow {
     place: element("bdi.alarm-place"),
     reason: element("span.alarm-reason"),
     present: element("span.alarm-present"),
-    related: element("button.link.alarm-related", { type: "button", text: "What else changed?", on: { click: () => this.#showRelated() } }),
+    related: element("button.link.alarm-related", { type: "button", text: t("What else changed?"), on: { click: () => this.#showRelated() } }),
+    note: element("button.link.alarm-note", { type: "button", text: t("Note"), on: { click: () => this.#writeNote() } }),
     length: element("b.alarm-length"),
     start: element("time.alarm-start"),
     record: element("p.alarm-record", { "aria-live": "polite" }),
-    limit: element("a.button.small.alarm-limit", { text: "Change the limit" }),
+    limit: element("a.button.small.alarm-limit", { text: t("Change the limit") }),
     actions: element("div.alarm-actions", { role: "group" }),
   };
   #buttons = [0, 1, 2].map(() => element("button.button.small", { type: "button", on: { click: (event) => this.#click(event) } }));
@@ -92,7 +96,7 @@ export class AlarmRow {
       { data: { alarm: alarm.id, of: alarm.device_id } },
       part.priority,
       element("p.alarm-subject", {}, part.device, " ", part.metric, " ", part.place),
-      element("p.alarm-why", {}, part.reason, " ", part.present, " ", part.related),
+      element("p.alarm-why", {}, part.reason, " ", part.present, " ", part.related, part.note),
       element("p.alarm-time", {}, part.length, " ", part.start),
       this.#delivery.element,
       part.actions,
@@ -130,15 +134,16 @@ export class AlarmRow {
     mark(this.element, "state", alarm.state);
     mark(this.element, "open", isUnseen(alarm) && !isOver);
     for (const one of [this.element, part.priority]) mark(one, "priority", isActive(alarm) && !isOver ? alarm.priority : "none");
-    say(part.priority, isOver ? "over" : alarm.priority);
-    part.priority.title = `${alarm.priority} priority`;
+    say(part.priority, t(isOver ? "over" : alarm.priority));
+    part.priority.title = t`${t(alarm.priority)} priority`;
     say(part.device, subject.device);
     say(part.metric, subject.metric);
     say(part.place, subject.place);
     say(part.reason, isGroup(alarm) ? explain(alarm).replace(`${subject.device} `, "") : explain(alarm));
-    const earlier = isLimitLater(alarm) && `the alarm began ${when(Date.parse(alarm.start))}`;
-    say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && `came back ${counted(alarm.times - 1, "time")}`, alsoOf(alarm)].filter(Boolean).join(", "));
+    const earlier = isLimitLater(alarm) && t`the alarm began ${when(Date.parse(alarm.start))}`;
+    say(part.present, [this.#context.present(alarm), earlier, alarm.times > 1 && t`came back ${counted(alarm.times - 1, "time")}`, alsoOf(alarm)].filter(Boolean).join(", "));
     part.related.hidden = isSystem(alarm) || alarm.what === "forecast";
+    part.note.hidden = !may("operate");
     part.device.href = linkOf(alarm);
     part.limit.href = `${linkOf(alarm)}&edit=limit`;
     this.#showTime(isOver);
@@ -146,7 +151,7 @@ export class AlarmRow {
     // The delivery line tells of a mute, and says more.
     const record = recordOf({ ...alarm, muted: alarm.muted && !alarm.deliveries?.some(({ state }) => state === "muted") });
     if (record.map((one) => one.textContent).join("") !== part.record.textContent) part.record.replaceChildren(...record);
-    part.actions.setAttribute("aria-label", `Actions for ${subject.device} ${subject.metric}`.trim());
+    part.actions.setAttribute("aria-label", t`Actions for ${subject.device} ${subject.metric}`.trim());
     this.#showActions();
   }
 
@@ -154,7 +159,15 @@ export class AlarmRow {
     try {
       await (await import("./related.js")).showRelated(this.alarm);
     } catch (error) {
-      tell(`Not shown: ${error.message}`, "bad");
+      tell(t`Not shown: ${error.message}`, "bad");
+    }
+  }
+
+  async #writeNote() {
+    try {
+      await (await import("../records/alarm-note.js")).writeNote(this.alarm);
+    } catch (error) {
+      tell(t`Not shown: ${error.message}`, "bad");
     }
   }
 
@@ -163,8 +176,8 @@ export class AlarmRow {
     const { alarm } = this;
     const start = Date.parse(sinceOf(alarm));
     const length = span((alarm.end ? Date.parse(alarm.end) : this.#context.now()) - start);
-    say(this.#part.length, alarm.end ? `lasted ${length}` : isOver ? "just ended" : `for ${length}`);
-    say(this.#part.start, `${isOver ? "began" : "since"} ${when(start)}`);
+    say(this.#part.length, alarm.end ? t`lasted ${length}` : isOver ? t("just ended") : t`for ${length}`);
+    say(this.#part.start, `${isOver ? t("began") : t("since")} ${when(start)}`);
     this.#part.start.dateTime = sinceOf(alarm);
   }
 

@@ -4,6 +4,7 @@ import { may } from "../live/session.js";
 import { element, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { actOnAll } from "./acts.js";
 import { PRIORITIES, isUnseen } from "./facts.js";
 
@@ -29,20 +30,20 @@ export class AlarmTools {
   constructor(choose, shown) {
     this.#shown = shown;
     this.#segments = KINDS.map((kind) => element("button.segment", { type: "button", data: { alarms: kind }, on: { click: () => choose(kind) } }));
-    const filters = element("div.segments", { role: "group", "aria-label": "Show these alarms" }, ...this.#segments);
+    const filters = element("div.segments", { role: "group", "aria-label": t("Show these alarms") }, ...this.#segments);
     this.element = element("div.alarm-tools", { hidden: true }, filters, this.#seen, this.#undo);
   }
 
   /** @param {Alarm[]} list @param {string} chosen */
   show(list, chosen) {
     KINDS.forEach((kind, index) => {
-      say(this.#segments[index], kind ? `${count(ofKind(list, kind).length)} ${kind === "unseen" ? "not seen" : kind}` : "All");
+      say(this.#segments[index], kind ? `${count(ofKind(list, kind).length)} ${kind === "unseen" ? t("not seen") : t(kind)}` : t("All"));
       this.#segments[index].setAttribute("aria-pressed", String(kind === chosen));
     });
     const unseen = this.#shown().filter(isUnseen).length;
     this.#seen.hidden = !may("operate");
     this.#seen.setAttribute("aria-disabled", String(unseen === 0));
-    say(this.#seen, unseen > 0 ? `Mark ${count(unseen)} shown as seen` : "All shown are seen");
+    say(this.#seen, unseen > 0 ? t`Mark ${count(unseen)} shown as seen` : t("All shown are seen"));
   }
 
   /** @param {boolean} isSeen */
@@ -52,10 +53,10 @@ export class AlarmTools {
     this.#isBusy = true;
     const { done, failure } = await actOnAll(chosen, isSeen ? "acknowledge" : "unacknowledge");
     this.#isBusy = false;
-    if (failure) tell(`${count(done.length)} of ${count(chosen.length)} done. ${failure}`, "bad");
+    if (failure) tell(t`${count(done.length)} of ${count(chosen.length)} done. ${failure}`, "bad");
     // An undo that is repeated goes on after the alarm that failed.
     this.#marked = isSeen ? done : chosen.slice(done.length + 1);
     this.#undo.hidden = this.#marked.length === 0;
-    say(this.#undo, `Undo for ${count(this.#marked.length)}`);
+    say(this.#undo, t`Undo for ${count(this.#marked.length)}`);
   }
 }

@@ -6,6 +6,7 @@ import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { count, counted, isolated, when } from "../parts/format.js";
 import { isHeld } from "../parts/hand.js";
+import { t } from "../words/language.js";
 import { closedByHand, newest } from "./acts.js";
 import { AlarmList } from "./alarm-list.js";
 import { AlarmTools, ofKind } from "./alarm-tools.js";
@@ -57,7 +58,7 @@ export class Attention {
     this.#tools = new AlarmTools((kind) => choose({ alarms: kind }), () => this.#lists.open.shown);
     this.#elsewhere.addEventListener("click", () => choose({ q: "", place: "" }));
     const head = element("header.alarms-head", {}, this.#heading, this.#tools.element, this.#person);
-    this.element = element("section.attention", { "aria-label": "Alarms", "data-steady": true });
+    this.element = element("section.attention", { "aria-label": t("Alarms"), "data-steady": true });
     const { waiting, kept } = this.#removals;
     this.#lists.open.element.classList.add("open-alarms");
     this.element.append(this.#missing.element, waiting.element, head, this.#lists.open.element, this.#elsewhere, this.#aside.element, kept.element);
@@ -71,7 +72,7 @@ export class Attention {
     const row = this.#site.fleet.get(alarm.device_id)?.metrics.get(alarm.type);
     const isSilent = alarm.what === "silence" && alarm.end === null;
     if (!row || !isOnMetric(alarm) || (row.isSilent && !isSilent)) return "";
-    return `${isSilent || this.#site.clusterWatch.failures > 0 ? "last" : "now"} ${names.value(alarm.device_id, alarm.type, row.value, subjectOf(alarm).unit)}`;
+    return `${isSilent || this.#site.clusterWatch.failures > 0 ? t("last") : t("now")} ${names.value(alarm.device_id, alarm.type, row.value, subjectOf(alarm).unit)}`;
   }
 
   /**
@@ -110,9 +111,9 @@ export class Attention {
     this.#tools.show(open, this.#choice.alarms);
     this.#showMissing(isAsked);
     this.#aside.show(asideTitle(aside), aside.slice(0, NAMED_MAX).map((alarm) => isolated(subjectOf(alarm).device)).join(", "), false, isAsked);
-    say(this.#elsewhere, `Show ${counted(this.#filteredOut, "alarm")} outside this filter`);
-    const none = this.#filteredOut > 0 ? "No alarm matches" : missing.length > 0 ? "No other alarms" : "No open alarms";
-    say(this.#heading, this.#lists.open.shown.length + open.length > 0 || alarms.trouble || !alarms.isKnown ? "Alarms" : none);
+    say(this.#elsewhere, t`Show ${counted(this.#filteredOut, "alarm")} outside this filter`);
+    const none = this.#filteredOut > 0 ? t("No alarm matches") : missing.length > 0 ? t("No other alarms") : t("No open alarms");
+    say(this.#heading, this.#lists.open.shown.length + open.length > 0 || alarms.trouble || !alarms.isKnown ? t("Alarms") : none);
     this.#person.hidden = !may("operate");
     if (!isAsked && isHeld(this.element)) return;
     this.#elsewhere.hidden = this.#filteredOut === 0;
@@ -124,13 +125,13 @@ export class Attention {
     const { missing, open } = this.#sorted;
     const devices = missingCount(missing, 0);
     const named = missing.flatMap(devicesOf).slice(0, NAMED_MAX).map((id) => isolated(names.device(id)));
-    if (named.length > 0 && devices > named.length) named.push(`and ${count(devices - named.length)} more`);
+    if (named.length > 0 && devices > named.length) named.push(t`and ${count(devices - named.length)} more`);
     // The line stays folded while it would push a graver alarm down.
     const isGravest = missing.length > 0 && byUrgency([missing[0], ...open.slice(0, 1)])[0] === missing[0];
-    const since = missing.length === 1 ? `since ${when(Date.parse(missing[0].start))}${named.length > 0 ? ": " : ""}` : "";
+    const since = missing.length === 1 ? t`since ${when(Date.parse(missing[0].start))}${named.length > 0 ? ": " : ""}` : "";
     const hasMissing = devices > 0 || this.#lists.missing.shown.length > 0;
     this.#missing.isPinned = missing.some(isUrgent);
-    this.#missing.show(hasMissing ? `${counted(devices, "device is", "devices are")} silent` : "", since + named.join(", "), isGravest, isAsked);
+    this.#missing.show(hasMissing ? t`${counted(devices, "device is", "devices are")} silent` : "", since + named.join(", "), isGravest, isAsked);
     mark(this.#missing.element, "priority", missing[0]?.priority ?? "none");
   }
 
@@ -156,6 +157,6 @@ export class Attention {
 
 /** @param {Alarm[]} aside */
 function asideTitle(aside) {
-  const kinds = aside.map((alarm) => (alarm.state === "shelved" ? "under repair" : alarm.accepted ? "called normal" : "over and seen"));
+  const kinds = aside.map((alarm) => (alarm.state === "shelved" ? t("under repair") : alarm.accepted ? t("called normal") : t("over and seen")));
   return [...new Set(kinds)].map((kind) => `${count(kinds.filter((one) => one === kind).length)} ${kind}`).join(", ");
 }

@@ -2,19 +2,21 @@
 
 import { element } from "../parts/dom.js";
 import { isolated, when } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 /** @param {Delivery} delivery */
-function wordsOf({ receiver, state, at, detail }) {
+function wordsOf({ receiver, state, at, detail: given = "" }) {
+  const detail = t(given).replace(/^by the rule/, t("by the rule"));
   const name = isolated(receiver);
   const time = at ? when(Date.parse(at)) : "";
-  const until = time && ` until ${time}`;
+  const until = time && t` until ${time}`;
   const why = detail ? `: ${isolated(detail)}` : "";
   switch (state) {
-    case "sent": return [detail, `sent to ${name}`, time].filter(Boolean).join(" ");
-    case "held": return `${name}: held${until}${detail ? ` ${isolated(detail)}` : ""}`;
-    case "failing": return `${name}: failing${why}`;
-    case "muted": return `muted${until}${why}`;
-    default: return `${name}: ${state}${until}${why}`;
+    case "sent": return [detail, t`sent to ${name}`, time].filter(Boolean).join(" ");
+    case "held": return t`${name}: held${until}${detail ? ` ${isolated(detail)}` : ""}`;
+    case "failing": return t`${name}: failing${why}`;
+    case "muted": return t`muted${until}${why}`;
+    default: return `${name}: ${t(state)}${until}${why}`;
   }
 }
 

@@ -3,6 +3,7 @@
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { count, counted, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 export const PRIORITIES = ["high", "medium", "low"];
 const MINUTE_MILLISECONDS = 60000;
@@ -57,7 +58,7 @@ export const devicesOf = (alarm) => (isGroup(alarm) ? (alarm.members ?? []) : is
  */
 export function subjectOf(alarm) {
   const { device_id: id, type } = alarm;
-  if (isSystem(alarm)) return { device: `Starling's ${alarm.what}`, metric: "", place: "", unit: "" };
+  if (isSystem(alarm)) return { device: t`Starling's ${t(alarm.what)}`, metric: "", place: "", unit: "" };
   return {
     device: isGroup(alarm) ? counted(alarm.devices, "device") : (alarm.device_name ?? names.device(id)),
     metric: isOnMetric(alarm) ? (alarm.type_name ?? names.metric(id, type)) : "",
@@ -72,8 +73,8 @@ export function subjectOf(alarm) {
  */
 export function alsoOf(alarm) {
   const others = [...new Set((alarm.parts ?? []).filter(({ type }) => type !== alarm.type).map((part) => subjectOf(part).metric).filter(Boolean))];
-  const more = others.length > ALSO_NAMED_MAX ? ` and ${count(others.length - ALSO_NAMED_MAX)} more` : "";
-  return others.length > 0 ? `also unusual: ${others.slice(0, ALSO_NAMED_MAX).map(isolated).join(", ")}${more}` : "";
+  const more = others.length > ALSO_NAMED_MAX ? t` and ${count(others.length - ALSO_NAMED_MAX)} more` : "";
+  return others.length > 0 ? t`also unusual: ${others.slice(0, ALSO_NAMED_MAX).map(isolated).join(", ")}${more}` : "";
 }
 
 /**

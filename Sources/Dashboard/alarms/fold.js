@@ -2,6 +2,7 @@
 
 import { byId, element, say } from "../parts/dom.js";
 import { isHeld } from "../parts/hand.js";
+import { t } from "../words/language.js";
 
 export class Fold {
   element;
@@ -30,7 +31,7 @@ export class Fold {
    * @param {boolean} isOpen applies until the user folds or unfolds it
    */
   show(title, hint, isOpen, isAsked = false) {
-    say(this.#title, title || "None left");
+    say(this.#title, title || t("None left"));
     say(this.#hint, hint);
     if (!isAsked && isHeld(this.element)) return;
     if (title === "" && this.element.contains(document.activeElement)) byId("page").focus({ preventScroll: true });

@@ -3,6 +3,7 @@
 import { alarms } from "../live/alarms.js";
 import { byId, mark, say } from "../parts/dom.js";
 import { explain } from "../parts/explain.js";
+import { t } from "../words/language.js";
 import { isActive, subjectOf } from "./facts.js";
 
 const BADGE_MAX = 99;
@@ -26,7 +27,7 @@ export function announceAlarms(announce) {
     const open = alarms.list.filter((alarm) => alarm.state === "open");
     for (const alarm of open.filter(({ id }) => !known.has(id))) {
       const { device, metric } = subjectOf(alarm);
-      announce(`Alarm, ${alarm.priority} priority: ${[device, metric, explain(alarm)].filter(Boolean).join(", ")}`);
+      announce(t`Alarm, ${t(alarm.priority)} priority: ${[device, metric, explain(alarm)].filter(Boolean).join(", ")}`);
     }
     known = new Set(open.map(({ id }) => id));
   });

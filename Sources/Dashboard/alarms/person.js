@@ -1,7 +1,9 @@
 // The name of the person at this browser. It is optional, and is sent with each action because a shift often shares a key.
 
 import { storage } from "../fleet/history.js";
+import { signedInPerson } from "../live/session.js";
 import { element } from "../parts/dom.js";
+import { t } from "../words/language.js";
 
 /** What a node without keys records if the person gave no name. */
 export const NAMELESS = "anybody";
@@ -17,6 +19,9 @@ export function person() {
   const name = (unsaved ?? storage()?.getItem(KEY) ?? "").replace(/\p{Cc}/gu, " ").trim();
   return name.slice(0, new TextEncoder().encodeInto(name, new Uint8Array(BYTES_MAX)).read);
 }
+
+/** The name to send with an action. The node knows that of a person who has signed in. */
+export const author = () => (signedInPerson() ? undefined : person() || undefined);
 
 /** @param {string} name */
 function remember(name) {
@@ -38,8 +43,8 @@ function showEverywhere() {
 
 export function personField() {
   return element("input.input.person", {
-    type: "text", dir: "auto", value: person(), maxlength: BYTES_MAX, autocomplete: "name", placeholder: "Your name (optional)",
-    "aria-label": "Your name, shown with your actions (optional)", on: { input: (event) => remember(event.currentTarget.value) },
+    type: "text", dir: "auto", value: person(), maxlength: BYTES_MAX, autocomplete: "name", placeholder: t("Your name (optional)"),
+    "aria-label": t("Your name, shown with your actions (optional)"), on: { input: (event) => remember(event.currentTarget.value) },
   });
 }
 

@@ -8,6 +8,7 @@ import { element, say } from "../parts/dom.js";
 import { count, counted, duration, when } from "../parts/format.js";
 import { isHeld } from "../parts/hand.js";
 import { confirmed, tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { Fold } from "./fold.js";
 
 /** The node lists no more than this. */
@@ -28,12 +29,12 @@ function waitingIn(plan) {
 }
 
 export class Removals {
-  #waitingList = element("ul.removal-list", { tabindex: "0", "aria-label": "Devices to remove" });
-  #keptList = element("ul.removal-list", { tabindex: "0", "aria-label": "Kept devices" });
+  #waitingList = element("ul.removal-list", { tabindex: "0", "aria-label": t("Devices to remove") });
+  #keptList = element("ul.removal-list", { tabindex: "0", "aria-label": t("Kept devices") });
   #consequence = element("p.quiet");
-  #approve = element("button.button.small.danger", { type: "button", text: "Approve removal …", data: { act: "approve" }, on: { click: () => this.#askAndApprove() } });
-  #refuse = element("button.button.small", { type: "button", text: "Refuse: keep them", data: { act: "refuse" }, on: { click: () => this.#keep() } });
-  #undo = element("button.button.small", { type: "button", text: "Stop keeping them", data: { act: "unrefuse" }, on: { click: () => this.#release() } });
+  #approve = element("button.button.small.danger", { type: "button", text: t("Approve removal …"), data: { act: "approve" }, on: { click: () => this.#askAndApprove() } });
+  #refuse = element("button.button.small", { type: "button", text: t("Refuse: keep them"), data: { act: "refuse" }, on: { click: () => this.#keep() } });
+  #undo = element("button.button.small", { type: "button", text: t("Stop keeping them"), data: { act: "unrefuse" }, on: { click: () => this.#release() } });
   #dueText = element("span");
   #keepDue = element("button.link", { type: "button", data: { act: "keep" }, on: { click: () => this.#keep(this.#dueDevices) } });
   /** @type {string[]} */
@@ -68,7 +69,7 @@ export class Removals {
       const plan = await askPlan();
       if (askedAt === this.#askedAt) [this.#plan, this.#trouble] = [plan, ""];
     } catch (error) {
-      this.#trouble = `This may be out of date: ${error.message}.`;
+      this.#trouble = t`This may be out of date: ${error.message}.`;
     }
     this.show(isAsked);
   }
@@ -79,10 +80,10 @@ export class Removals {
     this.#shown = this.#plan;
     const waiting = waitingIn(this.#plan);
     const kept = this.#plan?.kept ?? [];
-    this.waiting.show(waiting.length > 0 ? `Remove ${counted(waiting.length, "silent device")}?` : "", this.#trouble || "Nothing is removed until this is approved.", roomy.matches, true);
-    this.kept.show(kept.length > 0 ? `${counted(kept.length, "silent device is", "silent devices are")} kept` : "", this.#trouble || "Removal was refused.", false, true);
-    const decision = may("admin") ? this.#effect : "Approving needs a key with the scope admin.";
-    say(this.#consequence, `They fell silent together, so check their network and power first. ${decision}`);
+    this.waiting.show(waiting.length > 0 ? t`Remove ${counted(waiting.length, "silent device")}?` : "", this.#trouble || t("Nothing is removed until this is approved."), roomy.matches, true);
+    this.kept.show(kept.length > 0 ? t`${counted(kept.length, "silent device is", "silent devices are")} kept` : "", this.#trouble || t("Removal was refused."), false, true);
+    const decision = may("admin") ? this.#effect : t("Approving needs a key with the scope admin.");
+    say(this.#consequence, t`They fell silent together, so check their network and power first. ${decision}`);
     this.#approve.hidden = !may("admin");
     this.#refuse.hidden = !may("operate");
     this.#undo.hidden = !may("admin");
@@ -100,14 +101,14 @@ export class Removals {
     this.#dueDevices = this.missing.filter((id) => !listed.has(id));
     this.due.hidden = seconds === 0 || this.#dueDevices.length === 0;
     this.#keepDue.hidden = !may("operate");
-    say(this.#dueText, `After ${duration(seconds * 1000)} of silence, a device is deleted with its history.`);
-    say(this.#keepDue, `Keep ${counted(this.#dueDevices.length, "device")}`);
+    say(this.#dueText, t`After ${duration(seconds * 1000)} of silence, a device is deleted with its history.`);
+    say(this.#keepDue, t`Keep ${counted(this.#dueDevices.length, "device")}`);
   }
 
   get #effect() {
     const seconds = this.#shown?.delete_after_seconds;
-    if (!seconds) return "If you approve, they are marked as gone. Their history stays.";
-    return `If you approve, each is deleted with its history after ${duration(seconds * 1000)} of silence, unless it reports again.`;
+    if (!seconds) return t("If you approve, they are marked as gone. Their history stays.");
+    return t`If you approve, each is deleted with its history after ${duration(seconds * 1000)} of silence, unless it reports again.`;
   }
 
   /** @param {HTMLElement} list @param {RemovalCandidate[]} devices @param {boolean} canKeep */
@@ -119,11 +120,11 @@ export class Removals {
         {},
         element("a.where", { href: deviceAddress(id), dir: "auto", text: names.device(id) }),
         element("span.quiet", {}, element("bdi", { text: names.place(id) })),
-        heard ? element("time.quiet", { datetime: heard, text: `last heard ${when(Date.parse(heard))}` }) : null,
-        canKeep ? element("button.link", { type: "button", text: "Keep", "aria-label": `Keep ${names.device(id)}`, on: { click: () => this.#keep([id]) } }) : null,
+        heard ? element("time.quiet", { datetime: heard, text: t`last heard ${when(Date.parse(heard))}` }) : null,
+        canKeep ? element("button.link", { type: "button", text: t("Keep"), "aria-label": t`Keep ${names.device(id)}`, on: { click: () => this.#keep([id]) } }) : null,
       ),
     );
-    const more = element("button.link", { type: "button", text: `Show more of the ${count(devices.length)}`, on: { click: () => this.#showMore() } });
+    const more = element("button.link", { type: "button", text: t`Show more of the ${count(devices.length)}`, on: { click: () => this.#showMore() } });
     list.replaceChildren(...rows, ...(devices.length > rows.length ? [element("li", {}, more)] : []));
     if (hadFocus) list.focus({ preventScroll: true });
   }
@@ -135,22 +136,22 @@ export class Removals {
 
   /** @param {string[]} [devices] all that wait, if omitted */
   #keep(devices) {
-    return this.#decide("Kept, with all history.", () => request("/prune/refuse", { method: "POST", body: { devices } }));
+    return this.#decide(t("Kept, with all history."), () => request("/prune/refuse", { method: "POST", body: { devices } }));
   }
 
   #release() {
-    return this.#decide("They are no longer kept.", () => request("/prune/refuse", { method: "DELETE" }));
+    return this.#decide(t("They are no longer kept."), () => request("/prune/refuse", { method: "DELETE" }));
   }
 
   async #askAndApprove() {
     const reason = this.#shown?.waits ?? "";
     const seen = new Set(waitingIn(this.#shown).map((device) => device.device_id));
-    if (!(await confirmed(`Remove ${counted(seen.size, "device")}?`, this.#effect, "Approve removal"))) return;
-    await this.#decide("The removal is approved.", async () => {
+    if (!(await confirmed(t`Remove ${counted(seen.size, "device")}?`, this.#effect, t("Approve removal")))) return;
+    await this.#decide(t("The removal is approved."), async () => {
       // An approval covers every device that is silent at that moment.
-      if (waitingIn(await askPlan()).some((device) => !seen.has(device.device_id))) throw new Error("more devices have fallen silent. Check the list again");
+      if (waitingIn(await askPlan()).some((device) => !seen.has(device.device_id))) throw new Error(t("more devices have fallen silent. Check the list again"));
       const { approved } = await json(`/prune/approve${query({ reason })}`, { method: "POST", body: {} });
-      if (!approved) throw new Error("no removal is waiting any more");
+      if (!approved) throw new Error(t("no removal is waiting any more"));
     });
   }
 
@@ -160,7 +161,7 @@ export class Removals {
       await send();
       tell(success);
     } catch (error) {
-      tell(`Not done: ${error.message}.`, "bad");
+      tell(t`Not done: ${error.message}.`, "bad");
     }
     await this.#ask(true);
   }

@@ -3,6 +3,7 @@
 import { element } from "../parts/dom.js";
 import { fieldTime, when } from "../parts/format.js";
 import { answerOf } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { isGroup, subjectOf } from "./facts.js";
 import { personField } from "./person.js";
 
@@ -11,7 +12,7 @@ const HOUR = 3600000;
 const HOURS_MAX = 7 * 24;
 const NOTE_LENGTH_MAX = 250;
 /** @type {[number, string][]} */
-const LENGTHS = [[1, "1 hour"], [8, "8 hours"], [24, "1 day"], [HOURS_MAX, "7 days"]];
+const LENGTHS = [[1, t("1 hour")], [8, t("8 hours")], [24, t("1 day")], [HOURS_MAX, t("7 days")]];
 
 /**
  * @param {Alarm} alarm
@@ -19,7 +20,7 @@ const LENGTHS = [[1, "1 hour"], [8, "8 hours"], [24, "1 day"], [HOURS_MAX, "7 da
  * @returns {Promise<ActDetails | null>} null if the person cancelled
  */
 export async function askRepair(alarm, now) {
-  const note = element("input.input.repair-note", { type: "text", dir: "auto", maxlength: NOTE_LENGTH_MAX, placeholder: "Note (optional)", "aria-label": "Note (optional)" });
+  const note = element("input.input.repair-note", { type: "text", dir: "auto", maxlength: NOTE_LENGTH_MAX, placeholder: t("Note (optional)"), "aria-label": t("Note (optional)") });
   const until = element("input.input", { type: "datetime-local", required: true, min: fieldTime(now + 60000), max: fieldTime(now + HOURS_MAX * HOUR), value: fieldTime(now + 8 * HOUR) });
   const dialog = element("dialog.ask.repair", { "aria-labelledby": "ask-title" });
   const lengths = LENGTHS.map(([hours, text], index) =>
@@ -33,16 +34,16 @@ export async function askRepair(alarm, now) {
     element(
       "form",
       { method: "dialog" },
-      element("h2", { id: "ask-title" }, element("bdi", { text: subjectOf(alarm).device }), ": under repair until …"),
-      element("p", { text: `Until then, ${isGroup(alarm) ? "their" : "its"} alarms send no notifications. What is still wrong afterwards returns to the list.` }),
+      element("h2", { id: "ask-title" }, element("bdi", { text: subjectOf(alarm).device }), t(": under repair until …")),
+      element("p", { text: t`Until then, ${isGroup(alarm) ? t("their") : t("its")} alarms send no notifications. What is still wrong afterwards returns to the list.` }),
       element("div.repair-pair", {}, note, personField()),
       element("div.repair-pair", {}, ...lengths),
-      element("label.repair-until", {}, "Or until ", until),
+      element("label.repair-until", {}, t("Or until "), until),
       element(
         "div.buttons",
         {},
-        element("button.button", { type: "button", text: "Cancel", on: { click: () => dialog.close() } }),
-        element("button.button.primary", { value: "until", text: "Use this time" }),
+        element("button.button", { type: "button", text: t("Cancel"), on: { click: () => dialog.close() } }),
+        element("button.button.primary", { value: "until", text: t("Use this time") }),
       ),
     ),
   );

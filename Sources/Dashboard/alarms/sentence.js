@@ -2,6 +2,7 @@
 
 import { valueAndUsual } from "../parts/explain.js";
 import { count, counted, duration, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { isActive, isGroup, isMissing, isSystem, sinceOf, subjectOf } from "./facts.js";
 
 /**
@@ -26,15 +27,15 @@ export function missingCount(list, silent) {
 export function sentence({ list, isKnown, trouble }, counts, now) {
   const active = list.filter(isActive);
   if (trouble) {
-    const last = active.length > 0 ? `The last list had ${counted(active.length, "alarm")} and may be out of date.` : "Something may be wrong without showing here.";
-    return { tone: "unknown", lead: "The alarms cannot be read:", rest: `${trouble}. ${last}` };
+    const last = active.length > 0 ? t`The last list had ${counted(active.length, "alarm")} and may be out of date.` : t("Something may be wrong without showing here.");
+    return { tone: "unknown", lead: t("The alarms cannot be read:"), rest: `${trouble}. ${last}` };
   }
-  if (!isKnown) return { tone: "none", lead: "Reading the alarms …", rest: "" };
+  if (!isKnown) return { tone: "none", lead: t("Reading the alarms …"), rest: "" };
   if (active.length === 0) return withoutAlarms(list, counts);
   const [gravest] = active;
   const { device, metric, unit } = subjectOf(gravest);
-  const lead = `${counted(active.length, "alarm")},${active.length > 1 ? " the gravest" : ""} for ${duration(now - Date.parse(sinceOf(gravest)))}:`;
-  if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: `${isolated(device)} ${gravest.devices > 1 ? "are" : "is"} silent` };
+  const lead = t`${counted(active.length, "alarm")},${active.length > 1 ? t(" the gravest") : ""} for ${duration(now - Date.parse(sinceOf(gravest)))}:`;
+  if (isMissing(gravest)) return { tone: gravest.priority, lead, rest: t`${isolated(device)} ${gravest.devices > 1 ? t("are") : t("is")} silent` };
   if (isSystem(gravest)) return { tone: gravest.priority, lead, rest: isolated((gravest.finding?.phrase ?? device).split(". ")[0]) };
   // A value's unit says what was measured. Without one, the metric's name does.
   const parts = [isolated(device), unit && gravest.what !== "silence" ? "" : isolated(metric), valueAndUsual(gravest)];
@@ -47,14 +48,14 @@ function withoutAlarms(list, counts) {
   const shelved = list.filter((alarm) => alarm.state === "shelved").length;
   const missing = missingCount(list, counts?.silent ?? 0);
   const reservations = [
-    missing > 0 && `${counted(missing, "device is", "devices are")} silent.`,
-    unseen > 0 && `${counted(unseen, "alarm")} ended without being seen.`,
-    shelved > 0 && `${counted(shelved, "alarm is", "alarms are")} set aside for repair.`,
+    missing > 0 && t`${counted(missing, "device is", "devices are")} silent.`,
+    unseen > 0 && t`${counted(unseen, "alarm")} ended without being seen.`,
+    shelved > 0 && t`${counted(shelved, "alarm is", "alarms are")} set aside for repair.`,
   ].filter(Boolean);
-  if (reservations.length > 0) return { tone: "none", lead: "No open alarms.", rest: reservations.join(" ") };
-  if (!counts?.all) return { tone: "none", lead: "No alarms.", rest: counts ? "No device has reported yet." : "" };
-  const learning = counts.learning > 0 ? `, ${count(counts.learning)} still learning what is usual` : "";
-  return { tone: "good", lead: "No alarms.", rest: `${counted(counts.online, "device is", "devices are")} reporting${learning}.` };
+  if (reservations.length > 0) return { tone: "none", lead: t("No open alarms."), rest: reservations.join(" ") };
+  if (!counts?.all) return { tone: "none", lead: t("No alarms."), rest: counts ? t("No device has reported yet.") : "" };
+  const learning = counts.learning > 0 ? t`, ${count(counts.learning)} still learning what is usual` : "";
+  return { tone: "good", lead: t("No alarms."), rest: t`${counted(counts.online, "device is", "devices are")} reporting${learning}.` };
 }
 
 /**
@@ -65,8 +66,8 @@ export function systemTrouble(view) {
   const unwell = view?.members.filter(({ status }) => status === "dead" || status === "suspect") ?? [];
   const isStoreAway = view?.store?.reachable === false;
   return [
-    unwell.length > 0 && (unwell.length === 1 ? `Node ${isolated(unwell[0].name)} does not answer.` : `${count(unwell.length)} nodes do not answer.`),
-    isStoreAway && "The store is unreachable, so history and actions are unavailable.",
-    !isStoreAway && view?.store?.trouble?.length && "The store needs attention.",
+    unwell.length > 0 && (unwell.length === 1 ? t`Node ${isolated(unwell[0].name)} does not answer.` : t`${count(unwell.length)} nodes do not answer.`),
+    isStoreAway && t("The store is unreachable, so history and actions are unavailable."),
+    !isStoreAway && view?.store?.trouble?.length && t("The store needs attention."),
   ].filter(Boolean).join(" ");
 }

@@ -2,12 +2,14 @@
 
 import { withUnit } from "../parts/format.js";
 import { faded, palette } from "../parts/theme.js";
+import { t } from "../words/language.js";
 import { drawBand } from "./state-band.js";
 import { drawable } from "./value-scale.js";
 
 /** The usual range of a constant value is drawn this many pixels high. */
 const BAND_PIXELS_MIN = 3;
 const LABEL_PADDING = 4;
+const NOTE_LETTERS_MAX = 30;
 
 /** @param {Bounds[]} limits @returns {{value: number, side: string}[]} */
 export function boundsOf(limits) {
@@ -25,6 +27,7 @@ export function guides(view) {
   const afterDatasetsDraw = (chart) => {
     drawForecast(chart, view());
     drawLimits(chart, view());
+    drawNotes(chart, view());
   };
   return { id: "guides", beforeDatasetsDraw, afterDatasetsDraw };
 }
@@ -70,6 +73,26 @@ function drawForecast({ ctx, chartArea, scales: { x, y } }, { forecast: [first, 
   ctx.restore();
 }
 
+/** @param {import("chart.js").Chart} chart @param {ChartView} view */
+function drawNotes({ ctx, chartArea, scales: { x } }, { notes = [] }) {
+  const { quiet, text, rem } = palette();
+  ctx.save();
+  Object.assign(ctx, { font: `${rem * 0.74}px system-ui, sans-serif`, textBaseline: "top", textAlign: "left" });
+  let free = chartArea.left;
+  for (const note of notes.filter((one) => one.x >= x.min && one.x <= x.max).sort((one, other) => one.x - other.x)) {
+    const [left, words] = [pixel(x, note.x), `✎ ${[...note.text].slice(0, NOTE_LETTERS_MAX).join("")}`];
+    ctx.fillStyle = quiet;
+    ctx.fillRect(left, chartArea.top, 1, chartArea.height);
+    const width = ctx.measureText(words).width + 2 * LABEL_PADDING;
+    const start = left + width > chartArea.right ? left - width : left;
+    if (start < free) continue;
+    ctx.fillStyle = text;
+    ctx.fillText(words, start + LABEL_PADDING, chartArea.top);
+    free = start + width;
+  }
+  ctx.restore();
+}
+
 /**
  * A limit beyond the axis gets no line, only a label with an arrow.
  * @param {import("chart.js").Chart} chart
@@ -94,7 +117,7 @@ function drawLimits({ ctx, chartArea, scales: { y } }, { limits, unit }) {
   ctx.stroke();
   let last = { right: 0, level: -Infinity };
   for (const { value, side } of bounds) {
-    const text = `${value > y.max ? "↑ " : value < y.min ? "↓ " : ""}warn ${side} ${withUnit(value, unit)}`;
+    const text = t`${value > y.max ? "↑ " : value < y.min ? "↓ " : ""}warn ${t(side)} ${withUnit(value, unit)}`;
     const level = pixel(y, value);
     const left = (level - last.level < rem ? last.right : chartArea.left) + rem;
     const width = ctx.measureText(text).width + 2 * LABEL_PADDING;

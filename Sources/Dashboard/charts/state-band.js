@@ -9,7 +9,7 @@ const LABEL_PADDING = 4;
 
 /**
  * Joins the readings of one state. A state lasts until the next reading.
- * @param {ChartPoint[]} points oldest first
+ * @param {{x: number, y: number}[]} points oldest first
  * @param {(value: number) => State | undefined} stateOf
  * @param {number} end
  * @returns {Spell[]}
@@ -25,18 +25,29 @@ export function spellsOf(points, stateOf, end) {
   return spells;
 }
 
+/**
+ * Whether the points are those of a contact: all 0 or 1, and either both or with words.
+ * @param {{y: number}[]} points @param {State[]} states
+ */
+export const isContact = (points, states) => points.every(({ y }) => y === 0 || y === 1) && (states.length > 0 || points.some(({ y }) => y !== points[0].y));
+
 /** @param {import("chart.js").Chart} chart @param {ChartView} view */
-export function drawBand({ ctx, chartArea, scales: { x } }, { spells = [], states = [], isBand }) {
+export function drawBand(chart, { spells = [], states = [], isBand }) {
+  const { top, bottom } = chart.chartArea;
+  const height = (bottom - top) * (isBand ? HEIGHT_ALONE : HEIGHT_BESIDE);
+  drawSpells(chart, spells, states, isBand ? (top + bottom - height) / 2 : bottom - height, height);
+}
+
+/** @param {import("chart.js").Chart} chart @param {Spell[]} spells @param {State[]} states @param {number} top @param {number} height */
+export function drawSpells({ ctx, scales: { x } }, spells, states, top, height) {
   const { series, text, rem } = palette();
-  const height = (chartArea.bottom - chartArea.top) * (isBand ? HEIGHT_ALONE : HEIGHT_BESIDE);
-  const top = isBand ? (chartArea.top + chartArea.bottom - height) / 2 : chartArea.bottom - height;
   const pixel = (/** @type {number} */ time) => x.getPixelForValue(Math.min(x.max, Math.max(x.min, time)));
   ctx.save();
   Object.assign(ctx, { font: `${rem * 0.8}px system-ui, sans-serif`, textBaseline: "top" });
   for (const { from, to, value, state } of spells) {
     if (to < x.min || from > x.max) continue;
     const [left, width] = [pixel(from), Math.max(1, pixel(to) - pixel(from))];
-    ctx.fillStyle = faded(series[Math.max(0, states.findIndex((one) => one.value === value)) % series.length], 0.4);
+    ctx.fillStyle = faded(series[(states.length === 0 ? Number(value === 1) : Math.max(0, states.findIndex((one) => one.value === value))) % series.length], 0.4);
     ctx.fillRect(left, top, width, height);
     ctx.fillStyle = text;
     if (ctx.measureText(state).width + 2 * LABEL_PADDING <= width) ctx.fillText(state, left + LABEL_PADDING, top + LABEL_PADDING);

@@ -1,6 +1,6 @@
 // Positions and labels of the ticks on a time axis. Ticks fall on round local times.
 
-import { dayOf, minuteOf, timeOfDay } from "../parts/format.js";
+import { dayOf, minuteOf, shortMonthOf, timeOfDay } from "../parts/format.js";
 
 const SECOND = 1000;
 const MINUTE = 60 * SECOND;
@@ -12,6 +12,9 @@ const STEPS = [
   ...[1, 2, 3, 6, 12].map((count) => count * HOUR),
   ...[1, 2, 5, 10].map((count) => count * DAY),
 ];
+const MONTH = 30.5 * DAY;
+/** Steps in months, for an axis that is too long for days. */
+const MONTH_STEPS = [1, 2, 3, 6, 12, 24, 60];
 /** Two steps span at most this many of the next finer one. */
 const FINER_MAX = 5;
 
@@ -22,12 +25,20 @@ const FINER_MAX = 5;
  * @returns {{values: number[], label: (value: number) => string}}
  */
 export function ticks(from, to, most) {
+  if (to - from > Math.max(2 * MONTH, most * STEPS[STEPS.length - 1])) return { values: months(from, to, most), label: shortMonthOf };
   const step = STEPS.find((one) => (to - from) / one <= most) ?? STEPS[STEPS.length - 1];
   const values = multiples(from, to, step, most + 2);
   if (values.length >= 2 || step === STEPS[0]) return { values, label: labelOf(step) };
   // A single tick gives no scale, so a narrow axis gets the outer two of the next finer step.
   const finer = STEPS[STEPS.indexOf(step) - 1];
   return { values: multiples(from, to, finer, FINER_MAX).filter((_, index, all) => index === 0 || index === all.length - 1), label: labelOf(finer) };
+}
+
+/** @param {number} from @param {number} to @param {number} most */
+function months(from, to, most) {
+  const step = MONTH_STEPS.find((one) => (to - from) / (one * MONTH) <= most) ?? MONTH_STEPS[MONTH_STEPS.length - 1];
+  const year = new Date(from).getFullYear();
+  return Array.from({ length: most + 14 }, (_, index) => new Date(year, index * step).getTime()).filter((time) => time >= from && time <= to);
 }
 
 /** @param {number} from @param {number} to @param {number} step @param {number} max */

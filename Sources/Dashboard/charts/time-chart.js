@@ -3,9 +3,10 @@
 
 import { moment, withUnit } from "../parts/format.js";
 import { palette } from "../parts/theme.js";
+import { t } from "../words/language.js";
+import { axisFont, gridLines, timeAxis } from "./axes.js";
 import { boundsOf, guides } from "./guides.js";
 import { marked } from "./marks.js";
-import { ticks } from "./ticks.js";
 import { drawable, valueScale } from "./value-scale.js";
 
 export const hasCharts = typeof globalThis.Chart === "function";
@@ -15,8 +16,6 @@ const GAP_STEPS = 8;
 const GAP_MILLISECONDS_MIN = 20000;
 /** A gap must also exceed this multiple of the range divided by the number of points. */
 const GAP_SHARES = 4;
-/** Width reserved for one tick of the time axis, in rem. */
-const TICK_ROOM = 5.5;
 const MARGIN = 0.08;
 /** Minimum distance between anomaly marks, in rem. */
 const MARK_ROOM = 0.9;
@@ -54,6 +53,11 @@ export class TimeChart {
     if (!axis || value === undefined || value < axis.min || value > axis.max) return null;
     const step = 10 ** Math.round(Math.log10((axis.max - axis.min) / 100));
     return Number((Math.round(value / step) * step).toPrecision(12));
+  }
+
+  /** @param {number} clientX */
+  timeAt(clientX) {
+    return this.#chart?.scales.x.getValueForPixel(clientX - this.#canvas.getBoundingClientRect().left) ?? NaN;
   }
 
   get plot() {
@@ -162,7 +166,7 @@ export class TimeChart {
   /** @param {{min: number, max: number}} scale @returns {LineOptions} */
   #options(scale) {
     const colours = palette();
-    const font = { size: colours.rem * 0.74, family: "system-ui, sans-serif" };
+    const font = axisFont();
     const { unit } = this.#view;
     const isUnitLong = unit.length > TICK_UNIT_MAX;
     return {
@@ -173,17 +177,10 @@ export class TimeChart {
       interaction: { mode: "nearest", axis: "x", intersect: false },
       layout: { padding: { top: 6, right: 8 } },
       scales: {
-        x: {
-          type: "linear",
-          min: this.#view.from,
-          max: this.#view.to,
-          grid: { color: colours.line, drawBorder: false, tickLength: 0 },
-          ticks: { color: colours.quiet, font, maxRotation: 0, autoSkip: false, padding: 6, callback: (value) => this.#label(Number(value)) },
-          afterBuildTicks: (axis) => this.#mark(axis),
-        },
+        x: timeAxis(() => this.#view),
         y: {
           ...scale,
-          grid: { display: !this.#view.isBand, color: colours.line, drawBorder: false, tickLength: 0 },
+          grid: { ...gridLines(), display: !this.#view.isBand },
           ticks: { color: colours.quiet, font, maxTicksLimit: 8, padding: 8, includeBounds: false, callback: (value) => this.#tick(Number(value), isUnitLong ? "" : unit) },
           title: { display: isUnitLong, text: unit, color: colours.quiet, font },
           // A common minimum width keeps the time axes of stacked charts aligned.
@@ -215,31 +212,16 @@ export class TimeChart {
     return isPair ? (states.find((one) => one.value === value)?.state ?? "") : withUnit(value, unit);
   }
 
-  /** @param {number} value */
-  #label(value) {
-    return this.#ticks.label(value);
-  }
-
-  /** @type {ReturnType<typeof ticks>} */
-  #ticks = { values: [], label: String };
-
-  /** @param {import("chart.js").Scale} axis */
-  #mark(axis) {
-    const most = Math.max(2, Math.floor(axis.width / (palette().rem * TICK_ROOM)));
-    this.#ticks = ticks(this.#view.from, this.#view.to, most);
-    axis.ticks = this.#ticks.values.map((value) => ({ value }));
-  }
-
   /** @param {import("chart.js").TooltipItem<"line">} item */
   #tip(item) {
     const { x, y } = item.parsed;
     const { usual, unit, reasonAt, spells = [], states = [], isBand } = this.#view;
     const { error } = /** @type {LinePoint} */ (item.raw);
-    if (error !== undefined) return [withUnit(error, unit), "a sensor error"];
+    if (error !== undefined) return [withUnit(error, unit), t("a sensor error")];
     const begun = spells.filter((one) => one.from <= x);
     const word = (isBand ? begun.at(-1) : states.find((one) => one.value === y))?.state;
-    const ranges = usual.filter((one) => one.from <= x && x < one.to).map((one) => `usually ${withUnit(one.low, "")} to ${withUnit(one.high, unit)}`);
-    return [word ?? withUnit(y, unit), ...ranges, ...(/** @type {LinePoint} */ (item.raw).isAnomaly ? [reasonAt(x) || "unusual"] : [])];
+    const ranges = usual.filter((one) => one.from <= x && x < one.to).map((one) => t`usually ${withUnit(one.low, "")} to ${withUnit(one.high, unit)}`);
+    return [word ?? withUnit(y, unit), ...ranges, ...(/** @type {LinePoint} */ (item.raw).isAnomaly ? [reasonAt(x) || t("unusual")] : [])];
   }
 }
 
@@ -258,7 +240,7 @@ function isAlone({ dataset, dataIndex }) {
  * @param {LinePoint[]} points
  * @param {number} length
  */
-function withGaps(points, length) {
+export function withGaps(points, length) {
   if (points.length < 3) return points;
   const steps = [];
   for (let index = 1; index < points.length; index += 1) steps.push(points[index].x - points[index - 1].x);

@@ -13,7 +13,10 @@ export const PRESETS = [
   ["30 d", 30 * DAY],
 ];
 const SHORTEST = 5000;
-export const LONGEST = 31 * DAY;
+/** @type {Reach} That of a device's page, and that of a comparison. */
+export const MONTH = { presets: PRESETS, longest: 31 * DAY };
+/** @type {Reach} */
+export const YEARS = { presets: [...PRESETS.slice(1), ["1 y", 365 * DAY]], longest: 3660 * DAY };
 /** Nodes accept no timestamps before 2000. */
 const EARLIEST = Date.UTC(2000, 0, 1);
 /** The range extends this fraction past the present, so that the newest point is visible. */
@@ -47,8 +50,11 @@ export class TimeRange {
   /** Up to this time a fixed range may reach into the future, for a forecast. */
   #horizon = 0;
 
+  reach;
+
   /** @param {number} now @param {number} from @param {number} to */
-  constructor(now, from, to) {
+  constructor(now, from, to, reach = MONTH) {
+    this.reach = reach;
     if (!this.fix(from, to, now)) this.reset(now);
   }
 
@@ -57,7 +63,7 @@ export class TimeRange {
    * @returns {boolean} whether the times are a usable range
    */
   fix(from, to, now) {
-    if (!(from >= EARLIEST && to <= now + LONGEST && to - from >= SHORTEST)) return false;
+    if (!(from >= EARLIEST && to <= now + MONTH.longest && to - from >= SHORTEST)) return false;
     this.following = null;
     this.#set(from, to, now);
     return true;
@@ -66,7 +72,7 @@ export class TimeRange {
   /** The range as parameters of an address. A fixed range keeps the preset that a reset goes back to. */
   get query() {
     const isFixed = this.following === null;
-    const range = keyOf(PRESETS.find((one) => one[1] === this.#preset)?.[0] ?? "");
+    const range = keyOf(this.reach.presets.find((one) => one[1] === this.#preset)?.[0] ?? "");
     return { range, from: isFixed ? String(this.from) : "", to: isFixed ? String(this.to) : "" };
   }
 
@@ -76,7 +82,7 @@ export class TimeRange {
    */
   read(query, now) {
     this.#horizon = instant(query.get("horizon")) || 0;
-    const preset = PRESETS.find(([text]) => keyOf(text) === query.get("range"));
+    const preset = this.reach.presets.find(([text]) => keyOf(text) === query.get("range"));
     if (preset) this.follow(preset[1], now);
     return this.fix(instant(query.get("from")), instant(query.get("to")), now) || preset !== undefined;
   }
@@ -120,7 +126,7 @@ export class TimeRange {
   zoom(factor, at, now) {
     at ??= this.following !== null || this.to >= now ? 1 : 0.5;
     const length = this.to - this.from;
-    const wanted = Math.min(LONGEST, Math.max(SHORTEST, length * factor));
+    const wanted = Math.min(this.reach.longest, Math.max(SHORTEST, length * factor));
     const centre = this.from + at * length;
     const from = centre - at * wanted;
     this.following = null;
@@ -136,7 +142,7 @@ export class TimeRange {
 
   /** @param {number} from @param {number} to @param {number} now */
   #set(from, to, now) {
-    const length = Math.min(LONGEST, Math.max(SHORTEST, to - from));
+    const length = Math.min(this.reach.longest, Math.max(SHORTEST, to - from));
     this.to = Math.round(Math.min(to, Math.max(this.#horizon, now + length * AHEAD_SHARE)));
     this.from = this.to - Math.round(length);
   }

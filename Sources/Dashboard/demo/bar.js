@@ -7,6 +7,7 @@ import { may } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { attempt } from "../setup/panel.js";
+import { t } from "../words/language.js";
 
 /** @param {string} id @param {boolean} isOn */
 function faultButton(id, isOn) {
@@ -21,7 +22,7 @@ const remove = (path) => api.request(path, { method: "DELETE" }).catch((error) =
 
 export class DemoBar {
   #buttons = element("div.buttons");
-  element = element("section.panel.demo-bar", { "aria-label": "Demo" }, element("p", {}, element("b", { text: "This is a demo." }), " Its devices are made up, and no receiver hears of them. Switch a fault on or off:"), this.#buttons);
+  element = element("section.panel.demo-bar", { "aria-label": t("Demo") }, element("p", {}, element("b", { text: t("This is a demo.") }), t(" Its devices are made up, and no receiver hears of them. Switch a fault on or off:")), this.#buttons);
 
   /** @param {string[]} ids the demo's devices */
   show(ids) {
@@ -31,6 +32,6 @@ export class DemoBar {
       for (const id of ids) await Promise.all([remove(`/limits/${id}`), remove(`/devices/${id}`)]);
       location.reload();
     };
-    renew(this.#buttons, [...faults, ...(may("admin") ? [button("demo-leave", "Remove the demo", () => attempt(leave))] : [])]);
+    renew(this.#buttons, [...faults, ...(may("admin") ? [button("demo-leave", t("Remove the demo"), () => attempt(leave))] : [])]);
   }
 }

@@ -5,6 +5,7 @@ import { withParts } from "../alarms/facts.js";
 import { alarms, gravestFirst } from "../live/alarms.js";
 import { element, say } from "../parts/dom.js";
 import { counted } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { acceptedOf, alarmsOf } from "./requests.js";
 
 const ROWS_SHOWN = 3;
@@ -31,7 +32,7 @@ export class DeviceAlarms {
     this.#currentRows = new AlarmList(options);
     this.#acceptedRows = new AlarmList(options);
     this.#details = element("details.accepted-alarms", { hidden: true }, this.#summary, this.#acceptedRows.element);
-    this.element = element("section.device-alarms", { "aria-label": "Alarms" }, this.#currentRows.element, this.#details);
+    this.element = element("section.device-alarms", { "aria-label": t("Alarms") }, this.#currentRows.element, this.#details);
   }
 
   /** The alarms that have not ended, gravest first. */
@@ -55,7 +56,7 @@ export class DeviceAlarms {
     this.#currentRows.show(current);
     this.#acceptedRows.show(accepted);
     this.#details.hidden = accepted.length === 0;
-    say(this.#summary, `${counted(accepted.length, "alarm")} called normal`);
+    say(this.#summary, t`${counted(accepted.length, "alarm")} called normal`);
     this.#changed(current.flatMap(withParts));
   }
 

@@ -1,6 +1,7 @@
 // A form that opens in place. Enter saves, Escape cancels, and a failure keeps what the user typed.
 
 import { element, find, focusedElement, say } from "../parts/dom.js";
+import { t } from "../words/language.js";
 
 /** Attributes of an input for an address or an ID, which a phone must not correct. */
 export const VERBATIM = { autocapitalize: "off", spellcheck: "false" };
@@ -51,10 +52,10 @@ export class Editor {
     this.#form?.closed?.();
     this.#form = form;
     this.#opener = focusedElement();
-    const { title, fields, word = "Save", save, remove } = form;
-    const buttons = element("div.buttons", {}, element("button.button.small.primary", { text: word }), button("cancel", "Cancel", () => this.close()));
+    const { title, fields, word = t("Save"), save, remove } = form;
+    const buttons = element("div.buttons", {}, element("button.button.small.primary", { text: word }), button("cancel", t("Cancel"), () => this.close()));
     const shown = element("form", { "aria-label": title }, ...fields, buttons, element("p.editor-error", { role: "alert" }));
-    if (remove) buttons.append(button("remove", "Remove", () => this.#run(shown, remove)));
+    if (remove) buttons.append(button("remove", t("Remove"), () => this.#run(shown, remove)));
     shown.addEventListener("submit", (event) => {
       event.preventDefault();
       this.#run(shown, save);
@@ -77,7 +78,7 @@ export class Editor {
     try {
       if ((await action()) !== false && shown.isConnected) this.close();
     } catch (error) {
-      say(find(shown, ".editor-error"), `Not done: ${error.message}.`);
+      say(find(shown, ".editor-error"), t`Not done: ${error.message}.`);
     }
     shown.removeAttribute("aria-busy");
   }

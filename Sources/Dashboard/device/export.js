@@ -4,6 +4,7 @@ import { names } from "../live/names.js";
 import { download } from "../parts/download.js";
 import { counted, fieldTime, isolated } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { readings } from "./requests.js";
 
 const BYTES_MAX = 1 << 30;
@@ -25,26 +26,26 @@ async function joined(id, types, from, to) {
     if (!part) continue;
     const start = new Uint8Array(await part.slice(0, HEADER_BYTES_MAX).arrayBuffer());
     const header = start.subarray(0, start.indexOf(LINE_FEED) + 1);
-    if (types.length > 1 && !new TextDecoder().decode(header).includes("type")) throw new Error("an older node answered; use the CSV button of each metric");
+    if (types.length > 1 && !new TextDecoder().decode(header).includes("type")) throw new Error(t("an older node answered; use the CSV button of each metric"));
     if (part.size > header.length) all = new Blob([all, part.slice(all.size > 0 ? header.length : 0)], { type: "text/csv" });
-    if (all.size > BYTES_MAX) throw new Error("the file is too large; choose a shorter period or fewer metrics");
+    if (all.size > BYTES_MAX) throw new Error(t("the file is too large; choose a shorter period or fewer metrics"));
   }
-  if (all.size === 0) throw new Error("there are no readings in this period");
+  if (all.size === 0) throw new Error(t("there are no readings in this period"));
   return all;
 }
 
 /** @param {DeviceContext} context @param {string[]} types */
 export async function exportReadings({ id, range: { from, to } }, types) {
-  if (isRunning) return tell("An export is under way. Wait until it is saved.");
+  if (isRunning) return tell(t("An export is under way. Wait until it is saved."));
   isRunning = true;
-  const timer = setTimeout(() => tell(`Exporting ${counted(types.length, "metric")}…`), QUICK_MILLISECONDS);
+  const timer = setTimeout(() => tell(t`Exporting ${counted(types.length, "metric")}…`), QUICK_MILLISECONDS);
   const subject = types.length === 1 ? `${names.device(id)} ${names.metric(id, types[0])}` : names.device(id);
   const name = `${[...subject].slice(0, NAME_CHARACTERS_MAX).join("")} ${fieldTime(from).replace("T", " ")}.csv`.replace(/[\\/:*?"<>|]/g, "-");
   try {
     download(await joined(id, types, from, to), name);
-    tell(`Saved ${isolated(name)}.`);
+    tell(t`Saved ${isolated(name)}.`);
   } catch (error) {
-    tell(`Not saved: ${error.message}.`, "bad");
+    tell(t`Not saved: ${error.message}.`, "bad");
   }
   clearTimeout(timer);
   isRunning = false;

@@ -5,6 +5,7 @@ import { names } from "../live/names.js";
 import { element } from "../parts/dom.js";
 import { exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { VERBATIM, button, field, input, mistake, select, suggestions } from "./editor.js";
 import { relearn } from "./requests.js";
 
@@ -12,7 +13,7 @@ import { relearn } from "./requests.js";
 const DELETING_MILLISECONDS = 45000;
 
 const UNITS = ["°C", "°F", "%", "bar", "hPa", "l", "l/min", "m³", "m³/h", "kg", "V", "A", "kW", "kWh", "rpm", "mm/s", "ppm"];
-const ROLES = [["watched", "watched"], ["stored", "only stored, with limits"], ["dropped", "dropped, not stored"]];
+const ROLES = [["watched", t("watched")], ["stored", t("only stored, with limits")], ["dropped", t("dropped, not stored")]];
 
 /**
  * Returns only the edited fields, so that a colleague's change to another one stays.
@@ -27,8 +28,8 @@ function labelsPatch(before, rows) {
   for (const row of rows) {
     const [key, value] = row.map((control) => control.value.trim());
     if (!key && !value) continue;
-    if (!key || !value) throw mistake(row[key ? 1 : 0], "fill in both label and value, or empty both to remove the label");
-    if (after.has(key)) throw mistake(row[0], `use the label ${isolated(key)} only once`);
+    if (!key || !value) throw mistake(row[key ? 1 : 0], t("fill in both label and value, or empty both to remove the label"));
+    if (after.has(key)) throw mistake(row[0], t`use the label ${isolated(key)} only once`);
     after.set(key, value);
   }
   const changed = [...before.keys(), ...after.keys()].filter((key) => before.get(key) !== after.get(key));
@@ -45,16 +46,16 @@ export function deviceForm(id) {
   const labelRow = ([key, value] = ["", ""]) => {
     const row = [input("label", key, { size: "9" }), input("label-value", value, { size: "9" })];
     rows.push(row);
-    return element("div.editor-pair", {}, field("Label", row[0]), field("Value", row[1]));
+    return element("div.editor-pair", {}, field(t("Label"), row[0]), field(t("Value"), row[1]));
   };
-  const more = button("add-label", "Add label", () => {
+  const more = button("add-label", t("Add label"), () => {
     more.before(labelRow());
     rows[rows.length - 1][0].focus();
   });
-  const hint = element("p.editor-hint", { text: "A slash puts one place inside another: Hall 1/Line 2. Empty a field to remove it." });
+  const hint = element("p.editor-hint", { text: t("A slash puts one place inside another: Hall 1/Line 2. Empty a field to remove it.") });
   return {
-    title: "Name, place and labels",
-    fields: [field("Name", name), field("Place", place), suggestions(place, names.places()), ...[...labels].map(labelRow), more, hint],
+    title: t("Name, place and labels"),
+    fields: [field(t("Name"), name), field(t("Place"), place), suggestions(place, names.places()), ...[...labels].map(labelRow), more, hint],
     save: () => names.setDevice(id, { ...patchOf([name, place]), labels: labelsPatch(labels, rows) }),
   };
 }
@@ -64,10 +65,10 @@ function validPatch(bounds) {
   if (bounds.every((one) => one.value === one.defaultValue)) return {};
   const [low, high] = bounds.map((control) => {
     const value = control.value.trim() ? parseNumber(control.value.trim()) : undefined;
-    if (Number.isNaN(value)) throw mistake(control, `type a number, such as ${exact(7.5)}`);
+    if (Number.isNaN(value)) throw mistake(control, t`type a number, such as ${exact(7.5)}`);
     return value;
   });
-  if ((low ?? -Infinity) >= (high ?? Infinity)) throw mistake(bounds[1], "type a number above the first");
+  if ((low ?? -Infinity) >= (high ?? Infinity)) throw mistake(bounds[1], t("type a number above the first"));
   return { valid: low === undefined && high === undefined ? null : { low, high } };
 }
 
@@ -79,40 +80,40 @@ export function metricForm(id, type) {
   const role = select("role", before, ROLES);
   const valid = names.valid(id, type);
   const bounds = [input("valid-low", exact(valid.low ?? ""), { size: "6" }), input("valid-high", exact(valid.high ?? ""), { size: "6" })];
-  const range = [field("Valid from", bounds[0]), field("Valid up to", bounds[1])];
-  const hint = element("p.editor-hint", { text: "A value outside the valid range counts as a sensor error, and raises an alarm only if it lasts. For an alarm level, add a limit." });
+  const range = [field(t("Valid from"), bounds[0]), field(t("Valid up to"), bounds[1])];
+  const hint = element("p.editor-hint", { text: t("A value outside the valid range counts as a sensor error, and raises an alarm only if it lasts. For an alarm level, add a limit.") });
   return {
-    title: `Name, unit and role of ${type}`,
-    fields: [field("Name", name), field("Unit", unit), suggestions(unit, UNITS), field("Role", role), ...range, hint],
+    title: t`Name, unit and role of ${type}`,
+    fields: [field(t("Name"), name), field(t("Unit"), unit), suggestions(unit, UNITS), field(t("Role"), role), ...range, hint],
     save: () => names.setMetric(id, type, { ...patchOf([name, unit]), ...(role.value !== before && { role: role.value }), ...validPatch(bounds) }),
   };
 }
 
 /** @param {string} id @param {string[]} types */
 export function relearnForm(id, types) {
-  const metric = select("type", "", [["", "all metrics"], ...types.map((type) => [type, names.metric(id, type)])]);
-  const text = "Use this after a new sensor, a repair or a move. Learning takes at least a day; until then only limits, silence and gross changes raise alarms. Readings stay. There is no undo.";
+  const metric = select("type", "", [["", t("all metrics")], ...types.map((type) => [type, names.metric(id, type)])]);
+  const text = t("Use this after a new sensor, a repair or a move. Learning takes at least a day; until then only limits, silence and gross changes raise alarms. Readings stay. There is no undo.");
   return {
-    title: "Relearn",
-    word: "Forget and relearn",
-    fields: [field("Forget what is usual for", metric), element("p.editor-hint", { text })],
+    title: t("Relearn"),
+    word: t("Forget and relearn"),
+    fields: [field(t("Forget what is usual for"), metric), element("p.editor-hint", { text })],
     async save() {
       await relearn(id, metric.value);
-      tell(`${isolated(metric.value ? names.metric(id, metric.value) : names.device(id))} is learned again from its next reading.`);
+      tell(t`${isolated(metric.value ? names.metric(id, metric.value) : names.device(id))} is learned again from its next reading.`);
     },
   };
 }
 
 /** @param {string} id @returns {Promise<boolean>} whether it is retired now */
 export async function retire(id) {
-  const text = "It leaves the dashboard, and its alarms end. Its readings, name and limits stay, and it comes back with its next reading.";
-  if (!(await confirmed(`Retire ${isolated(names.device(id))}?`, text, "Retire"))) return false;
+  const text = t("It leaves the dashboard, and its alarms end. Its readings, name and limits stay, and it comes back with its next reading.");
+  if (!(await confirmed(t`Retire ${isolated(names.device(id))}?`, text, t("Retire")))) return false;
   try {
     await request(named("/devices", "device_id", id, "/retire"), { method: "POST", body: {} });
-    tell(`${isolated(names.device(id))} is retired, and leaves the dashboard within a minute or two. The System page lists it.`);
+    tell(t`${isolated(names.device(id))} is retired, and leaves the dashboard within a minute or two. The System page lists it.`);
     return true;
   } catch (error) {
-    tell(`Not done: ${error.message}.`, "bad");
+    tell(t`Not done: ${error.message}.`, "bad");
     return false;
   }
 }
@@ -120,13 +121,13 @@ export async function retire(id) {
 /** @param {string} id */
 export function deleteForm(id) {
   const typed = input("confirm", "", { size: "18", ...VERBATIM });
-  const text = "Its readings and alarms are deleted for good. A device that sends again comes back as a new one. To keep the readings of a silent one, retire it instead.";
+  const text = t("Its readings and alarms are deleted for good. A device that sends again comes back as a new one. To keep the readings of a silent one, retire it instead.");
   return {
-    title: "Delete the device",
-    word: "Delete for good",
-    fields: [field(`To delete it, type ${isolated(id)}`, typed), element("p.editor-hint", { text })],
+    title: t("Delete the device"),
+    word: t("Delete for good"),
+    fields: [field(t`To delete it, type ${isolated(id)}`, typed), element("p.editor-hint", { text })],
     async save() {
-      if (typed.value.trim() !== id.trim()) throw mistake(typed, "that is not the device's id");
+      if (typed.value.trim() !== id.trim()) throw mistake(typed, t("that is not the device's id"));
       await request(named("/devices", "device_id", id), { method: "DELETE", timeout: DELETING_MILLISECONDS });
       location.replace("#/");
       location.reload();

@@ -2,10 +2,17 @@
 
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
+import { deviceAddress } from "../parts/address.js";
 import { element, mark, say } from "../parts/dom.js";
-import { duration, when } from "../parts/format.js";
+import { duration, isolated, when } from "../parts/format.js";
+import { noteForm, workForm } from "../records/forms.js";
+import { t } from "../words/language.js";
 import { Editor, button } from "./editor.js";
 import { deleteForm, deviceForm, relearnForm, retire } from "./forms.js";
+import { formulaForm, replaceForm } from "./sensor-forms.js";
+
+/** A `ContextModel` holds this many metrics. */
+const COMPARED_MAX = 48;
 
 export class DeviceHead {
   element;
@@ -15,17 +22,24 @@ export class DeviceHead {
   #state = element("span.state");
   #about = element("p.about");
   #heard = element("span");
-  #retire = button("retire", "Retire", async () => this.#retire.toggleAttribute("disabled", await retire(this.#context.id)));
+  #retire = button("retire", t("Retire"), async () => this.#retire.toggleAttribute("disabled", await retire(this.#context.id)));
+  #sets = element("span");
+  #types;
   #acts;
 
   /** @param {DeviceContext} context @param {Set<string>} types */
   constructor(context, types) {
     this.#context = context;
-    const rename = button("name-device", "Name, place", () => this.#editor.open(deviceForm(context.id)));
-    const relearn = button("relearn", "Relearn", () => this.#editor.open(relearnForm(context.id, [...types].sort())));
-    const remove = may("admin") ? button("delete-device", "Delete", () => this.#editor.open(deleteForm(context.id))) : null;
+    const rename = button("name-device", t("Name, place"), () => this.#editor.open(deviceForm(context.id)));
+    const relearn = button("relearn", t("Relearn"), () => this.#editor.open(relearnForm(context.id, [...types].sort())));
+    const remove = may("admin") ? button("delete-device", t("Delete"), () => this.#editor.open(deleteForm(context.id))) : null;
     this.#retire.hidden = true;
-    this.#acts = element("div.device-acts", {}, rename, relearn, this.#retire, remove);
+    const note = button("note-device", t("Note"), () => this.#editor.open(noteForm({ device_id: context.id })));
+    const work = button("work", t("Planned work"), () => this.#editor.open(workForm(context.id, context.site.feed.now)));
+    const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context.id, [...types].sort())));
+    const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site)));
+    this.#types = types;
+    this.#acts = element("div.device-acts", {}, rename, note, work, derive, replace, relearn, this.#retire, remove);
     this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#editor.element);
   }
 
@@ -38,7 +52,10 @@ export class DeviceHead {
       ...(place ? [element("a", { href: `#/?${new URLSearchParams({ place })}`, dir: "auto", text: place })] : []),
       ...(names.device(id) === id ? [] : [element("bdi", { text: id })]),
       ...Object.entries(names.labels(id)).map(([key, value]) => element("span.device-label", {}, element("bdi", { text: key }), ": ", element("bdi", { text: value }))),
+      ...(names.predecessor(id) ? [element("a", { href: deviceAddress(names.predecessor(id)), text: t`replaces ${isolated(names.predecessor(id))}` })] : []),
+      ...(names.heir(id) === id ? [] : [element("a", { href: deviceAddress(names.heir(id)), text: t`replaced by ${isolated(names.heir(id))}` })]),
       this.#heard,
+      this.#sets,
     );
   }
 
@@ -49,8 +66,9 @@ export class DeviceHead {
     const absent = stored?.state === "hidden" || stored?.state === "retired" ? stored.state : site.isKnown ? "not active" : "…";
     const state = device ? (device.isSilent ? "silent" : "online") : absent;
     this.#retire.hidden = !may("admin") || stored?.state === "retired" || !["silent", "hidden"].includes(state);
-    say(this.#state, state);
+    say(this.#sets, this.#types.size > COMPARED_MAX ? t`its metrics are compared in sets of ${COMPARED_MAX}` : "");
+    say(this.#state, t(state));
     mark(this.#state, "state", state);
-    say(this.#heard, device ? `measured ${duration(site.feed.now - device.time)} ago` : stored ? `last heard ${when(Date.parse(stored.last_heard))}` : "");
+    say(this.#heard, device ? t`measured ${duration(site.feed.now - device.time)} ago` : stored ? t`last heard ${when(Date.parse(stored.last_heard))}` : "");
   }
 }

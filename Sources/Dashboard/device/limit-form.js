@@ -5,6 +5,7 @@ import { reach } from "../live/reach.js";
 import { element, say } from "../parts/dom.js";
 import { counted, exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { field, input, mistake, select } from "./editor.js";
 import { coversType, delayText, hasWildcard, limitText, matchesPattern, ownType } from "./limits.js";
 
@@ -18,7 +19,7 @@ const PRIORITY_RULE = /(?:^|: )(?:nothing|only ((?:low|medium|high|[| ])+))$/;
  * @param {string} priority
  */
 function heldText(priority) {
-  if (reach.receivers?.length === 0) return "No phone will ring, because no receiver is set up. An administrator adds one on the Set-up page.";
+  if (reach.receivers?.length === 0) return t("No phone will ring, because no receiver is set up. An administrator adds one on the Set-up page.");
   /** @type {Map<string, Set<string>>} */
   const holding = new Map();
   for (const { name, rules = [] } of reach.receivers ?? []) {
@@ -27,7 +28,7 @@ function heldText(priority) {
       if (found && !found[1]?.includes(priority)) holding.set(rule, (holding.get(rule) ?? new Set()).add(isolated(name)));
     }
   }
-  return [...holding].map(([rule, receivers]) => `The rule “${isolated(rule)}” can hold back a ${priority} alarm from ${[...receivers].join(", ")}.`).join(" ");
+  return [...holding].map(([rule, receivers]) => t`The rule “${isolated(rule)}” can hold back a ${t(priority)} alarm from ${[...receivers].join(", ")}.`).join(" ");
 }
 
 /**
@@ -65,7 +66,7 @@ export class LimitForm {
    */
   constructor(context, type, limit, changed) {
     this.id = limit.id;
-    this.title = `Limit of ${names.metric(context.id, type)}`;
+    this.title = t`Limit of ${names.metric(context.id, type)}`;
     this.#context = context;
     this.#type = type;
     this.#limit = limit;
@@ -77,16 +78,16 @@ export class LimitForm {
     const part = (this.#part = {
       high: input("high", exact(limit.high ?? ""), { size: "8" }),
       low: input("low", exact(limit.low ?? ""), { size: "8" }),
-      state: select("is", chosen, [["", "none"], ...states.map((state) => [state, state.replaceAll("\n", " or ")])]),
+      state: select("is", chosen, [["", t("none")], ...states.map((state) => [state, state.replaceAll("\n", t(" or "))])]),
       delay: select("for", limit.for, [...new Set([...DELAYS, limit.for])].map((delay) => [delay, delayText(delay)])),
-      priority: select("priority", limit.priority, PRIORITIES.map((priority) => [priority, priority])),
+      priority: select("priority", limit.priority, PRIORITIES.map((priority) => [priority, t(priority)])),
       devices: input("devices", limit.devices, { size: "14", autocapitalize: "off" }),
       hint: element("p.editor-hint"),
       held: element("p.editor-hint.editor-held", { role: "status" }),
     });
     const unit = this.#unit ? ` (${isolated(this.#unit)})` : "";
-    this.fields = [field(`Warn above${unit}`, part.high), field(`Warn below${unit}`, part.low), field("When", part.delay), field("Priority", part.priority), field("Devices", part.devices), part.hint, part.held];
-    if (states.length > 0) this.fields.unshift(field("Warn on the state", part.state));
+    this.fields = [field(t`Warn above${unit}`, part.high), field(t`Warn below${unit}`, part.low), field(t("When"), part.delay), field(t("Priority"), part.priority), field(t("Devices"), part.devices), part.hint, part.held];
+    if (states.length > 0) this.fields.unshift(field(t("Warn on the state"), part.state));
     this.#picked = part.high;
     for (const control of [part.high, part.low]) {
       control.addEventListener("input", changed);
@@ -118,44 +119,44 @@ export class LimitForm {
    */
   #reach(pattern) {
     const { type, place } = this.#limit;
-    const metrics = type === ownType(this.#type) ? "" : `every metric ${isolated(type)} of `;
-    const where = place ? ` in ${isolated(place)}` : "";
-    if (!hasWildcard(pattern)) return metrics && `This limit applies to ${metrics}this device.`;
+    const metrics = type === ownType(this.#type) ? "" : t`every metric ${isolated(type)} of `;
+    const where = place ? t` in ${isolated(place)}` : "";
+    if (!hasWildcard(pattern)) return metrics && t`This limit applies to ${metrics}this device.`;
     const matching = [...this.#context.site.fleet.devices].filter(
       ({ id, metrics }) => matchesPattern(pattern, id) && names.inPlace(id, place ?? "") && [...metrics.keys()].some((one) => coversType(type, one)),
     );
-    return `This limit applies to ${metrics}every device${where} that matches ${isolated(pattern)}: ${counted(matching.length, "active device")}.`;
+    return t`This limit applies to ${metrics}every device${where} that matches ${isolated(pattern)}: ${counted(matching.length, "active device")}.`;
   }
 
   #showReach() {
     const pattern = this.#part.devices.value;
-    say(this.#part.hint, `Type a value or click on the chart. ${this.#reach(pattern) || "For several devices, use * in the id."}`);
+    say(this.#part.hint, t`Type a value or click on the chart. ${this.#reach(pattern) || t("For several devices, use * in the id.")}`);
   }
 
   save = async () => {
     const part = this.#part;
     const { low, high } = this.bounds;
     for (const control of [part.high, part.low]) {
-      if (control.value.trim() && boundIn(control, this.#unit) === null) throw mistake(control, `type a number, such as ${exact(7.5)}`);
+      if (control.value.trim() && boundIn(control, this.#unit) === null) throw mistake(control, t`type a number, such as ${exact(7.5)}`);
     }
     const is = part.state.value ? part.state.value.split("\n") : undefined;
-    if (is && (low !== null || high !== null)) throw mistake(part.state, "a limit has either a state or values; add a second limit");
-    if (!is && low === null && high === null) throw mistake(part.high, "type a value to warn above or below");
-    if (low !== null && high !== null && low >= high) throw mistake(part.low, "“Warn below” must be less than “Warn above”");
-    if (!matchesPattern(part.devices.value, this.#context.id)) throw mistake(part.devices, `“Devices” must match this device's id, ${isolated(this.#context.id)}`);
+    if (is && (low !== null || high !== null)) throw mistake(part.state, t("a limit has either a state or values; add a second limit"));
+    if (!is && low === null && high === null) throw mistake(part.high, t("type a value to warn above or below"));
+    if (low !== null && high !== null && low >= high) throw mistake(part.low, t("“Warn below” must be less than “Warn above”"));
+    if (!matchesPattern(part.devices.value, this.#context.id)) throw mistake(part.devices, t`“Devices” must match this device's id, ${isolated(this.#context.id)}`);
     const limit = { ...this.#limit, low, high, is, for: part.delay.value, priority: part.priority.value, devices: part.devices.value };
     const { warning } = await this.#context.limits.put(limit);
-    const saved = `Saved: ${limitText(limit, this.#unit, this.#type)}.`;
-    if (warning) tell(`${saved} Warning: ${warning}`, "bad");
-    else tell(`${saved} It applies from the next reading.`);
+    const saved = t`Saved: ${limitText(limit, this.#unit, this.#type)}.`;
+    if (warning) tell(t`${saved} Warning: ${warning}`, "bad");
+    else tell(t`${saved} It applies from the next reading.`);
   };
 
   async #remove() {
     const { devices } = this.#limit;
     const others = this.#reach(devices);
-    if (others && !(await confirmed(`Remove this limit from all its ${hasWildcard(devices) ? "devices" : "metrics"}?`, others, "Remove"))) return false;
+    if (others && !(await confirmed(t`Remove this limit from all its ${hasWildcard(devices) ? t("devices") : t("metrics")}?`, others, t("Remove")))) return false;
     await this.#context.limits.remove(this.id);
-    tell(`Removed: ${limitText(this.#limit, this.#unit, this.#type)}.`);
+    tell(t`Removed: ${limitText(this.#limit, this.#unit, this.#type)}.`);
     return true;
   }
 

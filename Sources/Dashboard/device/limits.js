@@ -3,6 +3,7 @@
 import { boundsOf } from "../charts/guides.js";
 import { names } from "../live/names.js";
 import { counted, exact, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
 import * as requests from "./requests.js";
 
 /** A limit's id has at most 64 characters, and ends with a random part. */
@@ -61,17 +62,17 @@ const escaped = (name) => name.replace(/[\\*]/g, "\\$&");
 export const ownType = (type) => (type.includes("*") ? escaped(type) : type);
 
 /** @param {string} delay such as `10m` */
-export const delayText = (delay) => (delay === "0s" ? "at once" : `after ${counted(Number.parseInt(delay), TIME_UNITS[delay.slice(-1)])}`);
+export const delayText = (delay) => (delay === "0s" ? t("at once") : t`after ${counted(Number.parseInt(delay), TIME_UNITS[delay.slice(-1)])}`);
 
 /** @param {ValueLimit} limit @param {string} unit */
 export function limitRule(limit, unit) {
-  const bounds = boundsOf([limit]).map(({ side, value }) => `${side} ${exact(value)} ${isolated(unit)}`.trim());
-  const states = (limit.is ?? []).map((state) => `on ${isolated(state)}`);
-  return `Warn ${[...bounds, ...states].join(" or ")} ${delayText(limit.for)} · ${limit.priority} priority`;
+  const bounds = boundsOf([limit]).map(({ side, value }) => `${t(side)} ${exact(value)} ${isolated(unit)}`.trim());
+  const states = (limit.is ?? []).map((state) => t`on ${isolated(state)}`);
+  return t`Warn ${[...bounds, ...states].join(t(" or "))} ${delayText(limit.for)} · ${t(limit.priority)} priority`;
 }
 
 /** @param {string} devices a pattern with a wildcard */
-const groupText = (devices) => (devices === "*" ? "all devices" : `all ${isolated(devices)}`);
+const groupText = (devices) => (devices === "*" ? t("all devices") : t`all ${isolated(devices)}`);
 
 /**
  * Describes a limit on the panel of the metric `type`, with what else it applies to.
@@ -81,7 +82,7 @@ const groupText = (devices) => (devices === "*" ? "all devices" : `all ${isolate
  */
 export function limitText(limit, unit, type) {
   const { devices, place } = limit;
-  const others = [limit.type !== ownType(type) && `every ${isolated(limit.type)}`, hasWildcard(devices) && groupText(devices), place && `in ${isolated(place)}`];
+  const others = [limit.type !== ownType(type) && t`every ${isolated(limit.type)}`, hasWildcard(devices) && groupText(devices), place && t`in ${isolated(place)}`];
   return [limitRule(limit, unit), ...others].filter(Boolean).join(" · ");
 }
 
@@ -91,8 +92,8 @@ export function limitText(limit, unit, type) {
  */
 export function scopeText({ type, devices, place }) {
   const [id] = literalsOf(devices);
-  const subject = hasWildcard(devices) ? `${isolated(type)} of ${groupText(devices)}` : `${isolated(names.metric(id, type))} of ${isolated(names.device(id))}`;
-  return place ? `${subject} in ${isolated(place)}` : subject;
+  const subject = hasWildcard(devices) ? t`${isolated(type)} of ${groupText(devices)}` : t`${isolated(names.metric(id, type))} of ${isolated(names.device(id))}`;
+  return place ? t`${subject} in ${isolated(place)}` : subject;
 }
 
 /**

@@ -2,13 +2,15 @@
 
 import { Gestures } from "../charts/gestures.js";
 import { boundsOf } from "../charts/guides.js";
-import { spellsOf } from "../charts/state-band.js";
+import { isContact, spellsOf } from "../charts/state-band.js";
 import { TimeChart, hasCharts } from "../charts/time-chart.js";
+import { durations } from "../compare/figures.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { element, mark, say } from "../parts/dom.js";
 import { counted, isStateCode, moment, number, when, withUnit } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { Series } from "./series.js";
 
 /** The chart requests two points for each pixel, within these bounds. */
@@ -32,8 +34,9 @@ export class MetricChart {
   #note = element("p.plot-note", { hidden: true });
   element = element("div.plot", { tabindex: "0", role: "group" }, this.#note);
   legend = element("span.usual-key");
+  spent = element("span.spent-key", { hidden: true });
   errors = element("span.quiet.error-key", { hidden: true });
-  forecast = element("a.forecast-key", { hidden: true, text: "Trend to the limit", title: "Show the days until then" });
+  forecast = element("a.forecast-key", { hidden: true, text: t("Trend to the limit"), title: t("Show the days until then") });
   learning = element("span.quiet.learning-note", { hidden: true });
   /** @type {{canvas: HTMLCanvasElement, chart: TimeChart, series: Series} | null} */
   #awake = null;
@@ -46,7 +49,7 @@ export class MetricChart {
   /**
    * @param {DeviceContext} context
    * @param {string} type
-   * @param {{element: HTMLElement, limits(): Bounds[], pick(value: number): void}} panel
+   * @param {{element: HTMLElement, limits(): Bounds[], pick(value: number): void, pickPoint(point: ChartPoint): void}} panel
    */
   constructor(context, type, panel) {
     this.#context = context;
@@ -55,13 +58,29 @@ export class MetricChart {
     this.#gestures = new Gestures(this.element, () => this.#awake?.chart.plot ?? { left: 0, width: this.element.clientWidth }, context.moved);
     this.element.addEventListener("click", (event) => {
       const value = this.#awake?.chart.valueAt(event.clientY) ?? null;
-      if (value !== null && !this.#gestures.wasDrag(event)) panel.pick(value);
+      if (value === null || this.#gestures.wasDrag(event)) return;
+      panel.pick(value);
+      const time = this.#awake?.chart.timeAt(event.clientX) ?? NaN;
+      const nearest = this.#most(({ x }) => -Math.abs(x - time));
+      if (nearest) panel.pickPoint(nearest);
     });
+  }
+
+  /** The reading on screen that is furthest from their median. */
+  get oddest() {
+    const values = (this.#awake?.series.points ?? []).map(({ y }) => y).sort((one, other) => one - other);
+    return this.#most(({ y }) => Math.abs(y - values[values.length >> 1]));
+  }
+
+  /** @param {(point: ChartPoint) => number} measure @returns {ChartPoint | undefined} */
+  #most(measure) {
+    const { from, to } = this.#context.range;
+    return this.#awake?.series.points.filter(({ x }) => x >= from && x <= to).sort((one, other) => measure(other) - measure(one))[0];
   }
 
   wake() {
     if (this.#awake) return;
-    const canvas = element("canvas", { role: "img", "aria-label": "Loading" });
+    const canvas = element("canvas", { role: "img", "aria-label": t("Loading") });
     this.element.prepend(canvas);
     this.#awake = { canvas, chart: new TimeChart(canvas), series: new Series(this.#context, this.#type) };
     this.load();
@@ -85,6 +104,11 @@ export class MetricChart {
     if (!isNewest || awake !== this.#awake) return;
     mark(this.#panel.element, "loading", false);
     this.draw();
+    const { id, range } = this.#context;
+    const hasSpells = Number(this.#panel.element.dataset.spells) > 0;
+    const spent = hasSpells ? await durations({ id, type: this.#type }, range.from, range.to).catch(() => "") : "";
+    say(this.spent, spent);
+    this.spent.hidden = spent === "";
   }
 
   /** @param {MetricRow} row @param {string} reason */
@@ -111,9 +135,13 @@ export class MetricChart {
   #words(all) {
     const { id, range } = this.#context;
     const states = names.states(id, this.#type);
-    if (!states.some(({ value }) => isStateCode(value)) && !all.some(({ y }) => isStateCode(y))) return { states, points: all, spells: [], isBand: false };
+    const end = Math.min(range.to, Date.now());
+    if (!states.some(({ value }) => isStateCode(value)) && !all.some(({ y }) => isStateCode(y))) {
+      const spells = isContact(all, states) ? spellsOf(all, (value) => ({ value, state: names.value(id, this.#type, value) }), end) : [];
+      return { states, points: all, spells, isBand: false };
+    }
     const isWord = (/** @type {number} */ y) => isStateCode(y) || states.some(({ value }) => value === y);
-    const spells = spellsOf(all, (value) => (isWord(value) ? { value, state: names.value(id, this.#type, value) } : undefined), Math.min(range.to, Date.now()));
+    const spells = spellsOf(all, (value) => (isWord(value) ? { value, state: names.value(id, this.#type, value) } : undefined), end);
     const isBand = all.every(({ y }) => isWord(y));
     return { states, spells, isBand, points: isBand ? all.map((point) => ({ ...point, y: 0.5 })) : all.filter(({ y }) => !isStateCode(y)) };
   }
@@ -131,7 +159,8 @@ export class MetricChart {
     const errors = series.points.filter((point) => point.error !== undefined && point.x >= from && point.x <= to);
     const words = this.#words(measured);
     const forecast = forecastLine(alarms.ofDevice(id).filter(({ type }) => type === this.#type));
-    chart.show({ from, to, errors, usual, limits, forecast, unit, reasonAt: (x) => series.reasonAt(x), ...words });
+    const notes = this.#context.notes().filter(({ type = this.#type }) => type === this.#type).map(({ at = "", text = "" }) => ({ x: Date.parse(at), text }));
+    chart.show({ from, to, notes, errors, usual, limits, forecast, unit, reasonAt: (x) => series.reasonAt(x), ...words });
     const points = measured.filter((point) => point.x >= from && point.x <= to);
     const anomalies = points.filter((point) => point.isAnomaly).length;
     const drawn = { points: points.length, anomalies, errors: errors.length, band: usual.length, forecast: forecast.length > 0, spells: words.spells.length, limits: boundsOf(limits).map((one) => one.value).join(" ") };
@@ -143,17 +172,17 @@ export class MetricChart {
     }
     say(this.legend, usualText(usual, unit));
     this.errors.hidden = errors.length === 0;
-    say(this.errors, `✕ Sensor error, last ${withUnit(errors.at(-1)?.y, unit)}`);
+    say(this.errors, t`✕ Sensor error, last ${withUnit(errors.at(-1)?.y, unit)}`);
     this.learning.hidden = Number.isNaN(series.learnsUntil);
-    if (!this.learning.hidden) say(this.learning, `Learning what is usual until about ${when(series.learnsUntil)}. Until then only limits, silence and sudden leaps raise alarms.`);
+    if (!this.learning.hidden) say(this.learning, t`Learning what is usual until about ${when(series.learnsUntil)}. Until then only limits, silence and sudden leaps raise alarms.`);
     const values = points.map((point) => point.y);
     const written = (/** @type {number} */ value) => names.value(id, this.#type, value);
-    const extent = words.isBand ? [...new Set(values)].map(written).join(", ") : `lowest ${written(Math.min(...values))}, highest ${written(Math.max(...values))}`;
-    const facts = `${extent}, last ${written(values.at(-1) ?? NaN)}, ${counted(anomalies, "unusual reading")}`;
-    canvas.setAttribute("aria-label", `${names.metric(id, this.#type)} from ${moment(from)} to ${moment(to)}: ${values.length > 0 ? facts : "no readings"}`);
-    let note = points.length === 0 ? `No ${errors.length > 0 ? "measurements" : "readings"} in this period.` : series.marksTrouble && `Unusual readings may be unmarked: ${series.marksTrouble}.`;
-    if (series.trouble) note = `${points.length > 0 ? "Readings may be missing" : "No history"}: ${series.trouble}.`;
-    if (!hasCharts) note = "Charts are off: the charting library is not on this node (Debian package libjs-chart.js).";
+    const extent = words.isBand ? [...new Set(values)].map(written).join(", ") : t`lowest ${written(Math.min(...values))}, highest ${written(Math.max(...values))}`;
+    const facts = t`${extent}, last ${written(values.at(-1) ?? NaN)}, ${counted(anomalies, "unusual reading")}`;
+    canvas.setAttribute("aria-label", t`${names.metric(id, this.#type)} from ${moment(from)} to ${moment(to)}: ${values.length > 0 ? facts : t("no readings")}`);
+    let note = points.length === 0 ? t`No ${errors.length > 0 ? t("measurements") : t("readings")} in this period.` : series.marksTrouble && t`Unusual readings may be unmarked: ${series.marksTrouble}.`;
+    if (series.trouble) note = `${points.length > 0 ? t("Readings may be missing") : t("No history")}: ${series.trouble}.`;
+    if (!hasCharts) note = t("Charts are off: the charting library is not on this node (Debian package libjs-chart.js).");
     this.#note.hidden = note === "";
     say(this.#note, note);
   }
@@ -172,6 +201,6 @@ function usualText(usual, unit) {
     if (last && low <= last.high) last.high = Math.max(last.high, high);
     else joined.push({ low, high });
   }
-  const texts = joined.map(({ low, high }) => (low === high ? withUnit(low, unit) : `${number(low)} to ${withUnit(high, unit)}`));
-  return joined.length > RANGES_NAMED_MAX ? "Usual range" : joined.length > 0 ? `Usually ${texts.join(" or ")}` : "";
+  const texts = joined.map(({ low, high }) => (low === high ? withUnit(low, unit) : t`${number(low)} to ${withUnit(high, unit)}`));
+  return joined.length > RANGES_NAMED_MAX ? t("Usual range") : joined.length > 0 ? t`Usually ${texts.join(t(" or "))}` : "";
 }

@@ -7,6 +7,7 @@ import { arrange } from "../parts/arrange.js";
 import { element, mark, say } from "../parts/dom.js";
 import { count, counted } from "../parts/format.js";
 import { hasWords } from "../parts/search.js";
+import { t } from "../words/language.js";
 import { metricOf } from "./events.js";
 
 /** Up to this many metrics get the full width and no search field. */
@@ -20,7 +21,7 @@ const { compare } = new Intl.Collator(undefined, { numeric: true });
 
 export class MetricList {
   element = element("div.panels");
-  #search = element("input.search", { type: "search", dir: "auto", placeholder: "Search metrics", "aria-label": "Search metrics", on: { input: () => this.#searched() } });
+  #search = element("input.search", { type: "search", dir: "auto", placeholder: t("Search metrics"), "aria-label": t("Search metrics"), on: { input: () => this.#searched() } });
   #count = element("span.quiet", { role: "status" });
   finder = element("div.metric-finder", { hidden: true }, this.#search, this.#count);
   /** @type {Set<string>} */
@@ -101,8 +102,8 @@ export class MetricList {
     for (const [type, panel] of this.#panels) panel.showSettings(type === this.#chosen);
     mark(this.element, "many", shown.size > FEW);
     if (this.types.size > FEW || words) this.finder.hidden = false;
-    const part = shown.size < this.types.size ? `${count(shown.size)} of ` : "";
-    say(this.#count, `${part}${counted(this.types.size, "metric")}${shown.size < this.found.length ? "; search for the others" : ""}`);
+    const part = shown.size < this.types.size ? t`${count(shown.size)} of ` : "";
+    say(this.#count, `${part}${counted(this.types.size, "metric")}${shown.size < this.found.length ? t("; search for the others") : ""}`);
     this.showValues();
   }
 

@@ -7,6 +7,7 @@ import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { explain } from "../parts/explain.js";
 import { counted, duration, when } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { covers, metricOf, timesOf } from "./events.js";
 
 const EPISODES_MAX = 200;
@@ -14,7 +15,7 @@ const EPISODES_MAX = 200;
 const AROUND_MILLISECONDS_MIN = 900000;
 
 export class PastEvents {
-  #summary = element("summary", { text: "Earlier events" });
+  #summary = element("summary", { text: t("Earlier events") });
   #list = element("ol");
   element = element("details.past-events", {}, this.#summary, this.#list);
   #context;
@@ -36,7 +37,7 @@ export class PastEvents {
     const [found] = await Promise.allSettled([api.anomalies({ device: id, from: range.from, to: range.to, limit: EPISODES_MAX })]);
     if (round !== this.#round) return;
     this.#episodes = found.status === "fulfilled" ? found.value : null;
-    if (found.status === "rejected") say(this.#summary, `Earlier events are not known: ${found.reason.message}`);
+    if (found.status === "rejected") say(this.#summary, t`Earlier events are not known: ${found.reason.message}`);
     this.show(this.#alarms);
   }
 
@@ -46,8 +47,8 @@ export class PastEvents {
     const others = (this.#episodes ?? []).filter((episode) => !alarms.some((alarm) => covers(alarm, episode)));
     const noun = alarms.length > 0 ? "other event" : "event";
     const isCut = this.#episodes?.length === EPISODES_MAX;
-    if (isCut) say(this.#summary, `At least ${counted(others.length, noun)} in this period; zoom in for older ones`);
-    else if (this.#episodes) say(this.#summary, `${others.length > 0 ? counted(others.length, noun) : `No ${noun}s`} in this period`);
+    if (isCut) say(this.#summary, t`At least ${counted(others.length, noun)} in this period; zoom in for older ones`);
+    else if (this.#episodes) say(this.#summary, t`${others.length > 0 ? counted(others.length, noun) : alarms.length > 0 ? t("No other events") : t("No events")} in this period`);
     const shown = JSON.stringify([others, names.revision, new Date().getDate()]);
     if (shown !== this.#shown) renew(this.#list, others.map((episode) => this.#item(episode)));
     this.#shown = shown;
@@ -64,9 +65,9 @@ export class PastEvents {
       "li.past-event",
       {},
       element("a", { href: deviceAddress(id, { type, from: String(start - around), to: String(start + length + around) }), text: when(start) }),
-      element("bdi", { text: type ? names.metric(id, type) : "Whole device" }),
+      element("bdi", { text: type ? names.metric(id, type) : t("Whole device") }),
       element("span.past-reason", { text: explain(episode) }),
-      element("span.quiet", { text: episode.end === null ? "goes on" : length > 0 ? duration(length) : "one reading" }),
+      element("span.quiet", { text: episode.end === null ? t("goes on") : length > 0 ? duration(length) : t("one reading") }),
     );
   }
 }

@@ -1,9 +1,10 @@
 // The controls of the charts' time range, which keep it in the address.
 
-import { LONGEST, PRESETS, TimeRange, presetFor } from "../charts/time-range.js";
+import { MONTH, TimeRange, presetFor } from "../charts/time-range.js";
 import { setQuery } from "../parts/address.js";
 import { childrenOf, element, say } from "../parts/dom.js";
 import { duration, fieldTime, moment } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { Editor, button, field, input, mistake } from "./editor.js";
 
 /** Changes that follow each other within this time are one gesture: one step for Back, and one request. */
@@ -18,7 +19,7 @@ export class RangeBar {
   #feed;
   #listener;
   #timer = 0;
-  #presets = element("div.segments", { role: "group", "aria-label": "Range of time" });
+  #presets = element("div.segments", { role: "group", "aria-label": t("Range of time") });
   #period = button("period", "", () => this.#editPeriod());
 
   /** @type {GestureListener} */
@@ -30,20 +31,20 @@ export class RangeBar {
   };
 
   /** @param {Feed} feed @param {URLSearchParams} query @param {{moved(): void, settled(): void}} listener */
-  constructor(feed, query, listener) {
+  constructor(feed, query, listener, reach = MONTH) {
     this.#feed = feed;
     this.#listener = listener;
-    this.range = new TimeRange(feed.now, NaN, NaN);
+    this.range = new TimeRange(feed.now, NaN, NaN, reach);
     this.isChosen = this.range.read(query, feed.now);
-    for (const [text, length] of PRESETS) {
+    for (const [text, length] of reach.presets) {
       const click = () => this.#change((now) => this.range.follow(length, now));
-      this.#presets.append(element("button.segment", { type: "button", text, data: { length }, on: { click } }));
+      this.#presets.append(element("button.segment", { type: "button", text: t(text), data: { length }, on: { click } }));
     }
     /** @param {string} text @param {string} name @param {() => void} click */
     const step = (text, name, click) => element("button.button.small", { type: "button", text, "aria-label": name, title: name, on: { click } });
     const { pan, zoom } = this.moved;
-    const steps = [step("‹", "Earlier", () => pan(-0.5)), step("›", "Later", () => pan(0.5)), step("+", "Zoom in", () => zoom(0.5, null)), step("−", "Zoom out", () => zoom(2, null))];
-    this.element = element("div.range", {}, this.#presets, element("div.steps", { role: "group", "aria-label": "Move and zoom" }, ...steps), this.#period);
+    const steps = [step("‹", t("Earlier"), () => pan(-0.5)), step("›", t("Later"), () => pan(0.5)), step("+", t("Zoom in"), () => zoom(0.5, null)), step("−", t("Zoom out"), () => zoom(2, null))];
+    this.element = element("div.range", {}, this.#presets, element("div.steps", { role: "group", "aria-label": t("Move and zoom") }, ...steps), this.#period);
     this.#show();
   }
 
@@ -81,7 +82,7 @@ export class RangeBar {
   #show() {
     const { from, to, following } = this.range;
     for (const preset of childrenOf(this.#presets)) preset.setAttribute("aria-pressed", String(Number(preset.dataset.length) === following));
-    say(this.#period, following === null ? `${moment(from)} – ${moment(Math.min(to, this.#feed.now))}` : "From – to");
+    say(this.#period, following === null ? `${moment(from)} – ${moment(Math.min(to, this.#feed.now))}` : t("From – to"));
   }
 
   #editPeriod() {
@@ -89,12 +90,12 @@ export class RangeBar {
     const [from, to] = [input("from", fieldTime(this.range.from), kind), input("to", fieldTime(Math.min(this.range.to, this.#feed.now)), kind)];
     const save = () => {
       const [start, end] = [Date.parse(from.value), Math.min(Date.parse(to.value), this.#feed.now)];
-      if (end - start > LONGEST) throw mistake(from, `choose at most ${duration(LONGEST)}`);
+      if (end - start > this.range.reach.longest) throw mistake(from, t`choose at most ${duration(this.range.reach.longest)}`);
       this.#change((now) => {
-        if (!this.range.fix(start, end, now)) throw mistake(from, "“From” must be before “To”, in the past and not before 2000");
+        if (!this.range.fix(start, end, now)) throw mistake(from, t("“From” must be before “To”, in the past and not before 2000"));
       });
     };
-    this.editor.open({ title: "Period", word: "Show", fields: [field("From", from), field("To", to)], save });
+    this.editor.open({ title: t("Period"), word: t("Show"), fields: [field(t("From"), from), field(t("To"), to)], save });
   }
 
   dispose() {

@@ -3,6 +3,7 @@
 import { alarms } from "../live/alarms.js";
 import * as api from "../live/api.js";
 import { explain } from "../parts/explain.js";
+import { t } from "../words/language.js";
 import { isSilence, isTogether, metricOf, timesOf } from "./events.js";
 import { usual } from "./requests.js";
 
@@ -121,6 +122,6 @@ export class Series {
   /** @param {number} x */
   reasonAt(x) {
     const episode = this.#episodes.find((one) => timesOf(one)[0] <= x && x <= timesOf(one)[1]);
-    return this.points.find((point) => point.x === x)?.reason || (episode ? `at its worst: ${explain(episode)}` : "");
+    return this.points.find((point) => point.x === x)?.reason || (episode ? t`at its worst: ${explain(episode)}` : "");
   }
 }

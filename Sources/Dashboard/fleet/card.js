@@ -8,6 +8,7 @@ import { arrange } from "../parts/arrange.js";
 import { clone, find, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
 import { counted, isStateCode, span, timeOfDay } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { conditionOf, metricsOf, stampOf } from "./condition.js";
 
 const METRICS_MAX = 4;
@@ -44,7 +45,7 @@ export class Card {
    */
   show(now, chosen) {
     const { device } = this;
-    say(this.#heard, now < device.time ? `measured at ${timeOfDay(device.time)}` : `measured ${span(now - device.time)} ago`);
+    say(this.#heard, now < device.time ? t`measured at ${timeOfDay(device.time)}` : t`measured ${span(now - device.time)} ago`);
     const stamp = stampOf(device, chosen);
     if (stamp === this.#stamp) return false;
     this.#stamp = stamp;
@@ -53,7 +54,7 @@ export class Card {
     mark(this.element, "priority", priority);
     mark(this.element, "result", device.isAnomalous ? "anomaly" : "calm");
     say(this.#link, names.device(device.id));
-    say(find(this.element, ".status-text"), word);
+    say(find(this.element, ".status-text"), t(word));
     const shown = metricsOf(device, METRICS_MAX, chosen);
     this.#rows = new Map(shown.map((metric) => [metric.row.type, this.#rows.get(metric.row.type) ?? new Row(device.id, metric)]));
     for (const metric of shown) this.#rows.get(metric.row.type)?.show(metric);
@@ -102,7 +103,7 @@ class Row {
     mark(this.element, "priority", priority);
     say(this.#part("type"), name);
     say(this.#part("value"), names.value(this.#id, row.type, row.value));
-    say(this.#part("badge"), word);
+    say(this.#part("badge"), t(word));
     this.element.title = `${name}: ${explainRow(this.#id, row)}`;
   }
 
@@ -119,8 +120,8 @@ class Row {
     mark(this.#part("graph"), "drawn", scale !== null);
     say(this.#part("scale-high"), scale ? label(scale.high) : "");
     say(this.#part("scale-low"), scale ? label(scale.low) : "");
-    say(this.#part("scale-time"), length && `over ${length}`);
-    const said = scale ? `from ${label(scale.low)} to ${label(scale.high)}${length && ` in ${length}`}` : "no points yet";
-    this.#part("graph").setAttribute("aria-label", `Graph: ${said}`);
+    say(this.#part("scale-time"), length && t`over ${length}`);
+    const said = scale ? t`from ${label(scale.low)} to ${label(scale.high)}${length && t` in ${length}`}` : t("no points yet");
+    this.#part("graph").setAttribute("aria-label", t`Graph: ${said}`);
   }
 }

@@ -4,13 +4,14 @@ import { PRIORITIES, isActive, isOnMetric, withParts } from "../alarms/facts.js"
 import { isUnusual } from "../device/events.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
+import { t } from "../words/language.js";
 
 /** @param {Device} device */
 export function conditionOf(device) {
   const own = alarms.ofDevice(device.id);
   const priority = own.find(isActive)?.priority ?? "none";
   if (device.isUnanswered) return { priority, word: "not answered" };
-  if (own.some((alarm) => alarm.state === "shelved")) return { priority, word: "under repair" };
+  if (own.some((alarm) => alarm.state === "shelved")) return { priority, word: t("under repair") };
   return { priority, word: device.isSilent ? "silent" : priority === "none" ? "online" : "alarm" };
 }
 

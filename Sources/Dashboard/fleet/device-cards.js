@@ -3,6 +3,7 @@
 import { arrange } from "../parts/arrange.js";
 import { element, find, say } from "../parts/dom.js";
 import { count } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { Card } from "./card.js";
 import { addressOf, summaryOf } from "./grouping.js";
 
@@ -67,7 +68,7 @@ export class DeviceCards {
     const begun = groups.filter((group) => shown.has(group.devices[0]));
     arrange(this.#grid, begun.map((group) => this.#place(group, group.devices.filter((device) => shown.has(device)))));
     this.#more.hidden = all.length === shown.size;
-    say(this.#more, `Show ${Math.min(STEP, all.length - shown.size)} more of ${count(all.length)}`);
+    say(this.#more, t`Show ${Math.min(STEP, all.length - shown.size)} more of ${count(all.length)}`);
     this.refresh(this.#now);
   }
 

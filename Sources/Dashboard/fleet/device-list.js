@@ -6,6 +6,7 @@ import { deviceAddress } from "../parts/address.js";
 import { childrenOf, clone, element, find, firstChild, lastChild, mark, say } from "../parts/dom.js";
 import { count, number, span } from "../parts/format.js";
 import { VirtualList } from "../parts/virtual-list.js";
+import { t } from "../words/language.js";
 import { conditionOf, metricsOf, stampOf } from "./condition.js";
 import { addressOf, summaryOf } from "./grouping.js";
 
@@ -22,9 +23,9 @@ export class DeviceList {
     this.#area = area;
     this.#now = site.feed.now;
     const list = element("div.rows", { role: "rowgroup" });
-    const heads = ["device", "metrics", "first metric, lately", "heard"].map((text) => element("span", { role: "columnheader", text }));
+    const heads = ["device", "metrics", "first metric, lately", "heard"].map((text) => element("span", { role: "columnheader", text: t(text) }));
     const head = element("div.rows-head", { role: "row", "aria-rowindex": "1" }, ...heads);
-    const table = element("div.table", { role: "table", "aria-label": "Devices" }, element("div", { role: "rowgroup" }, head), list);
+    const table = element("div.table", { role: "table", "aria-label": t("Devices") }, element("div", { role: "rowgroup" }, head), list);
     area.replaceChildren(table);
     this.#rows = new VirtualList(list, () => new DeviceRow(), (row, item) => ("devices" in item ? row.showPlace(item) : row.show(item, this.#now, choice.type)));
   }
@@ -94,7 +95,7 @@ class DeviceRow {
     mark(this.element, "state", state);
     mark(this.element, "priority", priority);
     say(this.link, names.device(device.id));
-    say(this.#state, state);
+    say(this.#state, t(state));
     const shown = metricsOf(device, CHIPS_MAX, chosen);
     this.#showChips(device.id, shown);
     say(this.#more, device.metrics.size > shown.length ? `+${count(device.metrics.size - shown.length)}` : "");

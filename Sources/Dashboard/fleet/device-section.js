@@ -5,6 +5,7 @@ import { childrenOf, element, firstChild, lastChild, say } from "../parts/dom.js
 import { count } from "../parts/format.js";
 import { isAimedAt } from "../parts/hand.js";
 import { offer } from "../parts/options.js";
+import { t } from "../words/language.js";
 import { DeviceCards } from "./device-cards.js";
 import { DeviceList } from "./device-list.js";
 import { Grouping } from "./grouping.js";
@@ -42,20 +43,20 @@ export class DeviceSection {
       element(
         "button.segment.count",
         { type: "button", data: { filter: state }, on: { click: () => choose({ state: state === "all" || choice.state === state ? "" : state }) } },
-        element("b", { text: "–" }), " ", element("span", { text: word }),
+        element("b", { text: "–" }), " ", element("span", { text: t(word) }),
       ),
     );
-    const layouts = ["cards", "list"].map((layout) => element("button.segment", { type: "button", data: { layout }, text: layout, on: { click: () => choose({ layout }) } }));
+    const layouts = ["cards", "list"].map((layout) => element("button.segment", { type: "button", data: { layout }, text: t(layout), on: { click: () => choose({ layout }) } }));
     const part = {
-      counts: element("div.segments.counts", { role: "group", "aria-label": "Show devices in this state" }, ...counts),
-      type: element("select.select", { "aria-label": "Show devices with this metric", on: { change: (event) => choose({ type: event.currentTarget.value }) } }, element("option", { value: "", text: "All metrics" })),
-      layout: element("div.segments", { role: "group", "aria-label": "Show devices as" }, ...layouts),
+      counts: element("div.segments.counts", { role: "group", "aria-label": t("Show devices in this state") }, ...counts),
+      type: element("select.select", { "aria-label": t("Show devices with this metric"), on: { change: (event) => choose({ type: event.currentTarget.value }) } }, element("option", { value: "", text: t("All metrics") })),
+      layout: element("div.segments", { role: "group", "aria-label": t("Show devices as") }, ...layouts),
       fleet: element("div.fleet-area", { id: "fleet", tabindex: "-1" }),
       empty: element("div.empty", { hidden: true }, element("p.empty-title"), element("p.empty-detail")),
     };
     this.#part = part;
-    const head = element("header.tools", {}, element("h2", { text: "Devices" }), part.counts, part.type, part.layout);
-    this.element = element("section.devices", { "aria-label": "Devices" }, head, part.fleet, part.empty);
+    const head = element("header.tools", {}, element("h2", { text: t("Devices") }), part.counts, part.type, part.layout);
+    this.element = element("section.devices", { "aria-label": t("Devices") }, head, part.fleet, part.empty);
   }
 
   /**
@@ -85,8 +86,8 @@ export class DeviceSection {
     this.#viewFor(size).groups = this.#grouping.group(chosen, now);
     const { empty } = this.#part;
     empty.hidden = chosen.length > 0;
-    say(firstChild(empty), size > 0 ? "No device matches" : "No device has reported yet");
-    say(lastChild(empty), size > 0 ? "Change the search or the filters." : `Point devices at ${location.origin}/data: each one shows up here with its first reading.`);
+    say(firstChild(empty), size > 0 ? t("No device matches") : t("No device has reported yet"));
+    say(lastChild(empty), size > 0 ? t("Change the search or the filters.") : t`Point devices at ${location.origin}/data: each one shows up here with its first reading.`);
   }
 
   /** @param {Device[]} found @param {number} now */

@@ -3,6 +3,7 @@
 import { Sparkline } from "../charts/sparkline.js";
 import { element, lastChild, mark, say } from "../parts/dom.js";
 import { count, rate } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 const MEMBERS_SHOWN = 12;
 
@@ -26,10 +27,10 @@ export class FlockStrip {
     };
     this.element = element(
       "section.strip",
-      { "aria-label": "The flock" },
-      element("div.fact.rate", {}, element("span.fact-name", { text: "readings a second" }), this.#part.rate, this.#line.element),
-      element("div.fact.stored", {}, element("span.fact-name", { text: "stored" }), this.#part.stored, this.#part.ledger),
-      element("div.fact.nodes", {}, element("span.fact-name", { text: "nodes and their share" }), this.#part.members, this.#part.pruner),
+      { "aria-label": t("The flock") },
+      element("div.fact.rate", {}, element("span.fact-name", { text: t("readings a second") }), this.#part.rate, this.#line.element),
+      element("div.fact.stored", {}, element("span.fact-name", { text: t("stored") }), this.#part.stored, this.#part.ledger),
+      element("div.fact.nodes", {}, element("span.fact-name", { text: t("nodes and their share") }), this.#part.members, this.#part.pruner),
     );
     this.#stop = watch.onChange(() => this.#show());
     this.#show();
@@ -53,8 +54,8 @@ export class FlockStrip {
    */
   #showPruner({ leader, last_result: result }) {
     const waits = Boolean(leader && result?.startsWith("waits: "));
-    const work = waits ? `${leader} waits to prune` : `pruned by ${leader}`;
-    say(this.#part.pruner, leader ? work : "no node prunes now");
+    const work = waits ? t`${leader} waits to prune` : t`pruned by ${leader}`;
+    say(this.#part.pruner, leader ? work : t("no node prunes now"));
     this.#part.pruner.title = waits ? (result ?? "") : "";
     mark(this.#part.pruner, "bad", waits);
   }
@@ -67,14 +68,14 @@ export class FlockStrip {
       this.#names = names;
       this.#part.members.replaceChildren(
         ...shown.map((member, index) =>
-          element("span.member", { data: { status: member.status }, title: `${member.name}: ${member.status}` }, element("i.member-mark", { data: { series: index % 8 } }), element("span", { text: member.name }), element("b.member-share")),
+          element("span.member", { data: { status: member.status }, title: `${member.name}: ${t(member.status)}` }, element("i.member-mark", { data: { series: index % 8 } }), element("span", { text: member.name }), element("b.member-share")),
         ),
       );
-      if (members.length > shown.length) this.#part.members.append(element("span.member", { text: `and ${members.length - shown.length} more` }));
+      if (members.length > shown.length) this.#part.members.append(element("span.member", { text: t`and ${members.length - shown.length} more` }));
     }
     shown.forEach((member, index) => {
       const isHere = member.status === "alive" || member.status === "suspect";
-      say(lastChild(this.#part.members.children[index]), isHere ? `${Math.round(member.ring_share * 100)} %` : "down");
+      say(lastChild(this.#part.members.children[index]), isHere ? `${Math.round(member.ring_share * 100)} %` : t("down"));
     });
   }
 
@@ -89,11 +90,11 @@ const isLossy = (ledger) => Boolean(ledger && (ledger.damaged > 0 || ledger.orph
 /** @param {Ledger | null} ledger @param {string[]} partial */
 function balance(ledger, partial) {
   if (!ledger) return " ";
-  if (partial?.length) return `without ${partial.join(", ")}, which did not answer`;
-  const parts = [`of ${count(ledger.accepted)} accepted`];
-  if (ledger.pending > 0) parts.push(`${count(ledger.pending)} on the way`);
+  if (partial?.length) return t`without ${partial.join(", ")}, which did not answer`;
+  const parts = [t`of ${count(ledger.accepted)} accepted`];
+  if (ledger.pending > 0) parts.push(t`${count(ledger.pending)} on the way`);
   for (const name of /** @type {const} */ (["duplicates", "discarded", "damaged", "orphaned", "rejected"])) {
-    if (ledger[name] > 0) parts.push(`${count(ledger[name])} ${name}`);
+    if (ledger[name] > 0) parts.push(`${count(ledger[name])} ${t(name)}`);
   }
   return parts.join(", ");
 }

@@ -4,6 +4,7 @@ import { devicesOf, isActive } from "../alarms/facts.js";
 import { alarms } from "../live/alarms.js";
 import { names } from "../live/names.js";
 import { counted } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 export class Grouping {
   #compare = new Intl.Collator(undefined, { numeric: true }).compare;
@@ -35,7 +36,7 @@ export class Grouping {
 
   /** @param {string} place @param {Set<Device>} own */
   #sorted(place, own) {
-    const title = place || (names.places().length > 0 ? "No place" : "");
+    const title = place || (names.places().length > 0 ? t("No place") : "");
     const entry = this.#places.get(place) ?? { group: { place, title, devices: [], alarmed: 0 }, byName: [] };
     this.#places.set(place, entry);
     entry.byName = entry.byName.filter((device) => own.has(device));

@@ -1,16 +1,18 @@
 // The periods that History offers, in the reader's time zone.
 
+import { t } from "../words/language.js";
+
 const DAY = 86400000;
 /** The night covers the hours in which a day shift is away. */
 const NIGHT = { from: 18, to: 8 };
 const TIME_MAX = Date.UTC(9999, 0);
 
 export const PERIODS = [
-  ["", "All"],
-  ["night", "Last night"],
-  ["today", "Today"],
-  ["week", "7 days"],
-  ["month", "30 days"],
+  ["", t("All")],
+  ["night", t("Last night")],
+  ["today", t("Today")],
+  ["week", t("7 days")],
+  ["month", t("30 days")],
 ];
 
 /** @param {string} name @param {number} now @returns {Period} */

@@ -4,16 +4,17 @@ import { setQuery } from "../parts/address.js";
 import { childrenOf, element, focusedElement } from "../parts/dom.js";
 import { fieldTime } from "../parts/format.js";
 import { PlaceSelect } from "../parts/place-select.js";
+import { t } from "../words/language.js";
 import { PERIODS, periodOf, timeOf } from "./periods.js";
 
 const KINDS = [
-  ["", "All alarms"],
-  ["limit", "Broken limits"],
-  ["unusual", "Unusual values"],
-  ["silence", "Silent devices"],
-  ["fleet", "Many devices at once"],
-  ["system", "Starling's own troubles"],
-  ["events", "Every event, also without alarm"],
+  ["", t("All alarms")],
+  ["limit", t("Broken limits")],
+  ["unusual", t("Unusual values")],
+  ["silence", t("Silent devices")],
+  ["fleet", t("Many devices at once")],
+  ["system", t("Starling's own troubles")],
+  ["events", t("Every event, also without alarm")],
 ];
 const TYPING_MILLISECONDS = 250;
 
@@ -37,17 +38,17 @@ export class HistoryTools {
     const periods = PERIODS.map(([range, text]) => element("button.segment", { type: "button", text, data: { range }, on: { click: () => this.set({ range, from: "", to: "" }) } }));
     const kinds = KINDS.map(([value, text]) => element("option", { value, text, selected: value === show }));
     this.#places = new PlaceSelect(place, (place) => this.set({ place }));
-    this.#part = { periods: element("div.segments", { role: "group", "aria-label": "Period" }, ...periods), from: field("from"), to: field("to") };
+    this.#part = { periods: element("div.segments", { role: "group", "aria-label": t("Period") }, ...periods), from: field("from"), to: field("to") };
     this.element = element(
       "div.history-tools",
       {},
-      element("div.tools", {}, this.#part.periods, element("label.history-time", {}, element("span", { text: "From" }), this.#part.from), element("label.history-time", {}, element("span", { text: "to" }), this.#part.to)),
+      element("div.tools", {}, this.#part.periods, element("label.history-time", {}, element("span", { text: t("From") }), this.#part.from), element("label.history-time", {}, element("span", { text: t("to") }), this.#part.to)),
       element(
         "div.tools",
         {},
-        element("input.search", { type: "search", value: q, dir: "auto", placeholder: "Device, place, metric or label", "aria-label": "Search the whole history", autocomplete: "off", spellcheck: "false", on: { input: (event) => this.set({ q: event.currentTarget.value.trim() }, true) } }),
+        element("input.search", { type: "search", value: q, dir: "auto", placeholder: t("Device, place, metric or label"), "aria-label": t("Search the whole history"), autocomplete: "off", spellcheck: "false", on: { input: (event) => this.set({ q: event.currentTarget.value.trim() }, true) } }),
         this.#places.element,
-        element("select.select", { "aria-label": "Kind", on: { change: (event) => this.set({ show: event.currentTarget.value }) } }, ...kinds),
+        element("select.select", { "aria-label": t("Kind"), on: { change: (event) => this.set({ show: event.currentTarget.value }) } }, ...kinds),
       ),
     );
   }

@@ -4,11 +4,12 @@ import { button } from "../device/editor.js";
 import { element, say } from "../parts/dom.js";
 import { count, counted } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { ImportOptions, inFormWords } from "./options.js";
 import { previewParts } from "./preview.js";
 import * as requests from "./requests.js";
 
-const UNDO = "Every stored reading that has the series, time and value of one in this file is deleted, also if it was there before the import. Devices stay.";
+const UNDO = t("Every stored reading that has the series, time and value of one in this file is deleted, also if it was there before the import. Devices stay.");
 
 /** The preview follows a field after this pause in typing. */
 const TYPING_MILLISECONDS = 600;
@@ -22,11 +23,11 @@ const holdPage = (event) => event.preventDefault();
 /** @param {"import" | "undo"} action @param {ImportProgress} end */
 function outcome(action, { state, readings, changed, reason }) {
   const isImport = action === "import";
-  if (state === "stopped") return `Stopped: ${reason}. When that is mended, run it again.`;
-  if (state === "broken") return `Interrupted after ${count(changed)} of ${counted(readings, "reading")}. Run it again to be sure that it is complete${isImport ? ", which stores nothing twice, or undo it" : ""}.`;
-  if (isImport) return `Imported ${counted(changed, "reading")}. They raise no alarms.`;
-  if (changed === 0) return "The node has none of these readings. Use the same options as for the import.";
-  return `Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${changed < readings ? " The others were repeated in it, or are not stored." : ""} If a series has learned from them, relearn it on its device's page.`;
+  if (state === "stopped") return t`Stopped: ${reason}. When that is mended, run it again.`;
+  if (state === "broken") return t`Interrupted after ${count(changed)} of ${counted(readings, "reading")}. Run it again to be sure that it is complete${isImport ? t(", which stores nothing twice, or undo it") : ""}.`;
+  if (isImport) return t`Imported ${counted(changed, "reading")}. They raise no alarms.`;
+  if (changed === 0) return t("The node has none of these readings. Use the same options as for the import.");
+  return t`Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${changed < readings ? t(" The others were repeated in it, or are not stored.") : ""} If a series has learned from them, relearn it on its device's page.`;
 }
 
 export class FileImport {
@@ -34,12 +35,12 @@ export class FileImport {
   #options = new ImportOptions(() => this.#look(TYPING_MILLISECONDS));
   #status = element("p", { role: "status", tabindex: "-1" });
   #shown = element("div");
-  #progress = element("progress", { hidden: true, "aria-label": "Progress" });
+  #progress = element("progress", { hidden: true, "aria-label": t("Progress") });
   #start = element("button.button.small.primary", { type: "button", data: { act: "import" }, on: { click: () => this.#run("import") } });
-  #undo = button("undo", "Undo an import of this file", () => this.#run("undo"));
+  #undo = button("undo", t("Undo an import of this file"), () => this.#run("undo"));
   #buttons = element("div.buttons", { hidden: true }, this.#start, this.#undo);
   #stopping = new AbortController();
-  #stop = element("div.buttons", { hidden: true }, button("stop", "Stop", () => this.#stopping.abort()));
+  #stop = element("div.buttons", { hidden: true }, button("stop", t("Stop"), () => this.#stopping.abort()));
   element;
   /** @type {ImportPreview | null} Null while it does not match the options. */
   #preview = null;
@@ -62,20 +63,20 @@ export class FileImport {
   #look(pause = 0) {
     const look = ++this.#looksCount;
     [this.#preview, this.#buttons.hidden, this.#start.hidden] = [null, true, false];
-    this.#say("Reading the file…");
+    this.#say(t("Reading the file…"));
     const paused = new Promise((done) => setTimeout(done, pause));
     looking = Promise.all([looking, paused]).then(async () => {
       if (look !== this.#looksCount) return;
       const answer = await requests.preview(this.#file, this.#options.values).catch((/** @type {Error} */ error) => error);
       if (look !== this.#looksCount) return;
       if (answer instanceof Error) {
-        this.#shown.replaceChildren(button("again", "Try again", () => this.#look()));
-        return this.#say(`The file was not read: ${answer.message}.`, true);
+        this.#shown.replaceChildren(button("again", t("Try again"), () => this.#look()));
+        return this.#say(t`The file was not read: ${answer.message}.`, true);
       }
       this.#options.ask([answer.question ?? "", answer.form, ...answer.warnings]);
       this.#shown.replaceChildren(...previewParts(answer, false));
-      this.#say(answer.question ?? "This is only a preview.", answer.question !== null);
-      say(this.#start, `Import ${counted(answer.readings, "reading")}`);
+      this.#say(answer.question ?? t("This is only a preview."), answer.question !== null);
+      say(this.#start, t`Import ${counted(answer.readings, "reading")}`);
       [this.#preview, this.#buttons.hidden] = [answer, answer.question !== null];
     });
   }
@@ -83,21 +84,21 @@ export class FileImport {
   /** @param {"import" | "undo"} action */
   async #run(action) {
     const preview = this.#preview;
-    if (!preview || (action === "undo" && !(await confirmed("Delete the readings of this file?", UNDO, "Delete")))) return;
+    if (!preview || (action === "undo" && !(await confirmed(t("Delete the readings of this file?"), UNDO, t("Delete"))))) return;
     this.#setRunning(true);
     this.#stopping = new AbortController();
-    const verb = action === "import" ? "Importing" : "Deleting";
-    this.#say(`${verb}… Keep this page open.`);
+    const verb = action === "import" ? t("Importing") : t("Deleting");
+    this.#say(t`${verb}… Keep this page open.`);
     try {
       const end = await requests.run(action, this.#file, this.#options.values, this.#stopping.signal, ({ state, readings, done, reason }) => {
         [this.#progress.max, this.#progress.value] = [readings, done];
-        this.#say(state === "waiting" ? `Waiting: ${reason}.` : `${verb}… Keep this page open.`);
+        this.#say(state === "waiting" ? t`Waiting: ${reason}.` : t`${verb}… Keep this page open.`);
       });
       this.#say(outcome(action, end), end.state !== "done");
       this.#shown.replaceChildren(...previewParts(preview, action === "import" && end.changed > 0));
       this.#start.hidden = action === "import" && end.state === "done";
     } catch (error) {
-      this.#say(this.#stopping.signal.aborted ? "Stopped." : `Not done: ${error.message}.`, true);
+      this.#say(this.#stopping.signal.aborted ? t("Stopped.") : t`Not done: ${error.message}.`, true);
     }
     this.#setRunning(false);
   }

@@ -2,26 +2,27 @@
 
 import { VERBATIM, field, input, select, suggestions } from "../device/editor.js";
 import { element, focusedElement } from "../parts/dom.js";
+import { t } from "../words/language.js";
 
-const FOUND = ["", "as the file shows"];
+const FOUND = ["", t("as the file shows")];
 
 /** @type {Record<string, {label: string, choices?: string[][], example?: string}>} */
 const OPTIONS = {
-  device: { label: "Device", example: "as in the file" },
-  type: { label: "Metric", example: "as in the file" },
-  "time-zone": { label: "Time zone", example: "such as Europe/Berlin" },
-  "date-order": { label: "Order of dates", choices: [FOUND, ["dmy", "dmy: day first"], ["mdy", "mdy: month first"], ["ymd", "ymd: year first"]] },
-  decimal: { label: "Decimal mark", choices: [FOUND, ["point", "point: 1.5"], ["comma", "comma: 1,5"]] },
-  separator: { label: "Separator", example: "such as ; or tab" },
-  sheet: { label: "Sheet" },
-  missing: { label: "Missing values", example: "such as -9999" },
-  "time-column": { label: "Column of times" },
-  "device-column": { label: "Column of devices" },
-  "type-column": { label: "Column of metrics" },
-  "value-column": { label: "Columns of values", example: "such as 2|Temp=inlet" },
-  "tag-column": { label: "Column of sensors" },
-  "ignore-column": { label: "Columns to leave out" },
-  "skip-bad-rows": { label: "Rows that cannot be read", choices: [["", "stop if there are many"], ["true", "skip them"]] },
+  device: { label: t("Device"), example: t("as in the file") },
+  type: { label: t("Metric"), example: t("as in the file") },
+  "time-zone": { label: t("Time zone"), example: t("such as Europe/Berlin") },
+  "date-order": { label: t("Order of dates"), choices: [FOUND, ["dmy", t("dmy: day first")], ["mdy", t("mdy: month first")], ["ymd", t("ymd: year first")]] },
+  decimal: { label: t("Decimal mark"), choices: [FOUND, ["point", t("point: 1.5")], ["comma", t("comma: 1,5")]] },
+  separator: { label: t("Separator"), example: t("such as ; or tab") },
+  sheet: { label: t("Sheet") },
+  missing: { label: t("Missing values"), example: t("such as -9999") },
+  "time-column": { label: t("Column of times") },
+  "device-column": { label: t("Column of devices") },
+  "type-column": { label: t("Column of metrics") },
+  "value-column": { label: t("Columns of values"), example: t("such as 2|Temp=inlet") },
+  "tag-column": { label: t("Column of sensors") },
+  "ignore-column": { label: t("Columns to leave out") },
+  "skip-bad-rows": { label: t("Rows that cannot be read"), choices: [["", t("stop if there are many")], ["true", t("skip them")]] },
 };
 const MENTION = /--([a-z]+(?:-[a-z]+)*)/g;
 
@@ -41,10 +42,10 @@ export function inFormWords(text) {
 
 export class ImportOptions {
   #others = element("div");
-  #more = element("details", {}, element("summary", { text: "More options" }), this.#others);
+  #more = element("details", {}, element("summary", { text: t("More options") }), this.#others);
   /** @type {Map<string, {control: HTMLInputElement | HTMLSelectElement, box: HTMLElement}>} */
   #fields = new Map();
-  #form = element("form", { "aria-label": "How to read the file" });
+  #form = element("form", { "aria-label": t("How to read the file") });
   element = element("div.editor", {}, this.#form);
 
   /** @param {() => void} changed */
@@ -56,7 +57,7 @@ export class ImportOptions {
       this.#fields.set(name, { control, box });
       (name === "device" ? this.#form : this.#others).append(box);
     }
-    const hint = element("p.editor-hint", { text: "Give a column by its heading or its number, and several with | between them." });
+    const hint = element("p.editor-hint", { text: t("Give a column by its heading or its number, and several with | between them.") });
     this.#others.append(hint);
     this.#form.append(this.#more);
     this.#form.addEventListener("input", changed);

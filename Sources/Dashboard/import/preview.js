@@ -4,6 +4,7 @@ import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { element } from "../parts/dom.js";
 import { count, counted, number, withUnit } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { inFormWords } from "./options.js";
 
 const MARGIN_MILLISECONDS = 60000;
@@ -17,8 +18,8 @@ function seriesItem({ device_id, type, unit = "", is_new, readings, first, last,
   const name = element("b", {}, element("bdi", { text: names.device(device_id) }), " · ", element("bdi", { text: names.metric(device_id, type) }));
   const facts = [
     isStored ? element("a", { href }, name) : name,
-    isStored ? null : element("span.quiet", { text: is_new ? "a new series" : "adds to a known series" }),
-    element("span.setting-more", { text: `${counted(readings, "reading")} of ${min < max ? `${number(min)} to ` : ""}${withUnit(max, unit)}, ${SPELLED.formatRange(new Date(first), new Date(last))}` }),
+    isStored ? null : element("span.quiet", { text: is_new ? t("a new series") : t("adds to a known series") }),
+    element("span.setting-more", { text: t`${counted(readings, "reading")} of ${min < max ? t`${number(min)} to ` : ""}${withUnit(max, unit)}, ${SPELLED.formatRange(new Date(first), new Date(last))}` }),
   ];
   return element("li.setting", {}, element("span.setting-facts", {}, ...facts));
 }
@@ -26,10 +27,10 @@ function seriesItem({ device_id, type, unit = "", is_new, readings, first, last,
 /** @param {ImportPreview} preview @param {boolean} isStored whether the series can be opened */
 export function previewParts({ form, columns, skipped, warnings, series_count, series }, isStored) {
   return [
-    form ? element("p.quiet", { text: `Read as ${inFormWords(form)}. ${columns.replace(/^./, (letter) => letter.toUpperCase())}` }) : null,
+    form ? element("p.quiet", { text: t`Read as ${inFormWords(form)}. ${columns.replace(/^./, (letter) => letter.toUpperCase())}` }) : null,
     element("ul", {}, ...series.map((one) => seriesItem(one, isStored))),
-    series_count > series.length ? element("p.quiet", { text: `And ${count(series_count - series.length)} more series.` }) : null,
-    skipped > 0 ? element("p.setting-doubt", { text: `Skipped: ${counted(skipped, "row or cell", "rows or cells")}.` }) : null,
+    series_count > series.length ? element("p.quiet", { text: t`And ${count(series_count - series.length)} more series.` }) : null,
+    skipped > 0 ? element("p.setting-doubt", { text: t`Skipped: ${counted(skipped, "row or cell", "rows or cells")}.` }) : null,
     element("ul", {}, ...warnings.map((text) => element("li.setting-doubt", { dir: "auto", text: inFormWords(text) }))),
   ].flatMap((part) => part ?? []);
 }

@@ -1,6 +1,7 @@
 // Sends a file of past readings to the node.
 
 import { json, query, request } from "../live/api.js";
+import { t } from "../words/language.js";
 
 /** `HTTPLimits.uploadBytesMax`. */
 export const FILE_MEBIBYTES_MAX = 32;
@@ -20,7 +21,7 @@ const path = (action, file, options) => `/import${query({ action, name: file.nam
  * @param {File} file
  */
 async function checkUnchanged(file) {
-  await file.slice(0, 1).arrayBuffer().catch(() => Promise.reject(new Error("the file has changed or moved, so choose it again")));
+  await file.slice(0, 1).arrayBuffer().catch(() => Promise.reject(new Error(t("the file has changed or moved, so choose it again"))));
 }
 
 /** @param {File} file @param {Record<string, string>} options @returns {Promise<ImportPreview>} */

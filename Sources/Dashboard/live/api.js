@@ -1,5 +1,6 @@
 // The page's API requests, apart from the live feed. Error messages are written to be shown to the user.
 
+import { t } from "../words/language.js";
 import { readLongList } from "./long-list.js";
 import { isAlarm, isEpisode, isMember, isMute, isNamed, isObject, isPoint, isReceiver, isRejected } from "./shapes.js";
 
@@ -28,7 +29,7 @@ export async function request(path, { method = "GET", body, csv, file, accept, t
       signal: signal ?? /** @type {AbortSignalClass} */ (AbortSignal).timeout(timeout),
     });
   } catch (error) {
-    throw new Error(error?.name === "TimeoutError" ? "the node did not answer in time" : "the node does not answer");
+    throw new Error(error?.name === "TimeoutError" ? t("the node did not answer in time") : t("the node does not answer"));
   }
   if (!response.ok && response.status !== 304) throw await failure(response);
   return response;
@@ -51,7 +52,7 @@ async function failure(response) {
     // The body is not a problem document, so it probably came from a proxy.
   }
   if (response.status === 401) signInAgain();
-  return Object.assign(new Error((detail || `the node answered ${response.status}`).slice(0, ERROR_MAX)), { status: response.status, errors });
+  return Object.assign(new Error((detail || t`the node answered ${response.status}`).slice(0, ERROR_MAX)), { status: response.status, errors });
 }
 
 /** @param {string} path @param {RequestOptions} [options] */
@@ -59,7 +60,7 @@ export async function json(path, options) {
   try {
     return await (await request(path, options)).json();
   } catch (error) {
-    if (error instanceof SyntaxError) throw new Error("the node's answer is not to be understood");
+    if (error instanceof SyntaxError) throw new Error(t("the node's answer is not to be understood"));
     throw error;
   }
 }
@@ -67,7 +68,7 @@ export async function json(path, options) {
 /** @template Item @param {string} path @param {(value: unknown) => value is Item} isSound */
 export async function list(path, isSound) {
   const values = await json(path);
-  if (!Array.isArray(values)) throw new Error("the node's answer is not to be understood");
+  if (!Array.isArray(values)) throw new Error(t("the node's answer is not to be understood"));
   return values.filter(isSound);
 }
 
@@ -108,7 +109,7 @@ const isListed = (row) => isObject(row) && typeof row.device_id === "string";
 /** @param {{scope?: string, ring?: boolean}} options @returns {Promise<ClusterView>} */
 export async function cluster({ scope, ring } = {}) {
   const view = await json(`/cluster${query({ scope, ring })}`);
-  if (typeof view?.node !== "string" || !Array.isArray(view.members)) throw new Error("the node's answer is not to be understood");
+  if (typeof view?.node !== "string" || !Array.isArray(view.members)) throw new Error(t("the node's answer is not to be understood"));
   view.members = view.members.filter(isMember);
   if (!Array.isArray(view.partial)) view.partial = [];
   return view;
@@ -187,7 +188,7 @@ export const listenToBroker = () => json("/mqtt/listen", { method: "POST", body:
 /** @returns {Promise<SystemView>} */
 export async function system() {
   const view = await json("/system");
-  if (!Array.isArray(view?.nodes)) throw new Error("the node's answer is not to be understood");
+  if (!Array.isArray(view?.nodes)) throw new Error(t("the node's answer is not to be understood"));
   return view;
 }
 /** @param {number} limit */

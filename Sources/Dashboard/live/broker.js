@@ -1,5 +1,6 @@
 // Follows the connection to the MQTT broker while a page shows it.
 
+import { t } from "../words/language.js";
 import { mqtt } from "./api.js";
 
 const EVERY_MILLISECONDS = 4000;
@@ -34,8 +35,8 @@ export class BrokerWatch {
   /** One sentence for the first screen, or nothing while all readings arrive. */
   get trouble() {
     const readers = this.view?.readers ?? [];
-    if (readers.some(({ state }) => state === "disconnected")) return "The MQTT broker is not connected, so its devices are not heard.";
-    if (readers.some(({ state }) => state === "paused")) return "Readings are waiting at the MQTT broker.";
-    return readers.some(({ trouble }) => trouble.length > 0) ? "The MQTT connection needs attention." : "";
+    if (readers.some(({ state }) => state === "disconnected")) return t("The MQTT broker is not connected, so its devices are not heard.");
+    if (readers.some(({ state }) => state === "paused")) return t("Readings are waiting at the MQTT broker.");
+    return readers.some(({ trouble }) => trouble.length > 0) ? t("The MQTT connection needs attention.") : "";
   }
 }

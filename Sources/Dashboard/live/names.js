@@ -12,6 +12,8 @@ import { isObject } from "./shapes.js";
 const PACE = { shown: 15000 };
 /** While the word of a state is missing, the list is asked for this often. */
 const WORD_MILLISECONDS = 2000;
+/** The longest chain of replacements (Succession.swift). */
+const HEIRS_MAX = 32;
 
 /** @param {unknown} value */
 const text = (value) => (typeof value === "string" ? value : "");
@@ -41,7 +43,7 @@ function entryOf(device, spellings) {
   const metrics = Array.isArray(device.metrics) ? device.metrics.filter(isObject) : [];
   const searched = [device.device_id, name, place, ...Object.entries(labels).map((label) => label.join("="))];
   for (const metric of metrics) searched.push(metric.type, text(metric.name));
-  return { name, place, labels, metrics, searched: folded(searched.join("\n")) };
+  return { name, place, labels, metrics, replaces: text(device.replaces), replacedBy: text(device.replaced_by), searched: folded(searched.join("\n")) };
 }
 
 export class Names {
@@ -92,6 +94,22 @@ export class Names {
   /** @param {string} id @param {string} type @returns {Partial<UsualRange>} what the sensor can measure */
   valid(id, type) {
     return this.#metric(id, type)?.valid ?? {};
+  }
+
+  /** @param {string} id @param {string} type @returns {Formula | undefined} */
+  formula(id, type) {
+    return this.#metric(id, type)?.formula;
+  }
+
+  /** @param {string} id @returns {string} the id of the sensor whose place it has taken, or "" */
+  predecessor(id) {
+    return this.#devices.get(id)?.replaces ?? "";
+  }
+
+  /** @param {string} id @returns {string} the device that has taken its place last, or else itself */
+  heir(id) {
+    for (let step = 0; step < HEIRS_MAX; step += 1) id = this.#devices.get(id)?.replacedBy || id;
+    return id;
   }
 
   /** @param {string} id @param {string} type @returns {State[]} */

@@ -6,6 +6,7 @@ import { may } from "../live/session.js";
 import { element } from "../parts/dom.js";
 import { count, counted, isolated } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { alike } from "./alike.js";
 
 /** A node compares no smaller group. */
@@ -24,7 +25,7 @@ const groupOf = (id) => (names.labels(id).peers ?? "").toLowerCase();
 /** @param {string[]} ids */
 function listed(ids) {
   const shown = ids.slice(0, NAMED_MAX).map((id) => isolated(names.device(id))).join(", ");
-  return ids.length > NAMED_MAX ? `${shown} and ${count(ids.length - NAMED_MAX)} more` : shown;
+  return ids.length > NAMED_MAX ? t`${shown} and ${count(ids.length - NAMED_MAX)} more` : shown;
 }
 
 export class PeerGroups {
@@ -37,9 +38,9 @@ export class PeerGroups {
   /** @param {Site} site */
   constructor(site) {
     this.#site = site;
-    const help = element("p.quiet", { text: "Devices with the same label “peers” are compared with each other, so that one weak inverter among many stands out. They should be of like size." });
-    const find = element("button.button", { type: "button", text: "Find devices that move together", data: { act: "find-peers" }, on: { click: () => this.#find() } });
-    this.element = element("section.panel.sheet.peers", { "aria-label": "Peers" }, element("div.sheet-help", {}, element("h2", { text: "Peers" }), help, this.#groups), element("div.buttons", {}, may("operate") ? find : null), this.#proposals);
+    const help = element("p.quiet", { text: t("Devices with the same label “peers” are compared with each other, so that one weak inverter among many stands out. They should be of like size.") });
+    const find = element("button.button", { type: "button", text: t("Find devices that move together"), data: { act: "find-peers" }, on: { click: () => this.#find() } });
+    this.element = element("section.panel.sheet.peers", { "aria-label": t("Peers") }, element("div.sheet-help", {}, element("h2", { text: t("Peers") }), help, this.#groups), element("div.buttons", {}, may("operate") ? find : null), this.#proposals);
   }
 
   show() {
@@ -49,7 +50,7 @@ export class PeerGroups {
       const name = groupOf(id);
       if (name && !groups.get(name)?.push(id)) groups.set(name, [id]);
     }
-    const lines = [...groups].map(([name, ids]) => `${isolated(name)}: ${listed(ids)}.${ids.length < MEMBERS_MIN ? ` Not compared: a group needs ${MEMBERS_MIN} devices.` : ""}`).sort();
+    const lines = [...groups].map(([name, ids]) => `${isolated(name)}: ${listed(ids)}.${ids.length < MEMBERS_MIN ? t` Not compared: a group needs ${MEMBERS_MIN} devices.` : ""}`).sort();
     if (lines.join() === this.#shown) return;
     this.#shown = lines.join();
     this.#groups.replaceChildren(...lines.map((text) => element("li", { text })));
@@ -62,7 +63,7 @@ export class PeerGroups {
   }
 
   async #find() {
-    this.#say(element("p", { text: "Comparing the last three days …" }));
+    this.#say(element("p", { text: t("Comparing the last three days …") }));
     const types = [...this.#site.fleet.types].filter(([, devices]) => devices >= MEMBERS_MIN).sort((one, other) => other[1] - one[1]);
     const taken = new Set();
     const proposals = [];
@@ -80,16 +81,16 @@ export class PeerGroups {
         }
       }
     } catch (error) {
-      return this.#say(element("p", { text: `Not compared: ${error.message}.` }));
+      return this.#say(element("p", { text: t`Not compared: ${error.message}.` }));
     }
-    const none = element("p", { text: "No further devices move together." });
-    this.#say(...(proposals.length > 0 ? proposals : [none]), isCut ? element("p.quiet", { text: `Only the ${TYPES_MAX} commonest metrics were read, on at most ${DEVICES_MAX} devices each.` }) : null);
+    const none = element("p", { text: t("No further devices move together.") });
+    this.#say(...(proposals.length > 0 ? proposals : [none]), isCut ? element("p.quiet", { text: t`Only the ${TYPES_MAX} commonest metrics were read, on at most ${DEVICES_MAX} devices each.` }) : null);
   }
 
   /** @param {string[]} ids @param {string} type */
   #proposal(ids, type) {
-    const words = `${counted(ids.length, "device")} move together in ${isolated(names.metric(ids[0], type))}: ${listed(ids)}.`;
-    const make = element("button.button.small", { type: "button", text: "Make them a group", data: { act: "make-peers" }, on: { click: (event) => this.#make(ids, event.currentTarget) } });
+    const words = t`${counted(ids.length, "device")} move together in ${isolated(names.metric(ids[0], type))}: ${listed(ids)}.`;
+    const make = element("button.button.small", { type: "button", text: t("Make them a group"), data: { act: "make-peers" }, on: { click: (event) => this.#make(ids, event.currentTarget) } });
     return element("p", {}, words, " ", make);
   }
 
@@ -100,9 +101,9 @@ export class PeerGroups {
     while (used.has(`group ${number}`)) number += 1;
     try {
       for (const id of ids) await patchDevice(id, { labels: { peers: `group ${number}` } });
-      button.replaceWith(element("b", { text: `They are now group ${number}.` }));
+      button.replaceWith(element("b", { text: t`They are now group ${number}.` }));
     } catch (error) {
-      tell(`Not all were saved: ${error.message}. Try again.`, "bad");
+      tell(t`Not all were saved: ${error.message}. Try again.`, "bad");
     }
     await names.refresh();
   }

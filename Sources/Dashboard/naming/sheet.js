@@ -7,6 +7,7 @@ import { element } from "../parts/dom.js";
 import { download } from "../parts/download.js";
 import { count, counted, isolated } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { namesTable } from "./table.js";
 
 /** The largest body that a node accepts. */
@@ -17,18 +18,18 @@ const LISTED_MAX = 10;
 export class Sheet {
   element;
   #file = element("input", { type: "file", accept: ".csv,.tsv,.txt,text/csv", hidden: true, on: { change: () => this.#check() } });
-  #choose = element("button.button", { type: "button", text: "Upload a CSV file", on: { click: () => this.#file.click() } });
-  #result = element("div.sheet-result", { role: "group", "aria-label": "The uploaded file", tabindex: "-1", hidden: true });
+  #choose = element("button.button", { type: "button", text: t("Upload a CSV file"), on: { click: () => this.#file.click() } });
+  #result = element("div.sheet-result", { role: "group", "aria-label": t("The uploaded file"), tabindex: "-1", hidden: true });
   /** Numbers the files, so that a slow check cannot replace that of a later one. */
   #turn = 0;
 
   constructor() {
-    const save = element("button.button", { type: "button", text: "Download the sheet", on: { click: downloadSheet } });
+    const save = element("button.button", { type: "button", text: t("Download the sheet"), on: { click: downloadSheet } });
     const help = may("operate")
-      ? "The sheet has a row for every metric. Fill in names, places and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below."
-      : "The sheet has a row for every metric. To change names, sign in with a key that has the operate scope.";
+      ? t("The sheet has a row for every metric. Fill in names, places and units in a spreadsheet, save it as CSV and upload it. An empty cell changes nothing, and “-” removes a value. “Hall 1/Line 2” is a place inside Hall 1. To change one device, open it below.")
+      : t("The sheet has a row for every metric. To change names, sign in with a key that has the operate scope.");
     const buttons = element("div.buttons", {}, save, may("operate") ? this.#choose : null, this.#file);
-    this.element = element("section.panel.sheet", { "aria-label": "Many devices at once" }, element("div.sheet-help", {}, element("h2", { text: "Many devices at once" }), element("p.quiet", { text: help })), buttons, this.#result);
+    this.element = element("section.panel.sheet", { "aria-label": t("Many devices at once") }, element("div.sheet-help", {}, element("h2", { text: t("Many devices at once") }), element("p.quiet", { text: help })), buttons, this.#result);
   }
 
   /** @param {string} state @param {string} title @param {Child[]} details */
@@ -47,15 +48,15 @@ export class Sheet {
     this.#file.value = "";
     const turn = ++this.#turn;
     const name = isolated(file.name);
-    this.#show("busy", `Checking ${name}…`);
+    this.#show("busy", t`Checking ${name}…`);
     try {
-      if (file.size > MEBIBYTES_MAX * 2 ** 20) throw new Error(`it is larger than ${MEBIBYTES_MAX} MiB: split it into several files`);
+      if (file.size > MEBIBYTES_MAX * 2 ** 20) throw new Error(t`it is larger than ${MEBIBYTES_MAX} MiB: split it into several files`);
       // The bytes are kept, so that Apply sends what was previewed even if the file changes on disk.
       const bytes = await file.arrayBuffer();
       const report = await post(bytes, true);
       if (turn === this.#turn) this.#preview(name, bytes, report);
     } catch (error) {
-      if (turn === this.#turn) this.#show("bad", `${name} was not accepted. Nothing was changed.`, reasons(error));
+      if (turn === this.#turn) this.#show("bad", t`${name} was not accepted. Nothing was changed.`, reasons(error));
     }
   }
 
@@ -63,18 +64,18 @@ export class Sheet {
   #preview(name, bytes, report) {
     const { unknown = [], ignored_columns: ignored = [], preview = [] } = report;
     const warnings = [
-      unknown.length > 0 ? element("p.notice", { text: `${counted(unknown.length, "device has", "devices have")} never reported. Check the spelling: ${listed(unknown)}.` }) : null,
-      ignored.length > 0 ? element("p.notice", { text: `${counted(ignored.length, "column is", "columns are")} ignored: ${listed(ignored)}.` }) : null,
+      unknown.length > 0 ? element("p.notice", { text: t`${counted(unknown.length, "device has", "devices have")} never reported. Check the spelling: ${listed(unknown)}.` }) : null,
+      ignored.length > 0 ? element("p.notice", { text: t`${counted(ignored.length, "column is", "columns are")} ignored: ${listed(ignored)}.` }) : null,
     ];
-    if (report.devices + report.metrics === 0) return this.#show("done", `${name} changes nothing.`, ...warnings);
-    const apply = element("button.button.primary", { type: "button", text: "Apply", on: { click: () => this.#apply(name, bytes) } });
-    const cancel = element("button.button", { type: "button", text: "Cancel", on: { click: () => this.#cancel() } });
+    if (report.devices + report.metrics === 0) return this.#show("done", t`${name} changes nothing.`, ...warnings);
+    const apply = element("button.button.primary", { type: "button", text: t("Apply"), on: { click: () => this.#apply(name, bytes) } });
+    const cancel = element("button.button", { type: "button", text: t("Cancel"), on: { click: () => this.#cancel() } });
     this.#show(
       "preview",
-      `${name} names ${extent(report)}. Nothing is saved yet.`,
+      t`${name} names ${extent(report)}. Nothing is saved yet.`,
       ...warnings,
-      preview.length > 0 ? namesTable("Preview", preview) : null,
-      preview.length > 0 && preview.length < report.devices ? element("p.quiet", { text: `The preview shows the first ${count(preview.length)}.` }) : null,
+      preview.length > 0 ? namesTable(t("Preview"), preview) : null,
+      preview.length > 0 && preview.length < report.devices ? element("p.quiet", { text: t`The preview shows the first ${count(preview.length)}.` }) : null,
       element("div.buttons", {}, apply, cancel),
     );
   }
@@ -86,12 +87,12 @@ export class Sheet {
 
   /** @param {string} name @param {ArrayBuffer} bytes */
   async #apply(name, bytes) {
-    this.#show("busy", `Saving ${name}…`);
+    this.#show("busy", t`Saving ${name}…`);
     try {
-      this.#show("done", `Saved the names of ${extent(await post(bytes, false))}.`);
+      this.#show("done", t`Saved the names of ${extent(await post(bytes, false))}.`);
     } catch (error) {
-      const again = element("button.button", { type: "button", text: "Try again", on: { click: () => this.#apply(name, bytes) } });
-      this.#show("bad", error.status < 500 ? `${name} was not saved.` : `${name} may not have been saved.`, reasons(error), element("div.buttons", {}, again));
+      const again = element("button.button", { type: "button", text: t("Try again"), on: { click: () => this.#apply(name, bytes) } });
+      this.#show("bad", error.status < 500 ? t`${name} was not saved.` : t`${name} may not have been saved.`, reasons(error), element("div.buttons", {}, again));
     }
     await names.refresh();
   }
@@ -104,22 +105,22 @@ async function downloadSheet() {
   try {
     download(await (await api.request("/names?format=csv", { timeout: SHEET_MILLISECONDS })).blob(), "names.csv");
   } catch (error) {
-    tell(`Not saved: ${error.message}.`, "bad");
+    tell(t`Not saved: ${error.message}.`, "bad");
   }
 }
 
 /** @param {SheetReport} report */
-const extent = (report) => `${counted(report.devices, "device")} and ${counted(report.metrics, "metric")}`;
+const extent = (report) => t`${counted(report.devices, "device")} and ${counted(report.metrics, "metric")}`;
 
 /** @param {string[]} texts */
 function listed(texts) {
   const shown = texts.slice(0, LISTED_MAX).map(isolated).join(", ");
-  return texts.length > LISTED_MAX ? `${shown} and ${count(texts.length - LISTED_MAX)} more` : shown;
+  return texts.length > LISTED_MAX ? t`${shown} and ${count(texts.length - LISTED_MAX)} more` : shown;
 }
 
 /** @param {{message: string, errors?: SheetError[]}} error */
 function reasons({ message, errors = [] }) {
-  if (errors.length === 0) return element("p", { text: `Reason: ${message}.` });
-  const items = errors.map(({ line, field, reason }) => element("li", {}, element("b", { text: line ? `Line ${line}` : "File" }), " ", element("span", { text: [field, reason].filter(Boolean).join(" ") })));
+  if (errors.length === 0) return element("p", { text: t`Reason: ${message}.` });
+  const items = errors.map(({ line, field, reason }) => element("li", {}, element("b", { text: line ? t`Line ${line}` : t("File") }), " ", element("span", { text: [field, reason].filter(Boolean).join(" ") })));
   return element("ol.sheet-errors", {}, ...items);
 }

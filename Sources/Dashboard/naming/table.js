@@ -4,9 +4,10 @@ import { deviceAddress } from "../parts/address.js";
 import { renew } from "../parts/arrange.js";
 import { element, find } from "../parts/dom.js";
 import { count, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 const METRICS_SHOWN = 6;
-const COLUMNS = ["Device ID", "Name", "Place", "Metrics and units", "Labels"];
+const COLUMNS = [t("Device ID"), t("Name"), t("Place"), t("Metrics and units"), t("Labels")];
 
 /** @param {string} label @param {NamedDevice[]} devices */
 export function namesTable(label, devices) {
@@ -20,7 +21,7 @@ export const refill = (table, devices) => renew(find(table, "tbody"), devices.ma
 /** @param {NamedDevice} device */
 function row({ device_id: id, name, place, labels = {}, metrics = [] }) {
   const shown = metrics.slice(0, METRICS_SHOWN).map((metric) => isolated(metric.name || metric.type) + (metric.unit ? ` (${isolated(metric.unit)})` : ""));
-  if (metrics.length > shown.length) shown.push(`and ${count(metrics.length - shown.length)} more`);
+  if (metrics.length > shown.length) shown.push(t`and ${count(metrics.length - shown.length)} more`);
   const cells = [name, place, shown.join(", "), Object.entries(labels).map((label) => isolated(label.join("="))).join("; ")];
   const link = element("a.where", { href: deviceAddress(id), dir: "auto", text: id });
   return element("tr", {}, element("th", { scope: "row" }, link), ...cells.map((text) => element("td", {}, text ? element("bdi", { text }) : element("span.quiet", { text: "–" }))));

@@ -9,13 +9,14 @@ import { download } from "../parts/download.js";
 import { EpisodeList } from "../parts/episode-list.js";
 import { count, counted, when } from "../parts/format.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 
 const AGAIN_MILLISECONDS = 30000;
 /** The shorter pause after a failure, or when the live feed has news. */
 const SOON_MILLISECONDS = 4000;
 
 export class AnomaliesPage {
-  title = "History";
+  title = t("History");
   element;
   #site;
   #tools;
@@ -28,12 +29,12 @@ export class AnomaliesPage {
   #isNews = false;
   #stops;
   #part = {
-    title: element("h1", { text: "History", tabindex: "-1" }),
+    title: element("h1", { text: t("History"), tabindex: "-1" }),
     said: element("p.quiet.history-said", { role: "status" }),
     empty: element("p.panel.history-empty", { hidden: true }),
-    save: element("button.button", { type: "button", text: "Export CSV", on: { click: () => this.#save() } }),
-    newest: element("button.button", { type: "button", text: "Back to the newest", hidden: true, on: { click: () => this.#turnTo(undefined) } }),
-    older: element("button.button", { type: "button", text: "Show older", hidden: true, on: { click: () => this.#turnTo(this.#page?.older) } }),
+    save: element("button.button", { type: "button", text: t("Export CSV"), on: { click: () => this.#save() } }),
+    newest: element("button.button", { type: "button", text: t("Back to the newest"), hidden: true, on: { click: () => this.#turnTo(undefined) } }),
+    older: element("button.button", { type: "button", text: t("Show older"), hidden: true, on: { click: () => this.#turnTo(this.#page?.older) } }),
   };
 
   /** @param {Site} site @param {URLSearchParams} query */
@@ -48,7 +49,7 @@ export class AnomaliesPage {
 
   show() {
     this.#page = null;
-    say(this.#part.said, "Searching…");
+    say(this.#part.said, t("Searching…"));
     this.#ask();
   }
 
@@ -59,10 +60,10 @@ export class AnomaliesPage {
     this.#tools.show();
     let [page, trouble] = [this.#page, ""];
     try {
-      if ((filter.from ?? 0) > (filter.to ?? Infinity)) trouble = "The period ends before it begins. Change one of the two times.";
+      if ((filter.from ?? 0) > (filter.to ?? Infinity)) trouble = t("The period ends before it begins. Change one of the two times.");
       else page = await findPage(filter);
     } catch (error) {
-      trouble = `${page ? "The list may be old" : "The history is not available"}: ${error.message}.`;
+      trouble = `${page ? t("The list may be old") : t("The history is not available")}: ${error.message}.`;
       this.#isNews = true;
     }
     if (turn !== this.#turn) return;
@@ -70,7 +71,7 @@ export class AnomaliesPage {
     const part = this.#part;
     say(part.said, trouble || (page ? summary(page, filter) : ""));
     mark(part.said, "bad", trouble !== "");
-    say(part.empty, filter.q || filter.place || filter.show ? "Nothing matches. Try fewer words, another place or a longer period." : "There was no alarm in this period.");
+    say(part.empty, filter.q || filter.place || filter.show ? t("Nothing matches. Try fewer words, another place or a longer period.") : t("There was no alarm in this period."));
     part.empty.hidden = page?.entries.length !== 0;
     part.newest.hidden = filter.before === undefined;
     part.older.hidden = page?.older === undefined;
@@ -94,9 +95,9 @@ export class AnomaliesPage {
       const file = await exported(filter);
       download(file, filter.show === "events" ? "events.csv" : "alarms.csv");
       const isCut = (await file.text()).trimEnd().split("\n").length > lengthMax(filter);
-      if (isCut) tell(`The file holds only the newest ${count(lengthMax(filter))}. Export the rest with an earlier period.`, "bad");
+      if (isCut) tell(t`The file holds only the newest ${count(lengthMax(filter))}. Export the rest with an earlier period.`, "bad");
     } catch (error) {
-      tell(`Not saved: ${error.message}.`, "bad");
+      tell(t`Not saved: ${error.message}.`, "bad");
     }
   }
 
@@ -116,6 +117,6 @@ export class AnomaliesPage {
 function summary({ entries, older }, { show, before }) {
   const found = counted(entries.length, show === "events" ? "event" : "alarm");
   const open = entries.filter((entry) => entry.end === null).length;
-  const shown = before !== undefined ? `${found} up to ${when(before)}` : older === undefined ? found : `The newest ${found}`;
-  return open > 0 ? `${shown}, ${count(open)} still going on` : shown;
+  const shown = before !== undefined ? t`${found} up to ${when(before)}` : older === undefined ? found : t`The newest ${found}`;
+  return open > 0 ? t`${shown}, ${count(open)} still going on` : shown;
 }

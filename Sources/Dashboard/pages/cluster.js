@@ -17,25 +17,26 @@ import { healthOf, withTroubles } from "../system/health.js";
 import { LimitsPanel } from "../system/limits.js";
 import { ReceiversPanel } from "../system/receivers.js";
 import { RetiredPanel } from "../system/retired.js";
+import { t } from "../words/language.js";
 
 const AUDIT_SHOWN = 20;
 const REFUSED_SHOWN = 20;
 const AGAIN_MILLISECONDS = 10000;
 /** @type {[keyof Ledger, string][]} */
 const LEDGER = [
-  ["accepted", "confirmed to the sender"],
-  ["stored", "in the database"],
-  ["pending", "on the way there"],
-  ["duplicates", "sent again, stored once"],
-  ["discarded", "of deleted devices, or refused by the database"],
-  ["damaged", "lost"],
-  ["orphaned", "known to wait on a stopped node's disk"],
-  ["rejected", "refused, the sender was told"],
+  ["accepted", t("confirmed to the sender")],
+  ["stored", t("in the database")],
+  ["pending", t("on the way there")],
+  ["duplicates", t("sent again, stored once")],
+  ["discarded", t("of deleted devices, or refused by the database")],
+  ["damaged", t("lost")],
+  ["orphaned", t("known to wait on a stopped node's disk")],
+  ["rejected", t("refused, the sender was told")],
 ];
-const STATES = { alive: "running", suspect: "not answering", dead: "down", left: "shut down" };
+const STATES = { alive: t("running"), suspect: t("not answering"), dead: t("down"), left: t("shut down") };
 
 export class ClusterPage {
-  title = "System";
+  title = t("System");
   element;
   #site;
   #part;
@@ -62,25 +63,25 @@ export class ClusterPage {
     this.#site = site;
     this.#strip = new FlockStrip(site.clusterWatch);
     this.#part = {
-      health: element("section.panel.health", { "aria-label": "Health" }, element("p.health-sentence"), element("p.health-advice")),
+      health: element("section.panel.health", { "aria-label": t("Health") }, element("p.health-sentence"), element("p.health-advice")),
       ringSaid: element("p.quiet.ring-said"),
-      said: element("p.quiet", { text: "asking…" }),
-      canvas: element("canvas.ring", { role: "img", "aria-label": "The ring" }),
+      said: element("p.quiet", { text: t("asking…") }),
+      canvas: element("canvas.ring", { role: "img", "aria-label": t("The ring") }),
       middle: element("div.ring-middle", { "aria-hidden": "true" }, element("b"), element("span")),
       members: element("tbody"),
       facts: element("dl.facts"),
       details: element("dl.facts"),
       ledger: element("dl.ledger"),
       audit: element("ol.audit"),
-      auditSaid: element("p.quiet", { text: "asking…" }),
+      auditSaid: element("p.quiet", { text: t("asking…") }),
       refused: element("ol.audit"),
-      refusedSaid: element("p.quiet", { text: "asking…" }),
+      refusedSaid: element("p.quiet", { text: t("asking…") }),
     };
-    const head = ["node", "state", "share", "devices", "address", "version", "since"].map((text) => element("th", { scope: "col", text }));
+    const head = ["node", "state", "share", "devices", "address", "version", "since"].map((text) => element("th", { scope: "col", text: t(text) }));
     this.element = element(
       "div.cluster-page",
       {},
-      element("header.page-head", {}, element("h1", { text: "System" }), this.#part.said),
+      element("header.page-head", {}, element("h1", { text: t("System") }), this.#part.said),
       this.#part.health,
       this.#strip.element,
       element(
@@ -90,13 +91,13 @@ export class ClusterPage {
         this.#receivers.element,
         this.#limits.element,
         this.#broker.element,
-        element("section.panel.wide", { "aria-label": "Nodes" }, element("h2", { text: "Nodes" }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": "Members" }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
-        element("section.panel", { "aria-label": "Ledger" }, element("h2", { text: "Where every reading is" }), this.#part.ledger),
-        element("section.panel", { "aria-label": "Pruner and store" }, element("h2", { text: "Pruner and store" }), this.#part.facts, this.#giveUp.element),
+        element("section.panel.wide", { "aria-label": t("Nodes") }, element("h2", { text: t("Nodes") }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": t("Members") }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
+        element("section.panel", { "aria-label": t("Ledger") }, element("h2", { text: t("Where every reading is") }), this.#part.ledger),
+        element("section.panel", { "aria-label": t("Pruner and store") }, element("h2", { text: t("Pruner and store") }), this.#part.facts, this.#giveUp.element),
         this.#retired.element,
-        element("section.panel.wide", { "aria-label": "Refused readings" }, element("h2", { text: "Refused readings" }), this.#part.refused, this.#part.refusedSaid),
-        element("section.panel.wide", { "aria-label": "Decisions" }, element("h2", { text: "What people and the pruner did" }), this.#part.audit, this.#part.auditSaid),
-        element("details.panel.wide.ring-panel", { on: { toggle: () => this.#draw() } }, element("summary", { text: "Details: how the nodes share the devices" }), this.#part.details, element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
+        element("section.panel.wide", { "aria-label": t("Refused readings") }, element("h2", { text: t("Refused readings") }), this.#part.refused, this.#part.refusedSaid),
+        element("section.panel.wide", { "aria-label": t("Decisions") }, element("h2", { text: t("What people and the pruner did") }), this.#part.audit, this.#part.auditSaid),
+        element("details.panel.wide.ring-panel", { on: { toggle: () => this.#draw() } }, element("summary", { text: t("Details: how the nodes share the devices") }), this.#part.details, element("div.ring-area", {}, this.#part.canvas, this.#part.middle, this.#part.ringSaid)),
       ),
     );
     this.#stops = [site.clusterWatch, reach].map((source) => source.onChange(() => this.#show()));
@@ -123,9 +124,9 @@ export class ClusterPage {
     try {
       const rows = await api.rejected({ limit: REFUSED_SHOWN });
       renew(this.#part.refused, rows.map(refusedItem));
-      say(this.#part.refusedSaid, rows.length === 0 ? "None within the last day." : "");
+      say(this.#part.refusedSaid, rows.length === 0 ? t("None within the last day.") : "");
     } catch (error) {
-      say(this.#part.refusedSaid, `Not known: ${error.message}.`);
+      say(this.#part.refusedSaid, t`Not known: ${error.message}.`);
     }
   }
 
@@ -133,9 +134,9 @@ export class ClusterPage {
     try {
       const rows = await api.audit(AUDIT_SHOWN);
       renew(this.#part.audit, rows.map(auditItem));
-      say(this.#part.auditSaid, rows.length === 0 ? "Nothing was hidden, deleted or restored yet." : "");
+      say(this.#part.auditSaid, rows.length === 0 ? t("Nothing was hidden, deleted or restored yet.") : "");
     } catch (error) {
-      say(this.#part.auditSaid, `Not known: ${error.message}.`);
+      say(this.#part.auditSaid, t`Not known: ${error.message}.`);
     }
   }
 
@@ -145,9 +146,9 @@ export class ClusterPage {
     try {
       const { ring } = await api.cluster({ ring: true });
       if (ring && Array.isArray(ring.owners) && Array.isArray(ring.members)) this.#ring = { digest: ring.digest, owners: ring.owners, members: ring.members };
-      say(this.#part.ringSaid, this.#ring ? "" : "This node does not draw its ring.");
+      say(this.#part.ringSaid, this.#ring ? "" : t("This node does not draw its ring."));
     } catch (error) {
-      say(this.#part.ringSaid, this.#ring ? "" : `No picture: ${error.message}.`);
+      say(this.#part.ringSaid, this.#ring ? "" : t`No picture: ${error.message}.`);
     }
     this.#isAskingRing = false;
     this.#draw();
@@ -163,8 +164,8 @@ export class ClusterPage {
     const chosen = this.#chosen === null ? null : order[this.#chosen];
     const own = chosen === null ? owners.length : owners.filter((owner) => members[owner] === chosen).length;
     say(firstChild(this.#part.middle), count(own));
-    say(lastChild(this.#part.middle), chosen === null ? `slots, ${counted(members.length, "owner")}` : `slots of ${chosen}`);
-    this.#part.canvas.setAttribute("aria-label", `The ring of ${owners.length} slots: ${members.map((name, index) => `${name} owns ${owners.filter((owner) => owner === index).length}`).join(", ")}`);
+    say(lastChild(this.#part.middle), chosen === null ? t`slots, ${counted(members.length, "owner")}` : t`slots of ${chosen}`);
+    this.#part.canvas.setAttribute("aria-label", t`The ring of ${owners.length} slots: ${members.map((name, index) => t`${name} owns ${owners.filter((owner) => owner === index).length}`).join(", ")}`);
   }
 
   /** @type {string[]} */
@@ -180,7 +181,7 @@ export class ClusterPage {
     if (!view) return say(this.#part.said, "");
     const here = view.members.filter((member) => member.status !== "left");
     this.#names = here.map((member) => member.name);
-    say(this.#part.said, `As ${view.node} sees it${failures > 0 ? ", a while ago: the node does not answer" : ""}.`);
+    say(this.#part.said, t`As ${view.node} sees it${failures > 0 ? t(", a while ago: the node does not answer") : ""}.`);
     this.#showMembers(here.concat(view.members.filter((member) => member.status === "left")));
     if (view.ring?.digest !== this.#ring?.digest) this.#askRing();
     const result = view.pruner?.last_result ?? "";
@@ -224,15 +225,15 @@ export class ClusterPage {
     const { pruner, store, ring } = view;
     const lastRun = Date.parse(pruner?.last_run ?? "");
     replaceFacts(this.#part.facts, [
-      ["leader", pruner?.leader ?? "none: there is no lease, or no node holds it yet"],
-      ["last run", Number.isFinite(lastRun) ? `${span(this.#site.feed.now - lastRun)} ago` : "not yet"],
-      ["its result", pruner?.last_result ?? "–"],
-      ["store", `${store?.kind ?? "–"}${store?.timescaledb && store.timescaledb !== "none" ? `, TimescaleDB (${store.timescaledb})` : ""}${store?.reachable ? "" : " – not reachable"}`],
-      ...(store?.trouble ?? []).map((advice) => ["its trouble", advice]),
+      [t("leader"), pruner?.leader ?? t("none: there is no lease, or no node holds it yet")],
+      [t("last run"), Number.isFinite(lastRun) ? t`${span(this.#site.feed.now - lastRun)} ago` : t("not yet")],
+      [t("its result"), pruner?.last_result ?? "–"],
+      [t("store"), `${store?.kind ?? "–"}${store?.timescaledb && store.timescaledb !== "none" ? `, TimescaleDB (${store.timescaledb})` : ""}${store?.reachable ? "" : t(" – not reachable")}`],
+      ...(store?.trouble ?? []).map((advice) => [t("its trouble"), advice]),
     ]);
     replaceFacts(this.#part.details, [
-      ["fencing token", pruner?.fencing_token === null ? "–" : count(pruner?.fencing_token)],
-      ["ring", `${count(ring?.slots)} slots, ${String(ring?.digest ?? "").slice(0, 8)}`],
+      [t("fencing token"), pruner?.fencing_token === null ? "–" : count(pruner?.fencing_token)],
+      [t("ring"), t`${count(ring?.slots)} slots, ${String(ring?.digest ?? "").slice(0, 8)}`],
     ]);
   }
 
@@ -241,7 +242,7 @@ export class ClusterPage {
     if (!ledger) return;
     replaceFacts(
       this.#part.ledger,
-      LEDGER.map(([name, meaning]) => [name, count(ledger[name]), meaning]).concat(partial?.length ? [["without", partial.join(", "), "did not answer: the sums are too small"]] : []),
+      LEDGER.map(([name, meaning]) => [t(name), count(ledger[name]), meaning]).concat(partial?.length ? [[t("without"), partial.join(", "), t("did not answer: the sums are too small")]] : []),
     );
   }
 

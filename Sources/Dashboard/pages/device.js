@@ -1,6 +1,7 @@
 // The page of one device: its alarms, and a chart for each metric over a shared time range.
 
 import { DeviceAlarms } from "../device/device-alarms.js";
+import { DeviceJournal } from "../device/device-journal.js";
 import { button } from "../device/editor.js";
 import { exportReadings } from "../device/export.js";
 import { DeviceHead } from "../device/head.js";
@@ -16,6 +17,7 @@ import { currentQuery, setQuery } from "../parts/address.js";
 import { element, say } from "../parts/dom.js";
 import { counted, moment } from "../parts/format.js";
 import { refusal, unstoredItem } from "../parts/refused.js";
+import { t } from "../words/language.js";
 
 const ASK_EVERY_MILLISECONDS = 10000;
 /** A live chart is redrawn after it has moved by this fraction of its range, which is a pixel or two. */
@@ -35,14 +37,15 @@ export class DevicePage {
   /** @type {MetricList} */
   #metrics;
   #past;
+  #journal;
   #alarms;
   #part = {
     refused: element("p.notice", { hidden: true }),
     stale: element("p.notice", { hidden: true }),
-    none: element("p.quiet", { text: "asking…" }),
+    none: element("p.quiet", { text: t("asking…") }),
     stored: element("p.hint"),
     reasons: element("ul"),
-    unstored: element("details.hint.unstored", { hidden: true }, element("summary", { text: "Values that were not stored in the last day" })),
+    unstored: element("details.hint.unstored", { hidden: true }, element("summary", { text: t("Values that were not stored in the last day") })),
   };
   /** @type {StoredDevice | null} */
   #stored = null;
@@ -56,7 +59,9 @@ export class DevicePage {
   constructor(site, query, id) {
     this.#bar = new RangeBar(site.feed, query, { moved: () => this.#metrics.charts.forEach((chart) => chart.draw()), settled: () => this.#load() });
     const limits = new Limits(id, () => this.#metrics.arrange());
-    this.#context = { site, id, range: this.#bar.range, moved: this.#bar.moved, limits, choose: (type) => this.#metrics.choose(type) };
+    this.#journal = new DeviceJournal(id, { noted: () => this.#metrics.charts.forEach((chart) => chart.draw()), struck: () => this.#reloadStored() });
+    const [notes, types] = [() => this.#journal.notes, () => [...this.#metrics.types].sort()];
+    this.#context = { site, id, range: this.#bar.range, moved: this.#bar.moved, limits, notes, types, choose: (type) => this.#metrics.choose(type) };
     this.#metrics = new MetricList(this.#context, query);
     this.#head = new DeviceHead(this.#context, this.#metrics.types);
     this.#past = new PastEvents(this.#context);
@@ -70,11 +75,11 @@ export class DevicePage {
       const alarm = this.#alarms.current.find((one) => one.id === row?.getAttribute("data-alarm"));
       if (alarm && this.#metrics.editLimit(alarm.type)) event.preventDefault();
     });
-    this.#bar.element.append(this.#metrics.finder, button("export", "Export", () => exportReadings(this.#context, this.#metrics.found)), this.#bar.editor.element);
+    this.#bar.element.append(this.#metrics.finder, button("export", t("Export"), () => exportReadings(this.#context, this.#metrics.found)), this.#bar.editor.element);
     const { refused, stale, none, stored, unstored, reasons } = this.#part;
     unstored.append(reasons);
-    const hint = element("p.hint", { text: "Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0." });
-    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#alarms.element, this.#bar.element, this.#past.element, none, this.#metrics.element, hint, stored, unstored);
+    const hint = element("p.hint", { text: t("Drag over a chart to look closer, with Shift to move along; double-click goes back. Keys: arrows, + and −, 0.") });
+    this.element = element("div.device-page", {}, this.#head.element, refused, stale, this.#journal.work, this.#alarms.element, this.#bar.element, this.#past.element, none, this.#metrics.element, this.#journal.element, hint, stored, unstored);
     // A hidden tab receives no readings, so its charts have a gap when it returns.
     const returned = () => document.visibilityState === "visible" && this.#load();
     document.addEventListener("visibilitychange", returned);
@@ -117,6 +122,13 @@ export class DevicePage {
     this.#bar.suggest(Math.max(oldest ? Math.min(OPENING_MILLISECONDS, now - Date.parse(oldest.timestamp)) : 0, ...ages), last);
   }
 
+  /** The points that the page has heard itself may be among those struck out. */
+  #reloadStored() {
+    const { site, id } = this.#context;
+    for (const type of this.#metrics.types) site.history.forgetAfter(id, type, 0);
+    this.#load();
+  }
+
   #load() {
     this.#context.range.tick(this.#context.site.feed.now);
     for (const chart of this.#metrics.charts) chart.load();
@@ -125,7 +137,7 @@ export class DevicePage {
 
   async #ask() {
     this.#askAt = Infinity;
-    await Promise.all([this.#alarms.ask(), this.#askStored(), this.#context.limits.refresh()]);
+    await Promise.all([this.#alarms.ask(), this.#askStored(), this.#journal.ask(), this.#context.limits.refresh()]);
     this.#askAt = performance.now() + ASK_EVERY_MILLISECONDS;
   }
 
@@ -133,14 +145,16 @@ export class DevicePage {
   async #askStored() {
     const { id } = this.#context;
     let refused = null;
-    let trouble = "It sent nothing yet.";
+    let trouble = t("It sent nothing yet.");
     try {
       this.#stored = await api.device(id);
       refused = this.#stored.rejected ?? null;
     } catch (error) {
       if (error.status === 404) [refused] = await api.rejected({ device: id }).catch(() => []);
-      const unknown = refused ? "Nothing of it was accepted yet." : "There is no such device.";
-      trouble = error.status === 404 ? unknown : `Not known: ${error.message}.`;
+      // A new sensor shows the history of the old one before its own first reading.
+      if (error.status === 404 && names.predecessor(id)) this.#metrics.add((await api.device(names.predecessor(id)).catch(() => null))?.types ?? []);
+      const unknown = refused ? t("Nothing of it was accepted yet.") : t("There is no such device.");
+      trouble = error.status === 404 ? unknown : t`Not known: ${error.message}.`;
     }
     if (this.#isDisposed) return;
     this.#part.refused.hidden = !refused;
@@ -152,7 +166,7 @@ export class DevicePage {
     const stored = this.#stored;
     if (stored && Array.isArray(stored.types)) {
       this.#metrics.add(stored.types.filter((type) => typeof type === "string"));
-      say(this.#part.stored, `Known since ${moment(Date.parse(stored.first_seen))}; ${counted(stored.readings, "reading")} stored.`);
+      say(this.#part.stored, t`Known since ${moment(Date.parse(stored.first_seen))}; ${counted(stored.readings, "reading")} stored.`);
     }
     this.changed();
   }
@@ -181,7 +195,7 @@ export class DevicePage {
     this.#head.showState(this.#stored);
     const trouble = alarms.trouble || limits.trouble;
     this.#part.stale.hidden = !trouble;
-    say(this.#part.stale, trouble && `${alarms.trouble ? "Alarms" : "Limits"} may be missing or out of date: ${trouble}.`);
+    say(this.#part.stale, trouble && t`${alarms.trouble ? t("Alarms") : t("Limits")} may be missing or out of date: ${trouble}.`);
   }
 
   redraw() {
@@ -191,6 +205,6 @@ export class DevicePage {
   dispose() {
     this.#isDisposed = true;
     for (const stop of this.#stops) stop();
-    for (const part of [this.#bar, this.#metrics, this.#alarms]) part.dispose();
+    for (const part of [this.#bar, this.#metrics, this.#alarms, this.#journal]) part.dispose();
   }
 }

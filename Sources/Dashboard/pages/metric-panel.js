@@ -7,14 +7,17 @@ import { metricForm } from "../device/forms.js";
 import { LimitForm } from "../device/limit-form.js";
 import { limitText, newLimit, proposedBound } from "../device/limits.js";
 import { MetricChart } from "../device/metric-chart.js";
+import { formulaForm, formulaText } from "../device/sensor-forms.js";
 import { names } from "../live/names.js";
 import { may } from "../live/session.js";
 import { element, mark, say } from "../parts/dom.js";
 import { explainRow } from "../parts/explain.js";
 import { when } from "../parts/format.js";
+import { noteForm, strikeForm } from "../records/forms.js";
+import { t } from "../words/language.js";
 
 /** @type {Record<string, string>} */
-const ROLE_NOTES = { stored: "Only stored: limits raise alarms, unusual values do not", dropped: "Dropped: new values are not stored" };
+const ROLE_NOTES = { stored: t("Only stored: limits raise alarms, unusual values do not"), dropped: t("Dropped: new values are not stored") };
 
 export class MetricPanel {
   element;
@@ -25,6 +28,8 @@ export class MetricPanel {
   #editor = new Editor();
   /** @type {LimitForm | null} */
   #limitForm = null;
+  /** @type {((point: ChartPoint) => unknown) | null} Tells the open form of a click on the chart. */
+  #pickPoint = null;
   #settings = "";
   #valid = "";
 
@@ -33,19 +38,22 @@ export class MetricPanel {
     this.#context = context;
     this.#type = type;
     this.element = element("section.metric-panel", { data: { type } });
-    this.chart = new MetricChart(context, type, { element: this.element, limits: () => this.#bounds(), pick: (value) => this.#draft?.pick(value) });
+    this.chart = new MetricChart(context, type, { element: this.element, limits: () => this.#bounds(), pick: (value) => this.#draft?.pick(value), pickPoint: (point) => this.#pickPoint?.(point) });
     this.#part = {
-      name: element("button.metric-title", { type: "button", dir: "auto", title: `${type}: show first and large`, on: { click: () => context.choose(type) } }),
+      name: element("button.metric-title", { type: "button", dir: "auto", title: t`${type}: show first and large`, on: { click: () => context.choose(type) } }),
       value: element("b.now-value"),
-      alarm: element("span.priority", { text: "Alarm", hidden: true }),
+      alarm: element("span.priority", { text: t("Alarm"), hidden: true }),
       reason: element("span.now-reason"),
-      limit: button("limit", "Add limit", () => this.editLimit(newLimit(context.id, type))),
-      rename: button("name-metric", "Name, unit", () => this.#editor.open(metricForm(context.id, type))),
-      save: button("export-metric", "CSV", () => exportReadings(context, [type])),
+      limit: button("limit", t("Add limit"), () => this.editLimit(newLimit(context.id, type))),
+      rename: button("name-metric", t("Name, unit"), () => this.#editor.open(metricForm(context.id, type))),
+      note: button("note-metric", t("Note"), () => this.#openPicking(noteForm({ device_id: context.id, type }, Math.min(context.range.to, context.site.feed.now)))),
+      strike: button("strike", t("Strike out"), () => this.#openPicking(strikeForm(context.id, type, this.chart.oddest))),
+      compare: element("a.button.small", { text: t("Compare"), href: `#/compare?${new URLSearchParams({ series: `${context.id}\t${type}` })}`, data: { act: "compare" } }),
+      save: button("export-metric", t("CSV"), () => exportReadings(context, [type])),
       legend: element("div.chart-keys"),
     };
-    const { name, value, alarm, reason, limit, rename, save, legend } = this.#part;
-    const head = element("header.metric-head", {}, element("h2", {}, name), value, alarm, reason, element("div.metric-acts", {}, limit, rename, save));
+    const { name, value, alarm, reason, limit, rename, note, strike, compare, save, legend } = this.#part;
+    const head = element("header.metric-head", {}, element("h2", {}, name), value, alarm, reason, element("div.metric-acts", {}, limit, rename, note, strike, compare, save));
     this.element.append(head, this.#editor.element, this.chart.element, legend);
   }
 
@@ -57,7 +65,8 @@ export class MetricPanel {
     const { id, limits } = this.#context;
     const [name, unit, own] = [names.metric(id, this.#type), names.unit(id, this.#type), limits.of(this.#type)];
     const role = ROLE_NOTES[names.role(id, this.#type)];
-    const settings = JSON.stringify([name, unit, role, names.states(id, this.#type), own, isChosen, may("operate")]);
+    const formula = names.formula(id, this.#type);
+    const settings = JSON.stringify([name, unit, role, formula, names.states(id, this.#type), own, isChosen, may("operate")]);
     const valid = JSON.stringify(names.valid(id, this.#type));
     // The node marks errors by the valid range, so a new one changes the chart's data.
     if (this.#valid && valid !== this.#valid) this.chart.load();
@@ -69,20 +78,24 @@ export class MetricPanel {
     part.name.setAttribute("aria-pressed", String(isChosen));
     mark(this.element, "chosen", isChosen);
     this.element.setAttribute("aria-label", name);
-    this.chart.element.setAttribute("aria-label", `Chart of ${name}. Arrow keys move along, plus and minus zoom, 0 goes back.`);
-    for (const control of [part.limit, part.rename, part.save]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
-    part.limit.hidden = part.rename.hidden = !may("operate");
+    this.chart.element.setAttribute("aria-label", t`Chart of ${name}. Arrow keys move along, plus and minus zoom, 0 goes back.`);
+    for (const control of [part.limit, part.rename, part.note, part.strike, part.compare, part.save]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
+    part.limit.hidden = part.rename.hidden = part.note.hidden = part.strike.hidden = !may("operate");
     const keys = own.map((limit) => {
       const text = limitText(limit, unit, this.#type);
       if (!may("operate")) return element("span.limit-key", { text });
-      return element("button.limit-key", { type: "button", text, title: "Change or remove this limit", on: { click: () => this.editLimit(limit) } });
+      return element("button.limit-key", { type: "button", text, title: t("Change or remove this limit"), on: { click: () => this.editLimit(limit) } });
     });
     const bound = own.length === 0 && may("operate") ? proposedBound(this.#type, unit) : null;
     if (bound) {
-      const text = `Be warned days before it reaches ${bound.low ?? bound.high} %`;
+      const text = t`Be warned days before it reaches ${bound.low ?? bound.high} %`;
       keys.push(button("propose-limit", text, () => this.editLimit({ ...newLimit(id, this.#type), ...bound })));
     }
-    part.legend.replaceChildren(this.chart.legend, ...keys, this.chart.forecast, this.chart.errors, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
+    if (formula) {
+      const [text, click] = [`= ${formulaText(id, formula)}`, () => this.#editor.open(formulaForm(id, this.#context.types(), this.#type))];
+      keys.push(may("operate") ? element("button.link", { type: "button", text, data: { act: "formula" }, on: { click } }) : element("span", { text }));
+    }
+    part.legend.replaceChildren(this.chart.legend, this.chart.spent, ...keys, this.chart.forecast, this.chart.errors, this.chart.learning, ...(role ? [element("span.quiet", { text: role })] : []));
     this.chart.draw();
   }
 
@@ -97,7 +110,7 @@ export class MetricPanel {
     part.alarm.toggleAttribute("hidden", !alarm);
     say(part.value, row ? names.value(this.#context.id, this.#type, row.value) : "");
     // The list of alarms gives an alarm's reason, so the panel does not repeat it.
-    say(part.reason, row?.isSilent ? `silent since ${when(row.time)}` : alarm ? "" : reason);
+    say(part.reason, row?.isSilent ? t`silent since ${when(row.time)}` : alarm ? "" : reason);
     if (row) this.chart.take(row, reason);
   }
 
@@ -105,6 +118,12 @@ export class MetricPanel {
   editLimit(limit) {
     this.#limitForm = new LimitForm(this.#context, this.#type, limit, () => this.chart.draw());
     this.#editor.open(this.#limitForm);
+  }
+
+  /** @param {import("../device/editor.js").Form & {pick(point: ChartPoint): unknown}} form */
+  #openPicking(form) {
+    this.#editor.open({ ...form, closed: () => (this.#pickPoint = null) });
+    this.#pickPoint = form.pick;
   }
 
   get #draft() {

@@ -7,12 +7,13 @@ import { element, focusedElement, mark, say } from "../parts/dom.js";
 import { count, counted, isolated, smallShare, when } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { hasWords } from "../parts/search.js";
+import { t } from "../words/language.js";
 
 const AGAIN_MILLISECONDS = 10000;
-const ABOUT = "A model decides which readings of a metric are unusual. Starling trains them by itself. Train one now after the plant has changed: the new version goes into use if it passes a test on stored readings. Roll back if it raises too many alarms.";
+const ABOUT = t("A model decides which readings of a metric are unusual. Starling trains them by itself. Train one now after the plant has changed: the new version goes into use if it passes a test on stored readings. Roll back if it raises too many alarms.");
 
 export class ModelsPage {
-  title = "Models";
+  title = t("Models");
   element;
   /** @type {ModelVersion[] | null} */
   #models = null;
@@ -31,9 +32,9 @@ export class ModelsPage {
   constructor(_site, query) {
     this.#words = query.get("q") ?? "";
     this.#opened = query.get("type");
-    this.#part = { said: element("p.quiet", { role: "status", text: "Loading…" }), list: element("div.model-list") };
-    const search = element("input.search", { type: "search", value: this.#words, dir: "auto", placeholder: "Metric", "aria-label": "Search the metrics", on: { input: (event) => this.#find(event.currentTarget.value) } });
-    this.element = element("div.models-page", {}, element("header.page-head", {}, element("h1", { text: "Models" }), this.#part.said), element("div.tools", {}, search, element("p.quiet.models-about", { text: ABOUT })), this.#part.list);
+    this.#part = { said: element("p.quiet", { role: "status", text: t("Loading…") }), list: element("div.model-list") };
+    const search = element("input.search", { type: "search", value: this.#words, dir: "auto", placeholder: t("Metric"), "aria-label": t("Search the metrics"), on: { input: (event) => this.#find(event.currentTarget.value) } });
+    this.element = element("div.models-page", {}, element("header.page-head", {}, element("h1", { text: t("Models") }), this.#part.said), element("div.tools", {}, search, element("p.quiet.models-about", { text: ABOUT })), this.#part.list);
   }
 
   /** @param {string} words */
@@ -57,10 +58,10 @@ export class ModelsPage {
       const versions = opened && this.#models.some((model) => model.type === opened) ? await api.modelVersions(opened) : [];
       // The user may have opened another metric in the meantime.
       if (opened === this.#opened) this.#versions = versions;
-      say(this.#part.said, this.#models.length === 0 ? "No metric has a model yet: the first one is trained from its first readings." : "");
+      say(this.#part.said, this.#models.length === 0 ? t("No metric has a model yet: the first one is trained from its first readings.") : "");
       mark(this.#part.said, "bad", false);
     } catch (error) {
-      say(this.#part.said, `${this.#models ? "The list may be old" : "No list"}: ${error.message}.`);
+      say(this.#part.said, `${this.#models ? t("The list may be old") : t("No list")}: ${error.message}.`);
       mark(this.#part.said, "bad", true);
     }
     this.#isAsking = false;
@@ -78,7 +79,7 @@ export class ModelsPage {
     // Rebuilding the list drops the focus, so it is restored afterwards.
     const { key, of } = focusedElement()?.dataset ?? {};
     this.#part.list.replaceChildren(...types.map((type) => this.#metric(type)));
-    if (types.length === 0 && this.#models?.length) this.#part.list.append(element("p.quiet", { text: "No metric matches." }));
+    if (types.length === 0 && this.#models?.length) this.#part.list.append(element("p.quiet", { text: t("No metric matches.") }));
     const buttons = [...this.#part.list.querySelectorAll("button")].filter((one) => one.dataset.of === of);
     (buttons.find((one) => one.dataset.key === key) ?? buttons.pop())?.focus();
   }
@@ -90,19 +91,19 @@ export class ModelsPage {
     const shadow = versions.find((model) => model.shadow);
     const isOpened = this.#opened === type;
     const earlier = active?.rollback_to ?? null;
-    const facts = active ? [`Trained on ${counted(active.readings, "reading")} (${when(Date.parse(active.trained_at))}).`, tested(active.alarm_rate)] : [];
-    if (shadow) facts.push(`Version ${shadow.version} runs on trial and raises no alarms.`);
+    const facts = active ? [t`Trained on ${counted(active.readings, "reading")} (${when(Date.parse(active.trained_at))}).`, tested(active.alarm_rate)] : [];
+    if (shadow) facts.push(t`Version ${shadow.version} runs on trial and raises no alarms.`);
     return element(
       "section.model",
       { "aria-label": type, data: { type } },
-      element("header.model-head", {}, element("h2", {}, element("bdi", { text: type })), element("span.model-name", { text: active ? `Version ${active.version} in use` : "No version in use" })),
+      element("header.model-head", {}, element("h2", {}, element("bdi", { text: type })), element("span.model-name", { text: active ? t`Version ${active.version} in use` : t("No version in use") })),
       element("p.quiet.model-facts", { text: facts.join(" ") }),
       element(
         "div.buttons",
         {},
-        may("admin") && earlier !== null ? this.#button(type, "rollback", `Roll back to version ${earlier}`, () => this.#rollBack(type)) : null,
-        may("admin") ? this.#button(type, "train", "Train now", () => this.#train(type)) : null,
-        this.#button(type, "versions", isOpened ? "Hide versions" : "Versions", () => this.#open(type), { "aria-expanded": String(isOpened) }),
+        may("admin") && earlier !== null ? this.#button(type, "rollback", t`Roll back to version ${earlier}`, () => this.#rollBack(type)) : null,
+        may("admin") ? this.#button(type, "train", t("Train now"), () => this.#train(type)) : null,
+        this.#button(type, "versions", isOpened ? t("Hide versions") : t("Versions"), () => this.#open(type), { "aria-expanded": String(isOpened) }),
       ),
       isOpened ? this.#table(type) : null,
     );
@@ -125,12 +126,12 @@ export class ModelsPage {
         element("td", { text: when(Date.parse(version.trained_at)) }),
         element("td.number", { text: count(version.readings) }),
         element("td.number", { text: smallShare(version.alarm_rate) }),
-        element("td", { text: version.active ? "in use" : version.shadow ? "on trial" : "not in use" }),
-        element("td", {}, may("admin") && !version.active ? this.#button(type, `activate ${version.version}`, `Use version ${version.version}`, () => this.#activate(type, version.version)) : null),
+        element("td", { text: version.active ? t("in use") : version.shadow ? t("on trial") : t("not in use") }),
+        element("td", {}, may("admin") && !version.active ? this.#button(type, `activate ${version.version}`, t`Use version ${version.version}`, () => this.#activate(type, version.version)) : null),
       ),
     );
-    const head = ["version", "trained", "readings", "unusual in its test", "state", ""].map((text) => element("th", { scope: "col", text }));
-    return element("div.table-area", { tabindex: "0", role: "region", "aria-label": `Versions of ${type}` }, element("table", {}, element("thead", {}, element("tr", {}, ...head)), element("tbody", {}, ...rows)));
+    const head = ["version", "trained", "readings", "unusual in its test", "state", ""].map((text) => element("th", { scope: "col", text: t(text) }));
+    return element("div.table-area", { tabindex: "0", role: "region", "aria-label": t`Versions of ${type}` }, element("table", {}, element("thead", {}, element("tr", {}, ...head)), element("tbody", {}, ...rows)));
   }
 
   /** @param {string} type */
@@ -144,14 +145,14 @@ export class ModelsPage {
 
   /** @param {string} what @param {() => Promise<string>} call */
   async #do(what, call) {
-    if (this.#isBusy) return tell("Wait until the last change has finished.", "bad");
+    if (this.#isBusy) return tell(t("Wait until the last change has finished."), "bad");
     this.#isBusy = true;
     mark(this.element, "busy", true);
     say(this.#part.said, `${what}…`);
     try {
       tell(await call());
     } catch (error) {
-      tell(`${what} failed: ${error.message}.`, "bad");
+      tell(t`${what} failed: ${error.message}.`, "bad");
     }
     this.#isBusy = false;
     mark(this.element, "busy", false);
@@ -160,23 +161,23 @@ export class ModelsPage {
 
   /** @param {string} type */
   #train(type) {
-    this.#do("Training", async () => {
+    this.#do(t("Training"), async () => {
       const report = await api.trainModel(type);
       if (report.activated) return inUse(report);
       if (this.#opened !== type) this.#open(type);
-      return `Version ${report.version} is trained but not in use: it found ${smallShare(report.alarm_rate)} of the test readings unusual, the present one ${smallShare(report.alarm_rate_before)}.`;
+      return t`Version ${report.version} is trained but not in use: it found ${smallShare(report.alarm_rate)} of the test readings unusual, the present one ${smallShare(report.alarm_rate_before)}.`;
     });
   }
 
   /** @param {string} type @param {number} version */
   async #activate(type, version) {
-    if (!(await confirmed(`Use version ${version} of ${isolated(type)}?`, "It judges all new readings of this metric. “Roll back” undoes this.", "Use it"))) return;
-    this.#do("Changing the version", async () => inUse(await api.activateModel(type, version)));
+    if (!(await confirmed(t`Use version ${version} of ${isolated(type)}?`, t("It judges all new readings of this metric. “Roll back” undoes this."), t("Use it")))) return;
+    this.#do(t("Changing the version"), async () => inUse(await api.activateModel(type, version)));
   }
 
   /** @param {string} type */
   #rollBack(type) {
-    this.#do("Rolling back", async () => `${inUse(await api.rollBackModel(type))} To undo this, open “Versions”.`);
+    this.#do(t("Rolling back"), async () => t`${inUse(await api.rollBackModel(type))} To undo this, open “Versions”.`);
   }
 
   changed() {}
@@ -189,10 +190,10 @@ export class ModelsPage {
 }
 
 /** @param {ModelVersion} model */
-const inUse = (model) => `Version ${model.version} of ${isolated(model.type)} is in use.`;
+const inUse = (model) => t`Version ${model.version} of ${isolated(model.type)} is in use.`;
 
 /** @param {number | null} share */
 function tested(share) {
   if (typeof share !== "number") return "";
-  return share > 0 ? `In its test, ${smallShare(share)} of the readings were unusual.` : "In its test, no reading was unusual.";
+  return share > 0 ? t`In its test, ${smallShare(share)} of the readings were unusual.` : t("In its test, no reading was unusual.");
 }

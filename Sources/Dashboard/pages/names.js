@@ -9,12 +9,13 @@ import { arrange } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { count, counted } from "../parts/format.js";
 import { PlaceSelect } from "../parts/place-select.js";
+import { t } from "../words/language.js";
 
 /** Rows shown at first, and added by each click. */
 const SHOWN_STEP = 100;
 
 export class NamesPage {
-  title = "Names";
+  title = t("Names");
   element;
   #site;
   #filter;
@@ -27,7 +28,7 @@ export class NamesPage {
   #part = {
     said: element("p.quiet", { role: "status" }),
     list: element("div.panel.names-list"),
-    table: namesTable("Devices", []),
+    table: namesTable(t("Devices"), []),
     more: element("button.more", { type: "button", hidden: true, on: { click: () => this.#showMore() } }),
   };
 
@@ -40,11 +41,11 @@ export class NamesPage {
     const tools = element(
       "div.tools",
       {},
-      element("input.search", { type: "search", value: this.#filter.q, dir: "auto", placeholder: "Device, place, metric or label", "aria-label": "Search the devices", autocomplete: "off", spellcheck: "false", on: { input: (event) => this.#set({ q: event.currentTarget.value.trim() }) } }),
+      element("input.search", { type: "search", value: this.#filter.q, dir: "auto", placeholder: t("Device, place, metric or label"), "aria-label": t("Search the devices"), autocomplete: "off", spellcheck: "false", on: { input: (event) => this.#set({ q: event.currentTarget.value.trim() }) } }),
       this.#places.element,
-      element("label.check", {}, element("input", { type: "checkbox", checked: this.#filter.unnamed, on: { change: (event) => this.#set({ unnamed: event.currentTarget.checked }) } }), " Without a name"),
+      element("label.check", {}, element("input", { type: "checkbox", checked: this.#filter.unnamed, on: { change: (event) => this.#set({ unnamed: event.currentTarget.checked }) } }), t(" Without a name")),
     );
-    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: "Names" }), this.#part.said), new Sheet().element, this.#peers.element, tools, this.#part.list, this.#part.more);
+    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: t("Names") }), this.#part.said), new Sheet().element, this.#peers.element, tools, this.#part.list, this.#part.more);
     this.#stop = names.onChange(() => this.show());
   }
 
@@ -70,11 +71,11 @@ export class NamesPage {
     const found = all.filter((device) => !(unnamed && isNamed(device)) && names.inPlace(device.id, place) && (!q || names.matches(device.id, q, device.metrics.keys())));
     const { compare } = new Intl.Collator(undefined, { numeric: true });
     const rows = found.sort((one, other) => compare(one.id, other.id)).slice(0, this.#shownMax).map(described);
-    const summary = `${counted(all.length, "device")}, ${count(all.filter(isNamed).length)} with a name, ${counted(names.places().length, "place")}`;
-    say(this.#part.said, isKnown && names.isKnown ? summary : "The node has not sent the names yet.");
-    say(this.#part.more, `Show more (${count(found.length - rows.length)} left)`);
+    const summary = t`${counted(all.length, "device")}, ${count(all.filter(isNamed).length)} with a name, ${counted(names.places().length, "place")}`;
+    say(this.#part.said, isKnown && names.isKnown ? summary : t("The node has not sent the names yet."));
+    say(this.#part.more, t`Show more (${count(found.length - rows.length)} left)`);
     this.#part.more.hidden = found.length === rows.length;
-    const empty = !isKnown ? "Loading…" : all.length > 0 ? "No device matches." : "No device has reported yet.";
+    const empty = !isKnown ? t("Loading…") : all.length > 0 ? t("No device matches.") : t("No device has reported yet.");
     const text = JSON.stringify([rows, empty]);
     if (text === this.#shown.rows) return;
     refill(this.#part.table, rows);

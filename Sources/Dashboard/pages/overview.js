@@ -12,6 +12,7 @@ import { element, firstChild, mark, say } from "../parts/dom.js";
 import { isHeld } from "../parts/hand.js";
 import { PlaceSelect } from "../parts/place-select.js";
 import { Guides } from "../setup/guides.js";
+import { t } from "../words/language.js";
 
 export class OverviewPage {
   title = "";
@@ -25,9 +26,9 @@ export class OverviewPage {
   #lead = element("b");
   #rest = element("span");
   #sentence = element("h1.sentence", {}, this.#lead, " ", this.#rest);
-  #trouble = element("p.notice.system-trouble", { hidden: true }, element("span"), " ", element("a", { href: "#/cluster", text: "Details" }));
+  #trouble = element("p.notice.system-trouble", { hidden: true }, element("span"), " ", element("a", { href: "#/cluster", text: t("Details") }));
   #search = element("input.search", {
-    id: "search", type: "search", dir: "auto", placeholder: "Search", "aria-label": "Find alarms and devices by name, place or label",
+    id: "search", type: "search", dir: "auto", placeholder: t("Search"), "aria-label": t("Find alarms and devices by name, place or label"),
     autocomplete: "off", spellcheck: "false", enterkeyhint: "search", on: { input: (event) => this.#choose({ q: event.currentTarget.value.trim() }, false) },
   });
   #broker = new BrokerWatch(() => this.#showSentence());

@@ -1,6 +1,7 @@
 // The pages by their names in the address. Only the first page loads at the start, so that its alarms show sooner.
 
 import { element } from "../parts/dom.js";
+import { t } from "../words/language.js";
 import { OverviewPage } from "./overview.js";
 
 /** @typedef {new (site: Site, query: URLSearchParams, id: string) => Page} PageClass */
@@ -9,6 +10,11 @@ import { OverviewPage } from "./overview.js";
 const OTHERS = {
   device: async () => (await loadCharts().then(() => import("./device.js"))).DevicePage,
   anomalies: async () => (await import("./anomalies.js")).AnomaliesPage,
+  compare: async () => (await loadCharts().then(() => import("../compare/page.js"))).ComparePage,
+  use: async () => (await loadCharts().then(() => import("../use/page.js"))).UsePage,
+  log: async () => (await import("../records/log-page.js")).LogPage,
+  "hand-over": async () => (await import("../records/hand-over-page.js")).HandOverPage,
+  wall: async () => (await import("../wall/page.js")).WallPage,
   names: async () => (await import("./names.js")).NamesPage,
   cluster: async () => (await import("./cluster.js")).ClusterPage,
   models: async () => (await import("./models.js")).ModelsPage,
@@ -18,10 +24,19 @@ const OTHERS = {
 /** @type {Map<string, Promise<PageClass>>} */
 const loaded = new Map();
 
+/** @type {Promise<unknown> | null} */
+let charts = null;
+
+/**
+ * The page whose link in the header stands for a page.
+ * @param {string} name
+ */
+export const headOf = (name) => (["use", "log", "hand-over", "wall"].includes(name) ? "compare" : name);
+
 /** Resolves even if the node lacks the library, because the device's page works without charts. */
 function loadCharts() {
   const src = new URL("../chart.js", import.meta.url).href;
-  return new Promise((done) => document.head.append(element("script", { src, on: { load: done, error: done } })));
+  return (charts ??= new Promise((done) => document.head.append(element("script", { src, on: { load: done, error: done } }))));
 }
 
 /** @param {string} name an unknown one gives the first page */
@@ -43,8 +58,8 @@ class MissingPage {
   element = element(
     "div.empty",
     {},
-    element("h1.empty-title", { text: "This page did not load, because the node did not answer" }),
-    element("button.button", { type: "button", text: "Reload", on: { click: () => location.reload() } }),
+    element("h1.empty-title", { text: t("This page did not load, because the node did not answer") }),
+    element("button.button", { type: "button", text: t("Reload"), on: { click: () => location.reload() } }),
   );
 
   show() {}

@@ -9,10 +9,11 @@ import { ImportSetup } from "../setup/import.js";
 import { KeysSetup } from "../setup/keys.js";
 import { PeopleSetup } from "../setup/people.js";
 import { ReceiversSetup } from "../setup/receivers.js";
+import { t } from "../words/language.js";
 
 export class SetupPage {
-  title = "Set-up";
-  element = element("div.setup-page", {}, element("header.page-head", {}, element("h1", { text: "Set-up" })));
+  title = t("Set-up");
+  element = element("div.setup-page", {}, element("header.page-head", {}, element("h1", { text: t("Set-up") })));
   /** By the word with which a link asks for a panel's form. */
   #panels = { receiver: new ReceiversSetup(), person: new PeopleSetup(), key: new KeysSetup(), broker: new BrokerSetup(), file: new ImportSetup() };
   #stop = reach.onChange(() => this.#panels.receiver.show());
@@ -23,7 +24,7 @@ export class SetupPage {
     this.#asked = query.get("add");
     setQuery({ add: "" });
     if (may("admin")) this.element.append(...Object.values(this.#panels).map((panel) => panel.element));
-    else this.element.append(element("p.panel", { text: "Only an administrator can set up receivers, people, keys and the broker, and import files." }));
+    else this.element.append(element("p.panel", { text: t("Only an administrator can set up receivers, people, keys and the broker, and import files.") }));
   }
 
   async show() {

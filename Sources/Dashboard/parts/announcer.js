@@ -1,5 +1,7 @@
 // Announces new anomalies and silences to screen readers.
 
+import { t } from "../words/language.js";
+
 const EVERY_MILLISECONDS = 5000;
 /** Maximum queued announcements. Further ones are only counted. */
 const WAITING_MAX = 5;
@@ -31,7 +33,7 @@ export class Announcer {
     }
     let text = this.#waiting.shift() ?? "";
     if (this.#waiting.length === 0 && this.#left > 0) {
-      text += `, and ${this.#left} more`;
+      text += t`, and ${this.#left} more`;
       this.#left = 0;
     }
     this.#element.textContent = text;

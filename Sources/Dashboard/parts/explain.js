@@ -2,6 +2,7 @@
 // The node has the same words for its messages (Finding+Words.swift), and a test compares the two.
 
 import { names } from "../live/names.js";
+import { language, t } from "../words/language.js";
 import { count, counted, duration, isolated, when } from "./format.js";
 import { Measure } from "./measure.js";
 
@@ -10,18 +11,18 @@ const LEVELS = new Set(["unexpected", "record", "lasting", "unlike_others", "unu
 
 /** @type {Record<string, string>} Words for each `what`, used if the finding is missing or unknown. */
 const KINDS = {
-  far: "far outside its usual range",
-  level: "outside its usual range",
-  contact: "in a state that it rarely has",
-  stuck: "the value does not change",
-  pattern: "in one state for longer than ever before",
-  drift: "drifting away from its earlier values",
-  together: "its values do not fit together as they usually do",
-  peers: "unlike its peers",
-  silence: "no readings",
-  limit: "outside its limit",
-  forecast: "heading for its limit",
-  system: "Starling itself is in trouble",
+  far: t("far outside its usual range"),
+  level: t("outside its usual range"),
+  contact: t("in a state that it rarely has"),
+  stuck: t("the value does not change"),
+  pattern: t("in one state for longer than ever before"),
+  drift: t("drifting away from its earlier values"),
+  together: t("its values do not fit together as they usually do"),
+  peers: t("unlike its peers"),
+  silence: t("no readings"),
+  limit: t("outside its limit"),
+  forecast: t("heading for its limit"),
+  system: t("Starling itself is in trouble"),
 };
 
 /**
@@ -35,8 +36,8 @@ export function explain(alarm) {
   const words = ofValue(finding, measure) ?? ofDevice(finding, alarm);
   // A newer node may know more kinds than this page.
   if (words === null && finding.kind !== "other" && finding.text) return isolated(finding.text);
-  const others = finding.expected === undefined || finding.peers !== undefined ? "" : `${finding.kind === "context" ? ", where" : ";"} the other metrics say ${measure.of(finding.expected)}`;
-  return (words ?? (finding.phrase ? isolated(finding.phrase) : unknown(alarm, measure))) + others + (finding.deleted ? "; its readings were deleted" : finding.unwatched ? "; its limit was removed" : finding.retired ? "; the device was retired" : "");
+  const others = finding.expected === undefined || finding.peers !== undefined ? "" : t`${finding.kind === "context" ? t(", where") : ";"} the other metrics say ${measure.of(finding.expected)}`;
+  return (words ?? (finding.phrase ? isolated(finding.translations?.[language] ?? finding.phrase) : unknown(alarm, measure))) + others + (finding.deleted ? t("; its readings were deleted") : finding.unwatched ? t("; its limit was removed") : finding.retired ? t("; the device was retired") : "");
 }
 
 /**
@@ -50,10 +51,10 @@ export function valueAndUsual(alarm) {
 
 /** @param {string} id @param {MetricRow} row the newest reading of a metric */
 export function explainRow(id, { type, value, finding, result, isSilent, isError, time }) {
-  if (isSilent) return `no readings since ${when(time)}`;
+  if (isSilent) return t`no readings since ${when(time)}`;
   if (result === "anomaly") return explain({ device_id: id, type, value, finding });
-  if (isError) return "a sensor error, no measurement";
-  return result === "normal" ? "normal" : result === "learning" ? "still learning" : "not checked";
+  if (isError) return t("a sensor error, no measurement");
+  return result === "normal" ? t("normal") : result === "learning" ? t("still learning") : t("not checked");
 }
 
 /** @param {Explained} alarm */
@@ -69,24 +70,24 @@ function measureOf(alarm) {
 function ofValue(finding, measure) {
   const { side = "", value = NaN, seconds = 0 } = finding;
   // The node measured a span at the worst reading, and the state may have lasted since.
-  const lasted = () => `for at least ${spelled(seconds)}`;
+  const lasted = () => t`for at least ${spelled(seconds)}`;
   switch (finding.kind) {
     case "unexpected": return measure.against(side, finding.hour !== undefined);
     case "record": return measure.beyond(value, side, finding.edge ?? NaN);
-    case "lasting": return measure.offUsual() || measure.after("still unusual");
-    case "unlike_others": return measure.offUsual() || measure.after("far from what other devices report");
-    case "unusual": return measure.offUsual() || measure.after("an unusual value");
+    case "lasting": return measure.offUsual() || measure.after(t("still unusual"));
+    case "unlike_others": return measure.offUsual() || measure.after(t("far from what other devices report"));
+    case "unusual": return measure.offUsual() || measure.after(t("an unusual value"));
     case "limit": return limit(finding, measure);
-    case "state": return `is in the state ${isolated(finding.phrase ?? "that its limit names")}`;
-    case "rare": return `shows ${measure.of(value)}, which it rarely does`;
-    case "stuck": return `stuck at ${measure.of(value)} ${lasted()}`;
-    case "stopped": return "the counter has stopped";
-    case "staying": return `${side === "above" ? "above" : "at or below"} ${measure.of(value)} ${lasted()}, longer than ever before`;
-    case "drift": return `drifting: ${measure.of(finding.distance ?? NaN)} ${measure.word(side)} over the last day than on the days before`;
+    case "state": return t`is in the state ${isolated(finding.phrase ?? t("that its limit names"))}`;
+    case "rare": return t`shows ${measure.of(value)}, which it rarely does`;
+    case "stuck": return t`stuck at ${measure.of(value)} ${lasted()}`;
+    case "stopped": return t("the counter has stopped");
+    case "staying": return t`${side === "above" ? t("above") : t("at or below")} ${measure.of(value)} ${lasted()}, longer than ever before`;
+    case "drift": return t`drifting: ${measure.of(finding.distance ?? NaN)} ${measure.word(side)} over the last day than on the days before`;
     case "forecast": return forecast(finding, measure);
     case "peers": return peers(finding, measure);
     case "split": return split(finding, measure);
-    case "not_a_number": return "the device sent a value that is not a number";
+    case "not_a_number": return t("the device sent a value that is not a number");
     default: return null;
   }
 }
@@ -99,18 +100,18 @@ function ofValue(finding, measure) {
 function ofDevice(finding, alarm) {
   const { device_id } = alarm;
   const { side = "", times = 0, types = [] } = finding;
-  const metrics = types.map((type) => isolated(names.metric(device_id, type))).join(" and ");
+  const metrics = types.map((type) => isolated(names.metric(device_id, type))).join(t(" and "));
   switch (finding.kind) {
-    case "restless": return `${metrics && `${metrics} `}fluctuates ${times >= 2 ? `about ${count(times)} times as much as` : "more than"} usual`;
-    case "off_level": return `${metrics} stays ${new Measure({ device_id, type: types[0], unit: types[0] === alarm.type ? alarm.unit : "" }).word(side)} than usual`;
-    case "off_together": return `${metrics} are both away from their usual values`;
-    case "disagreement": return `${metrics} do not move together as they usually do`;
-    case "context": return `${metrics} is ${measureOf(alarm).of(finding.value ?? NaN)}`;
+    case "restless": return t`${metrics && `${metrics} `}fluctuates ${times >= 2 ? t`about ${count(times)} times as much as` : t("more than")} usual`;
+    case "off_level": return t`${metrics} stays ${new Measure({ device_id, type: types[0], unit: types[0] === alarm.type ? alarm.unit : "" }).word(side)} than usual`;
+    case "off_together": return t`${metrics} are both away from their usual values`;
+    case "disagreement": return t`${metrics} do not move together as they usually do`;
+    case "context": return t`${metrics} is ${measureOf(alarm).of(finding.value ?? NaN)}`;
     case "silence": return silence(finding, alarm);
-    case "offline": return `${silence(finding, alarm)}; it is reported offline`;
-    case "expired": return `${silence(finding, alarm)}; its last value has expired`;
-    case "group_silence": return group(finding, "fell silent");
-    case "group_anomaly": return group(finding, "showed unusual values", finding.bound === undefined ? "" : `; the worst is ${limit(finding, measureOf(alarm))}`);
+    case "offline": return t`${silence(finding, alarm)}; it is reported offline`;
+    case "expired": return t`${silence(finding, alarm)}; its last value has expired`;
+    case "group_silence": return group(finding, t("fell silent"));
+    case "group_anomaly": return group(finding, t("showed unusual values"), finding.bound === undefined ? "" : t`; the worst is ${limit(finding, measureOf(alarm))}`);
     default: return null;
   }
 }
@@ -118,35 +119,35 @@ function ofDevice(finding, alarm) {
 /** @param {Explained} alarm @param {Measure} measure */
 function unknown(alarm, measure) {
   const what = alarm.what ?? (alarm.kind === "silence" ? "silence" : "level");
-  if (alarm.device_id === "*") return `several devices ${what === "silence" ? "fell silent" : "showed unusual values"} together`;
+  if (alarm.device_id === "*") return t`several devices ${what === "silence" ? t("fell silent") : t("showed unusual values")} together`;
   if (what === "far" || what === "level") return measure.offUsual() || measure.after(KINDS[what]);
-  return KINDS[what] ?? "behaves unusually";
+  return KINDS[what] ?? t("behaves unusually");
 }
 
 /** @param {Finding} finding @param {Measure} measure */
 function limit({ value, side, bound, bounds = [] }, measure) {
-  const numbers = (bound === undefined ? bounds : [bound]).map((one) => measure.of(one)).join(" to ");
-  return `${value === undefined ? "" : `${measure.of(value)}, `}${side ?? "not yet safely within"} ${numbers ? `the limit of ${numbers}` : "its limit"}`;
+  const numbers = (bound === undefined ? bounds : [bound]).map((one) => measure.of(one)).join(t(" to "));
+  return `${value === undefined ? "" : `${measure.of(value)}, `}${side ? t(side) : t("not yet safely within")} ${numbers ? t`the limit of ${numbers}` : t("its limit")}`;
 }
 
 /** @param {Finding} finding @param {Measure} measure */
 function forecast({ bound = NaN, seconds = 0 }, measure) {
-  if (seconds === 0) return `has reached ${measure.of(bound)}, as was forecast`;
+  if (seconds === 0) return t`has reached ${measure.of(bound)}, as was forecast`;
   const days = Math.round(seconds / 86400);
-  return `reaches ${measure.of(bound)} ${days > 0 ? `in about ${counted(days, "day")}, or sooner` : "within hours"}`;
+  return t`reaches ${measure.of(bound)} ${days > 0 ? t`in about ${counted(days, "day")}, or sooner` : t("within hours")}`;
 }
 
 /** @param {Finding} finding @param {Measure} measure */
 function peers({ value = 0, expected = 0, side, peers: number = 0 }, measure) {
   const percent = Math.round((100 * Math.abs(value - expected)) / expected);
   const isShare = !measure.isTemperature && value >= 0 && percent >= 10 && percent <= 100;
-  const than = isShare ? `gives ${count(percent)} % ${value < expected ? "less" : "more"}` : measure.word(side ?? "");
-  return `${than} than its ${counted(number, "peer")}: ${measure.of(value)}, where they have ${measure.of(expected)}`;
+  const than = isShare ? t`gives ${count(percent)} % ${value < expected ? t("less") : t("more")}` : measure.word(side ?? "");
+  return t`${than} than its ${counted(number, "peer")}: ${measure.of(value)}, where they have ${measure.of(expected)}`;
 }
 
 /** @param {Finding} finding @param {Measure} measure */
 function split({ value = NaN, expected = NaN, peers: number = 0, apart = 0 }, measure) {
-  return `its group has split: ${count(apart)} of ${count(apart + number)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}`;
+  return t`its group has split: ${count(apart)} of ${count(apart + number)} are near ${measure.of(value)}, and the others near ${measure.of(expected)}`;
 }
 
 /** @param {number} seconds */
@@ -155,16 +156,16 @@ const spelled = (seconds) => duration(Math.round(seconds) * 1000);
 /** @param {Finding} finding @param {Explained} alarm */
 function silence({ seconds, interval, of_series }, { start, end }) {
   // The finding's span dates from when the node noticed the silence, so the alarm's own times go first.
-  let length = seconds === undefined ? "" : ` for ${spelled(seconds)}`;
-  if (start) length = end ? ` for ${duration(Date.parse(end) - Date.parse(start))}` : ` since ${when(Date.parse(start))}`;
-  const words = `no readings${of_series ? " of this metric" : ""}${length}`;
+  let length = seconds === undefined ? "" : t` for ${spelled(seconds)}`;
+  if (start) length = end ? t` for ${duration(Date.parse(end) - Date.parse(start))}` : t` since ${when(Date.parse(start))}`;
+  const words = t`no readings${of_series ? t(" of this metric") : ""}${length}`;
   if (interval === undefined) return words;
-  return `${words}; it usually reports ${interval < 1 ? "at least once a second" : `every ${spelled(interval).replace(/^1 /, "")}`}`;
+  return t`${words}; it usually reports ${interval < 1 ? t("at least once a second") : spelled(interval).startsWith("1 ") ? t`every${spelled(interval).slice(1)}` : t`every ${spelled(interval)}`}`;
 }
 
 /** @param {Finding} finding @param {string} verb */
 function group({ devices = 0, device_ids = [], more, back, total }, verb, worst = "") {
-  const some = device_ids.map((id) => isolated(names.device(id))).join(", ") + (more ? ` and ${count(more)} more` : "");
-  const recovered = back === undefined ? "" : `; ${count(back)} of ${count(total)} ${back === 1 ? "is" : "are"} back`;
-  return `${counted(devices, "device")} ${verb} together: ${some}${worst}${recovered}`;
+  const some = device_ids.map((id) => isolated(names.device(id))).join(", ") + (more ? t` and ${count(more)} more` : "");
+  const recovered = back === undefined ? "" : t`; ${count(back)} of ${count(total)} ${back === 1 ? t("is") : t("are")} back`;
+  return t`${counted(devices, "device")} ${verb} together: ${some}${worst}${recovered}`;
 }

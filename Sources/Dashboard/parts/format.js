@@ -1,4 +1,6 @@
-// Formats numbers, times and durations. Separators, time zone, clock and date order are the reader's; words are English.
+// Formats numbers, times and durations. Separators, time zone, clock and date order are the reader's.
+
+import { language, t } from "../words/language.js";
 
 /**
  * Creates a formatter on first use, because each takes milliseconds to construct.
@@ -22,7 +24,7 @@ function numbers(options) {
 function times(options) {
   return once(() => {
     const { hour12 } = new Intl.DateTimeFormat(undefined, { hour: "numeric" }).resolvedOptions();
-    return new Intl.DateTimeFormat("en", { hour: hour12 ? "numeric" : "2-digit", hourCycle: hour12 ? "h12" : "h23", ...options });
+    return new Intl.DateTimeFormat(language, { hour: hour12 ? "numeric" : "2-digit", hourCycle: hour12 ? "h12" : "h23", ...options });
   });
 }
 
@@ -30,7 +32,7 @@ function times(options) {
 function dates(options) {
   return once(() => {
     const order = new Intl.DateTimeFormat(undefined, { day: "numeric", month: "short" }).formatToParts(0).map((part) => part.type);
-    return new Intl.DateTimeFormat(order.indexOf("day") < order.indexOf("month") ? "en-GB" : "en-US", { day: "numeric", ...options });
+    return new Intl.DateTimeFormat(language !== "en" ? language : order.indexOf("day") < order.indexOf("month") ? "en-GB" : "en-US", { day: "numeric", ...options });
   });
 }
 
@@ -42,6 +44,8 @@ const minute = times({ minute: "2-digit" });
 const day = dates({ month: "short" });
 const dayAndYear = dates({ month: "short", year: "numeric" });
 const date = dates({ weekday: "long", month: "long", year: "numeric" });
+const month = dates({ day: undefined, month: "long", year: "numeric" });
+const shortMonth = dates({ day: undefined, month: "short", year: "numeric" });
 const decimalMark = () => plain(1.5)[1];
 
 /**
@@ -62,7 +66,7 @@ export const isStateCode = (value) => value >= 9e15 && value < 9.001e15;
  */
 export function number(value) {
   if (typeof value !== "number" || !Number.isFinite(value)) return "–";
-  if (isStateCode(value)) return "a new state";
+  if (isStateCode(value)) return t("a new state");
   const size = Math.abs(value);
   if (size >= 1e9 || (size > 0 && size < 1e-4)) return exact(value.toExponential(2));
   return size < 1 ? small(value || 0) : plain(value);
@@ -105,7 +109,7 @@ export function parseNumber(text) {
  * @param {string} singular
  */
 export function counted(value, singular, plural = `${singular}s`) {
-  return `${count(value)} ${value === 1 ? singular : plural}`;
+  return `${count(value)} ${t(value === 1 ? singular : plural)}`;
 }
 
 /**
@@ -140,12 +144,12 @@ export function wellBeing(members) {
   const here = members.filter((member) => member.status !== "left");
   const unwell = here.filter((member) => member.status !== "alive");
   if (here.length < 2) return { text: "", isWell: true };
-  if (unwell.length === 0) return { text: `${here.length} nodes, all well`, isWell: true };
-  if (unwell.length === 1) return { text: `${here.length} nodes, ${unwell[0].name} is ${unwell[0].status}`, isWell: false };
+  if (unwell.length === 0) return { text: t`${here.length} nodes, all well`, isWell: true };
+  if (unwell.length === 1) return { text: t`${here.length} nodes, ${unwell[0].name} is ${t(unwell[0].status)}`, isWell: false };
   const dead = unwell.filter((member) => member.status === "dead").length;
-  const parts = [`${here.length} nodes`];
-  if (unwell.length > dead) parts.push(`${unwell.length - dead} suspect`);
-  if (dead > 0) parts.push(`${dead} dead`);
+  const parts = [t`${here.length} nodes`];
+  if (unwell.length > dead) parts.push(t`${unwell.length - dead} suspect`);
+  if (dead > 0) parts.push(t`${dead} dead`);
   return { text: parts.join(", "), isWell: false };
 }
 
@@ -171,7 +175,7 @@ export function moment(milliseconds, now = Date.now()) {
  */
 export function when(milliseconds, now = Date.now()) {
   const days = Math.round((new Date(milliseconds).setHours(12, 0, 0, 0) - new Date(now).setHours(12, 0, 0, 0)) / 86400000);
-  const word = ["yesterday ", "", "tomorrow "][days + 1];
+  const word = [t("yesterday "), "", t("tomorrow ")][days + 1];
   return word === undefined ? moment(milliseconds, now) : word + minuteOf(milliseconds);
 }
 
@@ -182,6 +186,10 @@ export const dayOf = (milliseconds) => day(new Date(milliseconds));
  * @param {number} milliseconds
  */
 export const dateOf = (milliseconds) => date(new Date(milliseconds));
+/** @param {number} milliseconds */
+export const monthOf = (milliseconds) => month(new Date(milliseconds));
+/** @param {number} milliseconds */
+export const shortMonthOf = (milliseconds) => shortMonth(new Date(milliseconds));
 /** @param {number} milliseconds */
 export const minuteOf = (milliseconds) => minute(new Date(milliseconds));
 

@@ -1,5 +1,6 @@
 // The status line in the header, which shows whether the data is current.
 
+import { t } from "../words/language.js";
 import { find, say } from "./dom.js";
 import { span } from "./format.js";
 
@@ -38,8 +39,8 @@ export class Freshness {
     const before = this.#line.dataset.state;
     if (before !== state) {
       this.#line.dataset.state = state;
-      if (state === "stale") this.#announce("The node does not answer: the data is getting old.");
-      else if (before === "stale" && state !== "waiting") this.#announce("The data is live again.");
+      if (state === "stale") this.#announce(t("The node does not answer: the data is getting old."));
+      else if (before === "stale" && state !== "waiting") this.#announce(t("The data is live again."));
     }
     say(this.#text, text);
   }
@@ -48,17 +49,17 @@ export class Freshness {
   #now(now) {
     const { heardAt, isStreaming, failures, missing, isBehind } = this.#feed;
     if (heardAt === null) {
-      return failures > 0 ? { state: "stale", text: "the node does not answer, trying again" } : { state: "waiting", text: "asking the node…" };
+      return failures > 0 ? { state: "stale", text: t("the node does not answer, trying again") } : { state: "waiting", text: t("asking the node…") };
     }
     const age = now - heardAt;
-    if (isBehind && failures + this.#watch.failures === 0) return { state: "waiting", text: `data is ${span(age)} old: updating…` };
+    if (isBehind && failures + this.#watch.failures === 0) return { state: "waiting", text: t`data is ${span(age)} old: updating…` };
     // A tab that is still joining the shared stream has lost nothing.
     if (isStreaming || failures === 0) this.#lostAt = null;
     else this.#lostAt ??= now;
     const isLost = this.#lostAt !== null && (heardAt <= this.#lostAt || age > POLLED_MILLISECONDS);
     const isDeaf = this.#watch.failures > 0 && age > DEAF_MILLISECONDS;
-    if (isLost || isDeaf || age > QUIET_MILLISECONDS) return { state: "stale", text: `data is ${span(age)} old: the node does not answer` };
-    if (missing) return { state: "partial", text: `no answer from ${missing}: some values may be older` };
-    return { state: "live", text: isStreaming ? "live" : `asked ${span(age)} ago` };
+    if (isLost || isDeaf || age > QUIET_MILLISECONDS) return { state: "stale", text: t`data is ${span(age)} old: the node does not answer` };
+    if (missing) return { state: "partial", text: t`no answer from ${missing}: some values may be older` };
+    return { state: "live", text: isStreaming ? t("live") : t`asked ${span(age)} ago` };
   }
 }

@@ -1,6 +1,7 @@
 // Compares an alarm's value with its usual range, in words and in the metric's unit.
 
 import { names } from "../live/names.js";
+import { t } from "../words/language.js";
 import { number } from "./format.js";
 
 const TEMPERATURE_UNIT = /^([°º] ?[CF]|℃|℉|deg ?[CF]|Cel)$/i;
@@ -34,22 +35,22 @@ export class Measure {
 
   /** @param {number | string} value */
   of(value) {
-    return this.#written(Number(value)) + (this.#isRate ? " per hour" : "");
+    return this.#written(Number(value)) + (this.#isRate ? t(" per hour") : "");
   }
 
   /** @param {string} side "above" or "below" */
   word(side) {
-    const [more, less] = this.#isRate ? ["faster", "slower"] : this.isTemperature ? ["warmer", "colder"] : ["higher", "lower"];
+    const [more, less] = this.#isRate ? [t("faster"), t("slower")] : this.isTemperature ? [t("warmer"), t("colder")] : [t("higher"), t("lower")];
     return side === "above" ? more : less;
   }
 
   /** The value and the usual ranges: "24 °C, usually 3.5 to 6". */
   figures(value = this.#value) {
-    return `${this.of(value)}, usually ${this.#ranges()}`;
+    return t`${this.of(value)}, usually ${this.#ranges()}`;
   }
 
   #ranges() {
-    return this.#usual.map(({ low, high }) => [...new Set([number(low), number(high)])].join(" to ")).join(" or ");
+    return this.#usual.map(({ low, high }) => [...new Set([number(low), number(high)])].join(t(" to "))).join(t(" or "));
   }
 
   /** @param {string} words followed by the value, if that is known */
@@ -64,7 +65,7 @@ export class Measure {
     if (!distance) return "";
     // Without a unit, "18 warmer" would be no sentence.
     const amount = this.#unit && !this.#isRate ? `${this.of(Math.abs(distance).toPrecision(3))} ` : "";
-    return `${amount}${this.#than(distance > 0 ? "above" : "below", this.#isOfHour ? "usual at this hour" : "usual")}: ${this.figures(value)}`;
+    return `${amount}${this.#than(distance > 0 ? "above" : "below", this.#isOfHour ? t("usual at this hour") : t("usual"))}: ${this.figures(value)}`;
   }
 
   /**
@@ -73,7 +74,7 @@ export class Measure {
    * @param {boolean} isOfHour
    */
   against(side, isOfHour) {
-    return this.offUsual() || this.after(this.#than(side, isOfHour ? "usual at this hour" : "expected"));
+    return this.offUsual() || this.after(this.#than(side, isOfHour ? t("usual at this hour") : t("expected")));
   }
 
   /**
@@ -84,11 +85,11 @@ export class Measure {
    */
   beyond(written, side, edge) {
     const value = Number.isFinite(this.#value) ? this.#value : written;
-    return this.offUsual(value) || `${this.after(this.#than(side, "ever"), value)}, never ${side} ${number(edge)} before`;
+    return this.offUsual(value) || t`${this.after(this.#than(side, t("ever")), value)}, never ${t(side)} ${number(edge)} before`;
   }
 
   /** @param {string} side @param {string} what */
   #than(side, what) {
-    return `${this.#isRate ? "counts " : ""}${this.word(side)} than ${what}`;
+    return t`${this.#isRate ? t("counts ") : ""}${this.word(side)} than ${what}`;
   }
 }

@@ -1,5 +1,6 @@
 // Notifications about the result of a user's action, and confirmation dialogs.
 
+import { t } from "../words/language.js";
 import { byId, element, firstChild } from "./dom.js";
 
 const SHOWN_MILLISECONDS = 8000;
@@ -21,7 +22,7 @@ export function tell(text, kind = "good") {
  */
 export async function confirmed(question, detail, word) {
   // The focus starts on Cancel, so that an Enter key that is held or bounces confirms nothing.
-  const cancel = element("button.button", { value: "no", text: "Cancel", autofocus: true });
+  const cancel = element("button.button", { value: "no", text: t("Cancel"), autofocus: true });
   const buttons = element("div.buttons", {}, cancel, element("button.button.primary", { value: "yes", text: word }));
   const form = element("form", { method: "dialog" }, element("h2", { id: "ask-title", text: question }), element("p", { text: detail }), buttons);
   return (await answerOf(element("dialog.ask", { "aria-labelledby": "ask-title" }, form))) === "yes";

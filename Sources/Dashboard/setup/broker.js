@@ -5,12 +5,13 @@ import { BrokerWatch } from "../live/broker.js";
 import { element } from "../parts/dom.js";
 import { counted, isolated } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { Panel, attempt, item } from "./panel.js";
 import * as requests from "./requests.js";
 
-const ADDRESS_HINT = "A host, such as 192.168.1.5 or broker:1883, is not encrypted. For TLS, write mqtts://broker:8883.";
-const TOPICS_HINT = "“presets” reads Tasmota, Shelly, Zigbee2MQTT, ESPHome, Home Assistant and LoRaWAN. Add your own topics after a comma: plant/{device}/{type}";
-const SHADOWED = "The node's settings set this broker, so the one that was set up here is not read.";
+const ADDRESS_HINT = t("A host, such as 192.168.1.5 or broker:1883, is not encrypted. For TLS, write mqtts://broker:8883.");
+const TOPICS_HINT = t("“presets” reads Tasmota, Shelly, Zigbee2MQTT, ESPHome, Home Assistant and LoRaWAN. Add your own topics after a comma: plant/{device}/{type}");
+const SHADOWED = t("The node's settings set this broker, so the one that was set up here is not read.");
 
 /**
  * The address as the node takes it. People leave out the scheme, or copy the one of another program.
@@ -25,8 +26,8 @@ function addressOf(text, user, password) {
 }
 
 export class BrokerSetup {
-  #adder = button("add", "Connect a broker", () => this.add());
-  #panel = new Panel({ name: "broker", title: "MQTT broker", purpose: "Starling reads what devices publish there.", manual: "send/mqtt.md#on-the-page" }, this.#adder);
+  #adder = button("add", t("Connect a broker"), () => this.add());
+  #panel = new Panel({ name: "broker", title: t("MQTT broker"), purpose: t("Starling reads what devices publish there."), manual: "send/mqtt.md#on-the-page" }, this.#adder);
   element = this.#panel.element;
   /** @type {BrokerWatch} */
   #watch = new BrokerWatch(() => this.load());
@@ -51,16 +52,16 @@ export class BrokerSetup {
     const troubles = trouble ? [trouble] : [...new Set(readers.flatMap((reader) => reader.trouble))];
     const readings = readers.reduce((total, { counts }) => total + counts.readings, 0);
     const isConnected = readers.length > 0 && readers.every(({ state }) => state === "connected");
-    const state = isConnected ? `connected, ${counted(readings, "reading")} so far` : troubles.length > 0 ? "not read" : "connecting…";
+    const state = isConnected ? t`connected, ${counted(readings, "reading")} so far` : troubles.length > 0 ? t("not read") : t("connecting…");
     const facts = [
-      element("span.quiet", { text: [user && `as ${isolated(user)}`, source === "settings" && "set by the node's settings"].filter(Boolean).join(", ") }),
-      element("a", { href: "#/cluster", title: "Details and other topics are on the System page", text: state }),
+      element("span.quiet", { text: [user && t`as ${isolated(user)}`, source === "settings" && t("set by the node's settings")].filter(Boolean).join(", ") }),
+      element("a", { href: "#/cluster", title: t("Details and other topics are on the System page"), text: state }),
       ...troubles.map((text) => element("span.setting-more.setting-state", { dir: "auto", text })),
-      element("span.setting-more.quiet", { text: `Topics: ${topics.map(isolated).join(", ")}` }),
+      element("span.setting-more.quiet", { text: t`Topics: ${topics.map(isolated).join(", ")}` }),
       source === "settings" && is_stored ? element("span.setting-more.setting-doubt", { text: SHADOWED }) : null,
     ];
-    const change = source === "store" ? button("change", "Change", () => this.#edit(broker)) : is_stored ? button("forget", "Remove the other", () => attempt(() => this.#remove(false))) : null;
-    return item(shown ?? "The stored broker", facts, [button("test", "Test", () => this.#test()), change], troubles.length > 0 ? "high" : "none");
+    const change = source === "store" ? button("change", t("Change"), () => this.#edit(broker)) : is_stored ? button("forget", t("Remove the other"), () => attempt(() => this.#remove(false))) : null;
+    return item(shown ?? t("The stored broker"), facts, [button("test", t("Test"), () => this.#test()), change], troubles.length > 0 ? "high" : "none");
   }
 
   add() {
@@ -71,25 +72,25 @@ export class BrokerSetup {
   #edit(known) {
     const address = input("address", known?.address ?? "", { size: "24", required: "", ...VERBATIM });
     const user = input("user", known?.user ?? "", { size: "12", ...VERBATIM });
-    const password = input("password", "", { type: "password", size: "12", autocomplete: "new-password", placeholder: known?.user ? "as it is" : "" });
+    const password = input("password", "", { type: "password", size: "12", autocomplete: "new-password", placeholder: known?.user ? t("as it is") : "" });
     const topics = input("topics", known?.topics.join(", ") ?? "presets", { size: "30", ...VERBATIM });
     const save = async () => {
       const isSame = Boolean(known?.address) && [address, user, password].every(({ value, defaultValue }) => value === defaultValue);
       // The stored password goes to no other host, and the page does not know it.
-      if (!isSame && known?.user && user.value.trim() && !password.value && !(await confirmed("Log in without a password?", "A new address or user needs the password again.", "Without one"))) return false;
-      if (address.value.split("?")[0].includes("@") && (user.value || password.value)) throw mistake(address, "the address has a user already: take it out, or empty the other fields");
+      if (!isSame && known?.user && user.value.trim() && !password.value && !(await confirmed(t("Log in without a password?"), t("A new address or user needs the password again."), t("Without one")))) return false;
+      if (address.value.split("?")[0].includes("@") && (user.value || password.value)) throw mistake(address, t("the address has a user already: take it out, or empty the other fields"));
       await requests.putBroker({ address: isSame ? undefined : addressOf(address.value, user.value.trim(), password.value), topics: topics.value });
       await this.load();
       this.#test();
     };
     const hints = [ADDRESS_HINT, TOPICS_HINT].map((text) => element("p.editor-hint", { text }));
-    const fields = [field("Address", address), field("User (optional)", user), field("Password", password), field("Topics", topics), ...hints];
-    this.#panel.editor.open({ title: "MQTT broker", word: known ? "Save" : "Connect", save, remove: known ? () => this.#remove(true) : undefined, fields });
+    const fields = [field(t("Address"), address), field(t("User (optional)"), user), field(t("Password"), password), field(t("Topics"), topics), ...hints];
+    this.#panel.editor.open({ title: t("MQTT broker"), word: known ? t("Save") : t("Connect"), save, remove: known ? () => this.#remove(true) : undefined, fields });
   }
 
   /** @param {boolean} isRead */
   async #remove(isRead) {
-    if (!(await confirmed("Remove the broker?", `${isRead ? "Its devices are no longer heard, and fall silent. " : ""}Its password is forgotten.`, "Remove"))) return false;
+    if (!(await confirmed(t("Remove the broker?"), t`${isRead ? t("Its devices are no longer heard, and fall silent. ") : ""}Its password is forgotten.`, t("Remove")))) return false;
     await requests.removeBroker();
     this.#panel.showOnce();
     await this.load();
@@ -97,9 +98,9 @@ export class BrokerSetup {
 
   #test() {
     return attempt(async () => {
-      this.#panel.showOnce(element("p.quiet", { text: "Testing…" }));
+      this.#panel.showOnce(element("p.quiet", { text: t("Testing…") }));
       const { ok, error } = await requests.testBroker().finally(() => this.#panel.showOnce());
-      this.#panel.showOnce(element(ok ? "p" : "p.setting-doubt", { dir: "auto", text: ok ? "The broker accepted the login." : `The test failed: ${error}.` }));
+      this.#panel.showOnce(element(ok ? "p" : "p.setting-doubt", { dir: "auto", text: ok ? t("The broker accepted the login.") : t`The test failed: ${error}.` }));
       this.#watch.now();
     });
   }

@@ -4,11 +4,12 @@ import { button, field, input } from "../device/editor.js";
 import { element } from "../parts/dom.js";
 import { isolated, when } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { Panel, attempt, copyBox, item, sendingLine } from "./panel.js";
 import * as requests from "./requests.js";
 
 export class KeysSetup {
-  #panel = new Panel({ name: "keys", title: "Keys for devices", purpose: "A key may send readings, and nothing else. Keys in the node's settings are not listed.", manual: "use/people.md#keys-for-devices" }, button("add", "Make a key", () => this.add()));
+  #panel = new Panel({ name: "keys", title: t("Keys for devices"), purpose: t("A key may send readings, and nothing else. Keys in the node's settings are not listed."), manual: "use/people.md#keys-for-devices" }, button("add", t("Make a key"), () => this.add()));
   element = this.#panel.element;
 
   load() {
@@ -17,8 +18,8 @@ export class KeysSetup {
 
   /** @param {DeviceKey} key */
   #item({ name, devices, created }) {
-    const facts = [element("span", { text: devices.map(isolated).join(", ") || "any device" }), element("span.quiet", { text: `made ${when(Date.parse(created))}` })];
-    return item(name, facts, [button("revoke", "Revoke", () => this.#revoke(name))]);
+    const facts = [element("span", { text: devices.map(isolated).join(", ") || t("any device") }), element("span.quiet", { text: t`made ${when(Date.parse(created))}` })];
+    return item(name, facts, [button("revoke", t("Revoke"), () => this.#revoke(name))]);
   }
 
   add() {
@@ -26,16 +27,16 @@ export class KeysSetup {
     const save = async () => {
       const { key } = await requests.makeKey(name.value, devices.value);
       const device = devices.value.split(",")[0].trim().replace(/[*?]/g, "1") || undefined;
-      this.#panel.showOnce(copyBox("This is the key. It is not shown again.", key), copyBox("This command sends a reading with it.", sendingLine(key, device)));
+      this.#panel.showOnce(copyBox(t("This is the key. It is not shown again."), key), copyBox(t("This command sends a reading with it."), sendingLine(key, device)));
       await this.load();
     };
-    this.#panel.editor.open({ title: "New key", word: "Make", save, fields: [field("Name", name), field("Only for these devices (optional)", devices)] });
+    this.#panel.editor.open({ title: t("New key"), word: t("Make"), save, fields: [field(t("Name"), name), field(t("Only for these devices (optional)"), devices)] });
   }
 
   /** @param {string} name */
   #revoke(name) {
     return attempt(async () => {
-      if (!(await confirmed(`Revoke the key ${isolated(name)}?`, "The readings of devices that use it are refused from now on.", "Revoke"))) return;
+      if (!(await confirmed(t`Revoke the key ${isolated(name)}?`, t("The readings of devices that use it are refused from now on."), t("Revoke")))) return;
       await requests.revokeKey(name);
       await this.load();
     });

@@ -5,6 +5,7 @@ import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { manualLink } from "../parts/manual.js";
 import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 
 /**
  * A text to copy, with its explanation.
@@ -17,9 +18,9 @@ export function copyBox(words, text) {
     getSelection()?.selectAllChildren(code);
     // A page without TLS has no `navigator.clipboard`.
     const isDone = navigator.clipboard ? await navigator.clipboard.writeText(text).then(() => true, () => false) : document.execCommand("copy");
-    tell(isDone ? "Copied." : "The text is selected. Copy it by hand.", isDone ? "good" : "bad");
+    tell(isDone ? t("Copied.") : t("The text is selected. Copy it by hand."), isDone ? "good" : "bad");
   };
-  return element("div.copy-box", {}, element("p", { text: words }), code, button("copy", "Copy", copy));
+  return element("div.copy-box", {}, element("p", { text: words }), code, button("copy", t("Copy"), copy));
 }
 
 /**
@@ -41,7 +42,7 @@ export async function attempt(action) {
   try {
     await action();
   } catch (error) {
-    tell(`Not done: ${error.message}.`, "bad");
+    tell(t`Not done: ${error.message}.`, "bad");
   }
 }
 
@@ -55,7 +56,7 @@ export class Panel {
   /** @param {{name: string, title: string, purpose: string, manual: string}} about @param {HTMLElement} adder */
   constructor({ name, title, purpose, manual }, adder) {
     const head = element("header.setup-head", {}, element("h2", { text: title }), adder);
-    this.element = element(`section.panel.setup-${name}`, { "aria-label": title }, head, element("p.quiet", {}, `${purpose} `, manualLink(manual, "Manual")), this.editor.element, this.#once, this.#list, this.#said);
+    this.element = element(`section.panel.setup-${name}`, { "aria-label": title }, head, element("p.quiet", {}, `${purpose} `, manualLink(manual, t("Manual"))), this.editor.element, this.#once, this.#list, this.#said);
   }
 
   /** @param {HTMLElement[]} items @param {string} note */
@@ -72,7 +73,7 @@ export class Panel {
     try {
       this.show(await list(), note);
     } catch (error) {
-      this.show([], `Not known: ${error.message}.`);
+      this.show([], t`Not known: ${error.message}.`);
     }
   }
 

@@ -5,6 +5,7 @@ import { reach } from "../live/reach.js";
 import { element, say } from "../parts/dom.js";
 import { isolated } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 import { Panel, attempt, copyBox, item } from "./panel.js";
 import { putReceiver, removeReceiver, testReceiver } from "./requests.js";
 
@@ -13,14 +14,14 @@ const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10)
 
 /** @type {Record<string, {words: string, start: () => string, hint: string}>} */
 const KINDS = {
-  phone: { words: "Phone (the ntfy app)", start: () => `ntfy+https://ntfy.sh/${newTopic()}`, hint: "Messages pass through the server in this address. ntfy.sh is a public one." },
-  telegram: { words: "Telegram", start: () => "telegram:", hint: "telegram:TOKEN@CHAT, with the bot's token and the chat's id." },
-  mail: { words: "Mail", start: () => "mailto:", hint: "mailto:anna@example.org. The node needs a mail server in its setting “--smtp”." },
-  slack: { words: "Slack", start: () => "slack+https://", hint: "slack+ and the address of an incoming webhook." },
-  teams: { words: "Teams", start: () => "teams+https://", hint: "teams+ and the address of a workflow." },
-  other: { words: "Other", start: () => "", hint: "https://… for a program, or discord+, sms+, alertmanager+, twilio: or pagerduty:" },
+  phone: { words: t("Phone (the ntfy app)"), start: () => `ntfy+https://ntfy.sh/${newTopic()}`, hint: t("Messages pass through the server in this address. ntfy.sh is a public one.") },
+  telegram: { words: "Telegram", start: () => "telegram:", hint: t("telegram:TOKEN@CHAT, with the bot's token and the chat's id.") },
+  mail: { words: t("Mail"), start: () => "mailto:", hint: t("mailto:anna@example.org. The node needs a mail server in its setting “--smtp”.") },
+  slack: { words: "Slack", start: () => "slack+https://", hint: t("slack+ and the address of an incoming webhook.") },
+  teams: { words: "Teams", start: () => "teams+https://", hint: t("teams+ and the address of a workflow.") },
+  other: { words: t("Other"), start: () => "", hint: t("https://… for a program, or discord+, sms+, alertmanager+, twilio: or pagerduty:") },
 };
-const RULES_HINT = "Without rules, it hears of every alarm. Examples: only high, night: only high, only place Barn, repeat 30m, unseen for 15m";
+const RULES_HINT = t("Without rules, it hears of every alarm. Examples: only high, night: only high, only place Barn, repeat 30m, unseen for 15m, hand-over at 06:00, report at 07:00");
 
 /** @param {string} kind */
 function freeName(kind) {
@@ -31,24 +32,24 @@ function freeName(kind) {
 }
 
 export class ReceiversSetup {
-  #panel = new Panel({ name: "receivers", title: "Receivers", purpose: "The phones, mailboxes and chats that are told of alarms.", manual: "use/receivers.md#on-the-page" }, button("add", "Add a receiver", () => this.add()));
+  #panel = new Panel({ name: "receivers", title: t("Receivers"), purpose: t("The phones, mailboxes and chats that are told of alarms."), manual: "use/receivers.md#on-the-page" }, button("add", t("Add a receiver"), () => this.add()));
   element = this.#panel.element;
 
   show() {
     const { receivers, trouble } = reach;
-    const note = !receivers ? (trouble ? `Not known: ${trouble}.` : "asking…") : receivers.length === 0 ? "There is none, so no phone rings." : "";
+    const note = !receivers ? (trouble ? t`Not known: ${trouble}.` : t("asking…")) : receivers.length === 0 ? t("There is none, so no phone rings.") : "";
     this.#panel.show((receivers ?? []).map((one) => this.#item(one)), note);
   }
 
   /** @param {Receiver} receiver */
   #item({ name, form, state, last_error, rules = [], warnings = [], source }) {
     const facts = [
-      element("span.quiet", { text: source === "store" ? form : `${form}, set by the node's settings` }),
-      state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: `failing: ${last_error}` }) : null,
-      ...warnings.map((text) => element("span.setting-more.setting-doubt", { dir: "auto", text: `The rule ${text}.` })),
-      rules.length > 0 ? element("span.setting-more.quiet", { text: `Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
+      element("span.quiet", { text: source === "store" ? form : t`${form}, set by the node's settings` }),
+      state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: t`failing: ${last_error}` }) : null,
+      ...warnings.map((text) => element("span.setting-more.setting-doubt", { dir: "auto", text: t`The rule ${text}.` })),
+      rules.length > 0 ? element("span.setting-more.quiet", { text: t`Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
     ];
-    const buttons = [button("test", "Send a test", () => this.#test(name)), source === "store" ? button("change", "Change", () => this.#change(name)) : null];
+    const buttons = [button("test", t("Send a test"), () => this.#test(name)), source === "store" ? button("change", t("Change"), () => this.#change(name)) : null];
     return item(name, facts, buttons, state === "failing" ? "high" : "none");
   }
 
@@ -64,27 +65,27 @@ export class ReceiversSetup {
     fill();
     const save = async () => {
       const [own, text] = [name.value.trim(), address.value.trim()];
-      if (!/^[A-Za-z][\w-]*$/.test(own)) throw mistake(name, "a name is a letter and then letters, digits, - or _");
-      if (freeName(own) !== own) throw mistake(name, "a receiver has this name already");
+      if (!/^[A-Za-z][\w-]*$/.test(own)) throw mistake(name, t("a name is a letter and then letters, digits, - or _"));
+      if (freeName(own) !== own) throw mistake(name, t("a receiver has this name already"));
       await putReceiver(own, { address: text, rules: rules.value });
       this.#showTopic(text);
       await reach.now();
-      tell(`Added ${isolated(own)}. Send a test to be sure.`);
+      tell(t`Added ${isolated(own)}. Send a test to be sure.`);
     };
-    this.#panel.editor.open({ title: "New receiver", word: "Add", save, fields: [field("Kind", kind), field("Name", name), field("Address", address), field("Rules (optional)", rules), hint, element("p.editor-hint", { text: RULES_HINT })] });
+    this.#panel.editor.open({ title: t("New receiver"), word: t("Add"), save, fields: [field(t("Kind"), kind), field(t("Name"), name), field(t("Address"), address), field(t("Rules (optional)"), rules), hint, element("p.editor-hint", { text: RULES_HINT })] });
   }
 
   /** @param {string} address */
   #showTopic(address) {
     const found = /^ntfy\+https?:\/\/(?:[^@/]*@)?(.+)\/([\w-]+)$/.exec(address);
     if (!found) return this.#panel.showOnce();
-    this.#panel.showOnce(copyBox(`Install the ntfy app on the phone, and subscribe to this topic on ${found[1]}. It is not shown again.`, found[2]));
+    this.#panel.showOnce(copyBox(t`Install the ntfy app on the phone, and subscribe to this topic on ${found[1]}. It is not shown again.`, found[2]));
   }
 
   /** @param {string} name */
   #change(name) {
     const known = reach.receivers?.find((one) => one.name === name);
-    const address = input("address", "", { size: "44", ...VERBATIM, placeholder: "as it is" });
+    const address = input("address", "", { size: "44", ...VERBATIM, placeholder: t("as it is") });
     const rules = input("rules", known?.own_rules?.join(", ") ?? "", { size: "30", autocapitalize: "off" });
     const save = async () => {
       await putReceiver(name, { address: address.value.trim() || undefined, rules: rules.value });
@@ -92,19 +93,19 @@ export class ReceiversSetup {
       await reach.now();
     };
     const remove = async () => {
-      if (!(await confirmed(`Remove ${isolated(name)}?`, "It will hear of no alarm, nor of the end of those that are open. Its address is forgotten, and the links in its messages stop working.", "Remove"))) return false;
+      if (!(await confirmed(t`Remove ${isolated(name)}?`, t("It will hear of no alarm, nor of the end of those that are open. Its address is forgotten, and the links in its messages stop working."), t("Remove")))) return false;
       await removeReceiver(name);
       await reach.now();
     };
-    this.#panel.editor.open({ title: `Receiver ${name}`, save, remove, fields: [field(`Rules of ${name}`, rules), field("New address", address), element("p.editor-hint", { text: RULES_HINT })] });
+    this.#panel.editor.open({ title: t`Receiver ${name}`, save, remove, fields: [field(t`Rules of ${name}`, rules), field(t("New address"), address), element("p.editor-hint", { text: RULES_HINT })] });
   }
 
   /** @param {string} name */
   #test(name) {
     return attempt(async () => {
       const { ok, status, answer, error } = await testReceiver(name);
-      const said = answer ? ` It said: ${isolated(answer)}` : "";
-      tell(ok ? `${isolated(name)} took the test message with status ${status}.${said}` : `${isolated(name)} did not take the test message: ${error}.${said}`, ok ? "good" : "bad");
+      const said = answer ? t` It said: ${isolated(answer)}` : "";
+      tell(ok ? t`${isolated(name)} took the test message with status ${status}.${said}` : t`${isolated(name)} did not take the test message: ${error}.${said}`, ok ? "good" : "bad");
     });
   }
 }

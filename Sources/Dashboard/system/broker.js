@@ -5,14 +5,15 @@ import { may } from "../live/session.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { count, counted, isolated, moment, when } from "../parts/format.js";
+import { t } from "../words/language.js";
 import { Listening } from "./listening.js";
 
-const STATES = { connecting: "is connecting to", connected: "reads from", paused: "has paused reading from", disconnected: "is not connected to" };
+const STATES = { connecting: t("is connecting to"), connected: t("reads from"), paused: t("has paused reading from"), disconnected: t("is not connected to") };
 
 /** @param {BrokerReader} reader @param {string | null} broker */
 function readerLines({ node, state, since, protocol, trouble, counts }, broker) {
-  const connection = `Node ${isolated(node)} ${STATES[state] ?? state} ${broker}${protocol ? ` (MQTT ${protocol})` : ""}, since ${when(Date.parse(since))}.`;
-  const figures = `${counted(counts.messages, "message")} gave ${counted(counts.readings, "reading")}; ${count(counts.unmapped + counts.unreadable)} not understood.`;
+  const connection = t`Node ${isolated(node)} ${STATES[state] ?? state} ${broker}${protocol ? ` (MQTT ${protocol})` : ""}, since ${when(Date.parse(since))}.`;
+  const figures = t`${counted(counts.messages, "message")} gave ${counted(counts.readings, "reading")}; ${count(counts.unmapped + counts.unreadable)} not understood.`;
   return [element("p", { text: `${connection} ${figures}` }), ...trouble.map((text) => element("p.broker-trouble", { text }))];
 }
 
@@ -30,10 +31,10 @@ function topicItem({ topic, sample, reason, messages, last }) {
 
 export class BrokerPanel {
   #readers = element("div");
-  #heading = element("h3", { text: "Topics that were not understood" });
+  #heading = element("h3", { text: t("Topics that were not understood") });
   #topics = element("ol.audit");
   #listening = new Listening().element;
-  element = element("section.panel.wide.broker", { "aria-label": "MQTT broker", hidden: true }, element("h2", { text: "MQTT broker" }), this.#readers, this.#heading, this.#topics, this.#listening);
+  element = element("section.panel.wide.broker", { "aria-label": t("MQTT broker"), hidden: true }, element("h2", { text: t("MQTT broker") }), this.#readers, this.#heading, this.#topics, this.#listening);
   #watch = new BrokerWatch(() => this.#show());
 
   tick() {

@@ -4,6 +4,7 @@ import * as api from "../live/api.js";
 import { renew } from "../parts/arrange.js";
 import { element } from "../parts/dom.js";
 import { counted, isolated, number, when } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 /** @type {[string, number][]} */
 const UNITS = [["TB", 1e12], ["GB", 1e9], ["MB", 1e6], ["kB", 1e3]];
@@ -19,16 +20,16 @@ function room(bytes) {
 
 /** @param {number | null} seconds */
 function forecast(seconds) {
-  if (seconds === null) return "It has not been seen to fill steadily.";
+  if (seconds === null) return t("It has not been seen to fill steadily.");
   const days = Math.floor(seconds / DAY_SECONDS);
-  return `At the present rate that lasts ${days < 1 ? "less than a day" : days > DAYS_MAX ? "for years" : `about ${counted(days, "day")}`}.`;
+  return t`At the present rate that lasts ${days < 1 ? t("less than a day") : days > DAYS_MAX ? t("for years") : t`about ${counted(days, "day")}`}.`;
 }
 
 /** @param {SystemView["nodes"]} nodes */
 function backupLine(nodes) {
   const times = nodes.map(({ last_backup }) => Date.parse(last_backup ?? "")).filter(Number.isFinite);
-  if (times.length > 0) return `The last backup was made ${when(Math.max(...times))}, and passed its check.`;
-  return nodes.some((node) => node.makes_backups) ? "No backup has been made yet." : "Starling makes no backups. The setting --backup-dir turns on a daily one.";
+  if (times.length > 0) return t`The last backup was made ${when(Math.max(...times))}, and passed its check.`;
+  return nodes.some((node) => node.makes_backups) ? t("No backup has been made yet.") : t("Starling makes no backups. The setting --backup-dir turns on a daily one.");
 }
 
 /**
@@ -40,8 +41,8 @@ function troublesOf(view) {
 }
 
 export class CarePanel {
-  #lines = element("div.care-lines", {}, element("p.quiet", { text: "asking…" }));
-  element = element("section.panel.wide.care", { "aria-label": "Disks and backups" }, element("h2", { text: "Disks and backups" }), this.#lines);
+  #lines = element("div.care-lines", {}, element("p.quiet", { text: t("asking…") }));
+  element = element("section.panel.wide.care", { "aria-label": t("Disks and backups") }, element("h2", { text: t("Disks and backups") }), this.#lines);
   /** @type {SystemTrouble[]} */
   troubles = [];
 
@@ -49,11 +50,11 @@ export class CarePanel {
     try {
       const view = await api.system();
       this.troubles = troublesOf(view);
-      const disks = view.nodes.flatMap(({ name, disks }) => disks.map((disk) => `Node ${isolated(name)} has ${room(disk.free_bytes)} of ${room(disk.size_bytes)} free for ${isolated(disk.folder)}. ${forecast(disk.full_in_seconds)}`));
+      const disks = view.nodes.flatMap(({ name, disks }) => disks.map((disk) => t`Node ${isolated(name)} has ${room(disk.free_bytes)} of ${room(disk.size_bytes)} free for ${isolated(disk.folder)}. ${forecast(disk.full_in_seconds)}`));
       renew(this.#lines, [...disks, backupLine(view.nodes)].map((text) => element("p", { text })));
     } catch (error) {
       this.troubles = [];
-      renew(this.#lines, [element("p.quiet", { text: `Not known: ${error.message}.` })]);
+      renew(this.#lines, [element("p.quiet", { text: t`Not known: ${error.message}.` })]);
     }
   }
 }

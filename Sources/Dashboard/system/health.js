@@ -1,6 +1,7 @@
 // Says which node is in trouble, whether readings were lost and whether alarms get out. It claims only what it can prove.
 
 import { count, counted, isolated, when } from "../parts/format.js";
+import { language, t } from "../words/language.js";
 
 const NAMED_MAX = 4;
 
@@ -8,8 +9,8 @@ const NAMED_MAX = 4;
 function clause(nodes, singular, plural) {
   if (nodes.length === 0) return "";
   const named = nodes.slice(0, NAMED_MAX).map(isolated);
-  const last = nodes.length > NAMED_MAX ? `${count(nodes.length - NAMED_MAX)} more` : named.pop();
-  return nodes.length === 1 ? `node ${last} ${singular}` : `nodes ${named.join(", ")} and ${last} ${plural}`;
+  const last = nodes.length > NAMED_MAX ? t`${count(nodes.length - NAMED_MAX)} more` : named.pop();
+  return nodes.length === 1 ? t`node ${last} ${singular}` : t`nodes ${named.join(", ")} and ${last} ${plural}`;
 }
 
 /**
@@ -20,22 +21,22 @@ function clause(nodes, singular, plural) {
  */
 export function healthOf({ view, ledger, failures }, now, reach = { text: "", isFailing: false }) {
   if (failures > 0) {
-    const advice = ["Check this computer's network, or open the page of another node. The figures below are from the last answer."];
-    return { level: "bad", sentence: `${view ? `Node ${isolated(view.node)}` : "The node"} does not answer this page, so it is not known whether anything was lost.`, advice };
+    const advice = [t("Check this computer's network, or open the page of another node. The figures below are from the last answer.")];
+    return { level: "bad", sentence: t`${view ? t`Node ${isolated(view.node)}` : t("The node")} does not answer this page, so it is not known whether anything was lost.`, advice };
   }
-  if (!view) return { level: "well", sentence: "Asking the node…", advice: [] };
+  if (!view) return { level: "well", sentence: t("Asking the node…"), advice: [] };
   const here = view.members.filter((member) => member.status !== "left");
   const dead = here.filter((member) => member.status === "dead");
   const quiet = here.filter(({ name, status }) => status === "suspect" || (status === "alive" && view.partial.includes(name)));
   const isStoreAway = view.store?.reachable === false;
   const storeAdvice = view.store?.trouble ?? [];
   const troubles = [
-    clause(dead.map(({ name }) => name), `has been down since ${dead.length === 1 ? when(Date.parse(dead[0].since), now) : ""}`, "are down"),
-    clause(quiet.map(({ name }) => name), "does not answer", "do not answer"),
-    isStoreAway ? "the database takes no readings" : storeAdvice.length > 0 ? "the database needs attention" : "",
+    clause(dead.map(({ name }) => name), t`has been down since ${dead.length === 1 ? when(Date.parse(dead[0].since), now) : ""}`, t("are down")),
+    clause(quiet.map(({ name }) => name), t("does not answer"), t("do not answer")),
+    isStoreAway ? t("the database takes no readings") : storeAdvice.length > 0 ? t("the database needs attention") : "",
   ].filter(Boolean);
-  const nodes = troubles.join(", and ") || (here.length === 1 ? "the node is running" : `all ${count(here.length)} nodes are running`);
-  const readings = ledger ? fate(ledger, Math.max(dead.length + quiet.length, view.partial.length), isStoreAway) : "it is not known whether anything was lost";
+  const nodes = troubles.join(t(", and ")) || (here.length === 1 ? t("the node is running") : t`all ${count(here.length)} nodes are running`);
+  const readings = ledger ? fate(ledger, Math.max(dead.length + quiet.length, view.partial.length), isStoreAway) : t("it is not known whether anything was lost");
   const isBad = dead.length > 0 || isStoreAway || Boolean(ledger?.damaged) || reach.isFailing;
   return {
     level: isBad ? "bad" : troubles.length > 0 || ledger?.orphaned || reach.text ? "warn" : "well",
@@ -53,8 +54,8 @@ export function healthOf({ view, ledger, failures }, now, reach = { text: "", is
 export function withTroubles(health, troubles) {
   if (troubles.length === 0) return health;
   const level = health.level === "bad" || troubles.some(({ priority }) => priority === "high") ? "bad" : "warn";
-  const parts = [...new Set(troubles.map(({ what }) => what))].join(", ");
-  return { level, sentence: `Starling needs attention: ${parts}. ${health.sentence}`, advice: [...troubles.map(({ text }) => `${isolated(text)}.`), ...health.advice] };
+  const parts = [...new Set(troubles.map(({ what }) => t(what)))].join(", ");
+  return { level, sentence: t`Starling needs attention: ${parts}. ${health.sentence}`, advice: [...troubles.map(({ text, translations }) => `${isolated(translations?.[language] ?? text)}.`), ...health.advice] };
 }
 
 /**
@@ -65,22 +66,22 @@ export function withTroubles(health, troubles) {
  */
 function fate({ damaged, orphaned, pending, discarded }, absent, isStoreAway) {
   const waiting = [];
-  if (orphaned > 0) waiting.push(`at least ${counted(orphaned, "reading still waits", "readings still wait")} on the disk of a stopped node`);
-  else if (absent > 0) waiting.push(absent === 1 ? "the last readings that node accepted may still wait on its disk" : "the last readings those nodes accepted may still wait on their disks");
-  if (isStoreAway && pending > 0) waiting.push(`${counted(pending, "reading waits", "readings wait")} on disk for the database`);
-  if (damaged > 0) return [`${counted(damaged, "reading was", "readings were")} lost`, ...waiting].join(", and ");
-  if (waiting.length > 0) return `no loss is known, but ${waiting.join(", and ")}`;
-  return discarded > 0 ? `${counted(discarded, "reading was", "readings were")} discarded, and no other accepted reading was lost` : "no accepted reading was lost";
+  if (orphaned > 0) waiting.push(t`at least ${counted(orphaned, "reading still waits", "readings still wait")} on the disk of a stopped node`);
+  else if (absent > 0) waiting.push(absent === 1 ? t("the last readings that node accepted may still wait on its disk") : t("the last readings those nodes accepted may still wait on their disks"));
+  if (isStoreAway && pending > 0) waiting.push(t`${counted(pending, "reading waits", "readings wait")} on disk for the database`);
+  if (damaged > 0) return [t`${counted(damaged, "reading was", "readings were")} lost`, ...waiting].join(t(", and "));
+  if (waiting.length > 0) return t`no loss is known, but ${waiting.join(t(", and "))}`;
+  return discarded > 0 ? t`${counted(discarded, "reading was", "readings were")} discarded, and no other accepted reading was lost` : t("no accepted reading was lost");
 }
 
 /** @param {Ledger | null} ledger @param {boolean} hasDead @param {boolean} isStoreAway */
 function adviceOn(ledger, hasDead, isStoreAway) {
   const advice = [];
-  if (hasDead) advice.push("The running nodes have taken over. Devices that send only to a node that is down cannot deliver, and those readings are counted nowhere.");
-  if (hasDead || ledger?.orphaned) advice.push("Start each stopped node again with its data folder, or run “starling drain” on that folder. Waiting readings are lost only if the disk is.");
-  if (isStoreAway) advice.push("Check the database and its disk. Nodes keep accepting readings until their logs are full, and store them when it is back.");
-  if (ledger?.damaged) advice.push("A node's log was unreadable, or the database went back to an earlier state. The count covers all time; the nodes' log output says when and where.");
-  if (ledger?.discarded) advice.push("Discarded readings belonged to deleted devices, or the database refused them: see its table “quarantine”.");
-  if (ledger?.rejected) advice.push(`${counted(ledger.rejected, "reading was", "readings were")} refused on arrival. “Refused readings” below lists those of the last day.`);
+  if (hasDead) advice.push(t("The running nodes have taken over. Devices that send only to a node that is down cannot deliver, and those readings are counted nowhere."));
+  if (hasDead || ledger?.orphaned) advice.push(t("Start each stopped node again with its data folder, or run “starling drain” on that folder. Waiting readings are lost only if the disk is."));
+  if (isStoreAway) advice.push(t("Check the database and its disk. Nodes keep accepting readings until their logs are full, and store them when it is back."));
+  if (ledger?.damaged) advice.push(t("A node's log was unreadable, or the database went back to an earlier state. The count covers all time; the nodes' log output says when and where."));
+  if (ledger?.discarded) advice.push(t("Discarded readings belonged to deleted devices, or the database refused them: see its table “quarantine”."));
+  if (ledger?.rejected) advice.push(t`${counted(ledger.rejected, "reading was", "readings were")} refused on arrival. “Refused readings” below lists those of the last day.`);
   return advice;
 }

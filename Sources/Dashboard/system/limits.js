@@ -8,11 +8,12 @@ import { element, say } from "../parts/dom.js";
 import { counted } from "../parts/format.js";
 import { isAimedAt } from "../parts/hand.js";
 import { confirmed, tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
 
 export class LimitsPanel {
   #list = element("ul.limit-list", { tabindex: "-1" });
-  #said = element("p.quiet", { text: "asking…" });
-  element = element("section.panel.wide.limits", { "aria-label": "Limits" }, element("h2", { text: "Limits" }), this.#list, this.#said);
+  #said = element("p.quiet", { text: t("asking…") });
+  element = element("section.panel.wide.limits", { "aria-label": t("Limits") }, element("h2", { text: t("Limits") }), this.#list, this.#said);
   #round = 0;
 
   /** @param {boolean} isAsked whether the user caused the change, which then shows even under the pointer */
@@ -23,36 +24,36 @@ export class LimitsPanel {
       if (round !== this.#round || (!isAsked && isAimedAt(this.#list))) return;
       limits.sort((one, other) => Number(other.covers === 0) - Number(one.covers === 0));
       renew(this.#list, limits.map((limit) => this.#item(limit)));
-      say(this.#said, limits.length === 0 ? "There is none. “Add limit” on a device's page sets one." : "");
+      say(this.#said, limits.length === 0 ? t("There is none. “Add limit” on a device's page sets one.") : "");
     } catch (error) {
-      say(this.#said, `Not known: ${error.message}.`);
+      say(this.#said, t`Not known: ${error.message}.`);
     }
   }
 
   /** @param {ValueLimit} limit */
   #item(limit) {
     const { id, covers, warning } = limit;
-    const remove = element("button.button.small", { type: "button", text: "Remove", "aria-label": `Remove the limit on ${scopeText(limit)}`, on: { click: () => this.#remove(limit) } });
+    const remove = element("button.button.small", { type: "button", text: t("Remove"), "aria-label": t`Remove the limit on ${scopeText(limit)}`, on: { click: () => this.#remove(limit) } });
     const facts = element(
       "p.setting-facts",
       {},
       element("b", { text: scopeText(limit), title: id }),
       element("span", { text: limitRule(limit, "") }),
-      covers ? element("span.quiet", { text: `covers ${counted(covers, "series", "series")}` }) : null,
-      covers === 0 ? element("span.setting-more.setting-state", { text: `Warning: ${warning ?? "it covers no series"}` }) : null,
+      covers ? element("span.quiet", { text: t`covers ${counted(covers, "series", "series")}` }) : null,
+      covers === 0 ? element("span.setting-more.setting-state", { text: t`Warning: ${warning ?? t("it covers no series")}` }) : null,
     );
     return element("li.setting", { data: { limit: id, tone: covers === 0 ? "medium" : "none" } }, facts, may("operate") ? remove : null);
   }
 
   /** @param {ValueLimit} limit */
   async #remove(limit) {
-    if (!(await confirmed(`Remove the limit on ${scopeText(limit)}?`, `${limitRule(limit, "")}.`, "Remove"))) return;
+    if (!(await confirmed(t`Remove the limit on ${scopeText(limit)}?`, `${limitRule(limit, "")}.`, t("Remove")))) return;
     try {
       await requests.deleteLimit(limit.id);
-      tell(`Removed the limit on ${scopeText(limit)}.`);
+      tell(t`Removed the limit on ${scopeText(limit)}.`);
       this.#list.focus({ preventScroll: true });
     } catch (error) {
-      tell(`Not done: ${error.message}.`, "bad");
+      tell(t`Not done: ${error.message}.`, "bad");
     }
     await this.ask(true);
   }

@@ -5,6 +5,7 @@ import { reach } from "../live/reach.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { counted, isolated } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 /** @param {Receiver} receiver */
 function receiverItem({ name, form, state, waiting, last_error, rules = [] }) {
@@ -14,9 +15,9 @@ function receiverItem({ name, form, state, waiting, last_error, rules = [] }) {
     { data: { receiver: name, tone: isFailing ? "high" : "none" } },
     element("b", { dir: "auto", text: name }),
     form === name ? null : element("span.quiet", { text: form }),
-    element("span.setting-state", { text: `${isFailing ? "failing" : "no failure known"}${waiting > 0 ? `, ${counted(waiting, "message")} waiting` : ""}` }),
+    element("span.setting-state", { text: `${isFailing ? t("failing") : t("no failure known")}${waiting > 0 ? t`, ${counted(waiting, "message")} waiting` : ""}` }),
     last_error ? element("span.setting-more.setting-state", { dir: "auto", text: last_error }) : null,
-    rules.length > 0 ? element("span.setting-more.quiet", { text: `Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
+    rules.length > 0 ? element("span.setting-more.quiet", { text: t`Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
   );
 }
 
@@ -28,15 +29,15 @@ function muteItem(mute) {
 export class ReceiversPanel {
   #list = element("ul");
   #said = element("p.quiet");
-  element = element("section.panel.wide.receivers", { "aria-label": "Receivers" }, element("h2", { text: "Receivers" }), this.#list, this.#said);
+  element = element("section.panel.wide.receivers", { "aria-label": t("Receivers") }, element("h2", { text: t("Receivers") }), this.#list, this.#said);
 
   show() {
     const { receivers, mutes, trouble } = reach;
     renew(this.#list, [...(receivers ?? []).map(receiverItem), ...mutes.map(muteItem)]);
     const notes = [
-      !receivers && (trouble ? `Not known: ${trouble}.` : "asking…"),
-      receivers?.length === 0 && "There is none, so alarms show only on these pages. An administrator adds a phone, a mailbox or a chat on the Set-up page, or with the node's setting “--webhook”.",
-      mutes.length > 0 && "“starling mute --lift” ends a mute early.",
+      !receivers && (trouble ? t`Not known: ${trouble}.` : t("asking…")),
+      receivers?.length === 0 && t("There is none, so alarms show only on these pages. An administrator adds a phone, a mailbox or a chat on the Set-up page, or with the node's setting “--webhook”."),
+      mutes.length > 0 && t("“starling mute --lift” ends a mute early."),
     ];
     say(this.#said, notes.filter(Boolean).join(" "));
   }

@@ -6,6 +6,7 @@ import { deviceAddress } from "../parts/address.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { count, counted, moment } from "../parts/format.js";
+import { t } from "../words/language.js";
 
 const SHOWN = 200;
 const MARGIN_MILLISECONDS = 60000;
@@ -21,7 +22,7 @@ function item({ device_id, last_heard, readings }) {
 export class RetiredPanel {
   #list = element("ol.audit");
   #said = element("p.quiet");
-  element = element("section.panel.wide.retired", { "aria-label": "Retired devices", hidden: true }, element("h2", { text: "Retired devices" }), this.#said, this.#list);
+  element = element("section.panel.wide.retired", { "aria-label": t("Retired devices"), hidden: true }, element("h2", { text: t("Retired devices") }), this.#said, this.#list);
 
   async ask() {
     // After a failure the former list stays. A node of an older release answers with all devices.
@@ -29,7 +30,7 @@ export class RetiredPanel {
     if (!devices) return;
     this.element.hidden = devices.length === 0;
     renew(this.#list, devices.map(item));
-    const more = devices.length < SHOWN ? "" : ` These are the first ${count(SHOWN)}; /devices?state=retired lists all.`;
-    say(this.#said, `They were last heard at these times. Each keeps its history, and comes back with its next reading.${more}`);
+    const more = devices.length < SHOWN ? "" : t` These are the first ${count(SHOWN)}; /devices?state=retired lists all.`;
+    say(this.#said, t`They were last heard at these times. Each keeps its history, and comes back with its next reading.${more}`);
   }
 }

@@ -37,7 +37,8 @@ type Colleague = { name: string; role: string; places: string[]; state: "active"
 type DeviceKey = { name: string; devices: string[]; created: string };
 type ReceiverTest = { ok: boolean; status: number | null; answer: string; error: string | null };
 type DevicePatch = { name?: string | null; place?: string | null; labels?: Record<string, string | null> | null };
-type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null };
+type MetricPatch = { name?: string | null; unit?: string | null; role?: string; valid?: Partial<UsualRange> | null; formula?: Formula | null };
+type Formula = { operation: string; of: string[]; scale: number; offset: number };
 /** A word and the number that stands for it. */
 type State = { value: number; state: string };
 
@@ -46,7 +47,9 @@ interface NamedDevice {
   name?: string;
   place?: string;
   labels?: Record<string, string>;
-  metrics?: { type: string; name?: string; unit?: string; role?: string; valid?: Partial<UsualRange>; states?: State[] }[];
+  replaces?: string;
+  replaced_by?: string;
+  metrics?: { type: string; name?: string; unit?: string; role?: string; valid?: Partial<UsualRange>; formula?: Formula; states?: State[] }[];
 }
 
 interface SeriesNames {
@@ -81,6 +84,7 @@ interface Finding {
   back?: number;
   total?: number;
   phrase?: string;
+  translations?: Record<string, string>;
   usual?: UsualRange[];
   rate?: boolean;
   of_series?: boolean;
@@ -240,7 +244,7 @@ interface StoredDevice {
   unstored?: Unstored[];
 }
 
-type SystemTrouble = { what: string; type: string; priority: string; text: string };
+type SystemTrouble = { what: string; type: string; priority: string; text: string; translations?: Record<string, string> };
 
 interface SystemView {
   nodes: {

@@ -30,6 +30,7 @@ interface ChartView {
   points: ChartPoint[];
   /** The sensor's errors, which are no part of the line. */
   errors: ChartPoint[];
+  notes?: { x: number; text: string }[];
   usual: UsualSpan[];
   limits: Bounds[];
   /** The two ends of the line that heads for a limit. */
@@ -49,6 +50,8 @@ interface DeviceContext {
   range: TimeRange;
   moved: GestureListener;
   limits: import("page/device/limits.js").Limits;
+  notes(): JournalEntry[];
+  types(): string[];
   /** Moves a metric to the top, or back if it is there. */
   choose(type: string): void;
 }

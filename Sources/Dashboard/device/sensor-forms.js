@@ -1,0 +1,72 @@
+// The forms that replace a sensor and that derive a metric.
+
+import { json, named } from "../live/api.js";
+import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
+import { element } from "../parts/dom.js";
+import { exact, isolated, number, parseNumber } from "../parts/format.js";
+import { tell } from "../parts/notice.js";
+import { t } from "../words/language.js";
+import { VERBATIM, field, input, mistake, select, suggestions } from "./editor.js";
+
+const SUGGESTED_MAX = 200;
+/** @type {Record<string, string>} */
+const SIGNS = { difference: "−", sum: "+", ratio: "÷" };
+
+/** @param {string} id @param {Site} site */
+export function replaceForm(id, site) {
+  const next = input("by", "", { required: "", ...VERBATIM });
+  const note = input("note", "", { size: "30", maxlength: "1000" });
+  const unnamed = [...site.fleet.devices].map((device) => device.id).filter((other) => other !== id && names.device(other) === other);
+  const text = t("The new sensor takes over the name, place, limits and history of this one, and learns anew what is usual. There is no undo.");
+  return {
+    title: t("Replace the sensor"),
+    word: t("Replace"),
+    fields: [field(t("Id of the new sensor"), next), suggestions(next, unnamed.slice(0, SUGGESTED_MAX)), field(t("Note"), note), element("p.editor-hint", { text })],
+    async save() {
+      const by = next.value.trim();
+      await json(named("/devices", "device_id", id, "/replace"), { method: "POST", body: { by, note: note.value.trim() } });
+      await names.refresh();
+      location.hash = deviceAddress(by);
+    },
+  };
+}
+
+/** @param {string} id @param {Formula} formula */
+export function formulaText(id, { operation, of, scale, offset }) {
+  const inner = of.map((type) => isolated(names.metric(id, type))).join(` ${SIGNS[operation]} `);
+  const scaled = scale === 1 ? inner : `${of.length > 1 ? `(${inner})` : inner} × ${number(scale)}`;
+  return offset === 0 ? scaled : `${scaled} ${offset < 0 ? "−" : "+"} ${number(Math.abs(offset))}`;
+}
+
+/** @param {HTMLInputElement} control */
+function numberIn(control) {
+  const value = parseNumber(control.value);
+  if (Number.isNaN(value)) throw mistake(control, t`type a number, such as ${exact(7.5)}`);
+  return value;
+}
+
+/** @param {string} id @param {string[]} types @param {string} own the derived metric to change, if it exists */
+export function formulaForm(id, types, own = "") {
+  const sent = types.filter((type) => !names.formula(id, type)).map((type) => [type, names.metric(id, type)]);
+  const old = names.formula(id, own) ?? { operation: "difference", of: sent.slice(0, 2).map(([type]) => type), scale: 1, offset: 0 };
+  const name = input("type", own, { required: "", ...(own && { readonly: "" }) });
+  const [first, second] = [select("first", old.of[0], sent), select("second", old.of[1] ?? "", [["", t("nothing")], ...sent])];
+  const operation = select("operation", old.operation, [["difference", t("minus")], ["sum", t("plus")], ["ratio", t("divided by")]]);
+  const [scale, offset] = [input("scale", exact(old.scale), { size: "6" }), input("offset", exact(old.offset), { size: "6" })];
+  const unit = input("unit", names.unit(id, own), { size: "6", autocapitalize: "off" });
+  const text = t("It is computed from the next readings on, and is then judged, limited and charted like any other metric.");
+  return {
+    title: t("Derived metric"),
+    fields: [field(t("Name"), name), field(t("First metric"), first), field(t("Operation"), operation), field(t("Second metric"), second), field(t("Times"), scale), field(t("Plus"), offset), field(t("Unit"), unit), element("p.editor-hint", { text })],
+    async save() {
+      // A sum of more than two comes from the API, and keeps its further operands.
+      const of = second.value ? [first.value, second.value, ...(operation.value === "sum" ? old.of.slice(2) : [])] : [first.value];
+      if (first.value === second.value) throw mistake(second, t("choose two different metrics"));
+      const formula = { operation: second.value ? operation.value : "sum", of, scale: numberIn(scale), offset: numberIn(offset) };
+      await names.setMetric(id, name.value.trim(), { formula, unit: unit.value.trim() || null });
+      tell(t`${isolated(name.value.trim())} appears with the device's next reading.`);
+    },
+    remove: own ? () => names.setMetric(id, own, { formula: null }) : undefined,
+  };
+}
