@@ -1,3 +1,4 @@
+import Core
 package import Ports
 import Synchronization
 import Telemetry
@@ -20,6 +21,7 @@ package final class LeaveNotices: Sendable {
     package func hear(_ word: LeaveNotice) {
         state.withLock { state in
             guard state.words[word.log] != nil || state.words.count < Self.wordsMax else { return }
+            if let known = state.words[word.log], known.writer == word.writer, word.end < known.end { return }
             state.words[word.log] = word
         }
     }
@@ -38,7 +40,7 @@ package final class LeaveNotices: Sendable {
             var words = state.words
             var known = state.rows
             for place in known.indices {
-                guard let word = words.removeValue(forKey: known[place].log), word.writer == known[place].writer else {
+                guard let word = words.removeValue(forKey: known[place].log), word.applies(to: known[place]) else {
                     continue
                 }
                 known[place].accepted = max(known[place].accepted, word.end)
@@ -47,7 +49,8 @@ package final class LeaveNotices: Sendable {
             return known
                 + words.values.map { word in
                     Checkpoint(
-                        log: word.log, node: "", writer: word.writer, position: word.position, accepted: word.end)
+                        log: word.log, node: word.source?.node ?? "", writer: word.writer, position: word.position,
+                        accepted: word.end)
                 }
         }
     }

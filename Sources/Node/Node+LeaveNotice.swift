@@ -3,7 +3,8 @@ import Logging
 import Ports
 import Telemetry
 
-/// A leaving node reports its unstored readings to its peers, and one of them updates the checkpoint.
+/// A leaving node reports its unstored readings to its peers, and one of them updates the checkpoint. For a dead node,
+/// they do the same with its last news.
 extension Node {
     /// How often pending notices are written to the store.
     static let farewellPeriod = Duration.seconds(2)
@@ -38,7 +39,7 @@ extension Node {
         do {
             // Keep the notice while there is no checkpoint. A later writer of the log supersedes it.
             guard let row = try await store.checkpoint(of: word.log) else { return false }
-            guard row.writer == word.writer, row.accepted < word.end else { return true }
+            guard word.applies(to: row), row.accepted < word.end else { return true }
             _ = try await store.commit(
                 StoreTransaction(
                     log: row.log, writer: row.writer, start: row.position, end: row.position, batches: [], damaged: 0,

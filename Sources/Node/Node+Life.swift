@@ -11,6 +11,7 @@ import Telemetry
 extension Node {
     func begin() async {
         await takeLocalCopy()
+        await openCopies()
         setState(.starting("asking the store"))
         var flock = await prepareStore()
         let isPrepared = flock != nil
@@ -134,6 +135,7 @@ extension Node {
     /// Passes the newest ring to ingest, regardless of the order of concurrent calls.
     private func adoptInIngest() async {
         await ingest.adopt { self.ring.withLock { $0 } }
+        await steerCopies()
     }
 
     /// Warms up the slots and recovers the log, then reports the node as ready.
@@ -162,6 +164,7 @@ extension Node {
     /// Stops accepting, leaves the flock, stores what was accepted if the store answers in time, and ends `run`.
     package func stop() async {
         state.withLock { $0 = .draining }
+        await keeper.leave()
         await withTaskGroup { group in
             group.addTask { await self.leaveAndDrain() }
             group.addTask {
@@ -175,7 +178,7 @@ extension Node {
         let pending = await ingest.ledger.pending
         if pending > 0 {
             logger.warning(
-                "stopped before everything was stored; the rest is in the ingest log for the next start",
+                "stopped before everything was stored; the rest is in the ingest log, and in a peer's copy if it has one",
                 metadata: ["pending": "\(pending)"])
         } else {
             // Flush only after a full drain: an unresponsive store would use up the shutdown grace period.
@@ -192,6 +195,7 @@ extension Node {
         await ingest.drain()
         await left
         await released
+        await waitForTakeovers()
         await waitForHandOver()
     }
 
@@ -203,5 +207,5 @@ extension Node {
         }
     }
 
-    private static let handOverLook = Duration.milliseconds(20)
+    static let handOverLook = Duration.milliseconds(20)
 }

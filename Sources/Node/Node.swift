@@ -35,6 +35,8 @@ package final class Node: Service {
         /// The file of an embedded store, and the name of the machine, whose disks and nodes belong together.
         package var storeFile: String?
         package var machine = "this machine"
+        package var copies = CopyPolicy.one
+        package var site = Site(machine: "")
 
         package init(
             name: String, httpAddress: String, gossipAddress: String, version: String, inactiveAfter: Duration
@@ -105,6 +107,7 @@ package final class Node: Service {
     let owner: Owner
     let startedAt: Instant
     let ingest: Ingest
+    let keeper: Keeper
     let scoring: Scoring
     let overview: Overview
     let peers: Peers
@@ -170,19 +173,13 @@ package final class Node: Service {
         }
         let ingest = Ingest(
             log: log, store: store, node: settings.name, limits: settings.limits, clock: clock, logger: logger,
-            reserveFile: settings.reserveFile, scoring: peers.scoring)
-        self.settings = settings
-        self.store = store
-        self.scheduling = scheduling
-        self.telling = telling
-        self.log = log
-        self.clock = clock
-        self.logger = logger
-        self.peers = peers
-        self.flock = flock
-        self.neighbourhood = neighbourhood
-        self.scoring = scoring
-        self.ingest = ingest
+            reserveFile: settings.reserveFile, copying: Ingest.Copying(settings.copies, among: peers),
+            scoring: peers.scoring)
+        (self.settings, self.store, self.scheduling, self.telling) = (settings, store, scheduling, telling)
+        (self.log, self.clock, self.logger) = (log, clock, logger)
+        (self.peers, self.flock, self.neighbourhood) = (peers, flock, neighbourhood)
+        (self.scoring, self.ingest) = (scoring, ingest)
+        keeper = Keeper(settings: settings, beside: ingest)
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
         fills = StoreFallback(store)
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
@@ -198,8 +195,8 @@ package final class Node: Service {
         let farewells = LeaveNotices()
         self.farewells = farewells
         care = CareBoard(node: settings.name)
-        overview = system.start(Peers.Role.overview) { [mqttBoard, care] in
-            Overview(actorSystem: system, rejected: rejected, readers: mqttBoard, care: care) {
+        overview = system.start(Peers.Role.overview) { [mqttBoard, care, keeper] in
+            Overview(actorSystem: system, rejected: rejected, readers: mqttBoard, care: care, keeper: keeper) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count
                 return NodeStatus(
@@ -231,6 +228,7 @@ package final class Node: Service {
             group.addTask { await self.watchNames() }
             group.addTask { await self.fills.run() }
             group.addTask { await self.storeLeaveNotices() }
+            group.addTask { await self.runCopies() }
             group.addTask {
                 if await self.mustStop() { await self.stop() }
             }

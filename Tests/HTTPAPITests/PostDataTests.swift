@@ -111,6 +111,7 @@ import Testing
             (AcceptError.overloaded(retryAfterSeconds: 1), "1", "overloaded", "add nodes"),
             (.logFull(retryAfterSeconds: 17), "17", "log-full", "--log-limit"),
             (.diskFull(retryAfterSeconds: 5), "5", "disk-full", "make room"),
+            (.noCopy(retryAfterSeconds: 1), "1", "no-second-copy", "--copies"),
             (.draining, "5", "draining", "another one"), (.unfit("at /secret"), "5", "not-taken-by-log", "smaller"),
             (.logFailed("EIO at /secret"), "5", "log-failed", "disk failed"),
         ])

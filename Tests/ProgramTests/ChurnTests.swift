@@ -67,6 +67,7 @@ final class Pump: Sendable {
         var isStopping = false
         var isOver = false
         var error: String?
+        var refusals: [String] = []
     }
 
     let traffic: Traffic
@@ -125,7 +126,10 @@ final class Pump: Sendable {
             connections[place.port] = connection
             try connection.send(traffic.request(batch))
             let answer = try connection.readAnswer()
-            guard answer.status == 202 else { throw HarnessError("\(answer.status)") }
+            guard answer.status == 202 else {
+                state.withLock { $0.refusals.append(answer.text) }
+                throw HarnessError("\(answer.status)")
+            }
             state.withLock { $0.acceptedCount += 1 }
         } catch {
             connections[place.port] = nil
@@ -136,6 +140,8 @@ final class Pump: Sendable {
         }
     }
 
+    /// The answers other than 202. A closed connection is none.
+    var refusals: [String] { state.withLock { $0.refusals } }
     var acceptedCount: Int { state.withLock { $0.acceptedCount } }
 
     func wait(forMoreBatches count: Int) throws {

@@ -1,3 +1,4 @@
+import Harness
 import Telemetry
 
 /// A count and a checksum of distinct readings, whatever their order.
@@ -28,5 +29,27 @@ struct KeySum: Hashable, Sendable {
         rest.count -= rhs.count
         rest.sum &-= rhs.sum
         return rest
+    }
+}
+
+extension PostgresServer {
+    /// A checksum of all stored readings.
+    func keys(in database: String) throws -> KeySum {
+        let rows = try run(
+            """
+            SELECT devices.name, series.metric, (extract(epoch FROM readings.time) * 1000000)::bigint,
+                readings.value
+            FROM readings JOIN series ON series.id = readings.series
+            JOIN devices ON devices.id = series.device
+            """, in: database)
+        var sum = KeySum()
+        for row in rows.split(separator: "\n") {
+            let columns = row.split(separator: "|")
+            guard columns.count == 4, let time = Int64(columns[2]), let value = Double(columns[3]) else {
+                throw HarnessError("no row of readings: \(row)")
+            }
+            sum.add(device: String(columns[0]), metric: String(columns[1]), time: time, value: value)
+        }
+        return sum
     }
 }

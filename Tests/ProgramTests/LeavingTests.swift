@@ -2,8 +2,8 @@ import Harness
 import Testing
 
 extension ProgramTests {
-    /// Tests scaling down while the store is blocked. The cluster's ledger must account for the leaving node's
-    /// readings.
+    /// Tests scaling down with one copy while the store is blocked. The cluster's ledger must account for the leaving
+    /// node's readings.
     @Suite(.tags(.waits), .timeLimit(.minutes(3))) struct LeavingTests {
         private static let traffic = Traffic(batches: 30, of: 100, devices: 50)
 
@@ -26,7 +26,7 @@ extension ProgramTests {
 
         @Test func whatALeaverHoldsIsKnownToTheOthers() throws {
             let folder = try TemporaryFolder()
-            let flock = try FlockProcess(3, folder: folder)
+            let flock = try FlockProcess(3, folder: folder, moreArguments: ["--copies", "1"])
             try flock.startAll()
             let leaver = try #require(flock.nodes[2])
             try ProgramTests.post(Self.traffic, 0..<10, to: leaver)

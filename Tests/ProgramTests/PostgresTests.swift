@@ -25,25 +25,7 @@ extension ProgramTests {
                 flock.useAddress(server.address(database))
             }
 
-            /// A checksum of all stored readings.
-            func keys() throws -> KeySum {
-                let rows = try server.run(
-                    """
-                    SELECT devices.name, series.metric, (extract(epoch FROM readings.time) * 1000000)::bigint,
-                        readings.value
-                    FROM readings JOIN series ON series.id = readings.series
-                    JOIN devices ON devices.id = series.device
-                    """, in: database)
-                var sum = KeySum()
-                for row in rows.split(separator: "\n") {
-                    let columns = row.split(separator: "|")
-                    guard columns.count == 4, let time = Int64(columns[2]), let value = Double(columns[3]) else {
-                        throw HarnessError("no row of readings: \(row)")
-                    }
-                    sum.add(device: String(columns[0]), metric: String(columns[1]), time: time, value: value)
-                }
-                return sum
-            }
+            func keys() throws -> KeySum { try server.keys(in: database) }
 
             /// Stops all nodes and compares the store with the readings sent.
             /// - Parameter again: whether batches were resent after lost responses, which allows duplicates.

@@ -33,6 +33,8 @@ extension IngestCore.Effect {
         case .refuse(let requests, let error): "refuse \(requests.count) \(error)"
         case .call(let owner, let call):
             "call \(call.number.number) \(owner) (\(call.positions.map { "\($0)" }.joined(separator: " ")))"
+        case .ship(let number, let keeper, let shipment):
+            "ship \(number.number) to \(keeper) \(shipment.records.map(\.brief).joined(separator: " "))"
         case .commit(let transaction):
             "commit \(transaction.start)..<\(transaction.end)\(transaction.aside.isEmpty ? "" : " aside")"
         case .rehearse(let batches):

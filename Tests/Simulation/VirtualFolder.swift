@@ -20,12 +20,12 @@ struct VirtualFolder {
     let segmentBytes: Int
     var limitBytes: Int
 
-    init(id: LogID, segmentBytes: Int, limitBytes: Int) {
+    init(id: LogID, base: LogPosition = .start, segmentBytes: Int, limitBytes: Int) {
         self.id = id
         self.segmentBytes = segmentBytes
         self.limitBytes = limitBytes
         segments = []
-        roll(at: .start)
+        roll(at: base)
     }
 
     var base: LogPosition { segments[0].base }
@@ -90,8 +90,8 @@ struct VirtualFolder {
     }
 
     /// Rewrites the remaining records under a new log id. Positions restart at 0 and gaps are preserved.
-    mutating func retire(newID: LogID) {
-        let shift = base
+    mutating func retire(newID: LogID, from position: LogPosition = .start) {
+        let shift = max(base, position)
         let records = segments.indices.flatMap { self.records(of: $0).map(\.record) }
         let oldEnd = end
         replaces = id
@@ -102,7 +102,8 @@ struct VirtualFolder {
         for record in records {
             switch record {
             case .readings(let position, let batch):
-                _ = append([.readings(LogPosition(position - shift), batch)])
+                guard record.end > shift else { continue }
+                _ = append([.readings(LogPosition(position - shift), batch.slice(Int(shift - position)..<batch.count))])
             case .verdicts(let position, let verdicts):
                 guard record.end > shift else { continue }
                 let cut = Int(shift - position)

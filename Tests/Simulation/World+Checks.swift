@@ -150,6 +150,7 @@ extension World {
             case .claimedByAnother: hasCopied || hasRestored || hasFlipped
             case .rowBeyondLog: hasCopied || hasRestored || hasFlipped || hasLostPower
             case .rowMisplaced: hasCopied || hasRestored || hasFlipped
+            case .gap: false
             }
         if !hasCause { problem("\(nodes[address.node].name) gives up its log's name without a cause: \(reason)") }
     }

@@ -122,7 +122,7 @@ extension World {
             checkCause(of: reason, at: address)
             trace.note(now, "retire", UInt64(address.node), text: "\(nodes[address.node].name) \(reason)")
             later(delay(1_000, 400_000), .disk(address, effect))
-        case .acknowledge, .refuse, .call, .trim: break
+        case .acknowledge, .refuse, .call, .trim, .ship: break
         }
     }
 

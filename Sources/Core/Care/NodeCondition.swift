@@ -20,10 +20,14 @@ package struct NodeCondition: Sendable {
     package var unansweringOwners: [String] = []
     /// The address of a seed that has another cluster key.
     package var strangeSeed: String?
+    /// This node's `--copies`, while no peer keeps the copy that it wants.
+    package var unmetPolicy: CopyPolicy?
 
     /// Each outlasts a restart of what it concerns. With the time to notice and to send, an alarm takes under two minutes.
     package static let storePatience: Int64 = 40_000_000
     package static let memberPatience: Int64 = 60_000_000
+    /// For readings that are on one disk or on none. It outlasts a takeover.
+    private static let copiesPatience: Int64 = 10_000_000
 
     package init(node: String) {
         self.node = node
@@ -35,7 +39,7 @@ package struct NodeCondition: Sendable {
                 .disk, of: node + " log", .high, haltsWork: true,
                 "Node \(node) accepts no readings: \($0.withoutFullStop)")
         }
-        return [log, store].compactMap(\.self) + members
+        return [log, store, copies].compactMap(\.self) + members
     }
 
     private var store: Trouble? {
@@ -59,6 +63,31 @@ package struct NodeCondition: Sendable {
         return Trouble(
             .store, priority, after: Self.storePatience, haltsWork: true,
             "The store does not answer. \(effect). The cause: \(reason)")
+    }
+
+    private var copies: Trouble? {
+        guard let unmetPolicy else { return nil }
+        let advice = "Check that another node runs, has room on its disk, and can be reached by TCP on its gossip port"
+        guard unmetPolicy != .two else {
+            return Trouble(
+                .copies, of: node, .high, after: Self.copiesPatience, haltsWork: true,
+                "Node \(node) refuses readings, because --copies is 2 and no other node keeps the second copy. \(advice)"
+            )
+        }
+        // While the store keeps up, readings are on one disk for a fraction of a second.
+        return Trouble(
+            .copies, of: node, .medium,
+            after: storeFailure != nil || isStalled ? Self.copiesPatience : Self.storePatience,
+            "No other node keeps a copy of what node \(node) accepts, so readings are lost if its disk fails. \(advice)"
+        )
+    }
+
+    package static func trouble(ofLosing count: UInt64) -> Trouble {
+        Trouble(
+            .copies, .high, after: copiesPatience,
+            "Accepted readings are lost, at least \(count): neither the store nor a running node has them. "
+                + "If a stopped node's data folder still exists, start that node or run 'starling drain' on it. "
+                + "Otherwise run 'starling prune --approve' to end this alarm")
     }
 
     private var members: [Trouble] {

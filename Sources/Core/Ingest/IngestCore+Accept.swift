@@ -6,6 +6,9 @@ extension IngestCore {
     mutating func offer(_ offer: Offer, _ now: Moment, _ effects: inout [Effect]) {
         if let failure { return effects.append(.refuse([offer.request], .logFailed(failure))) }
         if isDraining { return effects.append(.refuse([offer.request], .draining)) }
+        if copying.policy == .two, lacksCopy(now: now) {
+            return effects.append(.refuse([offer.request], .noCopy(retryAfterSeconds: limits.busyRetryAfterSeconds)))
+        }
         // An empty queue accepts any batch, so that one larger than the limit is not refused forever.
         guard waiting.isEmpty || (waitingReadings + offer.batch.count <= limits.waitingReadingsMax && !isBusy(now))
         else {
@@ -51,8 +54,7 @@ extension IngestCore {
             verdicts: verdictRecords, end: next)
         verdictRecords.removeAll(keepingCapacity: true)
         append = started
-        effects.append(
-            .append(started.number, started.verdicts + readings.map { .readings($0.position, $0.batch) }))
+        effects.append(.append(started.number, started.records))
     }
 
     private mutating func takeOffers() -> [Offer] {
@@ -77,15 +79,19 @@ extension IngestCore {
     }
 
     mutating func appended(_ number: AppendNumber, _ now: Moment, _ effects: inout [Effect]) {
+        written(number, now)
         guard let done = append, done.number == number else { return }
         append = nil
         end = max(end, done.end)  // the claim may have proven a later end meanwhile
         (verdictsAlone, verdictFailures) = (false, 0)
         markLogged(done.verdicts)
-        for (position, batch) in done.readings {
+        // A keeper may have stored them already.
+        for (position, batch) in done.readings where position + batch.count > stored {
             enter(IngestEntry(position: position, readings: batch, since: now), now)
         }
-        if !done.requests.isEmpty { effects.append(.acknowledge(done.requests)) }
+        guard !done.requests.isEmpty else { return }
+        let count = done.readings.reduce(0) { $0 + $1.batch.count }
+        copying.held.append(HeldRequests(requests: done.requests, readingsCount: count, since: now, end: done.end))
     }
 
     mutating func appendFailed(_ number: AppendNumber, _ cause: AppendFailure, _ now: Moment, _ effects: inout [Effect])

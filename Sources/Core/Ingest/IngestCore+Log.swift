@@ -134,7 +134,7 @@ extension IngestCore {
         commit(
             StoreTransaction(
                 log: log, writer: writer, start: row.position, end: next, batches: batches, damaged: damaged,
-                accepted: max(end, next)), &effects)
+                accepted: accepted(through: next)), &effects)
     }
 
     mutating func backfillRead(_ records: [LogRecord], next: LogCursor, isAtEnd: Bool) {
@@ -145,6 +145,7 @@ extension IngestCore {
     }
 
     mutating func logReadFailed(_ purpose: ReadPurpose, _ now: Moment) {
+        readFailures += 1
         switch purpose {
         case .replay:
             guard phase == .replaying else { return }
@@ -159,6 +160,7 @@ extension IngestCore {
             guard phase == .running else { return }
             backfill = nil
             askStoreLater(now)
+        case .copy: copyReadFailed(now)
         }
     }
 }

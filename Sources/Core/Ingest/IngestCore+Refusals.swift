@@ -56,7 +56,7 @@ extension IngestCore {
         commit(
             StoreTransaction(
                 log: log, writer: writer, start: refused.start, end: refused.end, batches: refused.batches,
-                damaged: refused.damaged, accepted: max(end, refused.end),
+                damaged: refused.damaged, accepted: accepted(through: refused.end),
                 aside: [SetAside(positions: refused.start..<refused.end, reason: suspect.reason)]), &effects)
     }
 

@@ -79,7 +79,7 @@ extension IngestCore {
             guard let index = window.index(at: chunk.position) else { continue }
             draft.add(chunk.readings, of: window[index].readings, at: chunk.position)
         }
-        var call = ScoreCall(origin: log, writer: writer, number: number)
+        var call = ScoreCall(origin: log, writer: caller, number: number)
         let refs = draft.fill(&call)
         if !detours.isEmpty {
             for part in call.parts { call.note(moves: detours[part.slot]?.moves ?? 0, of: part.slot) }

@@ -78,7 +78,7 @@ extension IngestCore {
         commit(
             StoreTransaction(
                 log: log, writer: writer, start: row.position, end: last, batches: batches, damaged: 0,
-                accepted: max(end, last)),
+                accepted: accepted(through: last)),
             &effects)
     }
 
@@ -88,7 +88,18 @@ extension IngestCore {
         storeRetryDelay = min(storeRetryDelay * 2, limits.storeRetryLast)
     }
 
+    /// The `accepted` of a transaction that ends at `position`. A copy may end with readings that its owner never synced.
+    func accepted(through position: LogPosition) -> LogPosition {
+        max(position, takeover.map { max($0.accepted, checkpoint?.accepted ?? .start) } ?? end)
+    }
+
     mutating func commit(_ transaction: StoreTransaction, _ effects: inout [Effect]) {
+        if transaction.damaged > 0, !skipsGaps, !isOwn || copying.isWanted {
+            // Until the node knows its flock, it cannot tell whether another copy exists.
+            guard isOwn, copying.choice == nil else { return retire(.gap) }
+            (backfill, store) = (nil, .unknown(retryAt: rowSeenAt.advanced(byMicroseconds: limits.storeRetryLast)))
+            return
+        }
         store = .committing(transaction)
         effects.append(.commit(transaction))
     }
@@ -101,7 +112,7 @@ extension IngestCore {
         search.committed(transaction, hasStored: row.stored > checkpoint?.stored ?? 0, limits, now)
         checkpoint = row
         if !transaction.aside.isEmpty { forgetStored() }
-        rowSeenAt = now
+        (rowSeenAt, stored) = (now, row.position)
         effects.append(.trim(log, row.position))
     }
 
@@ -144,10 +155,10 @@ extension IngestCore {
         if let contradiction { return retire(contradiction) }
         // The checkpoint may show that the log was once longer. Skip the lost positions; they later count as damaged.
         if isClaimed {
-            end = max(end, row.accepted)
+            if takeover == nil { end = max(end, row.accepted) }
             resumedAt = row.position
         }
-        backfill = nil
+        (backfill, stored) = (nil, row.position)
         forgetStored()
         search.rowStands(at: row.position, limits, now)
         effects.append(.trim(log, row.position))
@@ -156,6 +167,10 @@ extension IngestCore {
 
     /// Returns how the checkpoint contradicts this log, or nil if the two are consistent.
     private func contradiction(of row: Checkpoint) -> RetireReason? {
+        if takeover != nil {
+            guard row.writer == writer else { return .claimedByAnother }
+            return row.position < stored ? .rowMovedBack : nil
+        }
         guard let seen = checkpoint else {
             // Compare with the log's end at opening: positions assigned since then refer to different readings.
             if row.position > opened.end { return .rowBeyondLog }
@@ -164,7 +179,7 @@ extension IngestCore {
             return row.accepted > opened.end && hasGivenSince ? .rowBeyondLog : nil
         }
         if row.writer != writer { return .claimedByAnother }
-        // Only this process run moves the checkpoint, and only forward.
+        // Only this process run and the takeovers of its log move the checkpoint, and only forward.
         return row.position < seen.position ? .rowMovedBack : nil
     }
 
@@ -206,7 +221,12 @@ extension IngestCore {
         log = opened.id
         base = opened.base
         end = opened.end
-        self.opened = opened
+        source = takeover?.source ?? LogSource(opened, of: source.node, writer: caller)
+        self.opened = OpenLog(
+            id: log, base: base, end: end, replaces: source.replaces,
+            lives: source.earlier + (takeover == nil ? [] : [source.run]))
+        (stored, copying.link) = (max(base, takeover?.stored ?? .start), nil)
+        for index in copying.held.indices { copying.held[index].end = end }
         claimedReach = nil
         phase = .starting
         checkpoint = nil

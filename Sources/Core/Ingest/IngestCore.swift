@@ -16,7 +16,8 @@ package import Telemetry
 /// The driver reports the outcome of each with one event:
 ///
 ///     effect                        in flight    completed by
-///     append                        1            appended | appendFailed
+///     append                        1            appended | appendFailed; `written` may come first
+///     ship(keeper)                  1            shipped; may be lost or repeated: the core has a deadline
 ///     call(owner)                   1 per owner  scored | callFailed; may be lost or repeated: the core has a deadline
 ///     claim, register, readCheckpoint, commit, rehearse
 ///                                   1 in total   checkpoint | checkpointUnavailable; committed | commitFailed;
@@ -66,13 +67,23 @@ package import Telemetry
 ///     several times in a row (`rehearse`, a dry run). If the store rejects everything, all readings wait in the log.
 ///     Consecutive rejected readings need fewer trials, and a very long run of them is quarantined in growing groups
 ///     (`RefusalSearch`).
+/// 11. **Two copies before acknowledging.** Where the `KeeperChoice` wants it, `acknowledge` also waits for the keeper or
+///     the store. Records are shipped once they are written, and never before: a refused append frees its positions.
+/// 12. **A takeover commits as the log's own writer.** Its readings are that writer's, position by position, so either
+///     process may move the checkpoint. Neither moves it over a gap that the other could fill: it retires its log ID.
 package struct IngestCore: Hashable, Sendable {
     package let limits: IngestLimits
     package internal(set) var log: LogID
-    /// Identifies this process run in the checkpoint.
-    package let writer: WriterID
+    /// Identifies this process run in its calls.
+    let caller: WriterID
+    /// The log and the run in whose name this core commits.
+    var source: LogSource
+    /// Nil for the node's own log, and once a copy has a new ID.
+    var takeover: Takeover?
+    let isOwn: Bool
     /// The name of this node on the ring.
     let node: String?
+    var copying: Copying
     /// The last checkpoint seen, or nil until this process run has claimed it.
     package internal(set) var checkpoint: Checkpoint?
 
@@ -132,14 +143,32 @@ package struct IngestCore: Hashable, Sendable {
     var search = RefusalSearch()
     /// The checkpoint position when this process run claimed it. It may lie inside a record.
     var resumedAt = LogPosition.start
+    /// The position of the last checkpoint that agreed with the log.
+    var stored: LogPosition
+    /// Whether the log got its ID because of a gap. The other copies are then stored under the old ID.
+    var skipsGaps = false
+    /// The number of failed reads of the log in a row.
+    var readFailures = 0
+
+    /// The writer in the checkpoint.
+    package var writer: WriterID { source.run.writer }
 
     /// - Parameters:
     ///   - log: The opened log. The `started` event passes it again.
     ///   - writer: A fresh ID that each process generates for itself.
-    package init(log: OpenLog, writer: WriterID, node: String? = nil, limits: IngestLimits = IngestLimits()) {
+    ///   - takeover: Given if the log is a copy of a peer's.
+    package init(
+        log: OpenLog, writer: WriterID, node: String? = nil, limits: IngestLimits = IngestLimits(),
+        copies: CopyPolicy = .one, takeover: Takeover? = nil
+    ) {
         self.node = node
         self.limits = limits
-        self.writer = writer
+        self.takeover = takeover
+        caller = writer
+        source = takeover?.source ?? LogSource(log, of: node ?? "", writer: writer)
+        isOwn = takeover == nil
+        copying = Copying(policy: copies)
+        stored = log.base
         self.log = log.id
         base = log.base
         end = log.end
@@ -149,9 +178,16 @@ package struct IngestCore: Hashable, Sendable {
 
     package mutating func handle(_ event: Event, now: Moment) -> [Effect] {
         var effects: [Effect] = []
+        if case .logRead = event { readFailures = 0 }
         switch event {
-        case .started(let log), .retired(let log): start(log, &effects)
+        case .started(let log): start(log, &effects)
+        case .retired(let log):
+            (takeover, skipsGaps) = (nil, phase == .retiring(.gap, isOrdered: true))
+            start(log, &effects)
         case .offered(let offers): for one in offers { offer(one, now, &effects) }
+        case .written(let number): written(number, now)
+        case .keepers(let choice): adopt(choice)
+        case .shipped(let number, let end): shipped(number, end, now)
         case .appended(let number): appended(number, now, &effects)
         case .appendFailed(let number, let failure): appendFailed(number, failure, now, &effects)
         case .ring(let ring): adopt(ring, now)
@@ -167,7 +203,8 @@ package struct IngestCore: Hashable, Sendable {
             if next.log == log { replayRead(records, next: next, isAtEnd: isAtEnd, now) }
         case .logRead(.backfill, let records, let next, let isAtEnd):
             if next.log == log { backfillRead(records, next: next, isAtEnd: isAtEnd) }
-        case .logReadFailed(let purpose, let id): if id == log { logReadFailed(purpose, now) }
+        case .logRead(.copy, let records, let next, let isAtEnd): copyRead(records, next: next, isAtEnd: isAtEnd, now)
+        case .logReadFailed(let purpose, let id): if id == log || purpose == .copy { logReadFailed(purpose, now) }
         case .retireFailed(let cause): retireFailed(cause, now, &effects)
         case .logFailed(let message): closeLog(message, &effects)
         case .drain: isDraining = true
@@ -181,107 +218,11 @@ package struct IngestCore: Hashable, Sendable {
 
     /// Starts all work that is now possible. It runs after every event, so handlers need not know what they unblock.
     private mutating func proceed(_ now: Moment, _ effects: inout [Effect]) {
+        copyNext(now, &effects)
         replayNext(now, &effects)
         appendNext(now, &effects)
         callOwners(now, &effects)
         evictLogged()
         storeNext(now, &effects)
-    }
-}
-
-extension IngestCore {
-    /// The lifecycle of a log under one ID.
-    package enum Phase: Hashable, Sendable {
-        /// Waiting for the checkpoint. → replaying
-        case starting
-        /// Looks for readings without a verdict; batches wait. → running
-        case replaying
-        /// Accepting, scoring and storing. → retiring
-        case running
-        /// Giving up the log ID: waits for the pending append and calls, then for the new ID. → starting
-        case retiring(RetireReason, isOrdered: Bool)
-
-        var isRetiring: Bool {
-            if case .retiring = self { true } else { false }
-        }
-
-        var isRetired: Bool {
-            if case .retiring(_, isOrdered: true) = self { true } else { false }
-        }
-    }
-
-    /// The state of the core's exchange with the store.
-    package enum StoreState: Hashable, Sendable {
-        /// The checkpoint is unread or a commit got no response. It will be read at `retryAt`. → reading
-        case unknown(retryAt: Moment)
-        /// Reading, claiming or registering the checkpoint. → idle, unknown
-        case reading
-        /// `checkpoint` is up to date. → committing, rehearsing
-        case idle
-        /// A transaction is in flight. → idle, unknown
-        case committing(StoreTransaction)
-        /// A dry-run write is in flight. → idle, unknown
-        case rehearsing
-    }
-
-    /// A client's batch before its append.
-    package struct Offer: Hashable, Sendable {
-        package let request: RequestID
-        package let batch: ReadingBatch
-
-        package init(request: RequestID, batch: ReadingBatch) {
-            self.request = request
-            self.batch = batch
-        }
-    }
-
-    /// The append that is outstanding.
-    struct Append: Hashable, Sendable {
-        let number: AppendNumber
-        let requests: [RequestID]
-        let readings: [(position: LogPosition, batch: ReadingBatch)]
-        let verdicts: [LogRecord]
-        let end: LogPosition
-
-        static func == (lhs: Append, rhs: Append) -> Bool { lhs.number == rhs.number }
-        func hash(into hasher: inout Hasher) { hasher.combine(number) }
-    }
-
-    /// The ledger of this log. It is derived from the core's own state, so it always balances.
-    package var ledger: Ledger {
-        var ledger = Ledger()
-        ledger.accepted = max(end, checkpoint?.position ?? .start).readings
-        guard let checkpoint else {
-            ledger.pending = ledger.accepted
-            return ledger
-        }
-        ledger.stored = checkpoint.stored
-        ledger.duplicates = checkpoint.duplicates
-        ledger.discarded = checkpoint.discarded
-        ledger.damaged = checkpoint.damaged
-        ledger.pending = end - checkpoint.position
-        return ledger
-    }
-
-    /// Whether startup is complete and batches are appended without being held.
-    package var isRunning: Bool { phase == .running && failure == nil }
-
-    /// Number of accepted entries that are neither stored nor evicted yet.
-    package var entriesInMemory: Int { window.count + committing.count }
-
-    /// The reason the log closed permanently, if it did.
-    package var logFailure: String? { failure }
-
-    /// Whether every accepted reading is stored and no request awaits a response.
-    package var isDrained: Bool {
-        waiting.isEmpty && append == nil && !phase.isRetiring
-            && (checkpoint.map { end <= $0.position } ?? (end == .start))
-    }
-
-    package var isStoreReachable: Bool {
-        switch store {
-        case .idle, .committing, .rehearsing: true
-        case .unknown, .reading: false
-        }
     }
 }

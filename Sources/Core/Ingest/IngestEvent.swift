@@ -2,18 +2,25 @@ package import Ports
 package import Telemetry
 
 extension IngestCore {
-    /// Inputs from the driver. All except `started`, `offered`, `ring`, `drain` and `tick` complete an effect.
+    /// Inputs from the driver. All except `started`, `offered`, `written`, `ring`, `keepers`, `drain` and `tick` complete
+    /// an effect.
     package enum Event: Hashable, Sendable {
         /// The log is open.
         case started(OpenLog)
         /// Client batches arrived and await a response.
         case offered([Offer])
+        /// The records of that append are in the log and are being synced. A failure now closes the log.
+        case written(AppendNumber)
         /// The records of that append are in the log; if it had readings, they are synced.
         case appended(AppendNumber)
         /// The append failed and left no records in the log.
         case appendFailed(AppendNumber, AppendFailure)
         /// The assignment of slots to owners changed.
         case ring(Ring)
+        /// The peers that may keep a copy of the log.
+        case keepers(KeeperChoice)
+        /// The keeper has synced its copy up to this position. With nil, it refused or did not answer.
+        case shipped(ShipmentNumber, LogPosition?)
         /// A call returned verdicts in request order. Slots that moved have none and are sent to their new owners.
         case scored(CallNumber, ScoreAnswer)
         /// A call will get no response. The owner may still have scored its readings.
@@ -51,6 +58,7 @@ extension IngestCore {
         case acknowledge([RequestID])
         case refuse([RequestID], AcceptError)
         case call(Owner, ScoreCall)
+        case ship(ShipmentNumber, Owner, Shipment)
         case commit(StoreTransaction)
         /// Write these readings as a dry run, to test whether the store accepts them.
         case rehearse([ScoredBatch])
@@ -128,6 +136,8 @@ extension IngestCore {
         case claimedByAnother
         /// The checkpoint lies inside a record.
         case rowMisplaced
+        /// The log lacks readings that another copy of it may have.
+        case gap
     }
 
     package enum AppendFailure: Hashable, Sendable {
@@ -143,8 +153,9 @@ extension IngestCore {
         case failed(String)
     }
 
-    /// Why the log is read: replay finds unscored readings at startup, and backfill reloads evicted entries.
-    package enum ReadPurpose: Hashable, Sendable { case replay, backfill }
+    /// Why the log is read: replay finds unscored readings at startup, backfill reloads evicted entries, and copy
+    /// lets a keeper catch up.
+    package enum ReadPurpose: Hashable, Sendable { case replay, backfill, copy }
 
     package enum ReadStart: Hashable, Sendable {
         case position(LogPosition)
@@ -152,6 +163,14 @@ extension IngestCore {
     }
 
     package struct RequestID: Hashable, Sendable {
+        package let number: UInt64
+
+        package init(_ number: UInt64) {
+            self.number = number
+        }
+    }
+
+    package struct ShipmentNumber: Hashable, Sendable {
         package let number: UInt64
 
         package init(_ number: UInt64) {

@@ -83,6 +83,7 @@ package struct IngestLimits: Hashable, Sendable {
     /// The `Retry-After` values sent to refused clients.
     package var fullRetryAfterSeconds = 5
     package var busyRetryAfterSeconds = 1
+    package var copies = CopyLimits()
 
     package init() {}
 

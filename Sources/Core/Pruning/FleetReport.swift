@@ -45,8 +45,10 @@ package struct FleetReport: Hashable, Sendable {
     /// Whether the store failed to report the orphaned readings.
     package let isOrphanedUnknown: Bool
 
+    private var orphans: String { Self.entry(forOrphaned: orphaned) }
+
     /// The approval entry for orphaned readings. It covers exactly this count.
-    private var orphans: String { "\(orphaned) orphaned readings" }
+    package static func entry(forOrphaned count: UInt64) -> String { "\(count) orphaned readings" }
 
     /// - Parameter orphaned: nil if the store could not report the count.
     package init(members: [Member], orphaned: UInt64? = 0) {

@@ -31,6 +31,8 @@ const LEDGER = [
   ["discarded", t("of deleted devices, or refused by the database")],
   ["damaged", t("lost")],
   ["orphaned", t("known to wait on a stopped node's disk")],
+  ["lost", t("of those, on a disk that is not expected back")],
+  ["single_copy", t("confirmed while no other node kept a copy")],
   ["rejected", t("refused, the sender was told")],
 ];
 const STATES = { alive: t("running"), suspect: t("not answering"), dead: t("down"), left: t("shut down") };
@@ -242,7 +244,7 @@ export class ClusterPage {
     if (!ledger) return;
     replaceFacts(
       this.#part.ledger,
-      LEDGER.map(([name, meaning]) => [t(name), count(ledger[name]), meaning]).concat(partial?.length ? [[t("without"), partial.join(", "), t("did not answer: the sums are too small")]] : []),
+      LEDGER.map(([name, meaning]) => [t(name.replace("_", " ")), count(ledger[name] ?? 0), meaning]).concat(partial?.length ? [[t("without"), partial.join(", "), t("did not answer: the sums are too small")]] : []),
     );
   }
 

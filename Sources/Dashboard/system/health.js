@@ -37,7 +37,7 @@ export function healthOf({ view, ledger, failures }, now, reach = { text: "", is
   ].filter(Boolean);
   const nodes = troubles.join(t(", and ")) || (here.length === 1 ? t("the node is running") : t`all ${count(here.length)} nodes are running`);
   const readings = ledger ? fate(ledger, Math.max(dead.length + quiet.length, view.partial.length), isStoreAway) : t("it is not known whether anything was lost");
-  const isBad = dead.length > 0 || isStoreAway || Boolean(ledger?.damaged) || reach.isFailing;
+  const isBad = dead.length > 0 || isStoreAway || Boolean(ledger?.damaged || ledger?.lost) || reach.isFailing;
   return {
     level: isBad ? "bad" : troubles.length > 0 || ledger?.orphaned || reach.text ? "warn" : "well",
     sentence: `${nodes[0].toUpperCase()}${nodes.slice(1)}; ${readings}. ${reach.text}`.trim(),
@@ -64,12 +64,12 @@ export function withTroubles(health, troubles) {
  * @param {number} absent the number of nodes that cannot be asked
  * @param {boolean} isStoreAway
  */
-function fate({ damaged, orphaned, pending, discarded }, absent, isStoreAway) {
+function fate({ damaged = 0, lost = 0, orphaned, pending, discarded }, absent, isStoreAway) {
   const waiting = [];
-  if (orphaned > 0) waiting.push(t`at least ${counted(orphaned, "reading still waits", "readings still wait")} on the disk of a stopped node`);
+  if (orphaned > lost) waiting.push(t`at least ${counted(orphaned - lost, "reading still waits", "readings still wait")} on the disk of a stopped node`);
   else if (absent > 0) waiting.push(absent === 1 ? t("the last readings that node accepted may still wait on its disk") : t("the last readings those nodes accepted may still wait on their disks"));
   if (isStoreAway && pending > 0) waiting.push(t`${counted(pending, "reading waits", "readings wait")} on disk for the database`);
-  if (damaged > 0) return [t`${counted(damaged, "reading was", "readings were")} lost`, ...waiting].join(t(", and "));
+  if (damaged + lost > 0) return [t`${counted(damaged + lost, "reading was", "readings were")} lost`, ...waiting].join(t(", and "));
   if (waiting.length > 0) return t`no loss is known, but ${waiting.join(t(", and "))}`;
   return discarded > 0 ? t`${counted(discarded, "reading was", "readings were")} discarded, and no other accepted reading was lost` : t("no accepted reading was lost");
 }

@@ -129,6 +129,10 @@ extension JSONWriter {
             json.value(ledger.orphaned)
             json.key("rejected")
             json.value(ledger.rejected)
+            json.key("lost")
+            json.value(ledger.lost)
+            json.key("single_copy")
+            json.value(ledger.singleCopy)
         }
     }
 }

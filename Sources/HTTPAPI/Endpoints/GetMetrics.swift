@@ -38,6 +38,7 @@ extension PrometheusText {
             ("discarded", "Accepted readings that were quarantined or whose device was deleted.", ledger.discarded),
             ("damaged", "Accepted readings lost to damage on disk.", ledger.damaged),
             ("rejected", "Readings refused before they were accepted.", ledger.rejected),
+            ("single_copy", "Readings acknowledged with one copy where two were wanted.", ledger.singleCopy),
         ]
         for (name, help, value) in counters {
             single("starling_readings_\(name)_total", .counter, help: help, Double(value))
@@ -45,8 +46,11 @@ extension PrometheusText {
         single(
             "starling_readings_pending", .gauge, help: "Accepted readings not stored yet.", Double(ledger.pending))
         single(
-            "starling_readings_orphaned", .gauge, help: "Readings in logs without a live node.",
+            "starling_readings_orphaned", .gauge, help: "Unstored readings that no live node has.",
             Double(ledger.orphaned))
+        single(
+            "starling_readings_lost", .gauge, help: "Orphaned readings whose data folder is not expected back.",
+            Double(ledger.lost))
     }
 
     fileprivate mutating func write(_ troubles: [StoreTrouble]) {

@@ -117,7 +117,7 @@ struct ImportRun {
             case .tooFast(let rejection, _): throw Stop(reason: "a device " + rejection.reason)
             case .refused(let error, _):
                 switch error {
-                case .overloaded, .logFull, .diskFull: try await wait(&pauses, because: Problem(error).detail)
+                case .overloaded, .logFull, .diskFull, .noCopy: try await wait(&pauses, because: Problem(error).detail)
                 case .draining, .unfit, .logFailed: throw Problem(error)
                 }
             }

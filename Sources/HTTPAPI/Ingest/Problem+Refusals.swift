@@ -54,6 +54,14 @@ extension Problem {
                 .diskFull,
                 "the disk with this node's data folder is full: make room on it; send again later, or to another node",
                 seconds: seconds)
+        case .noCopy(let seconds):
+            self = .retryLater(
+                .noCopy,
+                """
+                --copies is 2, and no other node keeps the second copy: send again later, or to another node; check \
+                that another node runs and has room on its disk
+                """,
+                seconds: seconds)
         case .draining:
             self = .retryLater(
                 .draining, "this node is shutting down: send to another one", seconds: HTTPLimits.retryAfterSeconds)

@@ -32,6 +32,7 @@ struct Problem: Error, Sendable {
         case overloaded
         case logFull = "log-full"
         case diskFull = "disk-full"
+        case noCopy = "no-second-copy"
         case unfit = "not-taken-by-log"
         case logFailed = "log-failed"
         case draining = "draining"
@@ -56,7 +57,7 @@ struct Problem: Error, Sendable {
             case .headersTooLarge: .requestHeaderFieldsTooLarge
             case .internalError: .internalServerError
             case .tooManyReadings, .tooManySeries: .tooManyRequests
-            case .overloaded, .logFull, .diskFull, .unfit, .logFailed, .draining: .serviceUnavailable
+            case .overloaded, .logFull, .diskFull, .noCopy, .unfit, .logFailed, .draining: .serviceUnavailable
             case .storeUnavailable, .notReady, .clockBehind, .streamsFull: .serviceUnavailable
             }
         }
@@ -77,6 +78,7 @@ struct Problem: Error, Sendable {
             case .overloaded: "Overloaded"
             case .logFull: "Ingest log full"
             case .diskFull: "Disk full"
+            case .noCopy: "No second copy"
             case .unfit: "Not taken by the ingest log"
             case .logFailed: "Disk failed"
             case .draining: "Shutting down"

@@ -69,6 +69,7 @@ extension Reader {
         case .overloaded(let seconds): wait = (seconds, "this node is overloaded")
         case .logFull(let seconds): wait = (seconds, "this node's ingest log is full, because the store is behind")
         case .diskFull(let seconds): wait = (seconds, "this node's disk is full")
+        case .noCopy(let seconds): wait = (seconds, "no other node keeps the second copy that --copies asks for")
         }
         waiting = (gate, rest)
         post(.ingested(.later(seconds: wait.seconds, reason: wait.reason)))

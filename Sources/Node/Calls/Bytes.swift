@@ -41,6 +41,11 @@ extension ByteWriter {
         if let time { write(time.microseconds) }
     }
 
+    mutating func write(_ log: LogID) {
+        write(log.high)
+        write(log.low)
+    }
+
     mutating func write(_ series: Series) throws(FormatError) {
         try series.device.encode(into: &self)
         write(string: series.metric.text)
@@ -100,6 +105,8 @@ extension ByteReader {
         guard value.isFinite else { throw .invalid(what: "number") }
         return value
     }
+
+    mutating func readLogID() throws(FormatError) -> LogID { try LogID(high: readUInt64(), low: readUInt64()) }
 
     mutating func readSeries() throws(FormatError) -> Series {
         Series(device: try DeviceID(decoding: &self), metric: try readMetric())

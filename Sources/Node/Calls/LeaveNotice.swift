@@ -1,14 +1,17 @@
+import Core
 import Ports
 package import Telemetry
 import Transport
 
-/// A leaving node's notice of unstored readings: its log's end position, which the checkpoint lacks.
+/// A departed node's last word on its unstored readings: its log's end position, which the checkpoint lacks.
 package struct LeaveNotice: Hashable, Sendable, WireValue {
     package let log: LogID
     package let writer: WriterID
     /// The last stored position known to the leaving node.
     package let position: LogPosition
     package let end: LogPosition
+    /// Known only if the notice comes from the node's news.
+    private(set) var source: LogSource?
 
     package init(log: LogID, writer: WriterID, position: LogPosition, end: LogPosition) {
         self.log = log
@@ -17,16 +20,29 @@ package struct LeaveNotice: Hashable, Sendable, WireValue {
         self.end = end
     }
 
+    init(_ notice: LogNotice) {
+        self.init(log: notice.source.log, writer: notice.source.run.writer, position: notice.stored, end: notice.end)
+        source = notice.source
+    }
+
+    var notice: LogNotice? {
+        source.map { LogNotice(source: $0, stored: position, end: end, isOwn: true, keeper: nil) }
+    }
+
+    /// Whether no later run has claimed the checkpoint. An earlier one holds it if this run never reached the store.
+    func applies(to row: Checkpoint) -> Bool {
+        row.writer == writer || source?.earlier.contains { $0.writer == row.writer } == true
+    }
+
     package func encode(into writer: inout ByteWriter) throws(FormatError) {
-        writer.write(log.high)
-        writer.write(log.low)
+        writer.write(log)
         writer.write(self.writer.number)
         writer.writeVarint(position.readings)
         writer.writeVarint(end.readings)
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
-        log = LogID(high: try reader.readUInt64(), low: try reader.readUInt64())
+        log = try reader.readLogID()
         writer = WriterID(try reader.readUInt64())
         position = LogPosition(try reader.readVarint())
         end = LogPosition(try reader.readVarint())

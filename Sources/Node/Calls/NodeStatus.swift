@@ -24,8 +24,7 @@ package struct NodeStatus: Hashable, Sendable, WireValue {
     }
 
     package func encode(into writer: inout ByteWriter) throws(FormatError) {
-        writer.write(log.high)
-        writer.write(log.low)
+        writer.write(log)
         for count in [
             ledger.accepted, ledger.stored, ledger.pending, ledger.duplicates, ledger.discarded, ledger.damaged,
             ledger.rejected,
@@ -37,7 +36,7 @@ package struct NodeStatus: Hashable, Sendable, WireValue {
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
-        log = LogID(high: try reader.readUInt64(), low: try reader.readUInt64())
+        log = try reader.readLogID()
         var ledger = Ledger()
         ledger.accepted = try reader.readVarint()
         ledger.stored = try reader.readVarint()

@@ -48,6 +48,14 @@ extension Overview: WireActor {
             WireCall(6, "mqtt") { _ = try await $0.mqtt() },
             WireCall(7, "report") { _ = try await $0.report() },
             WireCall(8, "reasons") { _ = try await $0.reasons(RejectedCall(device: nil, limit: 0)) },
+            WireCall(9, "keep") {
+                let log = IngestCore.OpenLog(id: LogID(high: 0, low: 0), base: .start, end: .start)
+                let source = LogSource(log, of: "", writer: .unclaimed)
+                _ = try await $0.keep(Shipment(source: source, stored: .start, from: .start, records: []))
+            },
+            WireCall(10, "take") {
+                try await $0.take(CopyNews(from: Owner(name: "", incarnation: 0), site: Site(machine: "")))
+            },
         ]
     }
 }

@@ -15,6 +15,7 @@ package final class CareBoard: Sendable {
         var losses: [(trouble: Trouble, at: Moment)] = []
         var deletions: [Trouble] = []
         var comparisons: [Trouble] = []
+        var lostReadings: UInt64 = 0
         /// Why the last look at the store failed.
         var storeFailure: StoreError?
         var makesBackups = false

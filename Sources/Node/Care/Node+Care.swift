@@ -68,6 +68,7 @@ extension Node {
             group.addTask { await self.askStoreAlways() }
             group.addTask { await self.warnOfDeletions() }
             group.addTask { await self.judgeUnlogged() }
+            group.addTask { await self.watchLosses() }
             group.addTask { await self.beat() }
         }
     }
@@ -104,6 +105,7 @@ extension Node {
             state.losses.removeAll { now.microseconds(since: $0.at) > Self.lossReportedFor }
             var all = condition.troubles + room.troubles + others + state.deletions + state.losses.map(\.trouble)
             all += state.comparisons
+            if state.lostReadings > 0 { all.append(NodeCondition.trouble(ofLosing: state.lostReadings)) }
             let wrongClock = state.clock.look(
                 node: settings.name, isSynchronised: isSynchronised, now: clock.continuousMoment, at: time)
             if let wrongClock { all.append(wrongClock) }

@@ -11,7 +11,8 @@ extension Node {
         let view = flock?.view
         let ring = ring.withLock { $0 }
         var ledger = await ownLedger()
-        ledger.orphaned = await ledgerOfDepartedNodes(try? await store.checkpoints()).orphaned
+        let gone = await ledgerOfDepartedNodes().ledger
+        (ledger.orphaned, ledger.lost) = (gone.orphaned, gone.lost)
         // A locked store still serves reads, so check that it accepts writes too.
         let takesWrites = await ingest.isStoreReachable
         return ClusterView(
@@ -45,11 +46,12 @@ extension Node {
     package func ledgerOfFlock() async -> FlockLedger {
         let missing = await askStatuses()
         var sum = await ownLedger()
-        let gone = await ledgerOfDepartedNodes(try? await store.checkpoints())
-        sum.orphaned = gone.orphaned
-        let silent = Set(missing)
+        let gone = await ledgerOfDepartedNodes().ledger
+        (sum.orphaned, sum.lost) = (gone.orphaned, gone.lost)
+        let (silent, neighbours) = (Set(missing), await keeper.neighbours)
         for owner in peers.owners where !silent.contains(owner) {
             if let status = statuses.withLock({ $0[owner] }) { sum = sum + status.ledger }
+            sum.singleCopy &+= neighbours.singleCopy(of: owner)
         }
         return FlockLedger(sum: sum, missing: missing.map(\.name), gone: gone)
     }
@@ -79,34 +81,6 @@ extension Node {
             statuses = statuses.filter { owners.contains($0.key) }
             for (owner, status) in given { statuses[owner] = status }
         }
-    }
-
-    /// The number of unstored readings in logs without a live node.
-    /// - Returns: nil if the store is unavailable.
-    func orphaned() async -> UInt64? {
-        guard let rows = try? await store.checkpoints() else { return nil }
-        return await ledgerOfDepartedNodes(rows).orphaned
-    }
-
-    /// The combined ledger of all logs without a live node, from cached checkpoints if the store is unreachable. A peer
-    /// that has not answered yet is matched to its log by name.
-    private func ledgerOfDepartedNodes(_ rows: [Checkpoint]?) async -> Ledger {
-        let rows = farewells.complete(rows)
-        let own = await ingest.logID
-        let known = statuses.withLock { $0 }
-        let logs = Set(known.values.map(\.log)).union([own])
-        let unknown = Set(peers.owners.filter { known[$0] == nil }.map(\.name))
-        return rows.filter { !logs.contains($0.log) && !unknown.contains($0.node) }
-            .reduce(into: Ledger()) { books, row in
-                let waiting = row.accepted - row.position
-                books.accepted &+= row.position.readings &+ waiting
-                books.stored &+= row.stored
-                books.duplicates &+= row.duplicates
-                books.discarded &+= row.discarded
-                books.damaged &+= row.damaged
-                books.pending &+= waiting
-                books.orphaned &+= waiting
-            }
     }
 
     private func members(_ view: FlockView?, _ ring: Ring) async -> [ClusterView.Member] {

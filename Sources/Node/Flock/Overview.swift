@@ -1,9 +1,10 @@
+package import Core
 package import Distributed
 import Ports
 package import Telemetry
 package import Transport
 
-/// Answers peers' status requests, keeping them off the busy scoring actor.
+/// Answers peers' status requests and takes their shipments, keeping them off the busy scoring actor.
 package distributed actor Overview {
     package typealias ActorSystem = ClusterActorSystem
     private let answer: @Sendable () async -> NodeStatus
@@ -11,13 +12,14 @@ package distributed actor Overview {
     private let rejections: Rejected
     private let readers: MQTTBoard
     private let care: CareBoard
+    private let keeper: Keeper
     private let hear: @Sendable (LeaveNotice) -> Void
 
     /// - Parameters:
     ///   - settle: flushes this node's device activity to the store; returns true on success.
     ///   - hear: records a leaving node's notice.
     package init(
-        actorSystem: ClusterActorSystem, rejected: Rejected, readers: MQTTBoard, care: CareBoard,
+        actorSystem: ClusterActorSystem, rejected: Rejected, readers: MQTTBoard, care: CareBoard, keeper: Keeper,
         answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
@@ -27,6 +29,7 @@ package distributed actor Overview {
         rejections = rejected
         self.readers = readers
         self.care = care
+        self.keeper = keeper
         self.hear = hear
     }
 
@@ -50,6 +53,12 @@ package distributed actor Overview {
     package distributed func mqtt() async throws -> MQTTReply { MQTTReply(readers: readers.all) }
 
     package distributed func report() async throws -> ReportReply { ReportReply(care.report) }
+
+    package distributed func keep(_ shipment: Shipment) async throws -> CopyReceipt {
+        CopyReceipt(end: await keeper.keep(shipment))
+    }
+
+    package distributed func take(_ news: CopyNews) async throws { await keeper.hear(news) }
 
     /// Records the notice of a node that is leaving with unstored readings in its log.
     package distributed func remember(_ word: LeaveNotice) async throws -> Flag {

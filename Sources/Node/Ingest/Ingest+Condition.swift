@@ -1,20 +1,35 @@
 import Core
 import Platform
-import Ports
+package import Ports
 import Synchronization
-import Telemetry
+package import Telemetry
 
-/// What the ingest role knows of the node's troubles.
+/// What the ingest role knows of its log and of the node's troubles.
 extension Ingest {
     /// The age of a backlog from which it counts as stalled if none of it is stored, in microseconds.
     private static let stalledAfter: Int64 = 5_000_000
     /// For how long a failed call counts if no other follows, in microseconds.
     private static let failedCallKept: Int64 = 600_000_000
 
+    /// This log's ledger. The node adds `orphaned`, which covers all logs without a live node.
+    package var ledger: Ledger { core.ledger }
+    package var logID: LogID { core.log }
+
+    /// The notice of unstored readings to send to peers when leaving; nil if everything is stored.
+    var farewell: LeaveNotice? {
+        guard core.ledger.pending > 0 else { return nil }
+        return LeaveNotice(
+            log: core.log, writer: core.writer, position: core.checkpoint?.position ?? .start, end: core.end)
+    }
+
+    /// A log that has failed is left to its keeper.
+    var notice: LogNotice? { core.isSound ? core.notice : nil }
+
     /// Call this about once a second.
     func condition() -> NodeCondition {
         var condition = NodeCondition(node: node)
         (condition.logFailure, condition.storeFailure) = (core.logFailure, storeFailure)
+        condition.unmetPolicy = core.lacksCopy(now: clock.moment) ? copying.policy : nil
         condition.isLogFull = isLogFull && !isDiskFull
         let position = core.checkpoint?.position
         condition.isStalled =

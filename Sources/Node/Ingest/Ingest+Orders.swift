@@ -14,6 +14,7 @@ extension Ingest {
         switch order {
         case .append(let number, let records): await append(number, records)
         case .call(let owner, let call): await self.call(owner, call)
+        case .ship(let number, let keeper, let shipment): await ship(number, shipment, to: keeper)
         case .commit(let transaction): await commit(transaction)
         case .rehearse(let batches): await rehearse(batches)
         case .claim(let log, let old, let writer): await claim(log, from: old, writer)
@@ -33,7 +34,11 @@ extension Ingest {
             return await step(.appendFailed(number, .diskFull(reason)))
         }
         do {
-            try await log.append(records, sync: needsSync)
+            if needsSync, hasKeeper.load(ordering: .relaxed) {
+                try await appendAndShip(number, records)
+            } else {
+                try await log.append(records, sync: needsSync)
+            }
             await appended(number, holdsReadings: needsSync)
         } catch {
             await step(.appendFailed(number, await report(error)))
@@ -141,8 +146,9 @@ extension Ingest {
     }
 
     private nonisolated func register(_ log: LogID, _ writer: WriterID, replacing replaced: LogID?) async {
+        let node = copying.takeover?.source.node ?? node
         await report { () async throws(StoreError) in
-            try await self.store.register(log: log, node: self.node, by: writer, replacing: replaced)
+            try await self.store.register(log: log, node: node, by: writer, replacing: replaced)
         }
     }
 

@@ -8,12 +8,13 @@ extension Ingest {
         var random = SystemRandomNumberGenerator()
         let new = LogID(using: &random)
         do throws(LogError) {
-            try await log.retire(newID: new)
+            try await log.retire(newID: new, from: await core.retainsFrom)
+            let own = "\(reason.finding) This node stores its log's readings under a new log id"
+            let copied =
+                "The checkpoint does not fit the copy of a peer's log, so this node stores it under a new log id"
+            let isOwn = copying.takeover == nil
             logger.warning(
-                """
-                \(reason.finding) This node stores its log's readings under a new log id; readings that the store \
-                already has count as duplicates. \(reason.advice)
-                """,
+                "\(isOwn ? own : copied); readings that the store already has count as duplicates. \(isOwn ? reason.advice : "")",
                 metadata: ["reason": "\(reason.rawValue)", "old": "\(old)", "new": "\(new)"])
             await retirementWent(nil)
             await step(.retired(log.found))
@@ -49,6 +50,7 @@ extension IngestCore.RetireReason {
         case .rowBeyondLog: "The store's checkpoint is beyond the end of this node's log."
         case .claimedByAnother: "Another process is writing with this node's log id."
         case .rowMisplaced: "The store's checkpoint for this node's log points into the middle of a record."
+        case .gap: "The log lacks readings that another copy of it may hold."
         }
     }
 
@@ -61,7 +63,10 @@ extension IngestCore.RetireReason {
             lost readings that no log holds cannot be recovered.
             """
         case .rowBeyondLog:
-            "Was the data folder restored from a backup, or did the disk lose what it had synced? Check the disk: readings that it lost and that were not stored are gone."
+            """
+            After a power cut this is harmless: a peer has stored readings that this node had not synced yet. Otherwise, \
+            was the data folder restored from a backup, or did the disk lose what it had synced? Check the disk.
+            """
         case .claimedByAnother:
             """
             Was the data folder copied, or does a second machine use it? Each node needs a folder of its own: stop \
@@ -69,6 +74,7 @@ extension IngestCore.RetireReason {
             """
         case .rowMisplaced:
             "Was the store's checkpoints table changed by hand? Only nodes may write to it."
+        case .gap: "The ledger counts them as damaged, even if the other copy gets them stored. Check the disk."
         }
     }
 }

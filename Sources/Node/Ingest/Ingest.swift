@@ -19,6 +19,7 @@ package actor Ingest {
     let logger: Logger
     /// Resolves an owner's actor; throws if it is unreachable.
     let scoring: @Sendable (Owner) throws -> Scoring
+    let copying: Copying
     private var requests: [IngestCore.RequestID: (batch: ReadingBatch, answer: @Sendable (AcceptError?) -> Void)] = [:]
     private var requestsCount: UInt64 = 0
     /// Bounded by the core, which has at most one append, read and commit in flight, and one call per owner.
@@ -33,6 +34,8 @@ package actor Ingest {
     /// A copy of the core's `busyFrom`, in microseconds; `Int64.max` stands for nil.
     private let busyFrom = Atomic<Int64>(.max)
     private let busyRetryAfterSeconds: Int
+    /// A copy of the core's `hasKeeper`.
+    let hasKeeper = Atomic(false)
     /// Whether `refusal` has refused a request since the last event.
     private let hasRefused = Atomic(false)
     /// Why the store is away; nil while it is not.
@@ -55,6 +58,7 @@ package actor Ingest {
     var isRetirementStuck = false
     private var backlogAge = BacklogAge()
     private var refusedAt: Moment?
+    private var isStarted = false
     private var isStopped = false
     /// Whether `drain` should return without waiting.
     private var isImpatient = false
@@ -68,7 +72,8 @@ package actor Ingest {
 
     package init(
         log: IngestLog, store: any ReadingStore, node: String, limits: IngestLimits, clock: SystemClock,
-        logger: Logger, reserveFile: String? = nil, scoring: @escaping @Sendable (Owner) throws -> Scoring
+        logger: Logger, reserveFile: String? = nil, copying: Copying = Copying(),
+        scoring: @escaping @Sendable (Owner) throws -> Scoring
     ) {
         self.log = log
         self.store = store
@@ -78,7 +83,12 @@ package actor Ingest {
         self.reserveFile = reserveFile
         self.scoring = scoring
         busyRetryAfterSeconds = limits.busyRetryAfterSeconds
-        core = IngestCore(log: log.found, writer: log.life, node: node, limits: limits)
+        self.copying = copying
+        // A copy can be taken over several times, and owners expect the calls of one writer to be numbered in order.
+        var random = SystemRandomNumberGenerator()
+        core = IngestCore(
+            log: log.found, writer: copying.takeover == nil ? log.life : WriterID(using: &random), node: node,
+            limits: limits, copies: copying.policy, takeover: copying.takeover)
         (unlogged, unloggedInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(Self.unloggedMax))
         (orders, ordersInput) = AsyncStream.makeStream()
         (wakes, wakesInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
@@ -91,7 +101,7 @@ package actor Ingest {
             group.addTask {
                 for await _ in self.wakes { await self.takeOffers() }
             }
-            step(.started(log.found))
+            step(.tick)
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -109,7 +119,7 @@ package actor Ingest {
         }
     }
 
-    /// Returns when the batch is on this node's disk, synced.
+    /// Returns when the batch is synced to this node's disk, and to a peer's if `--copies` asks for that.
     package func accept(_ batch: ReadingBatch) async throws(AcceptError) {
         guard !isStopped else { throw .draining }
         let refusal = await withCheckedContinuation { continuation in
@@ -177,17 +187,6 @@ package actor Ingest {
         step(.ring(newest()))
     }
 
-    /// This log's ledger. The node adds `orphaned`, which covers all logs without a live node.
-    package var ledger: Ledger { core.ledger }
-    package var logID: LogID { core.log }
-
-    /// The notice of unstored readings to send to peers when leaving; nil if everything is stored.
-    var farewell: LeaveNotice? {
-        guard core.ledger.pending > 0 else { return nil }
-        return LeaveNotice(
-            log: core.log, writer: core.writer, position: core.checkpoint?.position ?? .start, end: core.end)
-    }
-
     /// An upper bound of the age of the oldest unstored reading, in microseconds.
     package func backlog() -> Int64 {
         lookAtBacklog()
@@ -251,6 +250,7 @@ package actor Ingest {
     // MARK: Driving the core
 
     func step(_ event: IngestCore.Event) {
+        if !exchange(&isStarted, with: true) { step(.started(log.found)) }
         for effect in core.handle(event, now: clock.moment) {
             switch effect {
             case .acknowledge(let accepted): answer(accepted, nil)
@@ -259,6 +259,7 @@ package actor Ingest {
             }
         }
         busyFrom.store(core.busyFrom?.microseconds ?? .max, ordering: .relaxed)
+        hasKeeper.store(core.hasKeeper, ordering: .relaxed)
         if hasRefused.exchange(false, ordering: .relaxed) { refusedAt = clock.moment }
         if let failure = core.logFailure { failed.withLock { $0 = failure } }
         if core.isRunning || core.logFailure != nil { resume(&readyWaiters) }
@@ -271,7 +272,7 @@ package actor Ingest {
             guard let request = requests.removeValue(forKey: id) else { continue }
             request.answer(refusal)
             switch refusal {
-            case .diskFull, .logFull, .logFailed: unloggedInput.yield(request.batch)
+            case .diskFull, .logFull, .logFailed, .noCopy: unloggedInput.yield(request.batch)
             case nil, .overloaded, .draining, .unfit: break
             }
         }
@@ -281,9 +282,4 @@ package actor Ingest {
         for waiter in waiters { waiter.resume() }
         waiters = []
     }
-}
-
-extension IngestLog {
-    /// The log's current state, as the core needs it.
-    var found: IngestCore.OpenLog { IngestCore.OpenLog(id: id, base: base, end: end, replaces: replaces, lives: lives) }
 }

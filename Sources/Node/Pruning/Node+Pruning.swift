@@ -111,7 +111,9 @@ extension Node: PrunedFlock {
                     name: member.name, incarnation: member.id.incarnation,
                     state: member.status == .dead ? .dead : .suspect))
         }
-        return FleetReport(members: members, orphaned: await orphaned())
+        // Readings in a copy also hide from the store which devices have reported.
+        let gone = await ledgerOfDepartedNodes()
+        return FleetReport(members: members, orphaned: gone.isFresh ? gone.ledger.pending : nil)
     }
 
     private static func state(backlog: Int64, refuses: Bool) -> FleetReport.Member.State {

@@ -36,7 +36,8 @@ extension Alert {
     /// It no longer explains the silence once the device has had time to come back.
     package func explains(_ silence: AnomalyEpisode, at time: Instant) -> Bool {
         guard silence.what == .silence, priority == .high, subject != Trouble.loss,
-            part == .broker || part == .disk || part == .clock || (part == .store && subject == nil),
+            part == .broker || part == .disk || part == .clock || (part == .copies && subject != nil)
+                || (part == .store && subject == nil),
             silence.start.microseconds(since: episode.peak) <= Self.causeMargin,
             episode.peak.microseconds(since: silence.peak) <= Self.causeMargin
         else { return false }

@@ -2,7 +2,7 @@ package import Telemetry
 
 /// The operations that a node offers to clients. `HTTPAPI` uses the node only through this protocol.
 package protocol NodeService: ModelService, OperatorService, NameService, CareService, JournalService {
-    /// Appends to the ingest log and returns when the batch is synced to this node's disk.
+    /// Appends to the ingest log and returns when the batch is synced to as many disks as `--copies` asks for.
     func accept(_ batch: ReadingBatch) async throws(AcceptError)
 
     /// The callback form of `accept`. `answer` is called once, on any thread, with the error if the batch was refused.
@@ -149,6 +149,8 @@ package enum AcceptError: Error, Hashable, Sendable {
     case logFull(retryAfterSeconds: Int)
     /// The log is below its limit, but the disk is full.
     case diskFull(retryAfterSeconds: Int)
+    /// The node must keep two copies, and no peer takes the second.
+    case noCopy(retryAfterSeconds: Int)
     case draining
     /// The log is healthy but cannot hold this particular batch.
     case unfit(String)
@@ -233,14 +235,18 @@ package struct Ledger: Hashable, Sendable {
     package var duplicates: UInt64 = 0
     package var discarded: UInt64 = 0
     package var damaged: UInt64 = 0
-    /// Readings in logs without a live node.
+    /// Readings in logs without a live node, of which no live node has a copy.
     package var orphaned: UInt64 = 0
+    /// The orphaned readings whose data folder is not expected back.
+    package var lost: UInt64 = 0
     package var rejected: UInt64 = 0
+    /// Readings acknowledged with one copy where two were wanted, since the node started.
+    package var singleCopy: UInt64 = 0
 
     package init() {}
 
-    /// Sums two nodes' ledgers. `orphaned` is not summed: every node reads it from the shared store, at slightly
-    /// different times.
+    /// Sums two nodes' ledgers. `orphaned` and `lost` are not summed: every node reads them from the shared store, at
+    /// slightly different times.
     package static func + (lhs: Ledger, rhs: Ledger) -> Ledger {
         var sum = lhs
         sum.accepted &+= rhs.accepted
@@ -250,7 +256,9 @@ package struct Ledger: Hashable, Sendable {
         sum.discarded &+= rhs.discarded
         sum.damaged &+= rhs.damaged
         sum.rejected &+= rhs.rejected
+        sum.singleCopy &+= rhs.singleCopy
         sum.orphaned = max(lhs.orphaned, rhs.orphaned)
+        sum.lost = max(lhs.lost, rhs.lost)
         return sum
     }
 }

@@ -163,6 +163,8 @@ package struct JobRow: Hashable, Sendable {
     package let lastResult: String?
     package let waiting: Waiting?
     package let lastTick: Tick?
+    /// The `Approval.members` that an operator has given up.
+    package var givenUp: [String] = []
 
     package init(
         token: FencingToken, holder: String, lastRun: Instant?, lastResult: String?, waiting: Waiting?, lastTick: Tick?

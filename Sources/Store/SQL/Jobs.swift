@@ -167,11 +167,12 @@ extension SQLConnection {
             func approval(_ column: Int32) -> Approval {
                 Approval(heardThrough: row.timeIfAny(column), members: MemberLines.members(in: row.text(column + 1)))
             }
-            let job = JobRow(
+            var job = JobRow(
                 token: FencingToken(row.bits(0)), holder: row.text(1), lastRun: row.timeIfAny(2),
                 lastResult: row.textIfAny(3),
                 waiting: row.textIfAny(4).map { Waiting(reason: $0, approval: approval(5)) },
                 lastTick: row.timeIfAny(9).map { Tick(through: $0, total: row.int64(10)) })
+            job.givenUp = approval(7).members
             let steady = row.timeIfAny(11).map { SteadyClock(time: $0, lead: row.int64(12), since: row.time(13)) }
             return StoredJob(
                 row: job, approved: approval(7), waitingLines: row.text(6), approvedLines: row.text(8), steady: steady)

@@ -72,5 +72,6 @@ extension Language {
         "series": "Messreihen",
         "certificate": "Zertifikat",
         "backup": "Sicherung",
+        "copies": "Kopien",
     ]
 }

@@ -13,6 +13,20 @@ extension Language {
         "The cause: {}": "Die Ursache: {}",
         "it takes no readings; look at the database server and its disk":
             "Sie nimmt keine Messwerte an; prüfen Sie den Datenbankserver und seinen Datenträger",
+        "Node {} refuses readings, because --copies is 2 and no other node keeps the second copy":
+            "Knoten {} lehnt Messwerte ab, weil --copies 2 ist und kein anderer Knoten die zweite Kopie hält",
+        "No other node keeps a copy of what node {} accepts, so readings are lost if its disk fails":
+            "Kein anderer Knoten hält eine Kopie dessen, was Knoten {} annimmt; fällt sein Datenträger aus, gehen Messwerte verloren",
+        "Check that another node runs, has room on its disk, and can be reached by TCP on its gossip port":
+            "Prüfen Sie, dass ein anderer Knoten läuft, Platz auf seinem Datenträger hat und per TCP am Gossip-Port erreichbar ist",
+        "Accepted readings are lost, at least {}: neither the store nor a running node has them":
+            "Angenommene Messwerte sind verloren, mindestens {}: Weder die Datenbank noch ein laufender Knoten hat sie",
+        "If a stopped node's data folder still exists, start that node or run 'starling drain' on it":
+            "Gibt es den Datenordner eines gestoppten Knotens noch, starten Sie diesen Knoten oder führen Sie 'starling drain' darauf aus",
+        "Otherwise run 'starling prune --approve' to end this alarm":
+            "Andernfalls führen Sie 'starling prune --approve' aus, um diesen Alarm zu beenden",
+        "The copy of the readings of node {} is damaged on node {}, so some are lost unless that node returns with its data folder":
+            "Die Kopie der Messwerte von Knoten {} ist auf Knoten {} beschädigt; einige sind verloren, wenn jener Knoten nicht mit seinem Datenordner zurückkehrt",
         "Node {} is down": "Knoten {} ist ausgefallen",
         "The others have taken over, but devices that send only to it cannot deliver":
             "Die anderen haben übernommen, aber Geräte, die nur an ihn senden, können nichts abliefern",

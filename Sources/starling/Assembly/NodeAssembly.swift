@@ -92,6 +92,9 @@ enum NodeAssembly {
         node.limits.backlogReadingsMax = backlogReadingsMax
         node.limits.callDelay = callDelay
         node.machine = HostName.short
+        node.copies = settings.copies
+        node.site = Site(
+            machine: settings.machine ?? Site.machine(at: neighbourhood.address.host), zone: settings.zone ?? "")
         if case .sqlite(let path) = settings.store {
             (node.storeFile, node.limits.commitReadingsMax) = (path, sqliteCommitReadingsMax)
         }

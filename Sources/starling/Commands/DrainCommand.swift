@@ -14,8 +14,9 @@ struct DrainCommand: AsyncParsableCommand {
         commandName: "drain",
         abstract: "Stores the readings left in the ingest log of a decommissioned node.",
         discussion: """
-            Scores and stores the readings as the node would at its next start, then exits 0. Stop the node first: a \
-            running node locks its data folder. An interrupted drain is safe to repeat; no reading is stored twice.
+            Scores and stores the readings as the node would at its next start, and those in its copies of other \
+            nodes' logs, then exits 0. Stop the node first: a running node locks its data folder. An interrupted drain \
+            is safe to repeat; no reading is stored twice.
 
             Examples:
               starling drain --data-dir ./data/n3 --store sqlite:./data/starling.db
@@ -33,7 +34,8 @@ struct DrainCommand: AsyncParsableCommand {
         let store = try await openStore(logger)
         let log = try openLog()
         let row = try await store.checkpoint(of: log.id)
-        guard row?.position != log.end else {
+        let copies = (try? FileManager.default.contentsOfDirectory(atPath: dataDirectory + "/copies")) ?? []
+        guard row?.position != log.end || !copies.isEmpty else {
             await log.close()
             await store.close()
             return StandardOutput.put("All readings of the log in \(dataDirectory) are already stored.")
@@ -57,12 +59,14 @@ struct DrainCommand: AsyncParsableCommand {
         configuration.maximumGracefulShutdownDuration = .seconds(10)
         try await ServiceGroup(configuration: configuration).run()
         let ledger = await node.cluster().ledger
-        guard ledger.pending == 0 else {
-            throw Failure("stopped with \(ledger.pending) readings left in \(dataDirectory); run it again")
+        let copied = await node.pendingInCopies()
+        guard ledger.pending == 0, copied == nil else {
+            let left = copied == nil ? "\(ledger.pending)" : "some"
+            throw Failure("stopped with \(left) readings left in \(dataDirectory); run it again")
         }
         StandardOutput.put(
             """
-            All stored. Ledger of this log: accepted \(ledger.accepted) = stored \(ledger.stored) + duplicates \
+            All stored\(copies.isEmpty ? "" : ", also the copies of other logs"). Ledger of this log: accepted \(ledger.accepted) = stored \(ledger.stored) + duplicates \
             \(ledger.duplicates) + discarded \(ledger.discarded) + damaged \(ledger.damaged)
             """)
     }
@@ -114,8 +118,9 @@ private struct Drain: Service {
             var pending = UInt64.max
             var movedAt = clock.now
             while true {
-                let left = await node.cluster().ledger.pending
-                if left == 0, node.unreadiness == nil { return }
+                let (isReady, copied) = (node.unreadiness == nil, await node.pendingInCopies())
+                let left = await node.cluster().ledger.pending + (copied ?? 0)
+                if left == 0, copied == nil, isReady { return }
                 if left != pending { (pending, movedAt) = (left, clock.now) }
                 guard movedAt.duration(to: clock.now) < Self.patience else { return }
                 try await Task.sleep(for: Self.lookPeriod)

@@ -7,6 +7,7 @@ package enum Invitation {
         let table = Setting.table
         return [
             table.name, table.http, table.gossip, table.advertise, table.join, table.dataDirectory, table.logLimit,
+            table.zone, table.machine,
             table.apiKeys, table.keyRate, table.insecureOpen, table.tlsCertificate, table.tlsKey, table.logLevel,
             table.logFormat,
         ]

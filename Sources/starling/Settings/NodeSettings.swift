@@ -32,6 +32,10 @@ package struct NodeSettings: Hashable, Sendable {
     package var leaseTTL = Duration.seconds(3)
     package var dataDirectory: String
     package var logLimitBytes: Int64 = 1 << 30
+    package var copies = CopyPolicy.auto
+    package var zone: String?
+    /// Nil lets the advertised address stand for the machine.
+    package var machine: String?
     package var backupDirectory: String?
     package var inactiveAfter = Duration.seconds(60)
     /// Nil retires no device.

@@ -1,3 +1,4 @@
+import Core
 import Logging
 import Telemetry
 
@@ -21,6 +22,8 @@ struct SettingFormat<Value>: Sendable {
 extension SettingFormat {
     static var boolean: SettingFormat<Bool> { .init(nil, SettingValues.flag) }
     static var nodeName: SettingFormat<String> { .init("name", SettingValues.name) }
+    static var siteName: SettingFormat<String?> { .init("name", SettingValues.site, text: textOrNone) }
+    static var copies: SettingFormat<CopyPolicy> { .init("number", SettingValues.copies) { $0.rawValue } }
     static var header: SettingFormat<String> { .init("name", SettingValues.header) }
     static var folder: SettingFormat<String> { .init("folder", SettingValues.path) }
     static var folderOrNone: SettingFormat<String?> { .init("folder", SettingValues.path, text: textOrNone) }

@@ -41,7 +41,22 @@ package struct SettingTable: Sendable {
         help: "Folder that holds the ingest log, and a copy of the limits and names.")
     package let logLimit = Setting(
         "log-limit", \.logLimitBytes, .logLimit,
-        help: "Maximum size of the ingest log on disk, at least 16MiB. The node answers 503 when the log is full.")
+        help: """
+            Maximum size of the ingest log on disk, at least 16MiB. The node answers 503 when the log is full. Copies \
+            of other nodes' logs get as much again.
+            """)
+    package let copies = Setting(
+        "copies", \.copies, .copies,
+        help: """
+            How many nodes have a reading before its 202. `auto`: two if a node on another machine answers, otherwise \
+            one. `2`: always two, otherwise 503. `1`: only this node.
+            """)
+    package let zone = Setting(
+        "zone", \.zone, .siteName,
+        help: "The room, site or cloud zone of this node. The second copy goes to another zone if there is one.")
+    package let machine = Setting(
+        "machine", \.machine, .siteName, defaultNote: "the advertised address",
+        help: "The machine of this node. Give containers on one machine the same, so that copies go elsewhere.")
     package let backupDirectory = Setting(
         "backup-dir", \.backupDirectory, .folderOrNone,
         help: "Folder for a daily backup of the store. The node checks each backup and keeps the last seven.")

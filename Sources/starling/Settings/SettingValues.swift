@@ -1,3 +1,4 @@
+import Core
 import Foundation
 package import Logging
 import Platform
@@ -15,6 +16,22 @@ package enum SettingValues {
             throw ValueError(expected: "a name of 1 to \(nameBytesMax) bytes without spaces and slashes")
         }
         return text
+    }
+
+    /// The longest name of a Kubernetes node.
+    private static let siteBytesMax = 253
+
+    static func site(_ text: String) throws(ValueError) -> String {
+        let name = text.trimmingCharacters(in: .whitespaces)
+        guard (1...siteBytesMax).contains(name.utf8.count) else {
+            throw ValueError(expected: "a name of 1 to \(siteBytesMax) bytes")
+        }
+        return name
+    }
+
+    static func copies(_ text: String) throws(ValueError) -> CopyPolicy {
+        guard let policy = CopyPolicy(rawValue: text.lowercased()) else { throw ValueError(expected: "auto, 1 or 2") }
+        return policy
     }
 
     package static func path(_ text: String) throws(ValueError) -> String {

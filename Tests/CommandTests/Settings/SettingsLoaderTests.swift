@@ -39,7 +39,8 @@ import starling
                 "--name host", "--http 127.0.0.1:8080", "--gossip 127.0.0.1:7946", "--advertise 127.0.0.1:7946",
                 "--join none", "--store sqlite:./data/starling.db", "--lease file:./data/pruner.lease",
                 "--lease-ttl 3s",
-                "--data-dir ./data/host", "--log-limit 1GiB", "--backup-dir none", "--inactive-after 1m",
+                "--data-dir ./data/host", "--log-limit 1GiB", "--copies auto", "--zone none", "--machine none",
+                "--backup-dir none", "--inactive-after 1m",
                 "--retire-after 7d", "--delete-after never",
                 "--prune-every 1m", "--retention never", "--disk-limit none", "--train-every 1d", "--device-rate none",
                 "--key-rate none",
@@ -113,6 +114,7 @@ import starling
         (.leaseTTL, "3", "--lease-ttl: '3' is not valid; expected a duration"),
         (.leaseTTL, "50ms", "--lease-ttl: '50ms' is not valid; expected 100ms to 24h"),
         (.leaseTTL, "25h", "--lease-ttl: '25h' is not valid; expected 100ms to 24h"),
+        (Setting.table.copies, "3", "--copies: '3' is not valid; expected auto, 1 or 2"),
         (.logLimit, "1MiB", "--log-limit: '1MiB' is not valid; expected at least 16MiB"),
         (.logFormat, "xml", "--log-format: 'xml' is not valid; expected text or json"),
         (

@@ -48,10 +48,10 @@ struct IngestDriver {
     private var readingsCount = 0
     private var writersCount: UInt64 = 1
 
-    init(node: String? = nil, limits: IngestLimits = IngestLimits()) {
+    init(node: String? = nil, limits: IngestLimits = IngestLimits(), copies: CopyPolicy = .one) {
         core = IngestCore(
             log: IngestCore.OpenLog(id: logID, base: .start, end: .start), writer: WriterID(1), node: node,
-            limits: limits)
+            limits: limits, copies: copies)
     }
 
     var opened: IngestCore.OpenLog {
@@ -160,6 +160,7 @@ struct IngestDriver {
         case .readLog(let purpose, let log, let start): read(purpose, log, start)
         case .trim(_, let position): base = max(base, position)
         case .retire: rename()
+        case .ship(let number, _, _): step(.shipped(number, nil))
         case .acknowledge, .refuse: break
         }
     }

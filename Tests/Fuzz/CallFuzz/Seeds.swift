@@ -65,6 +65,25 @@ enum Seeds {
         return RejectedReply(devices: rows)
     }
 
+    /// Each with its place among the checks.
+    private static var copyCalls: [(Int, (String, any WireValue))] {
+        let (log, end) = (LogID(high: 3, low: 4), LogPosition(41))
+        let run = WriterRun(writer: WriterID(9), start: .start)
+        let source = LogSource(log: log, node: "n0", replaces: log, run: run, earlier: [run])
+        let reading = Reading(series: Series(device: device, metric: metric), time: .epoch, value: 4)
+        let records: [LogRecord] = [
+            .readings(LogPosition(40), ReadingBatch(receivedAt: .epoch, readings: [reading])),
+            .verdicts(LogPosition(40), VerdictBatch(repeating: verdict, count: 1)),
+        ]
+        var news = CopyNews(from: owner, site: Site(machine: "m", zone: "z"))
+        news.logs = [LogNotice(source: source, stored: .start, end: end, isOwn: true, keeper: "n2")]
+        news.copies = [log: end]
+        return [
+            (27, ("shipment", Shipment(source: source, stored: .start, from: .start, records: records))),
+            (28, ("receipt", CopyReceipt(end: end))), (29, ("news", news)),
+        ]
+    }
+
     static func all() throws -> [Seed] {
         let state = SlotState(tombstones: [device: .epoch], awaitsRows: true)
         let gift = PullReply.SlotTransfer(slot: Slot(5), pieces: [state, SlotState()], isWhole: false, passedOn: owner)
@@ -80,7 +99,8 @@ enum Seeds {
             ("device", device), ("instant", Instant(microseconds: 1)), ("score-columns", scoreCall),
             ("rejected", RejectedCall(device: device, limit: 100)), ("rejected-reply", rejected),
         ]
-        return try values.enumerated().map { kind, value in
+        let numbered = values.enumerated().map { ($0, $1) } + copyCalls
+        return try numbered.map { kind, value in
             var writer = ByteWriter()
             writer.write(UInt8(kind))
             try value.1.encode(into: &writer)

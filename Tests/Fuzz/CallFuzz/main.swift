@@ -39,7 +39,8 @@ let checks: [(UnsafeRawBufferPointer) -> Void] = [
     { check(FeedbackCall.self, $0) }, { check(FeedbackReply.self, $0) }, { check(LeaveNotice.self, $0) },
     { check(OfflineCall.self, $0) }, { check(MQTTReply.self, $0) }, { check(ReasonsReply.self, $0) },
     { check(ForecastReply.self, $0) }, { check(ForecastCall.self, $0) }, { check(CompareCall.self, $0) },
-    { check(PeerAlarms.self, $0) }, { check(DetectorCall.self, $0) },
+    { check(PeerAlarms.self, $0) }, { check(DetectorCall.self, $0) }, { check(Shipment.self, $0) },
+    { check(CopyReceipt.self, $0) }, { check(CopyNews.self, $0) },
 ]
 
 try Fuzzer.run(seeds: Seeds.all) { bytes in

@@ -144,6 +144,9 @@ package struct NodeLedger: Decodable, Hashable, Sendable {
     package let damaged: Int
     package let orphaned: Int
     package let rejected: Int
+    /// Nil from older releases.
+    package let lost: Int?
+    package let single_copy: Int?
 
     /// The invariant of the architecture: nothing is ever unaccounted for.
     package var isClosed: Bool { accepted == stored + pending + duplicates + discarded + damaged }

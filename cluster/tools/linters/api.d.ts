@@ -265,6 +265,8 @@ interface Ledger {
   damaged: number;
   orphaned: number;
   rejected: number;
+  lost: number;
+  single_copy: number;
 }
 
 interface Member {

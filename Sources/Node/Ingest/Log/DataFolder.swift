@@ -11,6 +11,7 @@ import Telemetry
 ///     log.new/         a copy of the log under a new id, not yet in use
 ///     log.old/         the replaced log, being removed
 ///     damaged/         damaged segments, kept for inspection
+///     copies/          the logs of peers, each in a data folder of its own (`CopyFolders`)
 final class DataFolder: Sendable {
     /// Maximum number of segments kept in `damaged/`. The oldest are deleted first.
     static let damagedCountMax = 8

@@ -14,28 +14,29 @@ extension IngestLog {
     /// The copy is written to `log.new`; then `log` becomes `log.old`, `log.new` becomes `log`, and `log.old` is
     /// removed. Each step is durable before the next, and opening completes or rolls back an interrupted switch, so one
     /// complete log always exists.
+    /// - Parameter position: leaves out the readings before it. It then counts as the old base.
     /// - Returns: the old base. Subtract it from an old position to get the new one.
     /// - Throws: `.diskFull` (a second copy must fit) or `.folder`, with the old log still in use; `.failed`,
     ///   `.closed`.
     @discardableResult
-    package func retire(newID: LogID) async throws(LogError) -> LogPosition {
+    package func retire(newID: LogID, from position: LogPosition = .start) async throws(LogError) -> LogPosition {
         try beginCall()
         let result = await writing.run { () -> Result<LogPosition, LogError> in
             self.endCall()
             // Block reads while the files are replaced.
-            return self.reading.runBlocking { self.retireNow(newID: newID) }
+            return self.reading.runBlocking { self.retireNow(newID: newID, from: position) }
         }
         return try result.get()
     }
 
-    private func retireNow(newID: LogID) -> Result<LogPosition, LogError> {
+    private func retireNow(newID: LogID, from position: LogPosition) -> Result<LogPosition, LogError> {
         let (id, segments, end, failure) = state.withLock { ($0.id, $0.segments, $0.end, $0.failure) }
         if let failure { return .failure(failure) }
-        let base = segments[0].base
+        let base = max(segments[0].base, position)
         // Keep the known end: even if the disk has lost the tail, those readings may still be in memory.
         let newEnd = LogPosition(end - base)
         do throws(LogError) {
-            let copy = try copyRecords(of: segments, from: id, to: newID)
+            let copy = try copyRecords(of: segments, from: id, to: newID, base: base)
             try swapLogs()
             writer.withLock { writer in
                 writer = LogWriter(
@@ -66,12 +67,12 @@ extension IngestLog {
     }
 
     private func copyRecords(
-        of segments: [Segment], from id: LogID, to newID: LogID
+        of segments: [Segment], from id: LogID, to newID: LogID, base: LogPosition
     ) throws(LogError) -> RetirementCopy {
         for leftover in [folder.newLog, folder.oldLog] { folder.remove(folder: leftover) }
         try DataFolder.make(folder.newLog)
         var copy = try RetirementCopy(
-            folder: folder, settings: settings, id: newID, replaces: id, base: segments[0].base)
+            folder: folder, settings: settings, id: newID, replaces: id, base: base)
         for segment in segments {
             let file = try folder.open(folder.log + "/" + segment.name, flags: O_RDONLY)
             var walker = SegmentWalker(

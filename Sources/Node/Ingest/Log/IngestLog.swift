@@ -60,16 +60,18 @@ package final class IngestLog: Sendable {
     /// and verified.
     /// - Parameters:
     ///   - newID: the log's id if there is no log yet.
+    ///   - base: where that new log begins. A copy of another log begins in its middle.
     ///   - writer: identifies this process run; random except in tests.
     ///   - calls: replaced by tests to inject disk failures.
     package static func open(
-        directory: String, settings: Settings, newID: LogID, writer: WriterID? = nil, calls: FileCalls = .system
+        directory: String, settings: Settings, newID: LogID, base: LogPosition = .start, writer: WriterID? = nil,
+        calls: FileCalls = .system
     ) throws(LogError) -> (IngestLog, LogRecovery) {
         var random = SystemRandomNumberGenerator()
         let writer = writer ?? WriterID(using: &random)
         let folder = try DataFolder(path: directory, calls: calls)
         var opening = LogOpening(folder: folder, settings: settings)
-        let opened = try opening.run(newID: newID, writer: writer)
+        let opened = try opening.run(newID: newID, base: base, writer: writer)
         return (IngestLog(folder: folder, settings: settings, opened: opened), opened.recovery)
     }
 
@@ -89,6 +91,8 @@ package final class IngestLog: Sendable {
     /// Disk space used, including preallocated space.
     package var sizeBytes: UInt64 { state.withLock { $0.sizeBytes } }
     package var limitBytes: UInt64 { settings.limitBytes }
+    /// The log's current state, as the core needs it.
+    var found: IngestCore.OpenLog { IngestCore.OpenLog(id: id, base: base, end: end, replaces: replaces, lives: lives) }
 
     // MARK: Appending
 

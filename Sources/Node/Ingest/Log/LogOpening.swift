@@ -48,13 +48,16 @@ struct LogOpening {
 
     /// - Parameters:
     ///   - newID: the log's id if there is no log yet.
+    ///   - base: where that new log begins.
     ///   - writer: the process run that opens the log.
-    mutating func run(newID: LogID, writer: WriterID) throws(LogError) -> Opened {
+    mutating func run(newID: LogID, base: LogPosition, writer: WriterID) throws(LogError) -> Opened {
         try settleRetirement()
         try DataFolder.make(folder.log)
         folder.removeUnfinishedSegment(in: folder.log)
         let bases = try folder.segmentBases(in: folder.log)
-        guard let (id, replaces) = try identity(of: bases) else { return try makeFirst(id: newID, writer: writer) }
+        guard let (id, replaces) = try identity(of: bases) else {
+            return try makeFirst(id: newID, base: base, writer: writer)
+        }
         var found: [Found] = []
         for base in bases { found.append(try scan(base, in: folder.log, seal: FrameSeal(log: id))) }
         dropUnused(&found)
@@ -69,16 +72,16 @@ struct LogOpening {
             recovery: recovery)
     }
 
-    private mutating func makeFirst(id: LogID, writer: WriterID) throws(LogError) -> Opened {
+    private mutating func makeFirst(id: LogID, base: LogPosition, writer: WriterID) throws(LogError) -> Opened {
         let first = UInt64(SegmentHeader.bytesCount)
-        let header = SegmentHeader(log: id, base: .start)
+        let header = SegmentHeader(log: id, base: base)
         let (file, segment) = try folder.makeSegment(header, in: folder.log, bytes: first...settings.extentBytes)
         try folder.syncFolder(folder.path)
-        try folder.write([WriterRun(writer: writer, start: .start)], of: id, in: folder.log)
+        try folder.write([WriterRun(writer: writer, start: base)], of: id, in: folder.log)
         recovery.isNew = true
         recovery.segments = 1
         return Opened(
-            id: id, replaces: nil, life: writer, lives: [], segments: [segment], file: file, end: .start,
+            id: id, replaces: nil, life: writer, lives: [], segments: [segment], file: file, end: base,
             recovery: recovery)
     }
 
