@@ -49,8 +49,8 @@ struct StarlingBench: AsyncParsableCommand {
               starling-bench cluster --simulated --nodes 64
             """,
         subcommands: [
-            Simulate.self, AlarmsCommand.self, OracleCommand.self, TroublesCommand.self, FlockCommand.self,
-            ClusterCommand.self,
+            Simulate.self, AlarmsCommand.self, OracleCommand.self, TroublesCommand.self, CopiesCommand.self,
+            FlockCommand.self, ClusterCommand.self,
         ])
 
     @Option(
