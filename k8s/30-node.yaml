@@ -37,7 +37,7 @@ spec:
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: starling}
-  # Keep the volumes: a node's log may hold accepted readings that are not stored yet.
+  # Keep the volumes: one may hold the last copy of accepted readings that are not stored yet.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   template:
     metadata:
@@ -55,6 +55,15 @@ spec:
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+      # A spread constraint on the zone would stop the spreading over machines where no machine has a zone.
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 50
+              podAffinityTerm:
+                topologyKey: topology.kubernetes.io/zone
+                labelSelector:
+                  matchLabels: {app.kubernetes.io/name: starling}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -69,6 +78,12 @@ spec:
           env:
             - name: STARLING_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            # The second copy of a reading goes to another machine, and to another zone if there is one.
+            - name: STARLING_MACHINE
+              valueFrom: {fieldRef: {fieldPath: spec.nodeName}}
+            # Kubernetes 1.35 and newer copy this label from the machine. Without it, the node has no zone.
+            - name: STARLING_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
             # In an IPv6-only cluster, use [$(POD_IP)]:7946, and [::] instead of 0.0.0.0.
@@ -81,8 +96,8 @@ spec:
             - {name: STARLING_LEASE_FILE, value: /run/secrets/starling/lease-url}
             # Digests of the valid API keys. Nodes reload the file when the Secret changes.
             - {name: STARLING_API_KEYS_FILE, value: /run/secrets/starling/api-keys}
-            # Less than the volume, which holds damaged segments, too.
-            - {name: STARLING_LOG_LIMIT, value: 1GiB}
+            # The volume also holds as much for copies of other nodes' logs, and damaged segments.
+            - {name: STARLING_LOG_LIMIT, value: 768MiB}
           ports:
             - {name: http, containerPort: 8080}
             - {name: gossip, containerPort: 7946, protocol: UDP}

@@ -291,7 +291,7 @@ TOOL_BREAKS: list[tuple[Tool, str, str, str]] = [
     (ask_promtool, ALERTS, "starling_store_reachable == 0", "starling_store_reachable ="),
     (ask_promtool, ALERTS, "starling_pruner_leader) < 1", "starling_pruner_leader) < 0"),
     (ask_program, SIMULATOR, "--devices", "--gadgets"),
-    (ask_program, NODE, "STARLING_LOG_LIMIT, value: 1GiB", "STARLING_LOG_LIMIT, value: 1GB!"),
+    (ask_program, NODE, "STARLING_LOG_LIMIT, value: 768MiB", "STARLING_LOG_LIMIT, value: 1GB!"),
     (ask_program, NODE, 'value: "0.0.0.0:8080"', 'value: "0.0.0.0"'),
     (ask_program, NODE, "starling/store-url", "starling/store-uri"),
     (ask_program, NODE, "starling/api-keys", "starling/store-url"),

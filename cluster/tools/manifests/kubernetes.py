@@ -254,8 +254,8 @@ def check_log_volume(path: str, pod: Document, claims: Document) -> Findings:
         limit = next((e["value"] for e in container.get("env", []) if e["name"] == "STARLING_LOG_LIMIT"), None)
         if limit and "data" in claims:
             wanted, room = size(limit), size(claims["data"]["spec"]["resources"]["requests"]["storage"])
-            if wanted is None or room is None or wanted >= room:
-                yield f"{path}: STARLING_LOG_LIMIT {limit} does not fit into the volume"
+            if wanted is None or room is None or 2 * wanted >= room:
+                yield f"{path}: STARLING_LOG_LIMIT {limit} does not fit into the volume twice, as log and copies"
 
 
 def check_scaling(facts: Facts) -> Findings:

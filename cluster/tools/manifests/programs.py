@@ -18,7 +18,7 @@ from .keys import PROMETHEUS
 Tool = Callable[[Texts, argparse.Namespace], Findings]
 
 # Sample values for the pod fields that Kubernetes would substitute.
-FIELDS = {"metadata.name": "starling-0", "status.podIP": "10.42.0.7"}
+FIELDS = {"metadata.name": "starling-0", "status.podIP": "10.42.0.7", "spec.nodeName": "machine-1"}
 
 
 class Absent(Exception):
