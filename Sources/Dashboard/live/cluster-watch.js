@@ -49,6 +49,7 @@ export class ClusterWatch {
     if (!gone) return here;
     const sum = { ...here };
     for (const name of /** @type {const} */ (["accepted", "stored", "duplicates", "discarded", "damaged"])) sum[name] += gone[name];
+    sum.pending += gone.pending - gone.orphaned;
     return sum;
   }
 

@@ -78,7 +78,7 @@ function fate({ damaged = 0, lost = 0, orphaned, pending, discarded }, absent, i
 function adviceOn(ledger, hasDead, isStoreAway) {
   const advice = [];
   if (hasDead) advice.push(t("The running nodes have taken over. Devices that send only to a node that is down cannot deliver, and those readings are counted nowhere."));
-  if (hasDead || ledger?.orphaned) advice.push(t("Start each stopped node again with its data folder, or run “starling drain” on that folder. Waiting readings are lost only if the disk is."));
+  if (hasDead || (ledger?.orphaned ?? 0) > (ledger?.lost ?? 0)) advice.push(t("Start each stopped node again with its data folder, or run “starling drain” on that folder. Waiting readings are lost only if the disk is."));
   if (isStoreAway) advice.push(t("Check the database and its disk. Nodes keep accepting readings until their logs are full, and store them when it is back."));
   if (ledger?.damaged) advice.push(t("A node's log was unreadable, or the database went back to an earlier state. The count covers all time; the nodes' log output says when and where."));
   if (ledger?.discarded) advice.push(t("Discarded readings belonged to deleted devices, or the database refused them: see its table “quarantine”."));
