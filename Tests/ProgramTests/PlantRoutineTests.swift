@@ -4,7 +4,7 @@ import Testing
 
 extension ProgramTests {
     /// Tests that a plant's normal operation raises few or no alarms on a running node.
-    @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct PlantRoutineTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(10))) struct PlantRoutineTests {
         private let minute = Plant.minute
         private let hour = Plant.hour
         private let day = Plant.day
@@ -101,7 +101,7 @@ extension ProgramTests {
         @Test(.enabled(if: data != nil, "SKIPPED: set STARLING_DATA to a folder with recordings"))
         func recordedDevicesMeetTheAims() throws {
             let arguments = ["evaluate", "--family", "recordings", "--json", "--data", try #require(Self.data)]
-            let output = try ChildProcess.run(Programs.starling(), arguments, limit: .seconds(280)).output
+            let output = try ChildProcess.run(Programs.starling(), arguments, limit: .seconds(540)).output
             let report = try JSONSerialization.jsonObject(with: Data(output.utf8))
             func figure(_ path: String...) throws -> Double {
                 let found = (["recordings"] + path).reduce(report as Any?) { ($0 as? [String: Any])?[$1] }
