@@ -15,7 +15,7 @@ import Testing
         "--auth-header": "Remote-User", "--webhook-places": "Yard,Hall 1",
         "--mqtt": "mqtt://user:secret@broker", "--mqtt-topics": "plant/{device}", "--mqtt-readers": "2",
         "--language": "de", "--mqtt-alarms": "off", "--webhook-rules": "night: only high", "--smtp": "smtp://mail",
-        "url": "https://plant",
+        "url": "https://plant", "--copies": "2",
     ]
 
     /// The settings that `setting` requires, and a fixed `--advertise` and `--data-dir`, whose defaults follow others.

@@ -8,8 +8,10 @@ package final class NetworkNamespaces {
     private let prefix: String
     private let bridge: String
 
-    /// Why this machine or user cannot create namespaces, or nil if it can.
-    package static var obstacle: String? {
+    /// Why this machine or user cannot create namespaces, or nil if it can. Two probes at once would collide.
+    package static let obstacle: String? = probe()
+
+    private static func probe() -> String? {
         guard geteuid() == 0 else { return "network namespaces need root" }
         guard Programs.find("ip") != nil else { return "no 'ip' in PATH (Debian: iproute2)" }
         guard Programs.find("iptables") != nil else { return "no 'iptables' in PATH (Debian: iptables)" }
