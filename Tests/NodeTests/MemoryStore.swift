@@ -48,9 +48,13 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
 
     func prepare() async throws(StoreError) -> FlockID { try access { $0.flock } }
 
-    func claim(log: LogID, from old: WriterID, by writer: WriterID) async throws(StoreError) -> Checkpoint? {
+    func claim(log: LogID, from old: WriterID, by writer: WriterID, reach: LogPosition) async throws(StoreError)
+        -> Checkpoint?
+    {
         try access { content in
-            if content.rows[log]?.writer == old { content.rows[log]?.writer = writer }
+            if let row = content.rows[log], row.writer == old, row.position <= reach {
+                content.rows[log]?.writer = writer
+            }
             return content.rows[log]
         }
     }

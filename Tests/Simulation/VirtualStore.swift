@@ -17,8 +17,11 @@ struct VirtualStore {
     /// Readings of this metric are refused by the store's own checks.
     static let refusedMetric = Metric(unchecked: "refused")
 
-    mutating func claim(_ log: LogID, from old: WriterID, by writer: WriterID) -> Checkpoint? {
-        if checkpoints[log]?.writer == old { checkpoints[log]?.writer = writer }
+    mutating func claim(_ log: LogID, from old: WriterID, by writer: WriterID, reach: LogPosition? = nil) -> Checkpoint?
+    {
+        if let row = checkpoints[log], row.writer == old, row.position <= reach ?? row.position {
+            checkpoints[log]?.writer = writer
+        }
         return checkpoints[log]
     }
 

@@ -15,6 +15,11 @@ struct CopyWorldTests {
         #expect(copied > 100 * Self.seeds.count && takeovers > Self.seeds.count)
     }
 
+    /// In the first two, a takeover commits just before a later run's claim. In the others, a record rots before it is shipped.
+    @Test(arguments: [6315, 6893, 10278, 13861] as [UInt64]) func rareRacesLoseNothing(seed: UInt64) {
+        #expect(CopyWorld(seed: seed).problems == [])
+    }
+
     @Test func aSeedRunsTheSameWayTwice() {
         for seed in Self.seeds.prefix(20) { #expect(CopyWorld(seed: seed).trace == CopyWorld(seed: seed).trace) }
     }

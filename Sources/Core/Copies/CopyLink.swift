@@ -23,6 +23,8 @@ struct CopyLink: Hashable, Sendable {
     var stage = Stage.opening
     /// The keeper has synced the readings before this position.
     private(set) var secured = LogPosition.start
+    /// The end of the last readings that the log could not give back, and that the copy therefore lacks.
+    private(set) var gapEnd = LogPosition.start
     var flight: Flight?
     /// The number of slow answers in a row.
     private(set) var slowCount = 0
@@ -71,6 +73,7 @@ struct CopyLink: Hashable, Sendable {
 
     private mutating func enqueue(_ records: [LogRecord], _ now: Moment) {
         for record in records where !record.holdsReadings || record.end > queuedEnd {
+            if record.holdsReadings, record.position > queuedEnd { gapEnd = record.position }
             if record.holdsReadings { queuedEnd = record.end }
             queue.append(record)
             waitingCount += record.count

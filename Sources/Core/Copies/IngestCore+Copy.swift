@@ -15,6 +15,8 @@ extension IngestCore {
         var isReading = false
         /// Since when a second copy is wanted and incomplete.
         var exposedSince: Moment?
+        /// See `CopyLink.gapEnd`. A later link may resume behind the gap.
+        var gapEnd = LogPosition.start
         var held: [HeldRequests] = []
         var singleCount: UInt64 = 0
 
@@ -189,6 +191,7 @@ extension IngestCore {
     mutating func copyRead(_ records: [LogRecord], next: LogCursor, isAtEnd: Bool, _ now: Moment) {
         copying.isReading = false
         copying.link?.read(records, next: next, isAtEnd: isAtEnd, now)
+        copying.gapEnd = max(copying.gapEnd, copying.link?.gapEnd ?? .start)
     }
 
     mutating func copyReadFailed(_ now: Moment) {
@@ -200,11 +203,12 @@ extension IngestCore {
 
     private mutating func release(_ now: Moment, _ effects: inout [Effect]) {
         guard !copying.held.isEmpty else { return }
-        let safe = max(stored, copying.link?.secured ?? .start)
+        let (secured, gapEnd) = (copying.link?.secured ?? .start, copying.gapEnd)
         let isHopeless = lacksCopy(now: now)
         var releasedCount = 0
         for group in copying.held {
-            if group.end <= safe || !copying.isWanted {
+            let isCopied = group.end <= secured && gapEnd + group.readingsCount <= group.end
+            if isCopied || group.end <= stored || !copying.isWanted {
                 effects.append(.acknowledge(group.requests))
             } else if !isHopeless, now.microseconds(since: group.since) < limits.copies.patience {
                 break

@@ -226,6 +226,11 @@ extension IngestCore {
             id: log, base: base, end: end, replaces: source.replaces,
             lives: source.earlier + (takeover == nil ? [] : [source.run]))
         (stored, copying.link) = (max(base, takeover?.stored ?? .start), nil)
+        copying.gapEnd = .start
+        // The gap may be where the readings of a waiting client were.
+        for group in skipsGaps ? exchange(&copying.held, with: []) : [] {
+            effects.append(.refuse(group.requests, .overloaded(retryAfterSeconds: limits.busyRetryAfterSeconds)))
+        }
         for index in copying.held.indices { copying.held[index].end = end }
         claimedReach = nil
         phase = .starting

@@ -134,8 +134,8 @@ package struct IngestCore: Hashable, Sendable {
     var storeRetryDelay: Int64
     /// Entries of the transaction in flight. They return to the window if it fails.
     var committing: [IngestEntry] = []
-    /// The furthest position to which the previous writer can have moved the checkpoint.
-    var claimedReach: LogPosition?
+    /// The furthest position to which the previous writer can have moved the checkpoint. A claim holds only up to it.
+    package internal(set) var claimedReach: LogPosition?
     var rowSeenAt = Moment(microseconds: .min)
     var retireAgainAt = Moment(microseconds: .min)
     var backfill: Backfill?

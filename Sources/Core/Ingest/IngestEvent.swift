@@ -62,7 +62,7 @@ extension IngestCore {
         case commit(StoreTransaction)
         /// Write these readings as a dry run, to test whether the store accepts them.
         case rehearse([ScoredBatch])
-        /// If `from` still owns the checkpoint, make `by` its only writer. Report the checkpoint.
+        /// If `from` still owns the checkpoint and has not passed `claimedReach`, make `by` its only writer. Report it.
         case claim(LogID, from: WriterID, by: WriterID)
         /// Create a claimed checkpoint if none exists, and report it. Close the checkpoint of the replaced log.
         case register(LogID, by: WriterID, replacing: LogID?)

@@ -140,8 +140,9 @@ extension Ingest {
     }
 
     private nonisolated func claim(_ log: LogID, from old: WriterID, _ writer: WriterID) async {
+        let reach = await core.claimedReach ?? .start
         await report { () async throws(StoreError) in
-            try await self.store.claim(log: log, from: old, by: writer)
+            try await self.store.claim(log: log, from: old, by: writer, reach: reach)
         }
     }
 

@@ -17,8 +17,10 @@ package protocol ReadingStore: Sendable {
 
     /// Transfers the log's checkpoint to `writer` if `old` holds it, fencing off earlier writers' in-flight
     /// transactions. Idempotent.
+    /// - Parameter reach: the claim fails if the checkpoint is beyond it. A takeover of `old`'s copy can move it there.
     /// - Returns: the resulting checkpoint, whichever writer holds it; nil if the log has none.
-    func claim(log: LogID, from old: WriterID, by writer: WriterID) async throws(StoreError) -> Checkpoint?
+    func claim(log: LogID, from old: WriterID, by writer: WriterID, reach: LogPosition) async throws(StoreError)
+        -> Checkpoint?
 
     /// Creates a checkpoint held by `writer`, unless the log already has one. `node` is informational.
     /// - Parameter replaced: the retired log id whose unstored readings this log takes over. Its checkpoint is closed
@@ -124,6 +126,10 @@ package protocol ReadingStore: Sendable {
 
 extension ReadingStore {
     package var troubles: [StoreTrouble] { [] }
+
+    package func claim(log: LogID, from old: WriterID, by writer: WriterID) async throws(StoreError) -> Checkpoint? {
+        try await claim(log: log, from: old, by: writer, reach: LogPosition(UInt64(Int64.max)))
+    }
 
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int

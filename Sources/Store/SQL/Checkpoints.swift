@@ -2,12 +2,14 @@ import Ports
 import Telemetry
 
 extension SQLStore {
-    package func claim(log: LogID, from old: WriterID, by writer: WriterID) async throws(StoreError) -> Checkpoint? {
+    package func claim(log: LogID, from old: WriterID, by writer: WriterID, reach: LogPosition) async throws(StoreError)
+        -> Checkpoint?
+    {
         try await changeCheckpoint(of: log, "claiming log \(log)") { dialect in
             // If this writer already holds the claim, nothing is written or synced.
             let update: SQLStatement = (
-                "UPDATE checkpoints SET writer = $1 WHERE log = $2 AND writer = $3 AND writer <> $1",
-                [.bits(writer.number), .log(log), .bits(old.number)]
+                "UPDATE checkpoints SET writer = $1 WHERE log = $2 AND writer = $3 AND writer <> $1 AND position <= $4",
+                [.bits(writer.number), .log(log), .bits(old.number), .bits(reach.readings)]
             )
             return dialect.locksRows ? [CheckpointTable.lock(log), update] : [update]
         }

@@ -51,7 +51,10 @@ extension CopyWorld {
         case .readCheckpoint(let log):
             ask(report, else: .checkpointUnavailable) { .checkpoint(self.store.row(of: log)) }
         case .claim(let log, let old, let writer):
-            ask(report, else: .checkpointUnavailable) { .checkpoint(self.store.claim(log, from: old, by: writer)) }
+            let reach = runner.core.claimedReach
+            ask(report, else: .checkpointUnavailable) {
+                .checkpoint(self.store.claim(log, from: old, by: writer, reach: reach))
+            }
         case .register(let log, let writer, let old):
             ask(report, else: .checkpointUnavailable) {
                 .checkpoint(self.store.register(log, node: node, by: writer, replacing: old))

@@ -25,6 +25,7 @@ extension ConformanceCase {
         try await store.register(log, by: old)
         let row = try await store.commit(Make.transaction(log, Make.readings(series, 0..<10), by: old))
         #expect(row.writer == old)
+        #expect(try await store.claim(log: log, from: old, by: new, reach: LogPosition(9)) == row)
         let claimed = try await store.claim(log: log, by: new)
         #expect(claimed == row.written(by: new))
 
