@@ -7,6 +7,8 @@ package struct WriterID: Hashable, Sendable, CustomStringConvertible {
 
     /// The writer of checkpoints created by releases that did not claim them.
     package static let unclaimed = WriterID(0)
+    /// The writer of a checkpoint whose own writer has continued under a new log id. No process commits in this name.
+    package static let retired = WriterID(.max)
 
     package init(_ number: UInt64) {
         self.number = number

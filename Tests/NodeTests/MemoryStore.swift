@@ -65,7 +65,10 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         try access { content in
             let row = content.rows[log] ?? Checkpoint(log: log, node: node, writer: writer)
             content.rows[log] = row
-            if let replaced, let closed = content.rows[replaced] { content.rows[replaced]?.accepted = closed.position }
+            if let replaced, let closed = content.rows[replaced] {
+                content.rows[replaced]?.accepted = closed.position
+                if closed.writer == writer { content.rows[replaced]?.writer = .retired }
+            }
             return row
         }
     }

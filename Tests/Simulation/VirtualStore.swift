@@ -30,7 +30,10 @@ struct VirtualStore {
     ) -> Checkpoint {
         let row = checkpoints[log] ?? Checkpoint(log: log, node: node, writer: writer)
         checkpoints[log] = row
-        if let replaced, let old = checkpoints[replaced] { checkpoints[replaced]?.accepted = old.position }
+        if let replaced, let old = checkpoints[replaced] {
+            checkpoints[replaced]?.accepted = old.position
+            if old.writer == writer { checkpoints[replaced]?.writer = .retired }
+        }
         return row
     }
 

@@ -20,6 +20,8 @@ struct CopyWorldTests {
         #expect(CopyWorld(seed: seed).problems == [])
     }
 
+    @Test func aTakeoverDoesNotReopenTheCheckpointOfARetiredLog() { #expect(CopyWorld(seed: 4578).problems == []) }
+
     @Test func aSeedRunsTheSameWayTwice() {
         for seed in Self.seeds.prefix(20) { #expect(CopyWorld(seed: seed).trace == CopyWorld(seed: seed).trace) }
     }

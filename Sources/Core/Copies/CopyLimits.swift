@@ -25,6 +25,9 @@ package struct CopyLimits: Hashable, Sendable {
     package var queuedMax = 400_000
     /// For how long a copy must be without its log's node until the keeper takes it over, also after the keeper's start.
     package var takeoverAfter: Int64 = 2_500_000
+    /// For how long a takeover waits for news of a later run that has claimed the checkpoint. A node claims before it
+    /// joins, and its news makes it needless to store the copy again under a new id.
+    package var returnPatience: Int64 = 3_000_000
     /// For how long a takeover tries the store before it gets a keeper of its own.
     package var spreadAfter: Int64 = 1_000_000
     /// For how long a node that leaves tries the store before it also hands its log to a peer on the same machine.

@@ -152,6 +152,9 @@ extension IngestCore {
         let contradiction = contradiction(of: row)
         let isClaimed = checkpoint == nil
         checkpoint = row
+        if takeover != nil, contradiction == .claimedByAnother {
+            retireAgainAt = now.advanced(byMicroseconds: limits.copies.returnPatience)
+        }
         if let contradiction { return retire(contradiction) }
         // The checkpoint may show that the log was once longer. Skip the lost positions; they later count as damaged.
         if isClaimed {

@@ -145,7 +145,8 @@ package struct IngestCore: Hashable, Sendable {
     var resumedAt = LogPosition.start
     /// The position of the last checkpoint that agreed with the log.
     var stored: LogPosition
-    /// Whether the log got its ID because of a gap. The other copies are then stored under the old ID.
+    /// Whether the other copies are stored under other IDs, so that none waits to fill a gap. That holds after a
+    /// retirement because of a gap, and for a copy whose writer has retired the ID itself.
     var skipsGaps = false
     /// The number of failed reads of the log in a row.
     var readFailures = 0
@@ -182,7 +183,8 @@ package struct IngestCore: Hashable, Sendable {
         switch event {
         case .started(let log): start(log, &effects)
         case .retired(let log):
-            (takeover, skipsGaps) = (nil, phase == .retiring(.gap, isOrdered: true))
+            skipsGaps = phase == .retiring(.gap, isOrdered: true) || takeover != nil && checkpoint?.writer == .retired
+            takeover = nil
             start(log, &effects)
         case .offered(let offers): for one in offers { offer(one, now, &effects) }
         case .written(let number): written(number, now)

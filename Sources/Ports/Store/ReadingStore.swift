@@ -24,7 +24,8 @@ package protocol ReadingStore: Sendable {
 
     /// Creates a checkpoint held by `writer`, unless the log already has one. `node` is informational.
     /// - Parameter replaced: the retired log id whose unstored readings this log takes over. Its checkpoint is closed
-    ///   (`accepted` becomes `position`) in the same transaction, so it does not count as orphaned.
+    ///   (`accepted` becomes `position`) in the same transaction, so it does not count as orphaned. If `writer` holds it, it
+    ///   passes to `WriterID.retired`: a peer that acts in the writer's name would otherwise raise `accepted` again.
     func register(
         log: LogID, node: String, by writer: WriterID, replacing replaced: LogID?
     ) async throws(StoreError) -> Checkpoint
@@ -126,10 +127,6 @@ package protocol ReadingStore: Sendable {
 
 extension ReadingStore {
     package var troubles: [StoreTrouble] { [] }
-
-    package func claim(log: LogID, from old: WriterID, by writer: WriterID) async throws(StoreError) -> Checkpoint? {
-        try await claim(log: log, from: old, by: writer, reach: LogPosition(UInt64(Int64.max)))
-    }
 
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int

@@ -27,7 +27,13 @@ extension SQLStore {
                 """, [.log(log), .text(node), .bits(writer.number)]
             )
             guard let replaced else { return [insert] }
-            return [insert, ("UPDATE checkpoints SET accepted = position WHERE log = $1", [.log(replaced)])]
+            let close: SQLStatement = (
+                """
+                UPDATE checkpoints SET accepted = position, writer = CASE WHEN writer = $1 THEN $2 ELSE writer END
+                WHERE log = $3
+                """, [.bits(writer.number), .bits(WriterID.retired.number), .log(replaced)]
+            )
+            return [insert, close]
         }
         guard let row else {
             note(isReachable: false)

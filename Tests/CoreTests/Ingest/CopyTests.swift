@@ -110,6 +110,19 @@ struct CopyTests {
         #expect(sizes.count == 5 && sizes[3] > 2 * sizes[1] && sizes[4] < sizes[3], "\(sizes)")
     }
 
+    @Test func aTakeoverWaitsForNewsOfAnOwnerThatHasReturned() {
+        let log = IngestCore.OpenLog(id: LogID(high: 0, low: 1), base: .start, end: LogPosition(5))
+        let takeover = IngestCore.Takeover(
+            source: LogSource(log, of: "n1", writer: WriterID(1)), stored: .start, accepted: log.end)
+        var core = IngestCore(log: log, writer: WriterID(2), copies: .auto, takeover: takeover)
+        let (start, patience) = (Moment(microseconds: 0), core.limits.copies.returnPatience)
+        _ = core.handle(.started(log), now: start)
+        #expect(core.handle(.checkpoint(Checkpoint(log: log.id, node: "n1", writer: WriterID(3))), now: start) == [])
+        #expect(core.handle(.tick, now: start.advanced(byMicroseconds: patience - 1)) == [])
+        #expect(
+            core.handle(.tick, now: start.advanced(byMicroseconds: patience)) == [.retire(log.id, .claimedByAnother)])
+    }
+
     @Test func onlyANodeThatRefusesReadingsExplainsASilence() {
         var condition = NodeCondition(node: "n0")
         condition.unmetPolicy = .two

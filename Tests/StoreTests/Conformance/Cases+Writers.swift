@@ -10,6 +10,7 @@ extension ConformanceCase {
         .init("a claim from somebody else's hands changes nothing", claimFromOther),
         .init("registering a log again changes nothing", registerAgain),
         .init("a log that replaces another closes its row", replacing),
+        .init("nobody reopens the row that its own writer has replaced", replacingOwn),
         .init("a log that replaces one without a row is registered all the same", replacingUnknown),
         .init(stores: "of two nodes with one log, only the last to claim it moves its row", takingTurns),
         .init(stores: "two nodes that fight for one log lose and double nothing", fighting),
@@ -116,6 +117,16 @@ extension ConformanceCase {
         // Retry, as after a lost reply.
         #expect(try await store.register(log: heir, node: "n1", by: new, replacing: replaced) == row)
         #expect(Set(try await store.checkpoints()) == [closed, row, untouched])
+    }
+
+    private static func replacingOwn(_ store: any ReadingStore) async throws {
+        let replaced = Make.log(1)
+        var closed = try await store.register(replaced, by: old)
+        closed.writer = .retired
+        _ = try await store.register(log: Make.log(2), node: "n0", by: old, replacing: replaced)
+        let late = StoreTransaction(
+            log: replaced, writer: old, start: .start, end: .start, batches: [], damaged: 0, accepted: LogPosition(40))
+        #expect(try await code { _ = try await store.commit(late) } == .conflict(closed))
     }
 
     private static func replacingUnknown(_ store: any ReadingStore) async throws {

@@ -80,6 +80,11 @@ extension ReadingStore {
                 log, at: row.position, readings, receivedAt: receivedAt, verdicts: verdicts, damaged: damaged))
     }
 
+    /// Claims a checkpoint at any position.
+    func claim(log: LogID, from old: WriterID, by writer: WriterID) async throws(StoreError) -> Checkpoint? {
+        try await claim(log: log, from: old, by: writer, reach: LogPosition(UInt64(Int64.max)))
+    }
+
     /// Claims a checkpoint from its current writer.
     func claim(log: LogID, by writer: WriterID) async throws(StoreError) -> Checkpoint? {
         try await claim(log: log, from: try await checkpoint(of: log)?.writer ?? writer, by: writer)

@@ -91,6 +91,7 @@ struct RandomHistory {
         let writer = writers[generator.draw(below: writers.count)]
         rows[log] = rows[log] ?? Checkpoint(log: log, node: "n", writer: writer)
         if let position = rows[replaced]?.position { rows[replaced]?.accepted = position }
+        if rows[replaced]?.writer == writer { rows[replaced]?.writer = .retired }
         let row = try await store.register(log: log, node: "n", by: writer, replacing: replaced)
         #expect(row == rows[log], "seed \(seed)")
     }

@@ -46,7 +46,8 @@ struct NodeReleases: Hashable, Sendable {
 
     init(_ connection: SQLiteConnection) throws(StoreError) {
         let logs = try connection.selectOften(
-            "SELECT node, block_writer IS writer, writer, position FROM checkpoints ORDER BY rowid"
+            "SELECT node, block_writer IS writer, writer, position FROM checkpoints WHERE writer <> $1 ORDER BY rowid",
+            [.bits(WriterID.retired.number)]
         ) { (node: $0.text(0), isCurrent: $0.bool(1), sign: [$0.int64(2), $0.int64(3)]) }
         // A node's last log is the one that it uses.
         for log in logs { older[log.node] = log.isCurrent ? nil : log.sign }
