@@ -157,12 +157,13 @@ package struct CampaignRun {
         }
     }
 
-    private func ledgers() throws -> [(name: String, ledger: NodeLedger)] {
+    private func ledgers() throws -> [(name: String, ledger: NodeLedger, gone: NodeLedger)] {
         try world.running.map { node in
-            guard let ledger = try FlockProcess.view(of: node, all: true).ledger_all else {
+            let view = try FlockProcess.view(of: node, all: true)
+            guard let ledger = view.ledger_all, let gone = view.ledger_gone else {
                 throw HarnessError("\(node.place.name) reports no cluster-wide ledger")
             }
-            return (node.place.name, ledger)
+            return (node.place.name, ledger, gone)
         }
     }
 
@@ -192,18 +193,21 @@ package struct CampaignRun {
         report.duplicates = all.duplicates
         found += Checks.checkpoints(
             all, rows: stored.count, deletedRows: deletedRows, accepted: readings.accepted.count)
-        let members = try rows.checkpoints(of: schedule.lastMembers.map { "n\($0)" })
-        found += books(members)
+        // A peer that stores a member's copy under a new id does so in that member's name, so names would not do.
+        found += books(try rows.checkpoints(of: world.running.map { try $0.firstLogID() }), of: all)
         found += latest(stored)
         found += nodes()
         report.violations += found + world.violations
     }
 
     /// Checks every node's cluster-wide ledger. Retries until the timeout, because a total omits slow members.
-    private func books(_ members: Checks.Ledger) -> [Violation] {
+    private func books(_ members: Checks.Ledger, of all: Checks.Ledger) -> [Violation] {
         var found = [Violation(.ledgerIsClosed, "the nodes gave no complete ledger in time")]
         _ = wait(Self.settlingLimit) {
-            found = try ledgers().flatMap { Checks.ledger(Checks.Ledger($0.ledger), of: $0.name, members: members) }
+            found = try ledgers().flatMap { name, ledger, gone in
+                Checks.ledger(Checks.Ledger(ledger), of: name, members: members)
+                    + Checks.ledgers(Checks.Ledger(ledger), and: Checks.Ledger(gone), of: name, cover: all)
+            }
             return found.isEmpty
         }
         return found

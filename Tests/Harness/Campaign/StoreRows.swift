@@ -42,9 +42,9 @@ struct StoreRows: Sendable {
         return Checks.Leader(name: String(row[1]), token: token)
     }
 
-    /// The sum over all logs, or over those of these nodes.
-    func checkpoints(of nodes: [String]? = nil) throws -> Checks.Ledger {
-        let names = nodes.map { "WHERE node IN (\($0.map { "'\($0)'" }.joined(separator: ", ")))" } ?? ""
+    /// The sum over all logs, or over those with these ids.
+    func checkpoints(of logs: [String]? = nil) throws -> Checks.Ledger {
+        let names = logs.map { "WHERE log IN (\($0.map { "'\($0)'" }.joined(separator: ", ")))" } ?? ""
         let sums = ["accepted", "stored", "duplicates", "discarded", "damaged"].map { "coalesce(sum(\($0)), 0)" }
         let row = try rows("SELECT \(sums.joined(separator: ", ")) FROM checkpoints \(names)").first ?? []
         let numbers = row.compactMap { Int($0) }

@@ -127,6 +127,16 @@ package final class NodeProcess {
         FileManager.default.contents(atPath: place.logFile).map { String(decoding: $0, as: UTF8.self) } ?? ""
     }
 
+    /// The id that the node's ingest log had at the node's first start.
+    package func firstLogID() throws -> String {
+        let line = log.split(separator: "\n").first { $0.contains(#""message":"ingest log""#) }
+        struct Line: Decodable { let metadata: [String: String] }
+        guard let line, let id = try JSONDecoder().decode(Line.self, from: Data(line.utf8)).metadata["log"] else {
+            throw HarnessError("\(place.name) has not logged the id of its ingest log")
+        }
+        return id
+    }
+
     /// A sample of `/metrics` without labels; nil if there is none.
     package func metric(_ name: String) throws -> Double? {
         try get("/metrics").text.split(separator: "\n").first { $0.hasPrefix(name + " ") }

@@ -109,6 +109,13 @@ package enum Checks {
         return Violation.of(.ledgerIsClosed, cases)
     }
 
+    /// Checks that a node counts each log once: as a member's, or as one without a node.
+    package static func ledgers(_ members: Ledger, and gone: Ledger, of node: String, cover all: Ledger) -> [Violation]
+    {
+        let isWhole = members.accepted + gone.accepted == all.accepted
+        return Violation.of(.ledgerIsClosed, isWhole ? [] : ["\(node) counts \(members) and \(gone), all logs \(all)"])
+    }
+
     /// Checks that the checkpoints of all past and present logs agree with the stored rows and the client records.
     /// - Parameters:
     ///   - rows: the number of rows in the readings table.
