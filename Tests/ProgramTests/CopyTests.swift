@@ -176,6 +176,27 @@ extension ProgramTests {
             #expect(answer.status == 503 && answer.text.contains("no-second-copy"))
         }
 
+        @Test func aCopyThatCannotBeOpenedIsTold() throws {
+            let folder = try TemporaryFolder()
+            let flock = try FlockProcess(1, folder: folder)
+            try flock.startAll()
+            _ = try flock.stop(0)
+            let place = flock.places[0]
+            let copy = place.dataFolder + "/copies/7"
+            try FileManager.default.createDirectory(atPath: copy, withIntermediateDirectories: true)
+            try Data().write(to: URL(filePath: copy + "/log"))
+            let drained = try ChildProcess.run(
+                place.binary, ["drain", "--data-dir", place.dataFolder, "--store", "sqlite:" + place.database])
+            #expect(
+                drained.exit == .code(1) && drained.errors.contains(copy + " cannot be opened"), "\(drained.errors)")
+            try flock.start([0])
+            let deadline = Deadline(in: .seconds(90))
+            while try !flock.running[0].get("/alarms?cause=system").text.contains("cannot open its copy") {
+                try #require(!deadline.isPast, "no alarm tells it")
+                flock.running[0].process.nap(100)
+            }
+        }
+
         @Test func aNodeThatLeavesHandsItsLogOver() throws {
             let folder = try TemporaryFolder()
             let flock = try FlockProcess(2, folder: folder)

@@ -31,7 +31,7 @@ package struct Neighbours: Sendable {
         let (all, callable) = (Set(sightings.map(\.owner)), Set(sightings.filter(\.isCallable).map(\.owner)))
         let names = Set(all.map(\.name))
         for member in members where member.isCallable && !callable.contains(member.owner) {
-            farewells += news(of: member)?.logs.filter(\.isOwn) ?? []
+            farewells += news(of: member.owner)?.logs.filter(\.isOwn) ?? []
         }
         // News can be quicker than gossip, so that of a name which was never seen stays.
         for member in members where !names.contains(member.owner.name) { news[member.owner.name] = nil }
@@ -55,18 +55,16 @@ package struct Neighbours: Sendable {
         return exchange(&farewells, with: []).filter { !served.contains($0.source.log) }
     }
 
-    private func news(of member: Sighting) -> CopyNews? {
-        news[member.owner.name].flatMap { $0.sender == member.owner ? $0 : nil }
-    }
+    private func news(of owner: Owner) -> CopyNews? { news[owner.name].flatMap { $0.sender == owner ? $0 : nil } }
 
-    private var callableNews: [CopyNews] { members.filter(\.isCallable).compactMap(news(of:)) }
+    private var callableNews: [CopyNews] { members.filter(\.isCallable).compactMap { news(of: $0.owner) } }
 
     /// The members to send news to.
     package var audience: [Owner] { members.filter { $0.isCallable && !older.contains($0.owner) }.map(\.owner) }
 
     /// Whether every member that runs has said which copies it has.
     package var isComplete: Bool {
-        members.allSatisfy { !$0.status.isPresent || older.contains($0.owner) || news(of: $0) != nil }
+        members.allSatisfy { !$0.status.isPresent || older.contains($0.owner) || news(of: $0.owner) != nil }
     }
 
     package var peers: [KeeperChoice.Peer] {
@@ -81,7 +79,11 @@ package struct Neighbours: Sendable {
         var (running, past): ([LogNotice], [LogNotice]) = ([], [])
         for member in members {
             let isRunning = member.status == .alive || member.status == .left && member.isCallable && !isLeaving
-            if isRunning { running += news(of: member)?.logs ?? [] } else { past += news(of: member)?.logs ?? [] }
+            if isRunning {
+                running += news(of: member.owner)?.logs ?? []
+            } else {
+                past += news(of: member.owner)?.logs ?? []
+            }
         }
         return (running, past)
     }
@@ -94,7 +96,5 @@ package struct Neighbours: Sendable {
         callableNews.reduce(into: [:]) { $0.merge($1.copies, uniquingKeysWith: max) }
     }
 
-    package func singleCopy(of owner: Owner) -> UInt64 {
-        news[owner.name].flatMap { $0.sender == owner ? $0.singleCopy : nil } ?? 0
-    }
+    package func singleCopy(of owner: Owner) -> UInt64 { news(of: owner)?.singleCopy ?? 0 }
 }

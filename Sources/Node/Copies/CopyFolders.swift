@@ -75,3 +75,8 @@ struct CopyFolders: Sendable {
         for part in ["/log", ""] { try? FileManager.default.removeItem(atPath: folder(number) + part) }
     }
 }
+
+extension IngestLog {
+    /// Whether the log's data folder also holds copies of peers' logs. It blocks.
+    package var hasCopiesBeside: Bool { !CopyFolders(beside: self).numbers.isEmpty }
+}

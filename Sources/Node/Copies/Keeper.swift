@@ -21,7 +21,9 @@ package actor Keeper {
     var missesPeersUntil: Moment?
     /// The nodes whose copies a takeover has found damaged, until `takeDamaged` is called.
     var damaged: [String] = []
-    /// Nil until `open` has read it.
+    /// The folders of the copies that `open` could not read.
+    private(set) var unopened: [String] = []
+    /// What the file holds; nil until `open` has read it.
     private(set) var memory: PeerMemory?
     private(set) var takeovers: [Number: Ingest] = [:]
     let settings: Node.Settings
@@ -62,6 +64,7 @@ package actor Keeper {
                     now: clock.moment)
             case .failure(let error):
                 core.skip(number)
+                unopened.append(folders.folder(number))
                 logger.error(
                     "a copy of a peer's log cannot be opened; remove its folder if the ledger shows no orphaned readings",
                     metadata: ["folder": "\(folders.folder(number))", "reason": "\(error)"])
@@ -79,8 +82,13 @@ package actor Keeper {
         guard var next = memory else { return }
         if !core.isLeaving { next.wantedCopies = wantsCopies }
         next.departed = departed
-        guard exchange(&memory, with: next) != next else { return }
-        await disk.run { [memoryFile, next] in try? memoryFile.write(next) }
+        guard next != memory else { return }
+        do {
+            try await disk.run { [memoryFile, next] in Result { try memoryFile.write(next) } }.get()
+            memory = next
+        } catch {
+            warn("cannot write down what a restart must know of the peers; trying again", ["reason": "\(error)"])
+        }
     }
 
     /// Runs until it is cancelled, and closes the copies.
@@ -123,11 +131,14 @@ package actor Keeper {
     }
 
     private func noteFailure(_ reason: String, of source: LogSource) {
+        warn("cannot write the copy of a peer's log", ["of": "\(source.node)", "reason": "\(reason)"])
+    }
+
+    private func warn(_ message: Logger.Message, _ metadata: Logger.Metadata) {
         let now = clock.moment
         guard failedAt.map({ now.microseconds(since: $0) >= Self.failureLinePeriod }) ?? true else { return }
         failedAt = now
-        logger.warning(
-            "cannot write the copy of a peer's log", metadata: ["of": "\(source.node)", "reason": "\(reason)"])
+        logger.warning(message, metadata: metadata)
     }
 
     private func remove(_ number: Number) async {

@@ -17,6 +17,9 @@ extension Node {
     /// The readings in copies of peers' logs that are being stored; nil once no copy holds any.
     package func pendingInCopies() async -> UInt64? { await keeper.pending() }
 
+    /// The folders of the copies that this node could not read at its start.
+    package func unopenedCopies() async -> [String] { await keeper.unopened }
+
     func runCopies() async {
         // A process that only drains a folder waits for no peer.
         if !settings.listens { await keeper.leave() }
@@ -30,6 +33,12 @@ extension Node {
     /// Finds what earlier runs have left on disk. Call it before joining the flock.
     func openCopies() async {
         for notice in await keeper.open() { farewells.hear(LeaveNotice(notice)) }
+        if let folder = await unopenedCopies().first {
+            noteLoss(
+                in: .copies,
+                "Node \(settings.name) cannot open its copy of a peer's readings in \(folder). Check the disk, and remove "
+                    + "that folder if the System page shows no orphaned readings")
+        }
         await steerCopies()
     }
 

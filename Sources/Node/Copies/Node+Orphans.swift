@@ -40,14 +40,11 @@ extension Node {
                 continue
             }
             await askStatuses()
-            guard case (let gone, true) = await ledgerOfDepartedNodes() else { continue }
-            var lost = gone.lost
-            if lost > 0,
-                (try? await store.job())?.givenUp.contains(FleetReport.entry(forOrphaned: gone.pending)) == true
-            {
-                lost = 0
-            }
-            care.state.withLock { $0.lostReadings = lost }
+            let (gone, isFresh) = await ledgerOfDepartedNodes()
+            let job = gone.lost > 0 ? await knownJob() : nil
+            let lost = job?.givenUp.contains(FleetReport.entry(forOrphaned: gone.pending)) == true ? 0 : gone.lost
+            // Without the store, a loss can show, but nothing proves that it is over.
+            care.state.withLock { $0.lostReadings = isFresh ? lost : max(lost, $0.lostReadings) }
         }
     }
 }

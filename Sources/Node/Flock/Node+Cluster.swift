@@ -33,11 +33,16 @@ extension Node {
         return leaders.max { $0.0 < $1.0 }
     }
 
+    /// The pruner's row, as it was last read if the store is away.
+    func knownJob() async -> JobRow? {
+        if let job = try? await store.job() { lastJob.withLock { $0 = job } }
+        return lastJob.withLock { $0 }
+    }
+
     /// The pruner's status. The last run's result comes from the store.
     private func pruner() async -> ClusterView.Pruner {
         let leader = leader
-        if let job = try? await store.job() { lastJob.withLock { $0 = job } }
-        let job = lastJob.withLock { $0 }
+        let job = await knownJob()
         return ClusterView.Pruner(
             leader: leader?.name, fencingToken: leader?.token.number, lastRun: job?.lastRun, lastResult: job?.lastResult
         )

@@ -27,6 +27,10 @@ extension Language {
             "Andernfalls führen Sie 'starling prune --approve' aus, um diesen Alarm zu beenden",
         "The copy of the readings of node {} is damaged on node {}, so some are lost unless that node returns with its data folder":
             "Die Kopie der Messwerte von Knoten {} ist auf Knoten {} beschädigt; einige sind verloren, wenn jener Knoten nicht mit seinem Datenordner zurückkehrt",
+        "Node {} cannot open its copy of a peer's readings in {}":
+            "Knoten {} kann seine Kopie der Messwerte eines anderen Knotens in {} nicht öffnen",
+        "Check the disk, and remove that folder if the System page shows no orphaned readings":
+            "Prüfen Sie den Datenträger, und löschen Sie diesen Ordner, wenn die Seite „System“ keine verwaisten Messwerte zeigt",
         "Node {} is down": "Knoten {} ist ausgefallen",
         "The others have taken over, but devices that send only to it cannot deliver":
             "Die anderen haben übernommen, aber Geräte, die nur an ihn senden, können nichts abliefern",

@@ -34,8 +34,8 @@ struct DrainCommand: AsyncParsableCommand {
         let store = try await openStore(logger)
         let log = try openLog()
         let row = try await store.checkpoint(of: log.id)
-        let copies = (try? FileManager.default.contentsOfDirectory(atPath: dataDirectory + "/copies")) ?? []
-        guard row?.position != log.end || !copies.isEmpty else {
+        let hasCopies = log.hasCopiesBeside
+        guard row?.position != log.end || hasCopies else {
             await log.close()
             await store.close()
             return StandardOutput.put("All readings of the log in \(dataDirectory) are already stored.")
@@ -64,9 +64,14 @@ struct DrainCommand: AsyncParsableCommand {
             let left = copied == nil ? "\(ledger.pending)" : "some"
             throw Failure("stopped with \(left) readings left in \(dataDirectory); run it again")
         }
+        if case let unopened = await node.unopenedCopies(), !unopened.isEmpty {
+            throw Failure(
+                "the node's own log is stored, but its copies of other logs in \(unopened.joined(separator: ", ")) cannot be "
+                    + "opened; check the disk and the folders' permissions, and run it again")
+        }
         StandardOutput.put(
             """
-            All stored\(copies.isEmpty ? "" : ", also the copies of other logs"). Ledger of this log: accepted \(ledger.accepted) = stored \(ledger.stored) + duplicates \
+            All stored\(hasCopies ? ", also the copies of other logs" : ""). Ledger of this log: accepted \(ledger.accepted) = stored \(ledger.stored) + duplicates \
             \(ledger.duplicates) + discarded \(ledger.discarded) + damaged \(ledger.damaged)
             """)
     }
