@@ -22,6 +22,8 @@ struct CopyWorldTests {
 
     @Test func aTakeoverDoesNotReopenTheCheckpointOfARetiredLog() { #expect(CopyWorld(seed: 4578).problems == []) }
 
+    @Test func aReplacedCopyIsDroppedAfterItsKeepersRestart() { #expect(CopyWorld(seed: 3865).problems == []) }
+
     @Test func aSeedRunsTheSameWayTwice() {
         for seed in Self.seeds.prefix(20) { #expect(CopyWorld(seed: seed).trace == CopyWorld(seed: seed).trace) }
     }

@@ -112,8 +112,10 @@ package struct KeeperCore: Sendable {
 
     package mutating func receive(_ shipment: Shipment, hasRoom: Bool, now: Moment) -> Reception {
         guard !isLeaving else { return .answer(nil) }
-        let found = copies.filter { $0.value.isWhole && shipment.source.covers($0.value.source, through: $0.value.end) }
-            .max { ($0.value.end, $0.key) < ($1.value.end, $1.key) }
+        let fit = copies.filter { $0.value.isWhole && shipment.source.covers($0.value.source, through: $0.value.end) }
+        let found = fit.max { ($0.value.end, $0.key) < ($1.value.end, $1.key) }
+        // After a restart, a replaced copy looks intact again, and would stay for as long as its successor is in use.
+        for number in fit.keys where number != found?.key { copies[number]?.isWhole = false }
         guard let number = found?.key, var copy = found?.value else { return begin(shipment, hasRoom: hasRoom, now) }
         defer { copies[number] = copy }
         (copy.stored, copy.attendedAt) = (max(copy.stored, shipment.stored), now)
