@@ -193,8 +193,8 @@ package struct CampaignRun {
         report.duplicates = all.duplicates
         found += Checks.checkpoints(
             all, rows: stored.count, deletedRows: deletedRows, accepted: readings.accepted.count)
-        // A peer that stores a member's copy under a new id does so in that member's name, so names would not do.
-        found += books(try rows.checkpoints(of: world.running.map { try $0.firstLogID() }), of: all)
+        // A retired log, and a copy that a peer has stored under a new id, bear a member's name too.
+        found += books(try rows.checkpoints(of: world.running.map { try $0.logID() }), of: all)
         found += latest(stored)
         found += nodes()
         report.violations += found + world.violations

@@ -127,13 +127,18 @@ package final class NodeProcess {
         FileManager.default.contents(atPath: place.logFile).map { String(decoding: $0, as: UTF8.self) } ?? ""
     }
 
-    /// The id that the node's ingest log had at the node's first start.
-    package func firstLogID() throws -> String {
-        let line = log.split(separator: "\n").first { $0.contains(#""message":"ingest log""#) }
-        struct Line: Decodable { let metadata: [String: String] }
-        guard let line, let id = try JSONDecoder().decode(Line.self, from: Data(line.utf8)).metadata["log"] else {
-            throw HarnessError("\(place.name) has not logged the id of its ingest log")
+    /// The id of the node's own ingest log, as its last start or retirement has logged it.
+    package func logID() throws -> String {
+        struct Line: Decodable {
+            let message: String
+            let metadata: [String: String]?
         }
+        let lines = log.split(separator: "\n").compactMap { try? JSONDecoder().decode(Line.self, from: Data($0.utf8)) }
+        let ids = lines.compactMap { line in
+            if line.message.contains("stores its log's readings under a new log id") { return line.metadata?["new"] }
+            return line.metadata?["torn_bytes"] == nil ? nil : line.metadata?["log"]
+        }
+        guard let id = ids.last else { throw HarnessError("\(place.name) has not logged the id of its ingest log") }
         return id
     }
 
