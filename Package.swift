@@ -37,7 +37,7 @@ let cxx: [CXXSetting] = isFuzzing ? [.unsafeFlags(["-fsanitize=fuzzer-no-link,ad
 /// No target imports it, so a separate job for its interface would only expand the macros twice.
 let unoptimised = swift + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
 /// Tests of these targets use `@testable import`, which an optimised build allows only with this flag.
-let testedInside: Set = ["Detection", "MQTT", "Node", "Store", "Transport", "starling"]
+let testedInside: Set = ["Detection", "MQTT", "Modbus", "Node", "Store", "Transport", "starling"]
 /// Other targets may inline a core's small functions and specialise its generic ones.
 let inlinedByOthers: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
 
@@ -120,10 +120,11 @@ let drivers: [Target] = [
         "HTTPAPI", ["Ports", "Formats", "Gate", "CPages", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
         resources: [.copy("../Dashboard"), .copy("../../docs"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
+    library("Modbus", ["Gate", "CModbus", lifecycle]),
     program(
         "starling",
         [
-            "Node", "Store", "HTTPAPI", "MQTT", "Evaluation", "CMemory", "CWorkbook", argumentParser, nioSSL,
+            "Node", "Store", "HTTPAPI", "MQTT", "Modbus", "Evaluation", "CMemory", "CWorkbook", argumentParser, nioSSL,
             unixSignals,
         ],
         in: "Sources"),
@@ -139,6 +140,7 @@ let systemLibraries: [Target] = [
     .systemLibrary(
         name: "CPages", path: "Sources/C/CPages",
         providers: [.apt(["libmd4c-dev", "libmd4c-html0-dev", "libqrencode-dev"])]),
+    .systemLibrary(name: "CModbus", path: "Sources/C/CModbus", providers: [.apt(["libmodbus-dev"])]),
     .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(
         name: "CDatabases", path: "Sources/C/CDatabases", pkgConfig: "libpq",
@@ -176,6 +178,7 @@ let testTargets: [Target] = [
     tests("HTTPAPITests", ["HTTPAPI", "Harness"]),
     tests("MQTTCoreTests", ["MQTTCore"]),
     tests("MQTTTests", ["MQTT"]),
+    tests("ModbusTests", ["Modbus"]),
     tests("CommandTests", ["starling"]),
     // These tests run the built program. With STARLING_ONLY, run `swift build --product starling` first.
     tests("ProgramTests", ["Harness", "Platform", "Blocks", "CDatabases"]),

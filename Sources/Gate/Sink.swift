@@ -59,6 +59,9 @@ package final class Sink: Service, CustomStringConvertible {
     /// Writes the names, units and states that wait for the store.
     package func flush() async throws(StoreError) { try await book.write(to: node) }
 
+    /// Whether the flock has ever stored or accepted a reading of the series, as far as this node knows.
+    package func exists(_ series: Series) -> Bool { admission.exists(series) }
+
     /// The gate for one body, or one batch of messages.
     package func gate(of caller: Caller, rating: AdmissionGate.Rating) -> AdmissionGate {
         AdmissionGate(admission, book: book, names: node.names, of: caller, rating: rating)

@@ -24,16 +24,23 @@ package struct SourceHost: Sendable {
     package let store: any RecordStore
     package let sink: Sink
     package let logger: Logger
+    package let setup: SetupBook?
     fileprivate let name: String
     fileprivate let board: SourceService.Board
 
     /// Whether this node should fetch now. For a moment after the ring has changed, two nodes may think so.
-    package var isOwner: Bool {
-        !Task.isShuttingDownGracefully && node.unreadiness == nil && node.owns(Slot(ofSource: name))
-    }
+    package var isOwner: Bool { isAtWork && node.owns(Slot(ofSource: name)) }
+
+    /// Whether this node may fetch what only it can reach.
+    package var isAtWork: Bool { !Task.isShuttingDownGracefully && node.unreadiness == nil }
+
+    /// `isOwner` for one of the source's connections, each of which has an owner of its own.
+    package func owns(_ part: String) -> Bool { isAtWork && node.owns(Slot(ofSource: "\(name)/\(part)")) }
 
     /// Sets the source's system alarm, or ends it with nil.
-    package func report(_ trouble: Trouble?) { board.troubles.withLock { $0[name] = trouble } }
+    package func report(_ trouble: Trouble?) { report(all: trouble.map { [$0] } ?? []) }
+
+    package func report(all troubles: [Trouble]) { board.troubles.withLock { $0[name] = troubles } }
 
     /// Offers the values to the log, and lists those that are not stored.
     /// - Parameter sender: The address or protocol that `GET /rejected` shows.
@@ -52,7 +59,7 @@ package struct SourceHost: Sendable {
 /// Runs the sources of a node, and tells the node their troubles.
 package struct SourceService: Service, TroubleSource {
     fileprivate final class Board: Sendable {
-        let troubles = Mutex<[String: Trouble]>([:])
+        let troubles = Mutex<[String: [Trouble]]>([:])
     }
 
     /// How often the service looks whether the node has learned its flock's id.
@@ -62,10 +69,15 @@ package struct SourceService: Service, TroubleSource {
     private let node: any SourceNode
     private let store: any RecordStore
     private let sink: Sink
+    private let setup: SetupBook?
     private let logger: Logger
     private let board = Board()
 
-    package init(_ sources: [any Source], node: any SourceNode, store: any RecordStore, sink: Sink, logger: Logger) {
+    package init(
+        _ sources: [any Source], node: any SourceNode, store: any RecordStore, sink: Sink, setup: SetupBook? = nil,
+        logger: Logger
+    ) {
+        self.setup = setup
         self.sources = sources
         self.node = node
         self.store = store
@@ -80,7 +92,8 @@ package struct SourceService: Service, TroubleSource {
         await withDiscardingTaskGroup { group in
             for source in sources {
                 let host = SourceHost(
-                    flock: flock, node: node, store: store, sink: sink, logger: logger, name: source.name, board: board)
+                    flock: flock, node: node, store: store, sink: sink, logger: logger, setup: setup, name: source.name,
+                    board: board)
                 group.addTask { await source.run(on: host) }
             }
         }
@@ -89,7 +102,7 @@ package struct SourceService: Service, TroubleSource {
     /// Sources that report troubles with one key share an alarm.
     package func troubles(at _: Instant) -> [Trouble] {
         var keys: Set<Metric> = []
-        return board.troubles.withLock { $0 }.sorted { $0.key < $1.key }.map(\.value).filter {
+        return board.troubles.withLock { $0 }.sorted { $0.key < $1.key }.flatMap(\.value).filter {
             keys.insert($0.key).inserted
         }
     }

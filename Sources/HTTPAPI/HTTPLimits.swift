@@ -92,6 +92,8 @@ package enum HTTPLimits {
     package static let sessionBodyBytesMax = 4 << 10
     /// The body that sets up a receiver, a person or a key.
     package static let setupBodyBytesMax = 16 << 10
+    /// Maximum size of a device's register map whose live values are asked for.
+    static let probeBodyBytesMax = 256 << 10
     /// The file of `POST /import`, and the number of its series that a preview lists.
     static let uploadBytesMax = 32 << 20
     static let previewSeriesMax = 50

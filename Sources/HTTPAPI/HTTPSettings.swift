@@ -1,6 +1,7 @@
 package import Formats
 package import Gate
 package import NIOCore
+package import Ports
 
 /// The configuration of a node's HTTP server.
 package struct HTTPSettings: Sendable {
@@ -14,6 +15,8 @@ package struct HTTPSettings: Sendable {
     package var keys: KeyRegistry?
     /// People, keys and receivers that administrators set up on the page. Nil if the node keeps none.
     package var setup: SetupBook?
+    /// Nil if the node reads no Modbus.
+    package var modbus: (any ModbusControl)?
     /// Reads the files of `POST /import`. Nil if the node reads none.
     package var uploads: UploadReader?
     /// For how many microseconds readings are kept. Nil means for ever.

@@ -122,7 +122,7 @@ package final class Node: Service {
     let watching = Mutex(Watching())
     let localCopy: LocalCopy?
     let rejected: Rejected
-    let mqttBoard = MQTTBoard()
+    let sourceBoard = SourceBoard()
     let care: CareBoard
     let farewells: LeaveNotices
     let state = Mutex(State.starting("starting"))
@@ -195,8 +195,8 @@ package final class Node: Service {
         let farewells = LeaveNotices()
         self.farewells = farewells
         care = CareBoard(node: settings.name)
-        overview = system.start(Peers.Role.overview) { [mqttBoard, care, keeper] in
-            Overview(actorSystem: system, rejected: rejected, readers: mqttBoard, care: care, keeper: keeper) {
+        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper] in
+            Overview(actorSystem: system, rejected: rejected, sources: sourceBoard, care: care, keeper: keeper) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count
                 return NodeStatus(

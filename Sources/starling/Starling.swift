@@ -31,7 +31,7 @@ struct Starling: AsyncParsableCommand {
             ModelsCommand.self, TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self,
             AlertsCommand.self, MuteCommand.self, EvaluateCommand.self,
             BackupCommand.self, RestoreCommand.self, SalvageCommand.self, ConvertStoreCommand.self,
-            MoveStoreCommand.self, JoinCommand.self,
+            MoveStoreCommand.self, JoinCommand.self, ModbusCommand.self,
         ])
 
     /// The one source of the version: `cluster/package` asks the program for it.

@@ -13,6 +13,8 @@ extension FakeNode: SourceNode {
     func show(_: MQTTReaderStatus) {}
     func offer(_: @escaping BrokerListener) {}
     func withdraw(reader _: Int) {}
+    func answer(for _: String, with _: @escaping SourceAnswerer) {}
+    func consult(_: String, _: String, within _: Duration) -> [String] { [] }
 }
 
 /// What a source gets from its node.

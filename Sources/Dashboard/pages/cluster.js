@@ -1,4 +1,4 @@
-// The System page: one sentence on the nodes' health, then the disks, receivers, limits, broker, members, ledger, pruner, retired devices, refused readings, audit log and ring.
+// The System page: one sentence on the nodes' health, then the disks, receivers, limits, broker, Modbus, members, ledger, pruner, retired devices, refused readings, audit log and ring.
 
 import { reachTrouble } from "../alarms/banner.js";
 import { drawRing } from "../charts/ring-picture.js";
@@ -10,6 +10,7 @@ import { childrenOf, element, find, firstChild, lastChild, mark, say } from "../
 import { count, counted, moment, smallShare, span } from "../parts/format.js";
 import { refusedItem } from "../parts/refused.js";
 import { auditItem } from "../system/audit.js";
+import { ModbusPanel } from "../modbus/states.js";
 import { BrokerPanel } from "../system/broker.js";
 import { CarePanel } from "../system/care.js";
 import { GiveUp } from "../system/give-up.js";
@@ -45,6 +46,7 @@ export class ClusterPage {
   #strip;
   #giveUp = new GiveUp();
   #broker = new BrokerPanel();
+  #modbus = new ModbusPanel();
   #receivers = new ReceiversPanel();
   #limits = new LimitsPanel();
   #care = new CarePanel();
@@ -93,6 +95,7 @@ export class ClusterPage {
         this.#receivers.element,
         this.#limits.element,
         this.#broker.element,
+        this.#modbus.element,
         element("section.panel.wide", { "aria-label": t("Nodes") }, element("h2", { text: t("Nodes") }), element("div.table-area", { tabindex: "0", role: "region", "aria-label": t("Members") }, element("table.members-table", {}, element("thead", {}, element("tr", {}, ...head)), this.#part.members))),
         element("section.panel", { "aria-label": t("Ledger") }, element("h2", { text: t("Where every reading is") }), this.#part.ledger),
         element("section.panel", { "aria-label": t("Pruner and store") }, element("h2", { text: t("Pruner and store") }), this.#part.facts, this.#giveUp.element),
@@ -108,6 +111,7 @@ export class ClusterPage {
 
   show() {
     this.#broker.tick();
+    this.#modbus.tick();
     this.#show();
     this.#askLists();
   }
@@ -252,6 +256,7 @@ export class ClusterPage {
 
   tick() {
     this.#broker.tick();
+    this.#modbus.tick();
     if (performance.now() - this.#askedAt >= AGAIN_MILLISECONDS) this.#askLists();
   }
 

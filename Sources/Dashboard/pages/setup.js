@@ -1,7 +1,8 @@
-// The Set-up page, for administrators: receivers, people, keys for devices, the broker and imports.
+// The Set-up page, for administrators: receivers, people, keys for devices, the broker, Modbus and imports.
 
 import { reach } from "../live/reach.js";
 import { may } from "../live/session.js";
+import { ModbusSetup } from "../modbus/setup.js";
 import { setQuery } from "../parts/address.js";
 import { element } from "../parts/dom.js";
 import { BrokerSetup } from "../setup/broker.js";
@@ -15,7 +16,7 @@ export class SetupPage {
   title = t("Set-up");
   element = element("div.setup-page", {}, element("header.page-head", {}, element("h1", { text: t("Set-up") })));
   /** By the word with which a link asks for a panel's form. */
-  #panels = { receiver: new ReceiversSetup(), person: new PeopleSetup(), key: new KeysSetup(), broker: new BrokerSetup(), file: new ImportSetup() };
+  #panels = { receiver: new ReceiversSetup(), person: new PeopleSetup(), key: new KeysSetup(), broker: new BrokerSetup(), modbus: new ModbusSetup(), file: new ImportSetup() };
   #stop = reach.onChange(() => this.#panels.receiver.show());
   #asked;
 
@@ -29,17 +30,19 @@ export class SetupPage {
 
   async show() {
     if (!may("admin")) return;
-    const { receiver, person, key, broker } = this.#panels;
+    const { receiver, person, key, broker, modbus } = this.#panels;
     receiver.show();
     // The lists push the lower panels down, so a form opens when they are there.
-    await Promise.all([person.load(), key.load(), broker.load()]);
+    await Promise.all([person.load(), key.load(), broker.load(), modbus.load()]);
     Object.entries(this.#panels).find(([word]) => word === this.#asked)?.[1].add();
     this.#asked = null;
   }
 
   changed() {}
   tick() {
-    if (may("admin")) this.#panels.broker.tick();
+    if (!may("admin")) return;
+    this.#panels.broker.tick();
+    this.#panels.modbus.tick();
   }
 
   dispose() {

@@ -5,10 +5,11 @@ import { devices } from "./de/devices.js";
 import { exploring } from "./de/exploring.js";
 import { findings } from "./de/findings.js";
 import { files } from "./de/import.js";
+import { modbus } from "./de/modbus.js";
 import { pages } from "./de/pages.js";
 import { setup } from "./de/setup.js";
 import { system } from "./de/system.js";
 import { terms } from "./de/terms.js";
 
 /** @type {Record<string, string>} */
-export const german = { ...alarms, ...devices, ...exploring, ...findings, ...files, ...pages, ...setup, ...system, ...terms };
+export const german = { ...alarms, ...devices, ...exploring, ...findings, ...files, ...modbus, ...pages, ...setup, ...system, ...terms };

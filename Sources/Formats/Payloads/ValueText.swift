@@ -8,7 +8,7 @@ package enum ValueText: Hashable, Sendable {
     case left(Rejection.Outcome, String)
 
     /// The rule for a sensor that says it has no value.
-    static let blank = ValueText.left(.dropped, "has no value")
+    package static let blank = ValueText.left(.dropped, "has no value")
     private static let description = ValueText.left(.dropped, "describes the sender or the message")
     private static let freeText = ValueText.left(
         .unread,

@@ -28,6 +28,8 @@ package enum JSONTree: Hashable, Sendable {
         self = tree
     }
 
+    package init?(json: String) { self.init(parsing: ArraySlice(json.utf8)) }
+
     static func parsed(_ bytes: UnsafeRawBufferPointer) -> Result<JSONTree, Refusal> {
         var builder = JSONTreeBuilder()
         let parser = pool.take()

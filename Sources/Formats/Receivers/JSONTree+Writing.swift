@@ -7,9 +7,17 @@ extension JSONTree: ExpressibleByDictionaryLiteral {
     }
 
     /// An object of texts, sorted by key.
-    init(_ texts: [String: String]) {
+    package init(_ texts: [String: String]) {
         self = .object(texts.sorted { $0.key < $1.key }.map { Member(key: $0.key, value: .text($0.value)) })
     }
+
+    /// The object with this member replaced, added or removed.
+    package func setting(_ key: String, to value: JSONTree?) -> JSONTree {
+        .object(members.filter { $0.key != key } + (value.map { [Member(key: key, value: $0)] } ?? []))
+    }
+
+    /// The value as a string of JSON.
+    package var json: String { String(decoding: bytes, as: UTF8.self) }
 
     /// The value as JSON text.
     package var bytes: [UInt8] {

@@ -1,8 +1,8 @@
 import Ports
 package import Telemetry
 
-/// What administrators have set up on the page: people, keys for devices, receivers and the broker. It holds no secret in
-/// the clear.
+/// What administrators have set up on the page: people, keys for devices, receivers, the broker and Modbus links. It
+/// holds no secret in the clear.
 package struct Setup: Hashable, Sendable, Codable {
     /// A key that senders use.
     package struct DeviceKey: Hashable, Sendable, Codable {
@@ -21,6 +21,12 @@ package struct Setup: Hashable, Sendable, Codable {
     package struct Broker: Hashable, Sendable, Codable {
         var address: SealedText
         package let topics: [String]
+    }
+
+    /// See `ModbusEntry`.
+    struct Link: Hashable, Sendable, Codable {
+        let address: String
+        let map: String
     }
 
     /// The digest of a random secret, and when that is valid.
@@ -44,7 +50,7 @@ package struct Setup: Hashable, Sendable, Codable {
         let until: Instant
     }
 
-    static let knownVersion = 2
+    static let knownVersion = 3
     package static let peopleMax = 200
     package static let keysMax = 500
     package static let receiversMax = 32
@@ -62,7 +68,9 @@ package struct Setup: Hashable, Sendable, Codable {
     package var keys: [DeviceKey] = []
     package var receivers: [Receiver] = []
     package var broker: Broker?
-    /// The revision in which each person, key, receiver and broker was last changed or removed. Signing in is no change.
+    /// Nil if there are none, as in all set-ups before version 3.
+    var links: [Link]?
+    /// The revision in which each person, key, receiver, broker and link was last changed or removed. Signing in is no change.
     var changedIn: [String: Int64] = [:]
     /// Removals up to this revision are no longer in `changedIn`.
     var forgottenThrough = Int64.min

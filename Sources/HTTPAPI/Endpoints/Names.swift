@@ -31,7 +31,7 @@ extension Handlers {
     }
 
     /// Windows gives `.csv` files Excel's type.
-    private static let sheetTypes = ["text/csv", "text/tab-separated-values", "application/vnd.ms-excel"]
+    static let sheetTypes = ["text/csv", "text/tab-separated-values", "application/vnd.ms-excel"]
 
     func postNames(_ call: Call) async throws -> Answer {
         let isDryRun = try call.query().flag("dry_run")

@@ -115,6 +115,10 @@ extension Route {
             "/broker", .on(.get, .admin, Handlers.getBroker), .on(.put, .admin, Handlers.putBroker),
             .on(.delete, .admin, Handlers.deleteBroker)),
         Route("/broker/test", .on(.post, .admin, Handlers.postBrokerTest)),
+        Route(
+            "/modbus/links", .on(.get, .admin, Handlers.getModbusLinks), .on(.post, .admin, Handlers.postModbusLinks),
+            .on(.delete, .admin, Handlers.deleteModbusLink)),
+        Route("/modbus/probe", .on(.post, .admin, Handlers.postModbusProbe)),
         upload,
         Route("/people", .on(.get, .admin, Handlers.getPeople), .on(.post, .admin, Handlers.postPerson)),
         Route("/people/{name}", .on(.patch, .admin, Handlers.patchPerson), .on(.delete, .admin, Handlers.deletePerson)),
@@ -146,6 +150,7 @@ extension Route {
         Route("/system", .on(.get, .read, Handlers.getSystem)),
         Route("/mqtt", .on(.get, .read, Handlers.getMQTT)),
         Route("/mqtt/listen", .on(.post, .admin, Handlers.postListen)),
+        Route("/modbus", .on(.get, .read, Handlers.getModbus)),
         Route("/metrics", .on(.get, .read, Handlers.getMetrics)),
         Route("/health", .on(.get, nil, Handlers.getHealth)),
         Route("/livez", .on(.get, nil, Handlers.getLiveness)),

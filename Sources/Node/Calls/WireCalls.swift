@@ -56,6 +56,7 @@ extension Overview: WireActor {
             WireCall(10, "take") {
                 try await $0.take(CopyNews(from: Owner(name: "", incarnation: 0), site: Site(machine: "")))
             },
+            WireCall(11, "consult") { _ = try await $0.consult(SourceCall(source: "", text: "")) },
         ]
     }
 }

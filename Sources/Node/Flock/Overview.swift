@@ -10,7 +10,7 @@ package distributed actor Overview {
     private let answer: @Sendable () async -> NodeStatus
     private let tellStore: @Sendable () async -> Bool
     private let rejections: Rejected
-    private let readers: MQTTBoard
+    private let sources: SourceBoard
     private let care: CareBoard
     private let keeper: Keeper
     private let hear: @Sendable (LeaveNotice) -> Void
@@ -19,7 +19,7 @@ package distributed actor Overview {
     ///   - settle: flushes this node's device activity to the store; returns true on success.
     ///   - hear: records a leaving node's notice.
     package init(
-        actorSystem: ClusterActorSystem, rejected: Rejected, readers: MQTTBoard, care: CareBoard, keeper: Keeper,
+        actorSystem: ClusterActorSystem, rejected: Rejected, sources: SourceBoard, care: CareBoard, keeper: Keeper,
         answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
@@ -27,7 +27,7 @@ package distributed actor Overview {
         self.answer = answer
         tellStore = settle
         rejections = rejected
-        self.readers = readers
+        self.sources = sources
         self.care = care
         self.keeper = keeper
         self.hear = hear
@@ -50,7 +50,9 @@ package distributed actor Overview {
 
     package distributed func forgetRejected(_ device: DeviceID) async throws { rejections.forget(device) }
 
-    package distributed func mqtt() async throws -> MQTTReply { MQTTReply(readers: readers.all) }
+    package distributed func mqtt() async throws -> MQTTReply { MQTTReply(readers: sources.all) }
+
+    package distributed func consult(_ call: SourceCall) async throws -> SourceCall { await sources.answer(call) }
 
     package distributed func report() async throws -> ReportReply { ReportReply(care.report) }
 

@@ -4,7 +4,7 @@ package import Telemetry
 package struct Trouble: Hashable, Sendable {
     /// The `what` of a system alarm. Raw values are in the API and the store: never rename.
     package enum Part: String, Sendable, CaseIterable {
-        case disk, store, member, broker, receiver, clock, series, certificate, backup, copies
+        case disk, store, member, broker, receiver, clock, series, certificate, backup, copies, modbus
     }
 
     /// The part and what it concerns: `member[n1]`, `broker`. Troubles with one key are one alarm, whoever sees them.
@@ -24,6 +24,12 @@ package struct Trouble: Hashable, Sendable {
     /// The subject of data that is gone. No observation shows such a trouble to be over, so a person must see it.
     package static let loss = "loss"
     package static let wordsBytesMax = 900
+    private static let subjectBytesMax = 100
+
+    /// The end of a name, which fits into a key.
+    package static func subject(naming name: String) -> String {
+        String(decoding: name.utf8.suffix(subjectBytesMax).drop(while: UTF8.isContinuation), as: UTF8.self)
+    }
 
     package init(key: Metric, _ priority: AlarmPriority, _ words: String) {
         (self.key, self.priority) = (key, priority)

@@ -16,7 +16,17 @@ package protocol SourceNode: NodeService {
 
     /// Takes back what a reader has shown and offered.
     func withdraw(reader number: Int)
+
+    /// Sets how this node answers `consult` for a source.
+    func answer(for source: String, with answerer: @escaping SourceAnswerer)
+
+    /// Puts a question to a source on all nodes, this one included.
+    /// - Returns: The answers that came in time.
+    func consult(_ source: String, _ question: String, within patience: Duration) async -> [String]
 }
+
+/// Returns nil if the question is for another node.
+package typealias SourceAnswerer = @Sendable (_ question: String) async -> String?
 
 /// Keeps what a source must know when another node takes it over.
 package protocol RecordStore: Sendable {

@@ -73,5 +73,6 @@ extension Language {
         "certificate": "Zertifikat",
         "backup": "Sicherung",
         "copies": "Kopien",
+        "modbus": "Modbus",
     ]
 }

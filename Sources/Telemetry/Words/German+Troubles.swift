@@ -31,6 +31,16 @@ extension Language {
             "Knoten {} kann seine Kopie der Messwerte eines anderen Knotens in {} nicht öffnen",
         "Check the disk, and remove that folder if the System page shows no orphaned readings":
             "Prüfen Sie den Datenträger, und löschen Sie diesen Ordner, wenn die Seite „System“ keine verwaisten Messwerte zeigt",
+        "Values of the Sparkplug edge node {} are not stored, because its birth was missed":
+            "Werte des Sparkplug-Edge-Nodes {} werden nicht gespeichert, weil seine Anmeldung (Birth) verpasst wurde",
+        "Add sparkplug-rebirth to the broker's topics, or restart that edge node":
+            "Ergänzen Sie sparkplug-rebirth in den Topics des Brokers, oder starten Sie diesen Edge-Node neu",
+        "The Modbus link {} is not read, so its devices are not watched":
+            "Die Modbus-Verbindung {} wird nicht gelesen, daher werden ihre Geräte nicht überwacht",
+        "The Modbus device {} has never given a value": "Das Modbus-Gerät {} hat noch nie einen Wert geliefert",
+        "Some values of the Modbus device {} are not read": "Einige Werte des Modbus-Geräts {} werden nicht gelesen",
+        "Node {} cannot use a register map of the Set-up page":
+            "Knoten {} kann eine Registerliste der Seite „Einrichtung“ nicht verwenden",
         "Node {} is down": "Knoten {} ist ausgefallen",
         "The others have taken over, but devices that send only to it cannot deliver":
             "Die anderen haben übernommen, aber Geräte, die nur an ihn senden, können nichts abliefern",

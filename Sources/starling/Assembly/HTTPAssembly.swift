@@ -18,9 +18,11 @@ enum HTTPAssembly {
     /// File descriptors reserved for the log, the store, peers, gossip and the C library.
     private static let filesForOthers = 700
 
-    static func door(_ settings: NodeSettings, setup: SetupBook? = nil, logger: Logger) throws -> Door {
+    static func door(
+        _ settings: NodeSettings, setup: SetupBook? = nil, modbus: (any ModbusControl)? = nil, logger: Logger
+    ) throws -> Door {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
-        (http.setup, http.publicURL) = (setup, settings.publicURL)
+        (http.setup, http.modbus, http.publicURL) = (setup, modbus, settings.publicURL)
         http.uploads = UploadReading(folder: settings.dataDirectory).read
         http.retention = settings.retention?.microseconds
         http.signOnProxy = SignOnProxy(addresses: settings.authProxies, header: settings.authHeader)

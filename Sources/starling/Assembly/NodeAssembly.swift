@@ -44,10 +44,11 @@ enum NodeAssembly {
             logger: logger)
         let setup = SetupAssembly.book(
             settings, store: store, receivers: receivers, broker: inputs.broker, logger: logger)
-        let door = try HTTPAssembly.door(settings, setup: setup, logger: logger)
+        let door = try HTTPAssembly.door(settings, setup: setup, modbus: inputs.modbus, logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
-        let fetching = SourceService(inputs.sources, node: node, store: store, sink: http.sink, logger: logger)
+        let fetching = SourceService(
+            inputs.sources, node: node, store: store, sink: http.sink, setup: setup, logger: logger)
         let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching, setup]
         for part in parts.compactMap(\.self) { node.watch(part) }
         if isDamaged {

@@ -1,15 +1,27 @@
 import Gate
 import MQTT
+import Modbus
 import Ports
 
 /// Makes the sources that the settings ask for. A mistake in those stops the start.
 struct SourceAssembly {
     let broker: Broker
+    let modbus: ModbusSource
 
-    var sources: [any Source] { broker.sources }
+    var sources: [any Source] { broker.sources + [modbus] }
 
     init(_ settings: NodeSettings) throws {
         broker = Broker(fixed: try Self.mqtt(settings), publishesAlarms: settings.publishesMQTTAlarms)
+        modbus = try Self.modbus(settings)
+    }
+
+    private static func modbus(_ settings: NodeSettings) throws -> ModbusSource {
+        do {
+            let map = try settings.modbusPath.map { try SmallFile.read($0, bytesMax: MapLimits.fileBytesMax) }
+            return try ModbusSource(map: map, on: settings.name)
+        } catch {
+            throw SettingsError("--modbus \(settings.modbusPath ?? ""): \(error)")
+        }
     }
 
     private static func mqtt(_ settings: NodeSettings) throws -> MQTTSettings? {

@@ -63,6 +63,8 @@ package struct NodeSettings: Hashable, Sendable {
     package var mqttTopics = ["presets"]
     package var mqttReaders = 1
     package var publishesMQTTAlarms = true
+    /// The file of the register map.
+    package var modbusPath: String?
     /// The time zone of the devices' daily and weekly patterns.
     package var timeZone = NamedTimeZone.ofMachine
     package var language = Language.english

@@ -109,8 +109,8 @@ package struct SettingTable: Sendable {
         "mqtt-topics", \.mqttTopics, .list(SettingValues.topics),
         help: """
             Topics to read: patterns such as `plant/{device}/{type}`, and the presets `starling`, `tasmota`, \
-            `esphome`, `shelly`, `zigbee2mqtt`, `chirpstack`, `ttn`, `statestream`, `collectd` and `homeassistant`. \
-            `presets` names all of these.
+            `esphome`, `shelly`, `zigbee2mqtt`, `chirpstack`, `ttn`, `statestream`, `collectd`, `homeassistant` and \
+            `sparkplug`. `presets` names all of these. `sparkplug-rebirth` also allows asking an edge node for its birth.
             """)
     package let mqttReaders = Setting(
         "mqtt-readers", \.mqttReaders, .readerCount,
@@ -118,6 +118,9 @@ package struct SettingTable: Sendable {
     package let mqttAlarms = Setting(
         "mqtt-alarms", \.publishesMQTTAlarms, .onOrOff,
         help: "Publish a problem sensor for each device to Home Assistant, if its preset is in use: `on` or `off`.")
+    package let modbus = Setting(
+        "modbus", \.modbusPath, .file,
+        help: "Register map of the Modbus devices to read, as JSON or CSV. Use the same on all nodes.")
     package let timeZone = Setting(
         "time-zone", \.timeZone, .timeZone, defaultNote: "the machine's time zone",
         help: """

@@ -40,7 +40,7 @@ let checks: [(UnsafeRawBufferPointer) -> Void] = [
     { check(OfflineCall.self, $0) }, { check(MQTTReply.self, $0) }, { check(ReasonsReply.self, $0) },
     { check(ForecastReply.self, $0) }, { check(ForecastCall.self, $0) }, { check(CompareCall.self, $0) },
     { check(PeerAlarms.self, $0) }, { check(DetectorCall.self, $0) }, { check(Shipment.self, $0) },
-    { check(CopyReceipt.self, $0) }, { check(CopyNews.self, $0) },
+    { check(CopyReceipt.self, $0) }, { check(CopyNews.self, $0) }, { check(SourceCall.self, $0) },
 ]
 
 try Fuzzer.run(seeds: Seeds.all) { bytes in

@@ -3,12 +3,17 @@ package import Ports
 import Synchronization
 package import Telemetry
 
-/// The last state that each MQTT reader of this node has shown.
-package final class MQTTBoard: Sendable {
+/// What the sources of this node show and offer to the flock.
+package final class SourceBoard: Sendable {
     fileprivate let readers = Mutex<[Int: MQTTReaderStatus]>([:])
     fileprivate let listener = Mutex<BrokerListener?>(nil)
+    fileprivate let answerers = Mutex<[String: SourceAnswerer]>([:])
 
     package init() {}
+
+    func answer(_ call: SourceCall) async -> SourceCall {
+        SourceCall(source: call.source, text: await answerers.withLock { $0[call.source] }?(call.text) ?? "")
+    }
 
     var all: [MQTTReaderStatus] { readers.withLock { Array($0.values) } }
 }
@@ -22,24 +27,35 @@ extension Node: SourceNode {
     package func show(_ status: MQTTReaderStatus) {
         var status = status
         status.node = settings.name
-        mqttBoard.readers.withLock { $0[status.number] = status }
+        sourceBoard.readers.withLock { $0[status.number] = status }
     }
 
-    package func offer(_ listener: @escaping BrokerListener) { mqttBoard.listener.withLock { $0 = listener } }
+    package func offer(_ listener: @escaping BrokerListener) { sourceBoard.listener.withLock { $0 = listener } }
 
     package func withdraw(reader number: Int) {
-        mqttBoard.readers.withLock { $0[number] = nil }
-        if number == 0 { mqttBoard.listener.withLock { $0 = nil } }
+        sourceBoard.readers.withLock { $0[number] = nil }
+        if number == 0 { sourceBoard.listener.withLock { $0 = nil } }
     }
 
-    package var brokerListener: BrokerListener? { mqttBoard.listener.withLock { $0 } }
+    package func answer(for source: String, with answerer: @escaping SourceAnswerer) {
+        sourceBoard.answerers.withLock { $0[source] = answerer }
+    }
+
+    package func consult(_ source: String, _ question: String, within patience: Duration) async -> [String] {
+        let (peers, call) = (peers, SourceCall(source: source, text: question))
+        async let own = sourceBoard.answer(call)
+        let others = await peers.ask(peers.owners, within: patience) { try await peers.overview(of: $0).consult(call) }
+        return await ([own] + others.given.map(\.answer)).map(\.text).filter { !$0.isEmpty }
+    }
+
+    package var brokerListener: BrokerListener? { sourceBoard.listener.withLock { $0 } }
 
     package func mqtt() async -> MQTTOverview {
         let peers = peers
         let answers = await peers.ask(peers.owners, within: Self.mqttPatience) { owner in
             try await peers.overview(of: owner).mqtt()
         }
-        let all = mqttBoard.all + answers.given.flatMap(\.answer.readers)
+        let all = sourceBoard.all + answers.given.flatMap(\.answer.readers)
         return MQTTOverview(all, missing: answers.missing.map(\.name)) { number in
             ring.withLock { $0.owner(of: Slot(ofSource: MQTTReaderStatus.name(of: number)))?.name }
         }

@@ -1,0 +1,158 @@
+import Formats
+import Foundation
+import Ports
+import Telemetry
+
+/// Reads and checks register maps (docs/send/modbus.md).
+enum MapReader {
+    static let linkKeys = ["address", "node", "timeout", "pause", "connect_pause"]
+    static let unitKeys = ["device_id", "unit_id", "every", "registers_max", "gap_max", "name", "place"]
+    static let valueKeys = [
+        "type", "register", "format", "order", "scale", "offset", "bit", "unit", "states", "no_value",
+    ]
+    private static let nameRule = "must have 1 to \(Metric.utf8CountMax) bytes and no control character"
+
+    /// The objects of the links in a JSON document or a sheet.
+    static func objects(in bytes: [UInt8]) throws(MapError) -> [JSONTree] {
+        guard bytes.first(where: { (33..<127).contains($0) }).map("{[".utf8.contains) == true else {
+            return try MapSheet.links(in: bytes)
+        }
+        guard let tree = JSONTree(parsing: bytes[...]) else {
+            throw MapError("the map is not JSON in UTF-8: check its commas, quotation marks and brackets")
+        }
+        return try MapObject(tree, at: "the map", keys: ["links"]).list("links")
+    }
+
+    /// - Parameter node: Gets the serial lines that name none.
+    static func links(_ objects: [JSONTree], on node: String) throws(MapError) -> [Link] {
+        let links = try objects.enumerated().map { index, tree throws(MapError) in
+            try link(tree, at: "link \(index + 1)", on: node)
+        }
+        try check(links)
+        return links
+    }
+
+    /// Checks what concerns all links of a node together.
+    static func check(_ links: [Link]) throws(MapError) {
+        let units = links.flatMap(\.units)
+        guard links.count <= MapLimits.linksMax, units.count <= MapLimits.unitsMax,
+            units.reduce(0, { $0 + $1.values.count }) <= MapLimits.valuesMax
+        else {
+            throw MapError(
+                "there may be \(MapLimits.linksMax) links, \(MapLimits.unitsMax) devices and \(MapLimits.valuesMax) values: remove some"
+            )
+        }
+        var (ids, series): (Set<String>, Set<Series>) = ([], [])
+        for link in links where !ids.insert(link.id).inserted {
+            throw MapError("\(link.address) is there twice: put its devices into one link")
+        }
+        for unit in units {
+            for value in unit.values where !series.insert(Series(device: unit.device, metric: value.metric)).inserted {
+                throw MapError("device \(unit.device) has the type \(value.metric) twice: rename one")
+            }
+        }
+    }
+
+    static func link(_ tree: JSONTree, at path: String, on node: String) throws(MapError) -> Link {
+        let object = try MapObject(tree, at: path, keys: linkKeys + ["devices"])
+        let text = try object.required("address", "must be like tcp://host:502") { $0 }
+        var link: Link
+        do { link = Link(address: try LinkAddress(text)) } catch { throw object.wrong("address", "\(error)") }
+        link.node = try object.optional("node", nameRule) { DeviceID($0)?.text } ?? link.address.line.map { _ in node }
+        link.timeout = try object.duration("timeout", in: 50_000...10_000_000, "from 50ms to 10s") ?? link.timeout
+        link.pause = try object.duration("pause", in: 0...10_000_000, "up to 10s") ?? 0
+        link.connectPause = try object.duration("connect_pause", in: 0...30_000_000, "up to 30s") ?? 0
+        for (index, tree) in try object.list("devices").enumerated() {
+            link.units.append(try unit(tree, at: "\(path), device \(index + 1)", behind: link.address))
+        }
+        return link
+    }
+
+    private static func unit(_ tree: JSONTree, at path: String, behind address: LinkAddress) throws(MapError) -> Unit {
+        let object = try MapObject(tree, at: path, keys: unitKeys + ["metrics"])
+        var unit = Unit(device: try object.required("device_id", nameRule, DeviceID.init(_:)))
+        unit.id =
+            try object.optional("unit_id", address.unitRule) {
+                MapObject.integer($0).flatMap { address.reaches($0) ? $0 : nil }
+            } ?? 1
+        unit.every = try object.duration("every", in: 100_000...86_400_000_000, "from 100ms to 1d") ?? unit.every
+        unit.registersMax = try object.integer("registers_max", in: 1...MapLimits.registersMax) ?? unit.registersMax
+        unit.gapMax = try object.integer("gap_max", in: 0...MapLimits.registersMax) ?? 0
+        (unit.name, unit.place) = (try label("name", .name, object), try label("place", .place, object))
+        for (index, tree) in try object.list("metrics").enumerated() {
+            unit.values.append(try value(tree, at: "\(path), metric \(index + 1)"))
+        }
+        return unit
+    }
+
+    private static func label(_ key: String, _ field: NameField, _ object: MapObject) throws(MapError) -> String? {
+        guard let text = try object.optional(key, "must be a text", { $0 }) else { return nil }
+        if let fault = field.fault(of: text) { throw object.wrong(key, fault) }
+        return text
+    }
+
+    private static func value(_ tree: JSONTree, at path: String) throws(MapError) -> MappedValue {
+        let object = try MapObject(tree, at: path, keys: valueKeys)
+        var value = MappedValue(
+            metric: try object.required("type", nameRule, Metric.init(_:)),
+            register: try object.required("register", Register.rule, Register.init))
+        let formats = ValueFormat.allCases.map(\.rawValue).joined(separator: ", ")
+        let format = try object.optional("format", "must be one of \(formats)") {
+            ValueFormat(rawValue: $0.lowercased())
+        }
+        let order = try object.optional("order", "must be ABCD, CDAB, BADC or DCBA", ByteOrder.init(_:))
+        if !value.register.table.holdsBits { (value.format, value.order) = (format ?? .u16, order ?? .abcd) }
+        guard value.span.upperBound <= Register.addresses.upperBound else {
+            throw object.wrong("register", "leaves no room for the \(value.span.count) registers of its format")
+        }
+        (value.scale, value.offset) = (try object.number("scale") ?? 1, try object.number("offset") ?? 0)
+        guard value.scale != 0 else { throw object.wrong("scale", "must not be 0") }
+        value.bit = try object.integer("bit", in: 0...(value.register.table.holdsBits ? 0 : value.format.bitsCount - 1))
+        value.unit = try label("unit", .unit(value.metric), object)
+        for text in entries(object["no_value"], separators: ";|\n") {
+            guard let bits = value.format.bits(of: text) else {
+                throw object.wrong(
+                    "no_value",
+                    "has '\(text.prefix(40))', but must be codes that fit \(value.format), like -1; 0x8000. Quote one of over 15 digits"
+                )
+            }
+            value.blanks.insert(bits)
+        }
+        value.states = try states(object, value.format)
+        if value.format.isFloat, value.bit != nil || !value.states.isEmpty {
+            throw object.wrong("format", "must be one of whole numbers, to have a bit or states")
+        }
+        return value
+    }
+
+    /// The entries of a list, an object, or a text such as `0=off; 1=on`.
+    private static func entries(_ tree: JSONTree?, separators: String) -> [String] {
+        guard let tree else { return [] }
+        if case .object(let members) = tree { return members.map { "\($0.key)=\($0.value.text ?? "")" } }
+        return tree.elements.flatMap { (MapObject.text(of: $0) ?? "?").split(whereSeparator: separators.contains) }
+            .map { $0.trimmingCharacters(in: .whitespaces) }.filter { !$0.isEmpty }
+    }
+
+    private static func states(_ object: MapObject, _ format: ValueFormat) throws(MapError) -> [UInt64: String] {
+        var states: [UInt64: String] = [:]
+        for entry in entries(object["states"], separators: ",;|\n") {
+            let parts = entry.split(separator: "=", maxSplits: 1).map { $0.trimmingCharacters(in: .whitespaces) }
+            guard parts.count == 2, let bits = format.bits(of: parts[0]), StateWord.isValid(parts[1]),
+                states.updateValue(parts[1], forKey: bits) == nil, states.count <= StateWord.countMax
+            else {
+                throw object.wrong(
+                    "states",
+                    "has '\(entry.prefix(40))', but must give up to \(StateWord.countMax) different numbers a word of up to \(StateWord.bytesMax) bytes, like 0=off; 1=cooling"
+                )
+            }
+        }
+        return states
+    }
+}
+
+extension LinkAddress {
+    /// On a serial line, 0 is the broadcast, which nobody answers. libmodbus refuses the reserved ids.
+    package func reaches(_ unit: Int) -> Bool { (1...247).contains(unit) || !isRTU && (unit == 0 || unit == 255) }
+
+    package var unitRule: String { isRTU ? "must be from 1 to 247" : "must be from 0 to 247, or 255" }
+}

@@ -1,0 +1,147 @@
+import Telemetry
+
+/// The requests that cover a unit's values. One bad address fails a whole request, so the plan splits that around it.
+struct ReadPlan: Sendable {
+    struct Block: Sendable {
+        /// The indices of the values, in the order of their addresses.
+        let members: ArraySlice<Int>
+        let request: Request
+        var refusal: (reason: String, retryAt: Moment)?
+        /// The failures since the block was last read.
+        var failuresCount = 0
+        /// Those of them that other answers of the unit came between, and the number of its answers at the last one.
+        var misses = (count: 0, answersCount: 0)
+    }
+
+    /// How soon a refused address is asked again, in microseconds. It keeps one refusal from being a silence.
+    private static let refusalPause: Int64 = 20_000_000
+    /// For an address that the unit ignores, the pause doubles this often, because each try stalls the link.
+    private static let doublingsMax = 4
+    /// Fewer failures of a block in a row may be the noise of a line.
+    private static let missesMin = 3
+    /// How long a split lasts, in microseconds. A machine that is starting may refuse everything.
+    private static let splitLife: Int64 = 900_000_000
+
+    private let unit: Unit
+    /// The blocks that this round has yet to read, the next one last.
+    private var waiting: [Block] = []
+    private var done: [Block] = []
+    private var splitAt: Moment?
+    private var answersCount = 0
+
+    init(_ unit: Unit) {
+        self.unit = unit
+        done = wholeBlocks()
+    }
+
+    private func wholeBlocks() -> [Block] {
+        func key(_ index: Int) -> (Int, Int, Int) {
+            let value = unit.values[index]
+            return (value.register.table.rawValue, value.span.lowerBound, value.span.upperBound)
+        }
+        let order = unit.values.indices.sorted { key($0) < key($1) }
+        var (blocks, start, end): ([Block], Int, Int) = ([], 0, 0)
+        for (place, index) in order.enumerated() {
+            let (first, value) = (unit.values[order[start]], unit.values[index])
+            let most =
+                value.register.table.holdsBits ? min(MapLimits.bitsMax, 16 * unit.registersMax) : unit.registersMax
+            let fits =
+                value.register.table == first.register.table && value.span.lowerBound <= end + unit.gapMax
+                && value.span.upperBound - first.span.lowerBound <= most
+            if place > start, !fits {
+                blocks.append(block(order[start..<place]))
+                (start, end) = (place, 0)
+            }
+            end = max(end, value.span.upperBound)
+        }
+        return order.isEmpty ? [] : blocks + [block(order[start...])]
+    }
+
+    private func block(_ members: ArraySlice<Int>) -> Block {
+        let first = unit.values[members[members.startIndex]].register
+        let end = members.map { unit.values[$0].span.upperBound }.max() ?? first.address
+        return Block(members: members, request: Request(unit: unit.id, table: first.table, span: first.address..<end))
+    }
+
+    /// A block that has failed once goes first, because some devices take only one request in a row. One that fails again
+    /// goes last, so that it starves no other.
+    /// - Parameter isWhole: Whether to read all values, and not only those that a failure has left out.
+    mutating func begin(isWhole: Bool, _ now: Moment) {
+        if isWhole { waiting = exchange(&done, with: []).reversed() + waiting }
+        // Finding an ignored address again would stall the link.
+        if isWhole, splitAt.map({ now.microseconds(since: $0) >= Self.splitLife }) == true,
+            !waiting.contains(where: { $0.refusal != nil && $0.misses.count > 0 })
+        {
+            (waiting, splitAt) = (wholeBlocks().reversed(), nil)
+        }
+        func rank(_ block: Block) -> Int { block.failuresCount == 1 ? -1 : block.failuresCount }
+        waiting.sort { rank($0) > rank($1) }
+    }
+
+    /// - Returns: nil when the round is over. It then lists the values that were not read.
+    mutating func next(_ round: inout Round, _ now: Moment) -> Request? {
+        while waiting.last?.refusal.map({ now < $0.retryAt }) == true { done.append(waiting.removeLast()) }
+        if round.failure == nil, let block = waiting.last { return block.request }
+        for block in done + waiting where block.refusal != nil {
+            for index in block.members { round.refusals[index] = block.refusal?.reason }
+        }
+        round.unreadCount = waiting.reduce(0) { $0 + ($1.refusal == nil ? $1.members.count : 0) }
+        return nil
+    }
+
+    /// Takes the answer to the request that `next` gave. A failure ends the round.
+    mutating func take(_ answer: Answer, _ round: inout Round, _ now: Moment) {
+        guard var block = waiting.popLast() else { return }
+        switch answer {
+        case .words(let words) where words.count == block.request.span.count:
+            for index in block.members {
+                let span = unit.values[index].span
+                round.words[index] = Array(
+                    words.dropFirst(span.lowerBound - block.request.span.lowerBound).prefix(span.count))
+            }
+            (block.refusal, block.failuresCount, block.misses) = (nil, 0, (0, 0))
+            answersCount += 1
+            done.append(block)
+        case .words: (waiting, round.failure) = (waiting + [block], "the answer has the wrong length")
+        case .refused(let reason):
+            answersCount += 1
+            (block.failuresCount, block.misses) = (0, (0, 0))
+            waiting += narrowed(block, reason, pause: Self.refusalPause, now).reversed()
+        case .failed(let reason):
+            waiting += missed(block, reason, now).reversed()
+            round.failure = reason
+        case .unconnected(let fault): (waiting, round.failure) = (waiting + [block], fault.reason)
+        }
+    }
+
+    /// Some devices ignore a bad address, or hang up, instead of refusing it. That shows when they answer for other
+    /// blocks. A unit that has never answered may have its bad address in its only block.
+    private mutating func missed(_ failed: Block, _ reason: String, _ now: Moment) -> [Block] {
+        var block = failed
+        block.failuresCount += 1
+        let isNew = answersCount == 0
+        guard isNew || block.misses.answersCount < answersCount else { return [block] }
+        block.misses = (block.misses.count + 1, answersCount)
+        guard block.misses.count >= Self.missesMin else { return [block] }
+        let pause = Self.refusalPause << min(block.misses.count - Self.missesMin, Self.doublingsMax)
+        let advice = "fails while other registers work, so check its number and table, and try a pause; \(reason)"
+        let parts = narrowed(block, advice, pause: pause, now)
+        if isNew, parts.count == 1 { block.misses.count = 0 }
+        return isNew && parts.count == 1 ? [block] : parts
+    }
+
+    /// The block's halves, or the block as refused if all its values lie in the same registers.
+    private mutating func narrowed(_ whole: Block, _ reason: String, pause: Int64, _ now: Moment) -> [Block] {
+        let members = whole.members
+        let cuts = members.indices.dropFirst().filter {
+            unit.values[members[$0]].span != unit.values[members[$0 - 1]].span
+        }
+        guard !cuts.isEmpty else {
+            var refused = whole
+            refused.refusal = (reason, now.advanced(byMicroseconds: pause))
+            return [refused]
+        }
+        splitAt = now
+        return [block(members[..<cuts[cuts.count / 2]]), block(members[cuts[cuts.count / 2]...])]
+    }
+}

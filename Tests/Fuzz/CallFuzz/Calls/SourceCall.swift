@@ -1,0 +1,1 @@
+../../../../Sources/Node/Calls/SourceCall.swift

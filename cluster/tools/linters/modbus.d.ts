@@ -1,0 +1,29 @@
+// Register maps, and the answers of /modbus.
+
+type DeviceMap = Record<string, unknown> & { metrics: Record<string, unknown>[] };
+type LinkMap = Record<string, unknown> & { address: string; devices: DeviceMap[] };
+
+interface ModbusDevice {
+  device_id: string;
+  unit_id: number;
+  values: number;
+  last_read: string | null;
+  trouble: string | null;
+  refused_count: number;
+  refused: { type: string; register: string; reason: string }[];
+}
+
+interface ModbusLink {
+  id: string;
+  address: string;
+  node: string | null;
+  source: "settings" | "store";
+  trouble: string | null;
+  devices: ModbusDevice[];
+}
+
+interface ModbusProbe {
+  id: string;
+  trouble: string | null;
+  values: { type: string; value: number | null; state: string | null; words: string | null; reason: string | null }[];
+}
