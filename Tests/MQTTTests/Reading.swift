@@ -11,7 +11,9 @@ extension Interpreter {
 
     @discardableResult
     mutating func read(_ topic: String, _ payload: String, isRetained: Bool = false) -> Meaning {
-        meaning(of: MQTTMessage(topic, Array(payload.utf8), isRetained: isRetained), receivedAt: Self.receivedAt)
+        meaning(
+            of: MQTTMessage(topic, Array(payload.utf8), isRetained: isRetained), receivedAt: Self.receivedAt,
+            Moment(microseconds: 0))
     }
 }
 

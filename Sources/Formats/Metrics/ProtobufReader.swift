@@ -1,11 +1,11 @@
 /// Reads the fields of one Protocol Buffers message in order, without copying.
 ///
 /// See https://protobuf.dev/programming-guides/encoding/. Groups, which proto3 lacks, count as damage.
-struct ProtobufReader {
-    enum Value {
+package struct ProtobufReader {
+    package enum Value {
         case varint(UInt64)
         case fixed64(UInt64)
-        case fixed32
+        case fixed32(UInt32)
         /// A string, a message or a packed list.
         case bytes(UnsafeRawBufferPointer)
     }
@@ -13,13 +13,13 @@ struct ProtobufReader {
     private let bytes: UnsafeRawBufferPointer
     private var position = 0
 
-    init(_ bytes: UnsafeRawBufferPointer) {
+    package init(_ bytes: UnsafeRawBufferPointer) {
         self.bytes = bytes
     }
 
     var isAtEnd: Bool { position == bytes.count }
 
-    mutating func next() throws(MetricsFault) -> (number: UInt64, value: Value)? {
+    package mutating func next() throws(MetricsFault) -> (number: UInt64, value: Value)? {
         guard !isAtEnd else { return nil }
         let key = try varint()
         guard key >> 3 > 0 else { throw .damaged }
@@ -27,9 +27,7 @@ struct ProtobufReader {
         case 0: return (key >> 3, .varint(try varint()))
         case 1: return (key >> 3, .fixed64(UInt64(littleEndian: try take(8).loadUnaligned(as: UInt64.self))))
         case 2: return (key >> 3, .bytes(try take(varint())))
-        case 5:
-            _ = try take(4)
-            return (key >> 3, .fixed32)
+        case 5: return (key >> 3, .fixed32(UInt32(littleEndian: try take(4).loadUnaligned(as: UInt32.self))))
         default: throw .damaged
         }
     }

@@ -8,6 +8,8 @@ package final class GzipDecoder {
     private static let stepByteCount = 64 * 1024
     /// A 32 KiB window (15) and gzip only (16), so zlib and raw streams are rejected as corrupt.
     private static let windowBits: Int32 = 15 + 16
+    /// The same, but zlib's header (RFC 1950) may stand in the place of gzip's (32).
+    private static let eitherWindowBits: Int32 = 15 + 32
 
     private let limitBytes: Int
     private var produced = 0
@@ -19,13 +21,14 @@ package final class GzipDecoder {
     private var failure: GzipError?
 
     /// - Parameter limitBytes: The maximum total output size.
-    package init(limitBytes: Int) {
+    package init(limitBytes: Int, allowsZlib: Bool = false) {
         precondition(limitBytes >= 0, "a limit of \(limitBytes) bytes")
         self.limitBytes = limitBytes
         stream = .allocate(capacity: 1)
         stream.initialize(to: z_stream())
         let status = inflateInit2_(
-            stream, Self.windowBits, ZLIB_VERSION, Int32(truncatingIfNeeded: MemoryLayout<z_stream>.size))
+            stream, allowsZlib ? Self.eitherWindowBits : Self.windowBits, ZLIB_VERSION,
+            Int32(truncatingIfNeeded: MemoryLayout<z_stream>.size))
         precondition(status == Z_OK, "inflateInit2 returned \(status): no memory, or zlib and its header differ")
     }
 
@@ -64,8 +67,9 @@ package final class GzipDecoder {
     }
 
     /// Decompresses a complete stream.
-    package static func decode(_ bytes: [UInt8], limitBytes: Int) throws(GzipError) -> [UInt8] {
-        let decoder = GzipDecoder(limitBytes: limitBytes)
+    package static func decode(_ bytes: [UInt8], limitBytes: Int, allowsZlib: Bool = false) throws(GzipError) -> [UInt8]
+    {
+        let decoder = GzipDecoder(limitBytes: limitBytes, allowsZlib: allowsZlib)
         var output: [UInt8] = []
         try decoder.decode(bytes, into: &output)
         try decoder.finish()

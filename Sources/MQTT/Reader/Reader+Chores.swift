@@ -1,4 +1,6 @@
+import Formats
 import Gate
+import Logging
 import MQTTCore
 import Platform
 import Ports
@@ -7,6 +9,7 @@ import Telemetry
 /// The reader's work with the store and with other nodes. Each runs in its own task, so that none holds up readings.
 extension Reader {
     private static let chorePeriod = Duration.milliseconds(250)
+    private static let sparkplugPeriod = Duration.seconds(1)
     private static let problemsPeriod = Duration.seconds(2)
     /// For how long the problem sensors stay available while the alarms cannot be read, in microseconds.
     private static let problemsKept: Int64 = 30_000_000
@@ -25,13 +28,14 @@ extension Reader {
 
     func takeDiscoveries() {
         guard !interpreter.discovery.changes.isEmpty else { return }
-        records.note(configs: exchange(&interpreter.discovery.changes, with: [:]))
+        records.note(exchange(&interpreter.discovery.changes, with: [:]), in: Records.configScope)
         subscribe()
     }
 
     func keepRecords() async {
         await every(Self.tickPeriod) {
             records.note(sleepers: exchange(&sleepers.changes, with: [:]))
+            records.note(interpreter.sparkplug.takeRecords(), in: Sparkplug.recordScope)
             while case let written = records.nextWrite, !written.isEmpty {
                 try await host.store.put(sourceRecords: written)
                 records.noteWritten(written)
@@ -44,12 +48,22 @@ extension Reader {
     }
 
     private func adopt(_ stored: [SourceRecord.Key: String]) {
-        var (configs, filters): ([String: String], Set<String>) = ([:], [])
+        var (configs, births, filters): ([String: String], [String: String], Set<String>) = ([:], [:], [])
         for (key, value) in stored {
             if key.scope == Records.configScope { configs[key.topic] = value }
+            if key.scope == Sparkplug.recordScope { births[key.topic] = value }
             if key.scope == clientID, key.topic.utf8.count <= MQTTLimits.stringBytesMax { filters.insert(key.topic) }
         }
         interpreter.discovery.adopt(configs, keeping: Set(records.unsaved.keys.map(\.topic)))
+        if interpreter.rules.hasSparkplug {
+            // A reader that has taken over knows more than the store.
+            let isAhead = ownerSince.map { records.loadedAt >= $0 } ?? false
+            if isAhead {
+                interpreter.sparkplug.correct(births)
+            } else {
+                interpreter.sparkplug.adopt(births, clock.moment)
+            }
+        }
         records.note(stored: filters)
         sleepers.adopt(stored.keys.filter { $0.scope == Records.sleeperScope }.compactMap { DeviceID($0.topic) })
         subscribe()
@@ -58,6 +72,24 @@ extension Reader {
 
     func checkRepeats() async {
         await every(Self.chorePeriod) { if await !takeRepeats() { try await Task.sleep(for: Self.failurePause) } }
+    }
+
+    /// A repetition that finds no room is left out, because the next one says the same.
+    func tendSparkplug() async {
+        await every(Self.sparkplugPeriod) {
+            guard session.phase == .connected, session.pauseReason == nil else { return }
+            let (time, now) = (host.node.receiptTime(), clock.moment)
+            let chores = interpreter.sparkplug.chores(mayCommand: interpreter.rules.mayAskForRebirth, at: time, now)
+            sparkplugTroubles = interpreter.sparkplug.troubles
+            for device in chores.silent { presence.note(device, isOnline: false, at: time) }
+            for command in chores.commands {
+                logger.notice("asking a Sparkplug edge node for a rebirth", metadata: ["topic": "\(command.topic)"])
+                handle(.command(command))
+            }
+            guard !chores.values.samples.isEmpty || !chores.values.unstored.entries.isEmpty else { return }
+            for sample in chores.values.samples { presence.hear(sample.series, expiry: nil, receivedAt: time, now) }
+            tally.add(await host.deliver(chores.values, from: "mqtt") ?? 0, to: .readings)
+        }
     }
 
     func reportSilences() async {

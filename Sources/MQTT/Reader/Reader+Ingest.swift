@@ -20,7 +20,7 @@ extension Reader {
         let gate = host.sink.gate(of: .anonymous, rating: .eachMessage)
         var writer = SampleWriter(receivedAt: receivedAt, through: gate, stamp: node.receiptTime)
         for message in messages {
-            var meaning = interpreter.meaning(of: message, receivedAt: receivedAt)
+            var meaning = interpreter.meaning(of: message, receivedAt: receivedAt, now)
             if writer.count + meaning.samples.count > Self.batchReadingsMax
                 || repeats.count + meaning.possibleRepeats.count > Self.repeatsMax
             {

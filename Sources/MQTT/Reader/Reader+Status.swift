@@ -27,7 +27,7 @@ extension Reader {
         }
         metrics.export(status)
         host.node.show(status)
-        host.report(status.outage)
+        host.report(all: status.outage.map { [$0] } ?? (status.state == .standby ? [] : sparkplugTroubles))
     }
 
     private var state: MQTTReaderStatus.State {

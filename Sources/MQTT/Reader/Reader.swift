@@ -42,6 +42,7 @@ actor Reader {
     var metrics: ReaderMetrics
     var log = TroubleLog()
     var isListening = false
+    var sparkplugTroubles: [Trouble] = []
 
     init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost) {
         let (address, flock) = (settings.address, String("\(host.flock)".prefix(8)))
@@ -58,7 +59,9 @@ actor Reader {
         var login = MQTTLogin(clientID: clientID, user: address.user, password: address.password)
         if settings.publishesAlarms, number == 0 { login.will = problems.offline }
         session = MQTTSession(login: login, seed: UInt64.random(in: 0...UInt64.max))
-        interpreter = Interpreter(rules: settings.rules)
+        var rules = settings.rules
+        if number > 0 { rules.hasSparkplug = false }
+        interpreter = Interpreter(rules: rules)
         metrics = ReaderMetrics(number: number)
         status = MQTTReaderStatus(number: number, broker: "\(address)", since: SystemClock().instant)
         status.clientID = clientID
@@ -75,6 +78,7 @@ actor Reader {
             group.addTask { await self.checkRepeats() }
             group.addTask { await self.reportSilences() }
             group.addTask { await self.publishProblems() }
+            group.addTask { await self.tendSparkplug() }
             await group.next()
             group.cancelAll()
         }
@@ -140,6 +144,7 @@ actor Reader {
     private func noteBeginning(_ version: MQTTVersion, hasSession: Bool) {
         problems.publishAllAgain()
         presence.restartExpiries(clock.moment)
+        interpreter.sparkplug.resume(hasSession: hasSession, at: clock.instant, clock.moment)
         logger.notice("connected to the MQTT broker", metadata: ["protocol": "\(version)"])
         if !hasSession, !records.filters.isEmpty {
             logger.warning(

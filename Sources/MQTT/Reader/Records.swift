@@ -21,8 +21,8 @@ struct Records: Sendable {
         filters = held
     }
 
-    mutating func note(configs: [String: String]) {
-        for (topic, text) in configs { unsaved[SourceRecord.Key(scope: Self.configScope, topic: topic)] = text }
+    mutating func note(_ texts: [String: String], in scope: String) {
+        for (topic, text) in texts { unsaved[SourceRecord.Key(scope: scope, topic: topic)] = text }
     }
 
     mutating func note(sleepers: [DeviceID: Bool]) {

@@ -21,6 +21,7 @@ struct Meaning: Sendable {
 struct Interpreter: Sendable {
     let rules: TopicRules
     var discovery: Discovery
+    var sparkplug = Sparkplug()
     private var lastSeen = LastSeen()
 
     init(rules: TopicRules) {
@@ -28,7 +29,7 @@ struct Interpreter: Sendable {
         discovery = Discovery(rules: rules)
     }
 
-    mutating func meaning(of message: MQTTMessage, receivedAt: Instant) -> Meaning {
+    mutating func meaning(of message: MQTTMessage, receivedAt: Instant, _ now: Moment) -> Meaning {
         let levels = TopicFilter.levels(of: message.topic)
         let role = rules.role(of: levels)
         let (entities, watches) = discovery.listeners(of: message.topic, levels)
@@ -36,6 +37,9 @@ struct Interpreter: Sendable {
         if role == .ignored, entities.isEmpty, watches.isEmpty { return meaning }
         guard !message.isTooLarge else {
             return Meaning(fault: (.unreadable, "the payload is larger than \(MQTTLimits.payloadBytesMax >> 20) MiB"))
+        }
+        if case .sparkplug(let topic) = role {
+            return sparkplug.meaning(of: message, at: topic, receivedAt: receivedAt, now)
         }
         if role == .config {
             return Meaning(fault: discovery.take(message.payload, at: message.topic).map { (.unmapped, $0) })

@@ -3,6 +3,7 @@ import Formats
 /// A kind of sender whose topics and payloads Starling knows (docs/send/mqtt.md). Earlier ones win a topic.
 enum Preset: String, CaseIterable, Sendable {
     case starling, tasmota, esphome, shelly, zigbee2mqtt, chirpstack, ttn, statestream, collectd, homeassistant
+    case sparkplug
 
     private static let shellyServices: Set = ["sys", "wifi", "eth", "ble", "cloud", "mqtt", "ws"]
     /// The levels of the first generation's commands and descriptions.
@@ -21,7 +22,7 @@ enum Preset: String, CaseIterable, Sendable {
         case .zigbee2mqtt: ["zigbee2mqtt/#"]
         case .chirpstack: ["application/+/device/{device}/event/up"]
         case .ttn: ["v3/+/devices/{device}/up"]
-        case .statestream, .collectd, .homeassistant: []
+        case .statestream, .collectd, .homeassistant, .sparkplug: []
         }
     }
 
@@ -76,7 +77,7 @@ enum Preset: String, CaseIterable, Sendable {
         // These are the problem sensors that Starling has published.
         case .statestream: return device.hasPrefix("starling_") ? .ignored : readings(.statestream)
         case .collectd: return readings(.collectd, topic.suffix(2).joined(separator: "/"))
-        case .homeassistant: return nil
+        case .homeassistant, .sparkplug: return nil
         }
     }
 

@@ -10,21 +10,27 @@ struct TopicRules: Sendable {
         case config
         /// Home Assistant says that it has started.
         case birth
+        case sparkplug(Sparkplug.Topic)
         /// A known topic without readings, such as a command.
         case ignored
     }
 
     private static let configFilters = ["homeassistant/+/+/config", "homeassistant/+/+/+/config"].map(TopicFilter.init)
     private static let birthFilter = TopicFilter("homeassistant/status")
+    /// The preset `sparkplug`, and the permission to send its one command. `presets` does not include that.
+    private static let rebirthEntry = "sparkplug-rebirth"
 
     /// The operator's patterns, which have no preset, come first.
     private var readings: [(pattern: TopicPattern, preset: Preset?)] = []
     private let availability: [TopicPattern]
     private let later: [(pattern: TopicPattern, preset: Preset)]
     let hasDiscovery: Bool
+    let mayAskForRebirth: Bool
+    /// Only one reader may have it, because an edge node's messages make sense only together.
+    var hasSparkplug: Bool
 
     init(_ entries: [String]) throws(MQTTSettingsError) {
-        for entry in entries where entry != "presets" && Preset(rawValue: entry) == nil {
+        for entry in entries where entry != "presets" && entry != Self.rebirthEntry && Preset(rawValue: entry) == nil {
             readings.append((try TopicPattern(checking: entry), nil))
         }
         let presets = Preset.allCases.filter { entries.contains("presets") || entries.contains($0.rawValue) }
@@ -32,6 +38,8 @@ struct TopicRules: Sendable {
         availability = presets.compactMap(\.availability).map(TopicPattern.init(_:))
         later = presets.flatMap { preset in preset.laterPatterns.map { (TopicPattern($0), preset) } }
         hasDiscovery = presets.contains(.homeassistant)
+        mayAskForRebirth = entries.contains(Self.rebirthEntry)
+        hasSparkplug = mayAskForRebirth || presets.contains(.sparkplug)
     }
 
     /// - Returns: nil for a topic that no rule knows.
@@ -42,6 +50,9 @@ struct TopicRules: Sendable {
         if hasDiscovery, Self.configFilters.contains(where: { $0.covers(topic) }) { return .config }
         if hasDiscovery, Self.birthFilter.covers(topic) { return .birth }
         if ProblemTopics.isOwn(topic) { return .ignored }
+        if hasSparkplug, topic.first == Sparkplug.namespace[...] {
+            return Sparkplug.Topic(topic).map(Role.sparkplug) ?? .ignored
+        }
         for (pattern, preset) in readings {
             guard let (device, type) = pattern.match(topic) else { continue }
             guard let preset else {
@@ -76,6 +87,7 @@ struct TopicRules: Sendable {
         let discovery = Self.configFilters.map { Subscription($0.text, wantsRetained: true) }
         let retained = ofStates.union((readings.map(\.pattern) + later.map(\.pattern)).map(\.filter.text))
         return (hasDiscovery ? discovery + [Subscription(Self.birthFilter.text)] : [])
+            + (hasSparkplug ? [Subscription(Sparkplug.namespace + "/#")] : [])
             + (filters + more.filter { $0 != Self.birthFilter }).map {
                 Subscription($0.text, wantsRetained: retained.contains($0.text), group: group)
             }

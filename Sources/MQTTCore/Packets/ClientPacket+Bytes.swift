@@ -40,6 +40,10 @@ extension ClientPacket {
             body = Self.string(publication.topic) + Self.integer(id)
             properties()
             body += publication.payload
+        case .command(let command):
+            (first, body) = (PacketType.publish.rawValue << 4, Self.string(command.topic))
+            properties()
+            body += command.payload
         case .puback(let id):
             return [PacketType.puback.rawValue << 4, 2, UInt8(id >> 8), UInt8(id & 0xFF)]
         case .pingreq: first = PacketType.pingreq.rawValue << 4

@@ -84,6 +84,8 @@ package enum ClientPacket: Hashable, Sendable {
     case subscribe(id: UInt16, Subscription, identifier: Int?)
     case unsubscribe(id: UInt16, filter: String)
     case publish(id: UInt16, Publication)
+    /// A PUBLISH with QoS 0 and without RETAIN.
+    case command(Publication)
     case puback(id: UInt16)
     case pingreq
     case disconnect

@@ -83,6 +83,7 @@ package struct MQTTSession: Sendable {
         case .want(let filters): subscriptions.want(filters)
         case .inherit(let filters): subscriptions.inherit(filters)
         case .publish(let publications): if phase == .connected { outbox.add(publications) }
+        case .command(let command): if phase == .connected { send([.command(command)]) }
         }
         proceed(now)
         return exchange(&effects, with: [])

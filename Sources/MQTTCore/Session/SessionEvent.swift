@@ -14,6 +14,8 @@ package enum SessionEvent: Hashable, Sendable {
     case inherit(Set<String>)
     /// Queues retained messages. A newer message replaces a queued one of the same topic.
     case publish([Publication])
+    /// Sends a message with QoS 0 that the broker does not retain. Without a connection it is dropped.
+    case command(Publication)
 }
 
 package enum IngestOutcome: Hashable, Sendable {

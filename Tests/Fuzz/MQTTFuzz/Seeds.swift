@@ -7,6 +7,24 @@ enum Seeds {
         return [0x32] + length + body
     }
 
+    private static func field(_ number: UInt8, _ bytes: [UInt8]) -> [UInt8] {
+        (number < 16 ? [number << 3 | 2] : [number << 3 | 0x82, 1]) + [UInt8(bytes.count)] + bytes
+    }
+
+    /// A birth with a signed integer, properties, a float, a text and a template.
+    private static var sparkplug: [UInt8] {
+        let properties =
+            field(1, Array("Quality".utf8)) + field(1, Array("engUnit".utf8)) + field(2, [0x18, 0xC0, 1])
+            + field(2, field(8, [0x56]))
+        let metrics: [[UInt8]] = [
+            field(1, Array("bdSeq".utf8)) + [0x20, 4, 0x58, 3],
+            field(1, [0x61]) + [0x10, 1, 0x20, 1, 0x50, 0xFF, 1] + field(9, properties),
+            [0x10, 1, 0x28, 1, 0x18, 9, 0x65, 0, 0, 0x80, 0x3F], field(1, [0x62]) + field(15, Array("on".utf8)),
+            field(1, [0x63]) + field(18, field(2, field(1, [0x64]) + [0x70, 1])),
+        ]
+        return [0x08, 0x80, 0xA0, 0xF1, 0xC2, 0xB1, 0x34, 0x18, 0] + metrics.flatMap { field(2, $0) }
+    }
+
     /// The first byte selects the version with its lowest bit, and the size of the reads with the others.
     static func all() -> [Seed] {
         let start: [UInt8] = [9, 0x20, 6, 1, 0, 3, 0x21, 0, 10]
@@ -26,6 +44,7 @@ enum Seeds {
             Seed(
                 "zigbee", start + publish("zigbee2mqtt/a/b", #"{"a\n":"ON","b":true}"#) + publish("a/status", "offline")
             ),
+            Seed("sparkplug", [0] + sparkplug),
             Seed("pattern", start + publish("plant/a/b", #"{"value":"3","unit":"m","ts":1800000000000}"#)),
             Seed(
                 "discovery",

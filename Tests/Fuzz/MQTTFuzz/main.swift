@@ -41,8 +41,29 @@ func acknowledged(_ reads: [[UInt8]], _ version: MQTTVersion) -> [UInt16] {
     return ids
 }
 
+/// Reads the bytes as each kind of Sparkplug payload. A next reader must know all that this one has stored.
+func checkSparkplug(_ payload: [UInt8]) {
+    var interpreter = Interpreter(rules: rules)
+    var samples: [Sample] = []
+    for topic in ["NDATA/e", "NBIRTH/e", "NDEATH/e", "DBIRTH/e/d", "DDATA/e/d"] {
+        let message = MQTTMessage("spBv1.0/g/" + topic, payload)
+        samples += interpreter.meaning(of: message, receivedAt: receivedAt, Moment(microseconds: 0)).samples
+    }
+    let later = Moment(microseconds: 2 * SparkplugDevice.repeatPeriod)
+    samples += interpreter.sparkplug.chores(mayCommand: true, at: receivedAt, later).values.samples
+    for sample in samples {
+        precondition(sample.value.isFinite && Metric(sample.series.metric.text) != nil, "\(sample)")
+    }
+    let records = interpreter.sparkplug.takeRecords()
+    var next = Sparkplug()
+    next.adopt(records, later)
+    next.correct(records)
+    precondition(next.changed.isEmpty, "\(records)")
+}
+
 try Fuzzer.run(seeds: Seeds.all) { bytes in
     guard let (first, rest) = bytes.divided() else { return }
+    checkSparkplug(Array(rest))
     let (version, size) = (first & 1 == 0 ? MQTTVersion.v3 : .v5, Int(first >> 1) + 1)
     let reads = stride(from: 0, to: rest.count, by: size).map { Array(rest[$0..<min(rest.count, $0 + size)]) }
     let whole = packets([Array(rest)], version)
@@ -51,7 +72,7 @@ try Fuzzer.run(seeds: Seeds.all) { bytes in
     var ids: [UInt16] = []
     for case .publish(let message) in whole {
         if let id = message.id { ids.append(id) }
-        let meaning = interpreter.meaning(of: message, receivedAt: receivedAt)
+        let meaning = interpreter.meaning(of: message, receivedAt: receivedAt, Moment(microseconds: 0))
         precondition(meaning.samples.isEmpty || !message.isRetained, "a retained value counts as news")
         for sample in meaning.samples + meaning.possibleRepeats {
             precondition(sample.value.isFinite, "\(sample)")

@@ -1,0 +1,103 @@
+import Formats
+import Telemetry
+
+/// What a birth says of the metrics of an edge node or a device. Later data is read by it.
+struct SparkplugBirth: Hashable, Sendable {
+    struct Definition: Hashable, Sendable {
+        var alias: UInt64?
+        var type: UInt32?
+        var unit: String?
+    }
+
+    /// The widths of Int8 to Int64, and of UInt8 to UInt64, which are the types 1 to 8.
+    private static let widths = [8, 16, 32, 64]
+    /// DateTime and UUID.
+    private static let describingTypes: Set<UInt32> = [13, 15]
+    /// The specification has 192, and OPC's good codes, which gateways pass on, follow it.
+    private static let goodQualities: Range<UInt64> = 192..<256
+    private static let controlPrefixes = ["Node Control/", "Device Control/"]
+    private static let mistyped = "comes as an integer, but its birth gives it no such type: correct the sender"
+    static let sessionMetric = "bdSeq"
+    static let missed =
+        "cannot be read without its birth: add sparkplug-rebirth to the topics, or restart the edge node"
+
+    private(set) var definitions: [String: Definition] = [:]
+    private var names: [UInt64: String] = [:]
+
+    init() {}
+
+    init(_ payload: SparkplugPayload) {
+        for item in payload.items {
+            if let name = item.name { add(name, Definition(alias: item.alias, type: item.type, unit: item.unit)) }
+        }
+    }
+
+    private mutating func add(_ name: String, _ definition: Definition) {
+        definitions[name] = definition
+        guard let alias = definition.alias else { return }
+        // Some senders give every metric the alias 0. An alias with two names stands for neither.
+        names[alias] = names[alias].map { $0 == name ? name : "" } ?? name
+    }
+
+    /// Nil if the birth does not explain the item's alias.
+    func name(of item: SparkplugPayload.Item) -> String? {
+        func known(_ alias: UInt64?) -> String? { alias.flatMap { names[$0] }.flatMap { $0.isEmpty ? nil : $0 } }
+        guard let name = item.name else { return known(item.alias) }
+        return item.templateAlias == nil ? name : known(item.templateAlias).map { "\($0)/\(name)" }
+    }
+
+    static func isControl(_ name: String) -> Bool {
+        name == sessionMetric || controlPrefixes.contains(where: name.hasPrefix)
+    }
+
+    func meaning(of item: SparkplugPayload.Item, named name: String) -> ValueText {
+        let (type, unit) = (item.type ?? definitions[name]?.type, item.unit ?? definitions[name]?.unit)
+        func number(_ value: Double) -> ValueText { value.isFinite ? .number(value, unit: unit) : .blank }
+        if let quality = item.quality, !Self.goodQualities.contains(quality) {
+            return .left(.unread, "has a bad or stale quality: check the sensor, and its connection to the edge node")
+        }
+        if item.isTransient { return .left(.dropped, "is marked as transient") }
+        if type.map(Self.describingTypes.contains) == true { return .left(.dropped, "is a time or an id") }
+        switch item.value {
+        case nil: return .blank
+        case .float(let value): return number(Double(shortestOf: value))
+        case .double(let value): return number(value)
+        case .boolean(let isOn): return .number(isOn ? 1 : 0, unit: nil)
+        case .text where name.hasPrefix("Properties/"): return .left(.dropped, "describes the sender")
+        case .text(let text): return ValueText(text, key: name.split(separator: "/").last.map(String.init) ?? name)
+        case .other:
+            return .left(.unread, "is an array, a data set or a file: send single values, or set its role to dropped")
+        case .integer(let bits):
+            guard let type else { return .left(.unread, definitions[name] == nil ? Self.missed : Self.mistyped) }
+            guard (1...8).contains(type) else { return .left(.unread, Self.mistyped) }
+            // Some senders extend the sign beyond the declared width, and some do not.
+            let spare = 64 - Self.widths[Int(type - 1) % Self.widths.count]
+            return number(
+                type <= 4 ? Double(Int64(bitPattern: bits << spare) >> spare) : Double((bits << spare) >> spare))
+        }
+    }
+
+    // MARK: In the store
+
+    /// Aliases are texts, because a JSON number does not hold 64 bits.
+    var tree: JSONTree {
+        .array(
+            definitions.sorted { $0.key < $1.key }.map { name, one in
+                [
+                    "name": .text(name), "alias": one.alias.map { .text("\($0)") },
+                    "type": one.type.map { .text("\($0)") }, "unit": one.unit.map(JSONTree.text),
+                ]
+            })
+    }
+
+    init(_ tree: JSONTree) {
+        for one in tree.elements {
+            guard let name = one["name"]?.text else { continue }
+            add(
+                name,
+                Definition(
+                    alias: one["alias"]?.text.flatMap { UInt64($0) }, type: one["type"]?.text.flatMap { UInt32($0) },
+                    unit: one["unit"]?.text))
+        }
+    }
+}
