@@ -57,7 +57,7 @@ struct CrashTests {
         let wal = try FileCopy.bytes(of: folder.database + "-wal")
         await store.close()
         var closed = open
-        closed.accepted = open.position
+        (closed.accepted, closed.writer) = (open.position, .retired)
         var outcomes: Set<Set<Checkpoint>> = []
         for kept in Array(stride(from: before, to: wal.count, by: 512)) + [wal.count] {
             let copy = folder.path + "/copy-\(kept).db"
