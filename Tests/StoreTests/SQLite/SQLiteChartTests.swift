@@ -11,6 +11,15 @@ import Testing
     private let store: SQLiteStore
     private let file: RawDatabase
 
+    /// A chart's buckets are aligned to the epoch, so times relative to today would give another chart each day.
+    private static func time(_ seconds: Int64) -> Instant {
+        Instant(microseconds: (1_798_470_245 + seconds) * 1_000_000)
+    }
+
+    private static func reading(_ seconds: Int64, _ value: Double) -> Reading {
+        Reading(series: series, time: time(seconds), value: value)
+    }
+
     /// Stores a reading every ten seconds for three and a half days. Every thousandth is an anomaly.
     init() async throws {
         folder = try DatabaseFolder()
@@ -20,7 +29,7 @@ import Testing
             let numbers = start..<start + 6_000
             try await store.append(
                 numbers.map {
-                    Make.reading(Self.series, $0 * 10, Double(SeededGenerator.mixed(UInt64(-$0)) % 100_000))
+                    Self.reading($0 * 10, Double(SeededGenerator.mixed(UInt64(-$0)) % 100_000))
                 },
                 verdicts: numbers.map { $0 % 1_000 == 0 ? Make.verdict(.anomaly, score: 0.75) : Make.normal })
         }
@@ -43,7 +52,7 @@ import Testing
 
     @Test func aChartOfFewBlocksChoosesAmongAllReadings() async throws {
         try await check()
-        try await check(from: Make.time(-250_123), to: Make.time(-70_456))
+        try await check(from: Self.time(-250_123), to: Self.time(-70_456))
         #expect(try await chart().count { $0.result == .anomaly } == 30)
     }
 
@@ -64,14 +73,14 @@ import Testing
     }
 
     @Test(arguments: [50, 200]) func aLateReadingIsInTheNextChart(points: Int) async throws {
-        try await store.append([Make.reading(Self.series, -200_005, 1e9)])
+        try await store.append([Self.reading(-200_005, 1e9)])
         let chart = try await store.outline(of: Self.series, from: .distantPast, to: .distantFuture, points: points)
         #expect(chart?.contains { $0.value == 1e9 } == true)
     }
 
     @Test func aRowOfAnOlderReleaseIsInTheNextChart() async throws {
         try file.execute(
-            "INSERT INTO readings SELECT id, \(Make.time(-200_005).microseconds), 1e9, 0, 0, 0, 1, NULL FROM series")
+            "INSERT INTO readings SELECT id, \(Self.time(-200_005).microseconds), 1e9, 0, 0, 0, 1, NULL FROM series")
         #expect(try await chart().contains { $0.value == 1e9 })
         try await check()
     }
@@ -80,10 +89,10 @@ import Testing
         let token = try await store.elect("n0")
         var cursor: RetentionCursor?
         repeat {
-            cursor = try await store.dropReadings(before: Make.time(-200_000), after: cursor, token).next
+            cursor = try await store.dropReadings(before: Self.time(-200_000), after: cursor, token).next
         } while cursor != nil
         try await check()
-        #expect(try await chart().allSatisfy { $0.time > Make.time(-200_600) })
+        #expect(try await chart().allSatisfy { $0.time > Self.time(-200_600) })
         _ = try await store.delete(Self.series.device, isKnown: true)
         await store.sweep(for: 60_000_000)
         #expect(try file.readingsCount() == 0)
