@@ -24,6 +24,8 @@ struct CopyWorldTests {
 
     @Test func aReplacedCopyIsDroppedAfterItsKeepersRestart() { #expect(CopyWorld(seed: 3865).problems == []) }
 
+    @Test func aRunDoesNotClaimPositionsThatWereGivenTwice() { #expect(CopyWorld(seed: 15638).problems == []) }
+
     @Test func aSeedRunsTheSameWayTwice() {
         for seed in Self.seeds.prefix(20) { #expect(CopyWorld(seed: seed).trace == CopyWorld(seed: seed).trace) }
     }

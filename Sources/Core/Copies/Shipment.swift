@@ -25,10 +25,17 @@ package struct LogSource: Hashable, Sendable {
 
     /// Whether this log holds the readings that `other` had before `end`.
     func covers(_ other: LogSource, through end: LogPosition) -> Bool {
-        guard log == other.log, let index = earlier.lastIndex(where: { $0.writer == other.run.writer }) else {
-            return isSameRun(as: other)
-        }
-        return (earlier[(index + 1)...] + [run]).allSatisfy { end <= $0.start }
+        guard log == other.log, let reach = reach(of: other.run.writer) else { return isSameRun(as: other) }
+        return end <= reach
+    }
+
+    /// Up to where the positions still stand for the readings that an earlier run gave them. Any later run may have
+    /// found the log shorter, and used positions again.
+    /// - Returns: nil for an unknown writer, which must have used a copy of this log.
+    func reach(of writer: WriterID) -> LogPosition? {
+        if writer == .unclaimed, earlier.isEmpty { return run.start }
+        guard let index = earlier.lastIndex(where: { $0.writer == writer }) else { return nil }
+        return earlier[(index + 1)...].reduce(run.start) { min($0, $1.start) }
     }
 }
 

@@ -138,12 +138,12 @@ extension IngestCore {
             // The store has no checkpoint for this log. If part of the log was already stored or trimmed, its positions
             // mean nothing to this store, so the log needs a new ID.
             if base == .start && checkpoint == nil {
-                return effects.append(.register(log, by: writer, replacing: opened.replaces))
+                return effects.append(.register(log, by: writer, replacing: source.replaces))
             }
             store = .idle
             return retire(.rowMissing)
         }
-        if checkpoint == nil, row.writer != writer, let reach = opened.reach(of: row.writer), row.position <= reach {
+        if checkpoint == nil, row.writer != writer, let reach = source.reach(of: row.writer), row.position <= reach {
             claimedReach = reach
             return effects.append(.claim(log, from: row.writer, by: writer))
         }
@@ -175,11 +175,13 @@ extension IngestCore {
             return row.position < stored ? .rowMovedBack : nil
         }
         guard let seen = checkpoint else {
+            // A peer has reached the store first, and has recorded this run's own readings in its name.
+            if row.writer == writer, copying.shipmentsCount > 0, row.accepted <= end { return nil }
             // Compare with the log's end at opening: positions assigned since then refer to different readings.
-            if row.position > opened.end { return .rowBeyondLog }
-            guard row.writer == writer, row.position <= claimedReach ?? opened.end else { return .claimedByAnother }
-            let hasGivenSince = end > opened.end || append.map { !$0.readings.isEmpty } ?? false
-            return row.accepted > opened.end && hasGivenSince ? .rowBeyondLog : nil
+            if row.position > openedEnd { return .rowBeyondLog }
+            guard row.writer == writer, row.position <= claimedReach ?? openedEnd else { return .claimedByAnother }
+            let hasGivenSince = end > openedEnd || append.map { !$0.readings.isEmpty } ?? false
+            return row.accepted > openedEnd && hasGivenSince ? .rowBeyondLog : nil
         }
         if row.writer != writer { return .claimedByAnother }
         // Only this process run and the takeovers of its log move the checkpoint, and only forward.
@@ -223,11 +225,8 @@ extension IngestCore {
     mutating func start(_ opened: OpenLog, _ effects: inout [Effect]) {
         log = opened.id
         base = opened.base
-        end = opened.end
+        (end, openedEnd) = (opened.end, opened.end)
         source = takeover?.source ?? LogSource(opened, of: source.node, writer: caller)
-        self.opened = OpenLog(
-            id: log, base: base, end: end, replaces: source.replaces,
-            lives: source.earlier + (takeover == nil ? [] : [source.run]))
         (stored, copying.link) = (max(base, takeover?.stored ?? .start), nil)
         copying.gapEnd = .start
         // The gap may be where the readings of a waiting client were.

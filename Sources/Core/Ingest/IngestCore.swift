@@ -100,8 +100,8 @@ package struct IngestCore: Hashable, Sendable {
     var appendsCount: UInt64 = 0
     package internal(set) var end: LogPosition
     var base: LogPosition
-    /// The state of the log when it was opened.
-    var opened: OpenLog
+    /// Where the log ended when it was opened.
+    var openedEnd: LogPosition
     var verdictRecords: [LogRecord] = []
     /// Whether the next append holds only verdicts, because appending them together with readings failed.
     var verdictsAlone = false
@@ -173,7 +173,7 @@ package struct IngestCore: Hashable, Sendable {
         self.log = log.id
         base = log.base
         end = log.end
-        opened = log
+        openedEnd = log.end
         storeRetryDelay = limits.storeRetryFirst
     }
 

@@ -96,14 +96,6 @@ extension IngestCore {
             self.replaces = replaces
             self.lives = lives
         }
-
-        /// The furthest an earlier run can have moved the checkpoint: the log's end when the next run opened it.
-        /// Returns nil for an unknown writer, which must have used a copy of this log.
-        func reach(of writer: WriterID) -> LogPosition? {
-            if writer == .unclaimed, lives.isEmpty { return end }
-            guard let index = lives.lastIndex(where: { $0.writer == writer }) else { return nil }
-            return index + 1 < lives.count ? lives[index + 1].start : end
-        }
     }
 
     package enum CallFailure: Hashable, Sendable {

@@ -110,6 +110,20 @@ struct CopyTests {
         #expect(sizes.count == 5 && sizes[3] > 2 * sizes[1] && sizes[4] < sizes[3], "\(sizes)")
     }
 
+    @Test func aNodeKeepsItsLogIDIfItsKeeperHasReachedTheStoreFirst() {
+        var driver = driver(.auto)
+        driver.offer(driver.fresh(3))
+        driver.performAll(leaving: Self.isShipment)
+        answer(&driver)
+        let (log, end) = (driver.core.log, driver.core.end)
+        driver.row = Checkpoint(
+            log: log, node: "n0", writer: driver.core.writer, position: end, accepted: end, stored: 3)
+        driver.isStoreAway = false
+        driver.tick(driver.core.limits.storeRetryLast)
+        driver.performAll(leaving: Self.isShipment)
+        #expect(driver.core.log == log && driver.core.ledger.stored == 3 && driver.commits == [])
+    }
+
     @Test func aTakeoverWaitsForNewsOfAnOwnerThatHasReturned() {
         let log = IngestCore.OpenLog(id: LogID(high: 0, low: 1), base: .start, end: LogPosition(5))
         let takeover = IngestCore.Takeover(

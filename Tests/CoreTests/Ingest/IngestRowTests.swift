@@ -179,6 +179,27 @@ struct IngestRowTests {
         #expect(driver.stored.count == 80)
     }
 
+    @Test func positionsThatAnyLaterRunHasGivenAgainAreNotTakenAsStored() {
+        var driver = Self.running()
+        for _ in 0..<2 {
+            driver.offer(driver.fresh(4))
+            driver.settle()
+        }
+        driver.isStoreAway = true
+        driver.restart()
+        driver.performAll()
+        // The disk loses the last four stored readings, and the third run gives their positions to new ones.
+        (driver.records, driver.base) = ([], LogPosition(4))
+        driver.restart()
+        driver.performAll()
+        driver.offer(driver.fresh(4))
+        driver.performAll()
+        driver.isStoreAway = false
+        driver.restart()
+        driver.settle()
+        #expect(driver.acknowledged.count == 3 && driver.stored.count == 12)
+    }
+
     @Test func whatTheRowProvesBeyondTheLogsEndIsSkippedAndCountedAsDamaged() {
         // Ten were accepted and four stored; of the rest the disk lost the last three.
         var driver = Self.former(stored: 4, of: 10, records: 7)
