@@ -5,6 +5,6 @@ extension Tag {
     /// The suite mostly waits for timers and processes, so several such suites run side by side.
     @Tag static var waits: Self
     /// The suite needs the whole machine: it measures, or it compares scores exactly. On a busy machine, a first model
-    /// or a hand-over can miss the fraction of a second for which scoring waits.
+    /// or a hand-over can miss the short time for which scoring waits.
     @Tag static var alone: Self
 }

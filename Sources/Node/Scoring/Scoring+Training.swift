@@ -45,9 +45,7 @@ extension Scoring {
         for metric in models.shadowed where !shadowed.contains(metric) { models.put(shadow: nil, for: metric) }
     }
 
-    /// How long a call waits for a metric's first model, in microseconds, and how often it polls. A few milliseconds
-    /// usually suffice; a slow or unreachable store must not delay other metrics.
-    static let trainPause: Int64 = 250_000
+    /// How often a call that waits for a metric's first model looks for it.
     static let trainLook = Duration.milliseconds(2)
 
     /// Briefly waits for the first models of metrics whose training set is complete, once per metric.
@@ -56,7 +54,9 @@ extension Scoring {
         guard !waited.isEmpty, clock.moment >= trainAgainAt else { return }
         pausedFor.formUnion(waited)
         trainingWakes.yield()
-        let end = clock.moment.advanced(byMicroseconds: Self.trainPause)
+        let begin = clock.moment
+        let end = trainingPatience.deadline(begin)
+        defer { trainingPatience.noteWait(since: begin, clock.moment) }
         while waited.contains(where: { models.model(for: $0) == nil }), clock.moment < min(end, trainAgainAtOr(end)) {
             guard (try? await Task.sleep(for: Self.trainLook)) != nil else { return }
         }

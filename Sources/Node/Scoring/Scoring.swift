@@ -25,6 +25,7 @@ package distributed actor Scoring {
     var trainAgainAt = Moment(microseconds: .min)
     /// Metrics for whose model a call has paused already.
     var pausedFor: Set<Metric> = []
+    var trainingPatience = TrainingPatience()
     /// Signals the node to run `trainReady`. Repeated signals are coalesced.
     let trainingOrders: AsyncStream<Void>
     let trainingWakes: AsyncStream<Void>.Continuation
