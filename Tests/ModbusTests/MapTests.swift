@@ -77,6 +77,7 @@ struct MapTests {
         (map(#""register":40001,"no_value":"32,767""#), "has '32,767'"),
         (map(#""register":40001,"format":"i64","no_value":9223372036854775807"#), "Quote"),
         ("{", "not JSON"), ("", "must be JSON"), ("address,register,colour\n", "'colour' is not known"),
+        (",address,device_id,type,,register\n0,tcp://h,d,a,0.1,40001\n", "line 2: '0.1' is in a column without"),
         ("address,device_id,type,register\ntcp://h,d,a,40001\n,,b,4\n", "line 3: register"),
         (
             "address,device_id,unit_id,type,register\ntcp://h,d,1,a,40001\n,,2,b,40002\n",

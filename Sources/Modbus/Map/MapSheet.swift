@@ -50,6 +50,12 @@ struct MapSheet {
                 throw MapError(
                     "line \(row.line) has more cells than the header: put a text with the separator in quotation marks")
             }
+            // Some programs number the rows in a first column without a heading.
+            if let (_, text) = zip(keys, texts).dropFirst().first(where: { $0.isEmpty && !$1.isEmpty }) {
+                throw MapError(
+                    "line \(row.line): '\(text.prefix(40))' is in a column without a heading: name it, if only as comment"
+                )
+            }
             let cells = Dictionary(zip(keys, texts).filter { !$1.isEmpty && !remarks.contains($0) }) { first, _ in first
             }
             if !cells.isEmpty { try sheet.add(cells, line: row.line) }
