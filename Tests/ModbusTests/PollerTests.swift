@@ -15,6 +15,8 @@ struct PollerTests {
         var requests: [Request] = []
         var samples: [Sample] = []
         var unstored: [Rejection] = []
+        /// Whether the next round gets one answer too many.
+        var hasSurplus = false
 
         /// - Parameter rows: Of a sheet with these columns, and as many of the last as needed.
         init(_ rows: [String], every: String = "1s") throws {
@@ -32,7 +34,8 @@ struct PollerTests {
             while now < end {
                 switch poller.next(now) {
                 case .wait(let until): now = min(until, end)
-                case .finished(let round):
+                case .finished(var round):
+                    if exchange(&hasSurplus, with: false) { poller.void(&round, now) }
                     health.fault = poller.fault
                     let values = round.values(of: link.units[round.unit])
                     health.note(round, hasReadings: !values.samples.isEmpty)
@@ -89,6 +92,15 @@ struct PollerTests {
         #expect(bench.count("v1") == 1)
         bench.run(seconds: 20)
         #expect(bench.samples.map(\.value) == [9])
+    }
+
+    @Test func theValuesOfAVoidRoundAreReadAgain() throws {
+        var bench = try Bench(rows([1, 9]), every: "1h")
+        bench.hasSurplus = true
+        bench.run(seconds: 1)
+        #expect(bench.samples == [])
+        bench.run(seconds: 600)
+        #expect(bench.samples.map(\.value).sorted() == [1, 9])
     }
 
     @Test func aDeviceThatTakesOneRequestInARowGivesAllItsValues() throws {

@@ -77,7 +77,7 @@ final class LinkThread: Sendable {
             switch poller.next(clock.moment) {
             case .ask(let request): poller.take(wire.ask(request), clock.moment, at: time)
             case .finished(var round):
-                if !wire.endRound() { round.void() }
+                if !wire.endRound() { poller.void(&round, clock.moment) }
                 let values = round.values(of: link.units[round.unit])
                 state.withLock { [fault = poller.fault] in
                     $0.health.note(round, hasReadings: !values.samples.isEmpty)

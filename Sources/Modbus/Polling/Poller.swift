@@ -86,6 +86,14 @@ struct Poller: Sendable {
         units[index].failuresCount += 1
         failingMayAskAt = now.advanced(byMicroseconds: Self.timeoutsKeptFree * link.timeout)
     }
+
+    /// Drops the words of a finished round, and asks for them again soon.
+    mutating func void(_ finished: inout Round, _ now: Moment) {
+        let index = finished.unit
+        units[index].plan.unread(finished)
+        units[index].dueAt = min(units[index].dueAt, now.advanced(byMicroseconds: Self.unitPauseMax))
+        finished.void()
+    }
 }
 
 extension Link {

@@ -114,6 +114,13 @@ struct ReadPlan: Sendable {
         }
     }
 
+    /// Counts the blocks that gave this round's words as unread.
+    mutating func unread(_ round: Round) {
+        let first = done.partition { round.words[$0.members[$0.members.startIndex]] != nil }
+        waiting += done[first...]
+        done.removeSubrange(first...)
+    }
+
     /// Some devices ignore a bad address, or hang up, instead of refusing it. That shows when they answer for other
     /// blocks. A unit that has never answered may have its bad address in its only block.
     private mutating func missed(_ failed: Block, _ reason: String, _ now: Moment) -> [Block] {
