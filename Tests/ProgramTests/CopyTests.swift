@@ -81,8 +81,10 @@ extension ProgramTests {
 
         @Test func aKilledNodesReadingsAreStoredWithoutItAndNotAgain() throws {
             let setting = try Setting(3)
-            // Its last readings can reach the store only through the copy.
             try setting.post(0..<10, to: 2)
+            // A cut during a commit would hide the kill from PostgreSQL, which then keeps the checkpoint locked.
+            try setting.wait("the first readings") { try setting.count() == 1_000 }
+            // Its last readings can reach the store only through the copy.
             try setting.hosts.cut(from: 2, to: 3)
             try setting.post(10..<20, to: 2)
             setting.flock.kill(2)

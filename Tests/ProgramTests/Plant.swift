@@ -27,7 +27,7 @@ final class Plant {
     private(set) var node: NodeProcess
     let receiver: AlertReceiver
     /// The Unix time of second 0 in histories. Unless they end now, it is a midnight, so runs repeat from day to day.
-    private let origin: Int
+    let origin: Int
     private var random = SeededGenerator(seed: 1)
     private var trained: Set<String> = []
 

@@ -191,10 +191,11 @@ extension ProgramTests {
             let flock = try FlockProcess(3, folder: server.folder, moreArguments: ["--modbus", map, "--copies", "2"])
             try flock.startAll()
             let watcher = flock.running[0]
+            // The link may still move while the nodes start.
+            try watcher.wait(for: "ten rounds") { try flock.running.contains { try $0.ledger().stored >= 100_000 } }
             try watcher.wait(for: "an owner") { try watcher.get("/modbus").text.ranges(of: #""node":"n"#).count == 1 }
             let owner = try #require(
                 try watcher.get("/modbus").text.firstMatch(of: /"node":"n(\d)"/).flatMap { Int($0.1) })
-            _ = try flock.nodes[owner]?.waitForLedger { $0.stored >= 100_000 }
             let killedAt = Date().timeIntervalSince1970
             flock.kill(owner)
             let node = flock.running[0]

@@ -39,9 +39,8 @@ extension ProgramTests {
             let (edge, node) = (try edge(), flock.running[1 - first])
             try wait(forLevel: -5, at: node)
             let values = try node.values(of: Self.tank)
-            #expect(
-                try values["Inputs/volts"] == 229.01 && values["pump"] == 1
-                    && node.values(of: "dairy/line1") == ["load": 0.25])
+            #expect(values["Inputs/volts"] == 229.01 && values["pump"] == 1)
+            try node.wait(for: "the edge node's load") { try node.values(of: "dairy/line1") == ["load": 0.25] }
             try node.wait(for: #""state":"defrost""#, at: "/latest")
             try order("-300")
             try wait(forLevel: -300, at: node)

@@ -15,7 +15,7 @@ extension ProgramTests {
                 try await strike(shift, plant)
                 try await derive(shift, plant)
                 try await handOver(shift, plant)
-                try await log(shift)
+                try await log(shift, plant)
                 try await wall(shift, plant)
             }
         }
@@ -163,16 +163,17 @@ extension ProgramTests {
                 try await shift.submit(["note": "New cable"])
                 try await shift.see("New cable", in: "[data-part=repair]")
             }
-            try plant.ask("PUT", "/limits/kwh", #"{"type":"kwh","high":9000,"for":"0s"}"#)
+            // A new limit also judges the last reading. That one is from before the work, so it must keep the limit.
+            try plant.ask("PUT", "/limits/kwh", #"{"type":"kwh","high":9010.5,"for":"0s"}"#)
             try plant.ask("POST", "/data", #"{"device_id":"meter-3","metrics":[{"type":"kwh","value":9011}]}"#)
             try plant.onlyAlarm(of: "meter-3") { $0.state == "shelved" }
             #expect(plant.messages(of: "meter-3") == [])
         }
 
-        private func log(_ shift: Shift) async throws {
+        private func log(_ shift: Shift, _ plant: Plant) async throws {
             try await job(shift, "the log of this month", in: "Monthly log") {
                 let month = try await shift.browser.value(
-                    of: "new Date(Date.now() - 5 * 36e5).toISOString().slice(0, 7)")
+                    of: "new Date(\(plant.origin - 5 * Plant.hour) * 1000).toISOString().slice(0, 7)")
                 try await shift.choose(month as? String ?? "", in: "[name=month]")
                 let file = try await shift.browser.download { try await shift.click("a", saying: "Export CSV") }
                 #expect(file.text.contains("One reading was struck out: 850") && file.text.contains(Self.markup))
