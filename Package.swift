@@ -40,6 +40,8 @@ let unoptimised = swift + [.unsafeFlags(["-Onone", "-no-emit-module-separately-w
 let testedInside: Set = ["Detection", "MQTT", "Modbus", "Node", "Store", "Transport", "starling"]
 /// Other targets may inline a core's small functions and specialise its generic ones.
 let inlinedByOthers: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
+/// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.
+let brieflyFuzzed: Set = Context.environment["STARLING_FUZZ"] == "brief" ? ["Detection", "Ports", "Core"] : []
 
 func settings(of target: String) -> [SwiftSetting] {
     swift + (testedInside.contains(target) ? [.unsafeFlags(["-enable-testing"], .when(configuration: .release))] : [])
@@ -80,7 +82,8 @@ func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Re
 }
 
 func core(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
-    .target(name: name, dependencies: dependencies, path: path, swiftSettings: settings(of: name) + inlinedByOthers)
+    let chosen = brieflyFuzzed.contains(name) ? unoptimised : settings(of: name) + inlinedByOthers
+    return .target(name: name, dependencies: dependencies, path: path, swiftSettings: chosen)
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], in folder: String) -> Target {
