@@ -178,6 +178,7 @@ extension IngestCore {
             // A peer has reached the store first, and has recorded this run's own readings in its name.
             if row.writer == writer, copying.shipmentsCount > 0, row.accepted <= end { return nil }
             // Compare with the log's end at opening: positions assigned since then refer to different readings.
+            let openedEnd = source.run.start
             if row.position > openedEnd { return .rowBeyondLog }
             guard row.writer == writer, row.position <= claimedReach ?? openedEnd else { return .claimedByAnother }
             let hasGivenSince = end > openedEnd || append.map { !$0.readings.isEmpty } ?? false
@@ -225,7 +226,7 @@ extension IngestCore {
     mutating func start(_ opened: OpenLog, _ effects: inout [Effect]) {
         log = opened.id
         base = opened.base
-        (end, openedEnd) = (opened.end, opened.end)
+        end = opened.end
         source = takeover?.source ?? LogSource(opened, of: source.node, writer: caller)
         (stored, copying.link) = (max(base, takeover?.stored ?? .start), nil)
         copying.gapEnd = .start

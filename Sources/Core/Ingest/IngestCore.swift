@@ -100,8 +100,6 @@ package struct IngestCore: Hashable, Sendable {
     var appendsCount: UInt64 = 0
     package internal(set) var end: LogPosition
     var base: LogPosition
-    /// Where the log ended when it was opened.
-    var openedEnd: LogPosition
     var verdictRecords: [LogRecord] = []
     /// Whether the next append holds only verdicts, because appending them together with readings failed.
     var verdictsAlone = false
@@ -173,7 +171,6 @@ package struct IngestCore: Hashable, Sendable {
         self.log = log.id
         base = log.base
         end = log.end
-        openedEnd = log.end
         storeRetryDelay = limits.storeRetryFirst
     }
 
