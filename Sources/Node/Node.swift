@@ -240,10 +240,10 @@ package final class Node: Service {
         await neighbourhood?.transport.close()
         await log.close()
         await store.close()
-        if let reason = flock?.failure.withLock({ $0 }) { throw NameConflict(description: reason) }
+        if let reason = flock?.failure.withLock({ $0 }) { throw MembershipConflict(description: reason) }
     }
 
-    /// Waits for a shutdown, or for another process to have this node's name. Returns false if it is cancelled first.
+    /// Waits for a shutdown, or for a `MembershipConflict`. Returns false if it is cancelled first.
     private func mustStop() async -> Bool {
         await withTaskGroup { group in
             group.addTask { (try? await gracefulShutdown()) != nil }

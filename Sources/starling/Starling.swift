@@ -35,5 +35,5 @@ struct Starling: AsyncParsableCommand {
         ])
 
     /// The one source of the version: `cluster/package` asks the program for it.
-    static let version = "0.1.0"
+    static let version = "0.4.0"
 }

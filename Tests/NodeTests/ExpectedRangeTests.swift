@@ -99,27 +99,10 @@ struct ExpectedRangeTests {
         }
     }
 
-    /// Earlier versions write only the rows and ignore any bytes after them.
-    @Test func earlierVersionsAreUnderstood() throws {
-        let reply = Self.reply([1...2, nil])
-        let latest = try ByteReader.read(all: Array(try Self.bytes(reply).dropLast(18))) {
-            (reader) throws(FormatError) in try LatestReply(decoding: &reader)
-        }
-        #expect(latest.devices.flatMap(\.metrics).map(\.expected) == [nil, nil])
-        #expect(latest.devices.flatMap(\.metrics).map(\.value) == reply.devices.flatMap(\.metrics).map(\.value))
-        let rows = [Self.row(expecting: 1...2), Self.row()]
-        let live = try ByteReader.read(all: Array(try Self.bytes(LiveReply(cursor: 1, readings: rows)).dropLast(18))) {
-            (reader) throws(FormatError) in try LiveReply(decoding: &reader)
-        }
-        #expect(live.readings.map(\.metric.value) == rows.map(\.metric.value))
-        #expect(live.readings.map(\.metric.expected) == [nil, nil])
-    }
-
     @Test func whatIsCutOrBrokenAnywhereNeverTraps() throws {
         let latest = try Self.bytes(Self.reply([1...2, nil]))
         let live = try Self.bytes(LiveReply(cursor: 1, readings: [Self.row(expecting: 1...2), Self.row()]))
-        // Without the last 18 bytes (a flag per range and two numbers), this is a valid reply of an earlier version.
-        for count in live.indices where count != live.count - 18 {
+        for count in live.indices {
             let cut = Array(live[..<count])
             #expect(throws: FormatError.self) {
                 try ByteReader.read(all: cut) { (reader) throws(FormatError) in try LiveReply(decoding: &reader) }

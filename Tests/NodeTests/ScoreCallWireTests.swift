@@ -32,7 +32,7 @@ struct ScoreCallWireTests {
         #expect(decoded == Self.call())
     }
 
-    @Test func historyFlagsFollowWhatOlderNodesRead() throws {
+    @Test func historyFlagsFollowTheRestOfTheCall() throws {
         var call = Self.call()
         for index in [0, 5] { call.markAsHistory(index) }
         var (plain, marked) = (ByteWriter(), ByteWriter())

@@ -26,7 +26,7 @@ package struct Site: Hashable, Sendable {
 
 /// The peers that may keep a copy of this node's log.
 package struct KeeperChoice: Hashable, Sendable {
-    /// A member whose release can keep copies.
+    /// A member that may become the keeper.
     package struct Peer: Hashable, Sendable {
         package let owner: Owner
         package let site: Site

@@ -20,8 +20,6 @@ package struct Neighbours: Sendable {
     private var members: [Sighting] = []
     /// The newest of each name.
     private var news: [String: CopyNews] = [:]
-    /// The members whose release knows no copies.
-    private var older: Set<Owner> = []
     /// The last notices of own logs whose process is gone, until `takeFarewells` is called.
     private var farewells: [LogNotice] = []
 
@@ -35,7 +33,6 @@ package struct Neighbours: Sendable {
         }
         // News can be quicker than gossip, so that of a name which was never seen stays.
         for member in members where !names.contains(member.owner.name) { news[member.owner.name] = nil }
-        older.formIntersection(all)
         members = sightings
     }
 
@@ -45,8 +42,6 @@ package struct Neighbours: Sendable {
         if let known, known.sender != heard.sender { farewells += known.logs.filter(\.isOwn) }
         news[heard.sender.name] = heard
     }
-
-    package mutating func noteOlder(_ owner: Owner) { older.insert(owner) }
 
     /// The logs whose process has gone since the last call, unless a member stores them as its own again.
     package mutating func takeFarewells() -> [LogNotice] {
@@ -60,15 +55,15 @@ package struct Neighbours: Sendable {
     private var callableNews: [CopyNews] { members.filter(\.isCallable).compactMap { news(of: $0.owner) } }
 
     /// The members to send news to.
-    package var audience: [Owner] { members.filter { $0.isCallable && !older.contains($0.owner) }.map(\.owner) }
+    package var audience: [Owner] { members.filter(\.isCallable).map(\.owner) }
 
     /// Whether every member that runs has said which copies it has.
     package var isComplete: Bool {
-        members.allSatisfy { !$0.status.isPresent || older.contains($0.owner) || news(of: $0.owner) != nil }
+        members.allSatisfy { !$0.status.isPresent || news(of: $0.owner) != nil }
     }
 
     package var peers: [KeeperChoice.Peer] {
-        members.filter { !older.contains($0.owner) }.map {
+        members.map {
             KeeperChoice.Peer($0.owner, site: news[$0.owner.name]?.site ?? Site(machine: $0.host), status: $0.status)
         }
     }

@@ -61,6 +61,7 @@ package struct ControlPlane: Hashable, Sendable {
             step(.received(message, from: from), now, &effects)
             noteJoin(message, now, &effects)
         case .metadataChanged(let metadata): step(.metadataChanged(metadata), now, &effects)
+        case .expel(let id): step(.expel(id), now, &effects)
         case .leave: step(.leave, now, &effects)
         case .tick:
             step(.tick, now, &effects)
@@ -181,6 +182,7 @@ extension ControlPlane {
         /// The node at this address uses a different cluster key.
         case shutOut(by: MemberAddress)
         case metadataChanged(MemberMetadata)
+        case expel(MemberID)
         case leave
         case tick
     }

@@ -46,7 +46,7 @@ package enum MemberStatus: UInt8, Hashable, Sendable, CaseIterable {
     case suspect = 1
     /// Did not refute in time. → alive of a later revision, left; forgotten after a day
     case dead = 2
-    /// Announced that it is leaving. Final for this incarnation.
+    /// Announced that it is leaving, or was expelled. Final for this incarnation.
     case left = 3
 
     /// Whether the member is alive or suspect, and therefore in the ring.

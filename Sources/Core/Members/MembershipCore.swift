@@ -109,6 +109,10 @@ package struct MembershipCore: Hashable, Sendable {
             guard metadata != me.metadata, me.status == .alive else { break }
             me.metadata = metadata
             reviseMyself(above: me.revision)
+        case .expel(let id):
+            guard phase.speaks, id.name != me.name, var row = member(id.name), row.id == id else { break }
+            row.status = .left
+            take(Rumor(row), now, &effects)
         case .leave: leave(now, &effects)
         case .tick: tick(now, &effects)
         }
@@ -164,6 +168,8 @@ extension MembershipCore {
         case received(Message, from: MemberAddress)
         case tick
         case leave
+        /// Announces that another process has left, which it cannot refute. Its next run is a new member.
+        case expel(MemberID)
         case metadataChanged(MemberMetadata)
     }
 

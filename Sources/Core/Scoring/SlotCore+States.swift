@@ -138,8 +138,7 @@ extension SlotCore {
         }
     }
 
-    /// The origin's process run and the newest of its calls that got a verdict; the origin ignores older calls. Both
-    /// are unknown in states from older releases.
+    /// The origin's process run and the newest of its calls that got a verdict; the origin ignores older calls.
     package struct CallOrigin: Hashable, Sendable {
         package let writer: WriterID
         package let call: CallNumber

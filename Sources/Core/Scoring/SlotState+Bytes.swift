@@ -47,8 +47,7 @@ extension SlotState {
         }
     }
 
-    /// Encodes the recipient of each cached verdict, in the order of `encode`. This follows all states in a message, so
-    /// older releases stop reading before it.
+    /// Encodes the recipient of each cached verdict, in the order of `encode`. This follows all states in a message.
     package func encodeCallOrigins(into writer: inout ByteWriter) {
         for (_, given) in replies.sorted(by: { $0.key < $1.key }) {
             for one in given {

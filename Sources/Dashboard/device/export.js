@@ -26,7 +26,6 @@ async function joined(id, types, from, to) {
     if (!part) continue;
     const start = new Uint8Array(await part.slice(0, HEADER_BYTES_MAX).arrayBuffer());
     const header = start.subarray(0, start.indexOf(LINE_FEED) + 1);
-    if (types.length > 1 && !new TextDecoder().decode(header).includes("type")) throw new Error(t("an older node answered; use the CSV button of each metric"));
     if (part.size > header.length) all = new Blob([all, part.slice(all.size > 0 ? header.length : 0)], { type: "text/csv" });
     if (all.size > BYTES_MAX) throw new Error(t("the file is too large; choose a shorter period or fewer metrics"));
   }

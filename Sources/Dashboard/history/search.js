@@ -7,8 +7,6 @@ const PAGE_LENGTH = 100;
 /** The longest answers that a node gives. */
 const [ALARMS_MAX, EVENTS_MAX] = [10000, 1000];
 const EXPORT_MILLISECONDS = 120000;
-/** Spelled out, because older nodes behind the same load balancer do not know `all`. */
-const STATES = "open,acknowledged,shelved,unseen,ended";
 
 /** @param {HistoryFilter} filter */
 export const lengthMax = (filter) => (filter.show === "events" ? EVENTS_MAX : ALARMS_MAX);
@@ -18,7 +16,7 @@ const startOf = (entry) => Date.parse(entry.start);
 /** @param {HistoryFilter} filter @param {number} limit @param {string} [format] */
 function pathOf({ show, q, place, from, to }, limit, format) {
   const shared = { q, place, from: api.time(from), to: api.time(to), limit, format };
-  return show === "events" ? `/anomalies${api.query(shared)}` : `/alarms${api.query({ ...shared, state: STATES, cause: show })}`;
+  return show === "events" ? `/anomalies${api.query(shared)}` : `/alarms${api.query({ ...shared, state: "all", cause: show })}`;
 }
 
 /** @param {HistoryFilter} filter @param {number | undefined} before @param {number} limit */

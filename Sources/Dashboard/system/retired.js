@@ -25,8 +25,8 @@ export class RetiredPanel {
   element = element("section.panel.wide.retired", { "aria-label": t("Retired devices"), hidden: true }, element("h2", { text: t("Retired devices") }), this.#said, this.#list);
 
   async ask() {
-    // After a failure the former list stays. A node of an older release answers with all devices.
-    const devices = (await api.retiredDevices(SHOWN).catch(() => null))?.filter(({ state }) => state === "retired");
+    // After a failure the former list stays.
+    const devices = await api.retiredDevices(SHOWN).catch(() => null);
     if (!devices) return;
     this.element.hidden = devices.length === 0;
     renew(this.#list, devices.map(item));

@@ -97,8 +97,6 @@ extension Node {
         // Update the owner first, so that only actions that took effect are stored.
         switch try await teach(lesson, about: known.alert) {
         case .done: return try await store.act(act, on: alarm)
-        // Only an owner of an earlier release answers so.
-        case .moving: return .refused("the value is still changing: wait until it is steady, or shelve the alarm")
         case .nothing
         where lesson == .accept && known.alert.what == .together && known.alert.episode.finding.kind != .context:
             return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")
@@ -144,7 +142,7 @@ extension Node {
         for series in Set(episodes.map(\.series)) {
             outcomes.insert(try await teach(lesson, of: series.device, series.metric))
         }
-        return outcomes.contains(.moving) ? .moving : outcomes.max() ?? .nothing
+        return outcomes.max() ?? .nothing
     }
 
     /// Sends feedback to all nodes: one of them has the device's state, even while their rings disagree.

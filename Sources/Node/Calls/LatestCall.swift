@@ -141,8 +141,7 @@ package struct LatestReply: Hashable, Sendable, WireValue {
         for row in devices { for metric in row.metrics { writer.write(optional: metric.learnsUntil) } }
     }
 
-    /// Omits `expected` and `learnsUntil`, which were added later. They follow all rows, where older versions stop
-    /// reading and writing.
+    /// Omits `expected` and `learnsUntil`, which follow all rows. The latter is sent only if a row has it.
     static func write(_ metric: LatestMetric, into writer: inout ByteWriter) {
         writer.write(string: metric.metric.text)
         writer.write(metric.value)
@@ -179,7 +178,6 @@ package struct LatestReply: Hashable, Sendable, WireValue {
             devices.append(LatestDevice(device: device, time: time, isSilent: isSilent, metrics: metrics))
         }
         func amend(_ read: (inout LatestMetric, inout ByteReader) throws(FormatError) -> Void) throws(FormatError) {
-            guard !reader.isAtEnd else { return }
             for row in devices.indices {
                 var metrics = devices[row].metrics
                 for place in metrics.indices { try read(&metrics[place], &reader) }
@@ -187,7 +185,9 @@ package struct LatestReply: Hashable, Sendable, WireValue {
             }
         }
         try amend { (metric, reader) throws(FormatError) in metric.expected = try reader.readRange() }
-        try amend { (metric, reader) throws(FormatError) in metric.learnsUntil = try reader.readOptionalInstant() }
+        if !reader.isAtEnd {
+            try amend { (metric, reader) throws(FormatError) in metric.learnsUntil = try reader.readOptionalInstant() }
+        }
         self.devices = devices
     }
 }

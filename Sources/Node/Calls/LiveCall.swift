@@ -49,9 +49,7 @@ package struct LiveReply: Hashable, Sendable, WireValue {
             let device = try DeviceID(decoding: &reader)
             readings.append(LiveReading(device: device, metric: try LatestReply.readMetric(&reader)))
         }
-        if !reader.isAtEnd {
-            for index in readings.indices { readings[index].metric.expected = try reader.readRange() }
-        }
+        for index in readings.indices { readings[index].metric.expected = try reader.readRange() }
         if !reader.isAtEnd {
             for index in readings.indices { readings[index].metric.learnsUntil = try reader.readOptionalInstant() }
         }

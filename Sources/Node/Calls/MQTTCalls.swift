@@ -4,7 +4,7 @@ import Transport
 
 /// Reports of offline devices for their owners. The reply lists those that need no repeating.
 ///
-/// The metrics follow the reports, if any has one. Older releases cannot read such a call.
+/// The metrics follow the reports, if any has one.
 package struct OfflineCall: Hashable, Sendable, WireValue {
     package static let reportsMax = 1_000
 

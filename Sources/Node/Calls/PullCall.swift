@@ -104,10 +104,8 @@ package struct PullReply: Hashable, Sendable, WireValue {
             let passedOn = try reader.readOptional { (reader) throws(FormatError) in try Owner(decoding: &reader) }
             gifts.append(SlotTransfer(slot: slot, pieces: pieces, isWhole: isWhole, passedOn: passedOn))
         }
-        if !reader.isAtEnd {
-            for gift in gifts.indices {
-                for piece in gifts[gift].pieces.indices { try gifts[gift].pieces[piece].readCallOrigins(&reader) }
-            }
+        for gift in gifts.indices {
+            for piece in gifts[gift].pieces.indices { try gifts[gift].pieces[piece].readCallOrigins(&reader) }
         }
         self.gifts = gifts
     }

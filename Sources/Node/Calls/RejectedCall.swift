@@ -24,7 +24,7 @@ package struct RejectedCall: Hashable, Sendable, WireValue {
     }
 }
 
-/// The devices whose readings the node recently rejected.
+/// The devices whose readings the node recently rejected: the first part of a `ReasonsReply`.
 package struct RejectedReply: Hashable, Sendable, WireValue {
     package let devices: [RejectedDevice]
 
@@ -66,7 +66,7 @@ package struct RejectedReply: Hashable, Sendable, WireValue {
     }
 }
 
-/// A `RejectedReply` with each device's reasons, which older releases neither give nor read.
+/// A `RejectedReply` with each device's reasons.
 package struct ReasonsReply: Hashable, Sendable, WireValue {
     package let devices: [RejectedDevice]
 

@@ -38,7 +38,7 @@ extension Overview: WireActor {
         [
             WireCall(1, "status") { _ = try await $0.status() },
             WireCall(2, "settle") { _ = try await $0.settle() },
-            WireCall(3, "rejected") { _ = try await $0.rejected(RejectedCall(device: nil, limit: 0)) },
+            // 3 is taken: 0.3 sends it beside 8, and needs only one of the two answers.
             WireCall(4, "forgetRejected") { try await $0.forgetRejected(DeviceID(unchecked: "-")) },
             WireCall(5, "remember") {
                 let nowhere = LogPosition(0)
@@ -46,7 +46,7 @@ extension Overview: WireActor {
                     LeaveNotice(log: LogID(high: 0, low: 0), writer: WriterID(0), position: nowhere, end: nowhere))
             },
             WireCall(6, "mqtt") { _ = try await $0.mqtt() },
-            WireCall(7, "report") { _ = try await $0.report() },
+            WireCall(ReleaseCheck.tellingCall, "report") { _ = try await $0.report() },
             WireCall(8, "reasons") { _ = try await $0.reasons(RejectedCall(device: nil, limit: 0)) },
             WireCall(9, "keep") {
                 let log = IngestCore.OpenLog(id: LogID(high: 0, low: 0), base: .start, end: .start)

@@ -7,8 +7,6 @@ import Telemetry
 extension Keeper {
     func hear(_ news: CopyNews) { neighbours.hear(news) }
 
-    func noteOlder(_ owner: Owner) { neighbours.noteOlder(owner) }
-
     func takeFarewells() -> [LogNotice] { neighbours.takeFarewells() }
 
     func takeDamaged() -> [String] { exchange(&damaged, with: []) }

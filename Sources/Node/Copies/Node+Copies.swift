@@ -89,14 +89,9 @@ extension Node {
             guard !audience.isEmpty else { continue }
             let news = await ownNews()
             let answers = await peers.ask(audience.filter { told[$0] != news }, within: Self.newsPatience) { owner in
-                do { try await peers.overview(of: owner).take(news) } catch ClusterActorError.unknownCall {
-                    return false
-                }
-                return true
+                try await peers.overview(of: owner).take(news)
             }
-            for (owner, isUnderstood) in answers.given {
-                if isUnderstood { told[owner] = news } else { await keeper.noteOlder(owner) }
-            }
+            for (owner, _) in answers.given { told[owner] = news }
         }
     }
 

@@ -62,11 +62,6 @@ extension Node: SourceNode {
     }
 
     package func report(_ reports: [OfflineReport]) async -> Set<OfflineReport> {
-        // Owners of an older release can read only the reports of whole devices.
-        await pass(reports.filter { $0.metric == nil }).union(pass(reports.filter { $0.metric != nil }))
-    }
-
-    private func pass(_ reports: [OfflineReport]) async -> Set<OfflineReport> {
         guard !reports.isEmpty else { return [] }
         let call = OfflineCall(Array(reports.prefix(OfflineCall.reportsMax)))
         let own = (try? await scoring.offline(call))?.reports ?? []

@@ -2,8 +2,8 @@ import Core
 import Logging
 import Synchronization
 
-/// Ends a node whose name another process has.
-package struct NameConflict: Error, CustomStringConvertible {
+/// Ends a node whose name another process has, or whose flock runs a release that it cannot work with.
+package struct MembershipConflict: Error, CustomStringConvertible {
     package let description: String
 }
 

@@ -29,13 +29,13 @@ package actor Flock {
 
     let settings: Settings
     private let transport: GossipTransport
-    private let system: ClusterActorSystem
+    let system: ClusterActorSystem
     private let clock: SystemClock
     let logger: Logger
     private var plane: ControlPlane?
     /// The check that comes before `plane`, and what `plane` will start with.
     private var entry: (check: NameCheck, flock: FlockID, seeds: [MemberAddress])?
-    private nonisolated let state: Mutex<FlockView>
+    nonisolated let state: Mutex<FlockView>
     /// Ring updates. Only the newest is buffered.
     package nonisolated let rings: AsyncStream<Ring>
     private let ringsInput: AsyncStream<Ring>.Continuation
@@ -45,7 +45,7 @@ package actor Flock {
     private var ticksCount = 0
     private var hasLeft = false
     private var leaveWaiters: [CheckedContinuation<Void, Never>] = []
-    /// Why this node must stop: another process has its name.
+    /// Why this node must stop: another process has its name, or the flock runs 0.1 or 0.2.
     package nonisolated let failure = Mutex<String?>(nil)
     /// Yields when `failure` is set.
     nonisolated let failures: AsyncStream<Void>
@@ -57,7 +57,7 @@ package actor Flock {
 
     /// How often the control plane's deadlines are checked.
     static let tickPeriod = Duration.milliseconds(100)
-    /// How often silent seeds are probed for a cluster key mismatch, and how many at a time.
+    /// How often silent seeds are probed for a cluster key mismatch and members for their release, and how many at a time.
     static let knockPeriod = Duration.seconds(1)
     static let knocksMax = 8
     /// Ticks between checks for members that the membership table has dropped.
@@ -93,6 +93,7 @@ package actor Flock {
             group.addTask { await self.receive() }
             group.addTask { await self.lookUp() }
             group.addTask { await self.knock() }
+            group.addTask { await self.checkReleases() }
         }
         end()
     }
@@ -132,6 +133,7 @@ package actor Flock {
 
     private func receive() async {
         for await (message, address) in transport.messages {
+            guard !state.withLock({ $0.isExpelled(message.sender) }) else { continue }
             step(.received(message, from: address))
             entry?.check.receive(message, from: address, clock.moment)
             enter()
@@ -196,7 +198,7 @@ package actor Flock {
 
     // MARK: Driving the core
 
-    private func step(_ event: ControlPlane.Event) {
+    func step(_ event: ControlPlane.Event) {
         guard var effects = plane?.handle(event, now: clock.moment) else { return }
         let letters = effects.compactMap { effect in
             if case .send(let message, let address) = effect { (message, address) } else { nil }
@@ -244,12 +246,7 @@ package actor Flock {
     }
 
     private func tellPeers() {
-        system.setPeers(
-            view.peers.map { member in
-                Peer(
-                    name: member.name, incarnation: member.id.incarnation, host: member.id.address.host,
-                    port: member.id.address.port)
-            })
+        system.setPeers(view.peers.map { Peer($0.id) })
     }
 
     private func joinEnded(_ join: ControlPlane.Join) {

@@ -13,6 +13,8 @@ package struct FlockView: Sendable {
     package private(set) var since: [String: Instant] = [:]
     /// Members that left recently and are still handing over their slots.
     private var leavers: [String: Moment] = [:]
+    /// The processes that were refused for their release, each until its node starts again.
+    private var expelled: [String: MemberID] = [:]
 
     package init(me: Member) {
         self.me = me
@@ -22,11 +24,19 @@ package struct FlockView: Sendable {
     mutating func note(_ member: Member, at now: Instant, _ moment: Moment) -> Bool {
         let old = members[member.name]
         members[member.name] = member
+        if !isExpelled(member.id) { expelled[member.name] = nil }
         leavers[member.name] = member.status == .left ? moment : nil
         guard old?.status != member.status || old?.id != member.id else { return false }
         since[member.name] = now
         return true
     }
+
+    mutating func noteExpelled(_ id: MemberID) { if members[id.name]?.id == id { expelled[id.name] = id } }
+
+    func isExpelled(_ id: MemberID) -> Bool { expelled[id.name] == id }
+
+    /// The other nodes that may still use the store: those that have not left of their own accord.
+    var storeUsers: [String] { all.filter { $0.status != .left }.map(\.name) + expelled.keys.sorted() }
 
     /// - Returns: true if any leaver was removed.
     mutating func forgetLeavers(before time: Moment) -> Bool {

@@ -21,9 +21,9 @@ extension Node {
             storeTroubles: store.troubles, ledger: ledger)
     }
 
-    /// The names of the members that have not left, this node's included.
+    /// The names of the members that have not left of their own accord, this node's included.
     package var memberNames: [String] {
-        [settings.name] + (flock?.view.all ?? []).filter { $0.status != .left }.map(\.name)
+        [settings.name] + (flock?.view.storeUsers ?? [])
     }
 
     /// The pruner's leader, according to the nodes' last known statuses.

@@ -38,11 +38,6 @@ package distributed actor Overview {
     /// Returns true once all device activity seen here before the call has been flushed to the store.
     package distributed func settle() async throws -> Flag { Flag(await tellStore()) }
 
-    /// The devices whose readings this node recently rejected, for older releases.
-    package distributed func rejected(_ call: RejectedCall) async throws -> RejectedReply {
-        RejectedReply(devices: rejections.devices(call.device, limit: call.limit).filter { !$0.isOnlyDropped })
-    }
-
     /// The devices whose values this node recently did not store.
     package distributed func reasons(_ call: RejectedCall) async throws -> ReasonsReply {
         ReasonsReply(devices: rejections.devices(call.device, limit: call.limit))

@@ -33,10 +33,7 @@ extension Node {
         let peers = peers
         let call = RejectedCall(device: device, limit: limit)
         let answers = await peers.ask(peers.owners, within: Self.peerTimeout) { owner in
-            // An older release knows only the call without reasons. Asking both at once halves the wait for a hung node.
-            async let plain = peers.overview(of: owner).rejected(call).devices
-            if let detailed = try? await peers.overview(of: owner).reasons(call).devices { return detailed }
-            return try await plain
+            try await peers.overview(of: owner).reasons(call).devices
         }
         return RejectedDevices(
             [own] + answers.given.map(\.answer), missing: answers.missing.map(\.name), limit: limit)

@@ -11,8 +11,7 @@ package enum OperatorFeedback: UInt8, Hashable, Sendable, CaseIterable {
     package enum Outcome: UInt8, Comparable, Sendable, CaseIterable {
         /// The feedback applied to nothing.
         case nothing = 0
-        /// The value has not settled yet.
-        case moving = 1
+        // 1 is taken: 0.2 sent it.
         case done = 2
 
         package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }

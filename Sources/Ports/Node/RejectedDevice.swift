@@ -47,7 +47,7 @@ package struct RejectedDevice: Hashable, Sendable {
     package var reason: String
     /// The client's address, or that of a proxy in between.
     package var sender: String
-    /// The gravest first. Nodes of older releases give none.
+    /// The gravest first.
     package var reasons: [Reason] = []
 
     package init(

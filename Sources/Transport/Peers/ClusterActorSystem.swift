@@ -152,6 +152,9 @@ package final class ClusterActorSystem: DistributedActorSystem {
         listener.withLock { $0 }?.renew(flock)
     }
 
+    /// Ends the calls of this run of a peer. Its next connections get `Refusal.otherProtocol`, which it logs.
+    package func refuse(_ peer: Peer) { listener.withLock { $0 }?.refuse(peer.life) }
+
     private func peer(of id: ActorID) throws(ClusterActorError) -> PeerHandle {
         let life = Peer.Life(name: id.node, incarnation: id.incarnation)
         let result = peers.withLock { peers -> Result<PeerHandle, ClusterActorError> in

@@ -16,16 +16,25 @@ enum NeighbourhoodAssembly {
         let keys = try keyRing(settings)
         let (transport, system, port) = try await bindBoth(
             settings, keys, incarnation: incarnation, version: version, logger)
-        let seeds = settings.join.map { MemberAddress(host: $0.host, port: UInt16(clamping: $0.port)) }
         do {
             return Node.Networking(
                 transport: transport, system: system,
-                address: try await address(settings, gossipPort: port, transport), seeds: seeds, file: file)
+                address: try await address(settings, gossipPort: port, transport), seeds: seeds(settings), file: file)
         } catch {
             await transport.close()
             await system.shutdown()
             throw error
         }
+    }
+
+    static func checkSeeds(_ settings: NodeSettings, version: String) async throws {
+        let system = ClusterActorSystem(
+            node: settings.name, incarnation: 0, version: version, keys: try keyRing(settings))
+        try await ReleaseCheck.check(seeds: seeds(settings), from: system)
+    }
+
+    private static func seeds(_ settings: NodeSettings) -> [MemberAddress] {
+        settings.join.map { MemberAddress(host: $0.host, port: UInt16(clamping: $0.port)) }
     }
 
     static func keyRing(_ settings: NodeSettings) throws -> KeyRing? {

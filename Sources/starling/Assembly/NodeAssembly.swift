@@ -32,6 +32,7 @@ enum NodeAssembly {
         let scheduling = try LeaseAssembly.scheduling(settings)
         let receivers = try WebhookAssembly.receivers(settings, version: version)
         let telling = try WebhookAssembly.telling(settings, to: receivers, version: version)
+        try await NeighbourhoodAssembly.checkSeeds(settings, version: version)
         let file = FlockFile(dataDirectory: settings.dataDirectory)
         let store = try await StoreAssembly.open(settings.store, hasServed: file.flock != nil, logger)
         let (log, isDamaged) = try openLog(settings, logger)

@@ -74,13 +74,12 @@ struct PruneCommand: AsyncParsableCommand {
         if json { return StandardOutput.put(exactly: body) }
         guard approve else {
             let plan = try NodeClient.decode(PrunePlanText.self, body, from: url)
-            return StandardOutput.put(plan.text(isWhole: Self.reportsLeader(body)))
+            return StandardOutput.put(plan.text)
         }
         let approval = try NodeClient.decode(PruneApprovalText.self, body, from: url)
         // The approval takes effect only when the pruner has a leader, so check for one.
         let answer = try await NodeClient.get("/prune?limit=1", from: url)
-        let isWhole = answer.status == 200 && Self.reportsLeader(answer.body)
-        let plan = isWhole ? try NodeClient.decode(PrunePlanText.self, answer.body, from: url) : nil
+        let plan = answer.status == 200 ? try NodeClient.decode(PrunePlanText.self, answer.body, from: url) : nil
         StandardOutput.put(approval.text(plan))
     }
 
@@ -109,12 +108,6 @@ struct PruneCommand: AsyncParsableCommand {
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         guard let waits = try NodeClient.decode(PrunePlanText.self, body, from: url).waits else { return "" }
         return "?reason=" + (waits.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? "")
-    }
-
-    /// Whether the response has a `leader` member. Older nodes omit it, which does not mean that there is no leader.
-    private static func reportsLeader(_ body: [UInt8]) -> Bool {
-        let plan = try? JSONSerialization.jsonObject(with: Data(body)) as? [String: Any]
-        return plan?["leader"] != nil
     }
 
     /// The number of devices requested for each list of the plan.
@@ -171,15 +164,14 @@ struct PrunePlanText: Decodable {
         return "none, so nothing is pruned; if this persists, check which process holds the lease (--lease)"
     }
 
-    /// - Parameter isWhole: The node is recent enough to report all fields.
-    func text(isWhole: Bool) -> ShownText {
-        var lines: [ShownText] = isWhole ? ["Leader:    \(noLeader ?? "\(leader ?? "")")"] : []
+    var text: ShownText {
+        var lines: [ShownText] = ["Leader:    \(noLeader ?? "\(leader ?? "")")"]
         let result: ShownText = last_result.map { "(\($0))" } ?? ""
         lines.append("Last run:  \(last_run ?? "none yet") \(result)")
         if let waits {
             lines.append("It waits:  \(waits)")
             let nothing: [ShownText] = ["           There is nothing to approve: pruning resumes automatically."]
-            lines += isWhole ? approval?.lines ?? nothing : []
+            lines += approval?.lines ?? nothing
         }
         lines.append("Watched:   \(Self.words(watched_seconds)) in all; silence counts only while the flock listens")
         lines += table("Due to be hidden", after: inactive_after_seconds, hide)

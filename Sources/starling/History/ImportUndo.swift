@@ -50,7 +50,7 @@ struct ImportUndo {
             let reason =
                 switch status {
                 case 403: "that needs a key with the scope admin"
-                case 404, 405: "that needs a newer node"
+                case 404, 405: "that needs a node of Starling 0.3 or later"
                 default: NodeClient.failure(status, body, from: url).description
                 }
             throw Failure("stopped after deleting \(deletedCount) readings: \(reason). Then run the command again")

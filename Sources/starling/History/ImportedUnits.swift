@@ -54,7 +54,7 @@ enum ImportedUnits {
             let reason =
                 switch status {
                 case 403: "that needs a key with the scope operate"
-                case 404, 405: "that needs a newer node"
+                case 404, 405: "that needs a node of Starling 0.3 or later"
                 default: NodeClient.failure(status, body, from: url).description
                 }
             bar.end()

@@ -9,7 +9,6 @@ export const devices = {
   "Notes and corrections": "Notizen und Korrekturen",
   "Save": "Speichern",
   "Remove": "Entfernen",
-  "an older node answered; use the CSV button of each metric": "ein älterer Knoten hat geantwortet; nutzen Sie die CSV-Schaltfläche jeder Messgröße",
   "the file is too large; choose a shorter period or fewer metrics": "die Datei ist zu groß; wählen Sie einen kürzeren Zeitraum oder weniger Messgrößen",
   "there are no readings in this period": "in diesem Zeitraum gibt es keine Messwerte",
   "An export is under way. Wait until it is saved.": "Ein Export läuft. Warten Sie, bis er gespeichert ist.",

@@ -1,4 +1,5 @@
 import NIOCore
+import Synchronization
 import Telemetry
 
 /// A request from another node to a local actor.
@@ -57,6 +58,10 @@ final class InboundConnection: ConnectionOwner {
         handler?.abandon()
     }
 
+    func close(ifFrom life: Peer.Life) {
+        if peer?.node == life.name, peer?.incarnation == life.incarnation { close() }
+    }
+
     func renew(_ flock: FlockID) {
         guard let peer, peer.flock != flock else { return }
         handler?.abandon()
@@ -66,6 +71,8 @@ final class InboundConnection: ConnectionOwner {
 
     func established(with peer: Hello, on handler: ConnectionHandler) {
         self.peer = peer
+        // The refusal may have come during the handshake.
+        if shared.refused.withLock({ $0[peer.node] }) == peer.incarnation { return close() }
         shared.counters.add { $0.connectionsAccepted += 1 }
     }
 

@@ -1,5 +1,8 @@
 /// One incarnation of another node and its address, as reported by membership.
 package struct Peer: Hashable, Sendable, CustomStringConvertible {
+    /// As a name, it stands for whichever node answers at the address.
+    package static let anyName = "*"
+
     package let name: String
     package let incarnation: UInt64
     package let host: String

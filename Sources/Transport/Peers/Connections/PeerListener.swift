@@ -65,8 +65,9 @@ final class PeerListener: Sendable {
             return channel.close(promise: nil)
         }
         channel.closeFuture.whenComplete { [self] _ in forget(key) }
-        let handler = ConnectionHandler(
-            session: try PeerSession(.callee, own: shared.hello(), keys: shared.keys), owner: connection, shared)
+        var session = try PeerSession(.callee, own: shared.hello(), keys: shared.keys)
+        session.refused = shared.refused.withLock { $0 }
+        let handler = ConnectionHandler(session: session, owner: connection, shared)
         connection.attach(handler)
         try channel.pipeline.syncOperations.addHandler(handler)
     }
@@ -81,6 +82,11 @@ final class PeerListener: Sendable {
 
     func renew(_ flock: FlockID) {
         onEach { $0.renew(flock) }
+    }
+
+    func refuse(_ life: Peer.Life) {
+        shared.refused.withLock { $0[life.name] = life.incarnation }
+        onEach { $0.close(ifFrom: life) }
     }
 
     private func onEach(_ body: @escaping @Sendable (InboundConnection) -> Void) {

@@ -24,6 +24,8 @@ final class TransportContext: Sendable {
     let keys: KeyRing?
     let settings: PeerSettings
     let counters = CounterBox()
+    /// The incarnation of each node that may not call this one.
+    let refused = Mutex<[String: UInt64]>([:])
     private let logger: Logger
     private let flock: Mutex<FlockID?>
     private let told = Mutex<[String: (at: ContinuousClock.Instant, since: Int)]>([:])

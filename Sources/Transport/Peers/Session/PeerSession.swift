@@ -42,6 +42,8 @@ package struct PeerSession: Sendable {
     /// Handshake frames, which are sent before all others.
     private var control = ByteBuffer()
     package private(set) var outbox = Outbox()
+    /// The incarnation of each node that is refused although its hello fits.
+    var refused: [String: UInt64] = [:]
 
     /// - Parameter own: this side's hello, with fresh random bytes. The session fills in the key hint.
     package init(_ side: Side, own: Hello, keys: KeyRing?) throws(FrameError) {
@@ -152,12 +154,14 @@ package struct PeerSession: Sendable {
         guard frame.header.kind == .hello else { throw .unexpected(frame.header.kind) }
         let peer: Hello
         do { peer = try Hello(decoding: frame.payload) } catch { throw .refusing(error) }
-        guard peer.protocolVersion == Hello.protocolVersion else { throw .refusing(.otherProtocol) }
+        guard peer.protocolVersion == Hello.protocolVersion, refused[peer.node] != peer.incarnation else {
+            throw .refusing(.otherProtocol)
+        }
         if let mine = own.flock, let other = peer.flock, mine != other { throw .refusing(.otherFlock) }
         do {
             switch side {
             case .caller(let node, let incarnation):
-                guard peer.node == node, peer.incarnation == incarnation else {
+                guard node == Peer.anyName || (peer.node == node && peer.incarnation == incarnation) else {
                     throw SessionError.otherNode("\(peer.node)#\(peer.incarnation)")
                 }
                 guard peer.keyHint == own.keyHint else {
