@@ -1,6 +1,6 @@
 import Telemetry
 
-/// Converts the states of earlier releases. Range, age, set-points, the active alarm and the last acceptance carry over.
+/// Converts the states of 0.1 and 0.2. Range, age, set-points, the active alarm and the last acceptance carry over.
 ///
 /// Version 2 is a block of statistics and two profiles. Version 3 has its length in front, and the routine, the counter,
 /// the set-points, the alarm and the acceptance behind it.

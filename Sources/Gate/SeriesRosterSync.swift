@@ -27,7 +27,7 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
 
     package func run() async throws { await cancelWhenGracefulShutdown { await watch() } }
 
-    /// Loads the series before the first reading arrives, so that those of earlier releases keep their names.
+    /// Loads the series before the first reading arrives, so that those of 0.1 and 0.2 keep their names.
     package func prepare() async {
         let (ended, end) = AsyncStream<Void>.makeStream()
         // Unstructured tasks, because a call of the store may outlast its cancellation.

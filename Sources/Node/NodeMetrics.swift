@@ -1,6 +1,6 @@
 import CoreMetrics
 
-/// The roles' metrics. Names follow the API contract: `starling_…`, base units, no device label.
+/// The roles' metrics. Names follow Prometheus' conventions: `starling_…`, base units, no device label.
 package enum NodeMetrics {
     static let scored = Counter(label: "starling_readings_scored_total")
     static let anomalies = Counter(label: "starling_readings_anomalous_total")

@@ -44,7 +44,7 @@ extension ProgramTests {
             #expect(list.count == 2 && list.last == "everything until it is lifted")
             #expect(try run("mute", "--device", "a+b &", "--lift", "--url", url).output == "Lifted.\n")
             let again = try run("mute", "--device", "a+b &", "--lift", "--url", url)
-            #expect(again.exit == .code(1) && again.errors.contains("--list"))
+            #expect(again.exit == .code(1) && again.errors.contains("mutes list"))
             try ProgramTests.stop(node)
         }
 
@@ -95,7 +95,7 @@ extension ProgramTests {
         @Test func pruneSaysWhatItIsFor() throws {
             let result = try run("prune")
             #expect(result.exit == .code(64))
-            #expect(result.errors.contains("--dry-run or --approve"), "\(result.errors)")
+            #expect(result.errors.contains("'plan', 'approve'"), "\(result.errors)")
         }
 
         @Test func anExportedForestScoresAsItsMakerSays() throws {

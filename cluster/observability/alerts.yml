@@ -147,7 +147,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The pruner waits
-          description: "`starling prune --dry-run` shows the reason."
+          description: "`starling prune plan` shows the reason."
 
       - alert: StarlingPrunerStuck
         expr: >-

@@ -87,7 +87,7 @@ extension AlertCore {
 
     // MARK: Restoring another sender's state
 
-    /// A message of an older release is taken to have described its alarm as that is now.
+    /// A message of 0.1 or 0.2 is taken to have described its alarm as that is now.
     private mutating func restoreConversations(_ look: AlertPoll, _ step: Step) {
         let alerts = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
         for var message in look.told {

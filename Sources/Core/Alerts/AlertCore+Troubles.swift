@@ -145,7 +145,7 @@ extension AlertCore {
             var trouble = Trouble(
                 .receiver, of: target.name, .high,
                 "The receiver \(target.name) takes no messages, so it hears of no alarm. Check its address with "
-                    + "'starling alerts test'. The cause: \(lane.trouble)")
+                    + "'starling receivers test'. The cause: \(lane.trouble)")
             trouble.isConfirmed = hasFailed(target, now: step.moment)
             trouble.since = lane.failingSince.map {
                 step.time.advanced(byMicroseconds: $0.microseconds(since: step.moment))

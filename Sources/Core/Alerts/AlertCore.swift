@@ -93,7 +93,7 @@ package struct AlertCore: Hashable, Sendable {
     var troubles: [AlertID: SystemAlarm] = [:]
     /// The troubles that may explain silences.
     var causes: [Alert] = []
-    /// The series of each alert id in the last poll. Ids written by an older version may collide with new ones.
+    /// The series of each alert id in the last poll. Ids written by release 0.1 may collide with new ones.
     var taken: [AlertID: Series] = [:]
     var mutes: [Mute] = []
     /// When each device's shelving ends, whether it was shelved individually or with an incident.

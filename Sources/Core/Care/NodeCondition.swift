@@ -87,7 +87,7 @@ package struct NodeCondition: Sendable {
             .copies, .high, after: copiesPatience,
             "Accepted readings are lost, at least \(count): neither the store nor a running node has them. "
                 + "If a stopped node's data folder still exists, start that node or run 'starling drain' on it. "
-                + "Otherwise run 'starling prune --approve' to end this alarm")
+                + "Otherwise run 'starling prune approve' to end this alarm")
     }
 
     private var members: [Trouble] {
@@ -95,7 +95,7 @@ package struct NodeCondition: Sendable {
             Trouble(
                 .member, of: $0, .medium, after: Self.memberPatience,
                 "Node \($0) is down. The others have taken over, but devices that send only to it cannot deliver. "
-                    + "Start it again; if it is gone for good, run 'starling prune --approve' and mark this alarm as seen"
+                    + "Start it again; if it is gone for good, run 'starling prune approve' and mark this alarm as seen"
             )
         }
         let unanswering = unansweringOwners.map {
@@ -121,7 +121,7 @@ package struct NodeCondition: Sendable {
         let others = deaf.sorted().map {
             (
                 $0,
-                "Node \($0) does not compare its groups of peers, so a weak member may go unnoticed. Upgrade or restart it"
+                "Node \($0) does not compare its groups of peers, so a weak member may go unnoticed. Restart it"
             )
         }
         return (others + (isBehind ? [(node, own)] : [])).map {
@@ -142,7 +142,7 @@ package struct NodeCondition: Sendable {
             return Trouble(
                 .store, of: "deletion " + day, .medium, after: deletionPatience,
                 "Because of --delete-after, devices that have been silent since \(day) will be deleted with their history "
-                    + "within a day. To keep one, run 'starling prune --refuse --device ID'. They are "
+                    + "within a day. To keep one, run 'starling prune refuse --device ID'. They are "
                     + named.joined(separator: ", ") + more)
         }
     }

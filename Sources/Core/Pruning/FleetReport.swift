@@ -107,7 +107,7 @@ package struct FleetReport: Hashable, Sendable {
         }
         if isOrphanedUnknown { reasons.append("the store cannot say whether readings are in logs that have no node") }
         guard !reasons.isEmpty else { return nil }
-        let way = dead.isEmpty ? "" : "; start it again, or approve that it is gone (starling prune --approve)"
+        let way = dead.isEmpty ? "" : "; start it again, or approve that it is gone (starling prune approve)"
         return Waiting(
             reason: Self.summary(reasons, "silence does not count meanwhile" + way), approval: Approval(members: dead))
     }
@@ -139,7 +139,7 @@ extension Census {
         // Omit counts, so that the reason stays the same from run to run.
         return Waiting(
             reason: "more than half of the devices fell silent together: look for what they share, or approve it "
-                + "(starling prune --approve, POST /prune/approve)",
+                + "(starling prune approve, POST /prune/approve)",
             approval: Approval(heardThrough: query.recent))
     }
 }

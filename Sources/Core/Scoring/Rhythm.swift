@@ -141,8 +141,8 @@ extension Rhythm {
     private static let absenceCount = 17
     static let encodedCountMax = headCount + absencesMax * absenceCount
 
-    /// `imported` and `unheardFor` are written as absences that occurred on no day and have these starts. Older releases
-    /// can read those.
+    /// `imported` and `unheardFor` are written as absences that occurred on no day and have these starts. That keeps
+    /// the layout of 0.2.
     private static let importedMark = Instant(microseconds: 0)
     private static let unheardMark = Instant(microseconds: 1)
 

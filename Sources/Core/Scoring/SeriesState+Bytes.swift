@@ -7,11 +7,11 @@ package import Telemetry
 extension SeriesState {
     /// Marks a length-prefixed detector state followed by more sections. Never a valid detector state version.
     private static let restMark: UInt8 = 0xFE
-    /// Marks the length-prefixed rhythm. Never a valid metric count, so older releases do not read it as a panel.
+    /// Marks the length-prefixed rhythm. Never a valid metric count, with which a panel begins.
     private static let rhythmMark: UInt8 = 0xFD
     /// Marks the limit breaches, which have a two-byte length prefix.
     private static let limitsMark: UInt8 = 0xFC
-    /// Marks the watch of states, which has a two-byte length prefix too. Older releases lose the panel behind it.
+    /// Marks the watch of states, which has a two-byte length prefix too.
     private static let statesMark: UInt8 = 0xFA
     /// Mark the trend and the context, which are written like the states.
     private static let trendMark: UInt8 = 0xF9
@@ -21,7 +21,7 @@ extension SeriesState {
         + 3 + StateWatch.encodedCountMax + 3 + LimitForecast.encodedCountMax + 3 + ContextModel.encodedCountMax
         + DevicePanel.encodedCountMax
 
-    /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in older releases.
+    /// The encoded state. Without rhythm, breaches or panel it is the bare detector state, as in 0.1.
     var encoded: [UInt8] {
         let detector = detector.encoded()
         var rest = panel?.encoded() ?? []
@@ -72,7 +72,7 @@ extension SeriesState {
     struct Decoded {
         /// Nil if the detector state has an unknown version.
         var detector: DetectorState?
-        /// Nil if there is none, as in states of older versions.
+        /// Nil if there is none, as in states of 0.1.
         var rhythm: Rhythm?
         var limits = LimitWatch()
         var states: StateWatch?

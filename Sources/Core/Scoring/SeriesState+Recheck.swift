@@ -169,7 +169,7 @@ extension SeriesState {
 
     // MARK: Encoding
 
-    /// These names cannot be ids of limits. Older releases drop their entries with the next reading.
+    /// These names cannot be ids of limits.
     private static let (gapMark, missedMark, stepMark, floorMark) = ("/gap", "/missed", "/step", "/floor")
 
     /// The breaches, and with them the times that the next owner needs of the vigil.

@@ -286,8 +286,8 @@ package struct SeriesState: Hashable, Sendable {
         return judge(reading, of: series, &models, now: now)
     }
 
-    /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, or run an
-    /// older release that waited only ten seconds.
+    /// Whether another owner may have reported a silence by `now`. It may have learned a different rhythm, and
+    /// the stored silences of 0.1 began after only ten seconds.
     func mayBeSilent(at now: Instant) -> Bool { now.microseconds(since: lastHeard) > Self.noticedMin }
 
     static let noticedMin: Int64 = 10_000_000

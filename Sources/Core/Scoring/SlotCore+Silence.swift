@@ -178,7 +178,7 @@ extension SlotCore.Open {
                 witnesses[name.device] = name
             }
         }
-        // Older releases reported silences per series, so end that one too.
+        // Release 0.1 stored silences per series, so end that one too.
         if isAwaited, let time = known?.time, ended.first?.series != name || ended.first?.start != time {
             ended.append(SilenceEnd(series: name, start: time, end: max(reading.time, time)))
         }

@@ -37,7 +37,7 @@ export class ReceiversPanel {
     const notes = [
       !receivers && (trouble ? t`Not known: ${trouble}.` : t("asking…")),
       receivers?.length === 0 && t("There is none, so alarms show only on these pages. An administrator adds a phone, a mailbox or a chat on the Set-up page, or with the node's setting “--webhook”."),
-      mutes.length > 0 && t("“starling mute --lift” ends a mute early."),
+      mutes.length > 0 && t("“starling mutes lift” ends a mute early."),
     ];
     say(this.#said, notes.filter(Boolean).join(" "));
   }

@@ -75,7 +75,7 @@ struct OpenAlarm: Hashable, Sendable {
         turn(to: evidence, picture)
     }
 
-    /// Continues the alarm of an earlier release, whose score must not be passed without a new peak.
+    /// Continues the alarm of 0.1 or 0.2, whose score must not be passed without a new peak.
     init(_ evidence: Evidence, since start: Instant, score: Double, shown: Extent, _ picture: borrowing SeriesPicture) {
         self.init(evidence, SeriesPicture.Observation(held: picture.value), picture)
         (self.start, self.score, band, self.shown.held) = (

@@ -7,7 +7,7 @@ struct LineHead {
     /// See `TagRules.source`.
     let source: UInt64
     let measurement: String
-    /// The device that polled `device`, and under which earlier releases stored its readings.
+    /// The device that polled `device`, and under which release 0.2 stored its readings.
     let poller: (device: String, instance: SeriesName.Instance)?
     /// The domain of an entity, if Home Assistant wrote the line.
     let domain: String?

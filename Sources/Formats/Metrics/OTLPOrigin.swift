@@ -10,7 +10,7 @@ struct OTLPOrigin {
 
     let device: String
     let tags: [SeriesTag]
-    /// The device under which earlier releases stored the resource's series, without `tags`; nil if nothing differs.
+    /// The device under which release 0.2 stored the resource's series, without `tags`; nil if nothing differs.
     let former: String?
 
     init(_ attributes: [String: String]) {

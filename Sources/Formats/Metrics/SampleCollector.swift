@@ -33,7 +33,7 @@ struct SampleCollector {
         guard textBytes <= Self.textBytesMax else { throw .tooLarge }
     }
 
-    /// - Parameter former: The device and the tags under which earlier releases stored the series, if they differ.
+    /// - Parameter former: The device and the tags under which release 0.2 stored the series, if they differ.
     mutating func target(
         device: String, family: String, tags: [SeriesTag], unit: String? = nil,
         former: (device: String, tags: [SeriesTag])? = nil

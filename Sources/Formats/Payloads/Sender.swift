@@ -105,7 +105,7 @@ package struct Sender: Hashable, Sendable {
         )
     }
 
-    /// The name that earlier releases gave the value, if it differs.
+    /// The name that release 0.2 gave the value, if it differs.
     func formerMetric(at path: [String]) -> Metric? {
         switch form {
         case .tasmota where Self.channel(at: path) != nil:

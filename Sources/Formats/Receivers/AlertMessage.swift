@@ -14,10 +14,10 @@ package struct AlertMessage: Sendable {
     private let body: JSONTree
     private let clock: LocalClock
     let say: Language
-    /// The members of `finding`, which are made from the reason if an older release stored the message.
+    /// The members of `finding`, which are made from the reason if 0.1 or 0.2 stored the message.
     private let finding: JSONTree
 
-    /// The kind of the message that `starling alerts test` sends.
+    /// The kind of the message that `starling receivers test` sends.
     package static let testKind = "test"
     private static let alarmKinds: Set = ["anomaly", "silence", "fleet", "system"]
 

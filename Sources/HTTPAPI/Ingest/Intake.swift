@@ -5,7 +5,7 @@ import NIOCore
 import Ports
 import Telemetry
 
-/// The path of every body of readings, whatever its `WriteFormat`. Checks run in the API contract's order: media type,
+/// The path of every body of readings, whatever its `WriteFormat`. Checks run in this order: media type,
 /// size, syntax, items, limits.
 final class Intake: Sendable {
     private let node: any NodeService

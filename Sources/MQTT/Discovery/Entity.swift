@@ -7,7 +7,7 @@ struct Entity: Hashable, Sendable {
     let topic: String
     let template: ValueTemplate
     let series: Series
-    /// The series under which earlier releases stored the sensor, if that differs.
+    /// The series under which release 0.2 stored the sensor, if that differs.
     var former: Series?
     var labels: Sample.Labels
     /// The payloads of a binary sensor, and their values.
@@ -110,7 +110,7 @@ struct Announcement: Sendable {
             isSensor || sender != nil
         else { return }
         let device = owner.flatMap(DeviceID.init(_:)) ?? announced
-        // Earlier releases named the series after the config, unless one of their presets read the topic.
+        // Release 0.2 named the series after the config, unless one of its presets read the topic.
         let isRenamed = sender == nil || rules.firstRole(of: levels) == nil
         for watched in Set([device, isRenamed ? announced : device]) where isSensor { addWatches(fields, of: watched) }
         guard let template, sender == nil || !template.computes else {

@@ -26,7 +26,7 @@ enum Preset: String, CaseIterable, Sendable {
         }
     }
 
-    /// More topics with readings. Earlier releases read these only through discovery, which named their series, so they
+    /// More topics with readings. Release 0.2 read these only through discovery, which named their series, so they
     /// rank behind all other topics.
     var laterPatterns: [String] {
         switch self {

@@ -14,7 +14,7 @@ package struct AlertDelivery: Hashable, Sendable {
         /// The end of a recurring alarm, which may have ended before at a lower priority.
         package static let endOfMedium = Event(4)
         package static let endOfHigh = Event(5)
-        /// All further messages are numbered. Older releases skip their rows.
+        /// All further messages are numbered.
         package static let firstNumbered = Event(6)
         private static let numbersCount: Int16 = 16_000
 
@@ -85,7 +85,7 @@ package struct AlertDelivery: Hashable, Sendable {
     package var attempts = 0
     /// The earliest time of the next attempt. Once the message is finished, it orders the alert's finished messages.
     package var next: Instant
-    /// What the message says of the alarm: its priority, its value, and whether a limit is broken. Older releases
+    /// What the message says of the alarm: its priority, its value, and whether a limit is broken. 0.1 and 0.2
     /// stored none of it.
     package var priority: AlarmPriority?
     package var value: Double?

@@ -131,7 +131,7 @@ struct SamplePlacing {
 
     /// Whether the word's number would pass for a measurement, as `offline` would for 0 °C.
     ///
-    /// Earlier releases stored `on` and `off` as plain 1 and 0, so only a unit shows that such a series measures.
+    /// Release 0.2 stored `on` and `off` as plain 1 and 0, so only a unit shows that such a series measures.
     private func isAmongNumbers(_ word: String, _ exists: (Series) -> Bool) -> Bool {
         guard !sample.isDeclaredState, states.isEmpty, exists(placement.series) else { return false }
         return !Self.switchWords.contains(StateWord.key(of: word)) || text(.unit(metric)) != nil

@@ -158,7 +158,7 @@ package enum AcceptError: Error, Hashable, Sendable {
     case logFailed(String)
 }
 
-/// The data behind `GET /cluster`. Field names and meanings follow the API contract.
+/// The data behind `GET /cluster`. Field names and meanings follow openapi.json.
 package struct ClusterView: Hashable, Sendable {
     package struct Member: Hashable, Sendable {
         package enum Status: String, Sendable { case alive, suspect, dead, left }

@@ -3,7 +3,7 @@ import Telemetry
 
 /// The table `limits`.
 enum LimitTable {
-    /// Older releases take a limit on states for one without bounds, which always holds.
+    /// The addition for limits on states, which have no bounds.
     static let states = (
         table: "limits", column: "states", script: "ALTER TABLE limits ADD COLUMN states text NOT NULL DEFAULT ''"
     )

@@ -1,5 +1,5 @@
 extension SQLDialect {
-    /// The addition for faults, for the state of deliveries and for links. Older releases ignore all of it.
+    /// The addition for faults, for the state of deliveries and for links.
     var faultTables: (table: String, column: String, script: String) {
         let time = timeType
         let name = self == .sqlite ? "TEXT COLLATE BINARY" : #"text COLLATE "C""#

@@ -126,7 +126,7 @@ enum JobTable {
     static let job = "prune"
     fileprivate static let key = SQLValue.text(job)
 
-    /// The addition for the `SteadyClock`. Older releases ignore it.
+    /// The addition for the `SteadyClock`.
     static func steadyClock(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {
         let time = dialect.timeType
         let script = """

@@ -2,7 +2,7 @@ import Ports
 import Telemetry
 
 /// The column `devices.retired` holds the time at which a device had last been heard when it was retired. Its next report
-/// unhides it and moves that time, so flushes need not know the column, and those of older releases bring it back too.
+/// unhides it and moves that time, so flushes need not know the column.
 /// Its rows in `latest` stay, so that a series which does not come back with it is missed.
 enum RetiredDevices {
     static func addition(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {

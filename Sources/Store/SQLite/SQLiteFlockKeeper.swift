@@ -64,7 +64,7 @@ package actor SQLiteFlockKeeper: FlockKeeper {
     }
 
     private static func lastSign(_ connection: SQLiteConnection) throws(StoreError) -> Instant? {
-        // A file of an older version may lack `jobs` and `ticks`.
+        // A file with an early schema may lack `jobs` and `ticks`.
         let pruner =
             try has("jobs", connection)
             ? "UNION ALL SELECT MAX(last_run) FROM jobs UNION ALL SELECT MAX(through) FROM ticks" : ""

@@ -107,8 +107,8 @@ enum SQLiteLimits {
 
     // MARK: Conversion
 
-    /// In microseconds: how long a file stays open to older releases after its last node was upgraded, and how long if a
-    /// node that is away was of an older release.
+    /// In microseconds: how long a file stays open to 0.1 and 0.2 after its last node was upgraded, and how long if a
+    /// node that is away was of 0.1 or 0.2.
     static let convertedAfter: Int64 = 60_000_000
     static let olderNodeAwaitedFor: Int64 = 3_600_000_000
     static let convertedAtReadings: Int64 = 20_000

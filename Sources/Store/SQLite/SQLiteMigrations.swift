@@ -7,7 +7,7 @@ enum SQLiteMigrations {
     static let all: [String] = [first, second, third, fourth, fifth]
 
     static var newest: Int64 { Int64(all.count) }
-    /// The version of a file that may hold blocks. It has the tables of `newest`, but older releases refuse it.
+    /// The version of a file that may hold blocks. It has the tables of `newest`, but 0.1 and 0.2 refuse it.
     static let withBlocks: Int64 = 6
 
     /// Names are TEXT with BINARY collation, so they compare as bytes. Times are microseconds since 1970. `readings`
@@ -122,7 +122,7 @@ enum SQLiteMigrations {
         """
 
     /// `writer` is the bit pattern of a `WriterID`. Owners look up tombstones by slot when warming up. SQL cannot
-    /// compute a slot, so existing rows and those written by older nodes hold `slotToFill` until the store is next
+    /// compute a slot, so existing rows and those written without one hold `slotToFill` until the store is next
     /// opened.
     private static let second = """
         ALTER TABLE checkpoints ADD COLUMN writer INTEGER NOT NULL DEFAULT 0;
@@ -250,7 +250,7 @@ enum SQLiteMigrations {
         """
 
     /// Backward-compatible changes, each detected by the last column that it adds. They keep the schema version,
-    /// because older nodes refuse a newer one and share the store during a rolling upgrade.
+    /// because the previous release refuses a newer one and shares the store during a rolling upgrade.
     static let additions: [(table: String, column: String, script: String)] = [
         SQLDialect.sqlite.nameTables,
         (

@@ -1,4 +1,4 @@
-/// The forms of a reason, those of earlier releases included. Each function returns nil for a text of another form.
+/// The forms of a reason, those of 0.1 and 0.2 included. Each function returns nil for a text of another form.
 extension Finding {
     /// Words that mark an unknown reason as written for statisticians, not for the person who gets the alarm.
     private static let jargon = ["σ", "score", "confidence", "anomal", "its model", "the limit "]

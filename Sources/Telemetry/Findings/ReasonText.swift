@@ -1,7 +1,7 @@
 /// The machine-readable parts of a verdict's reason: the alarm category and the usual ranges.
 ///
-/// They are embedded in the text because the log, the calls between nodes and the store all carry it, even on nodes
-/// running an older release (docs/develop/decisions/0027).
+/// They are embedded in the text because the log, the calls between nodes and the store all carry it
+/// (docs/develop/decisions/0027).
 package enum ReasonText {
     /// Prefix of a reason whose numbers are a counter's rate.
     package static let ratePrefix = "rise per hour: "

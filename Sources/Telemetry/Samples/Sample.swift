@@ -46,7 +46,7 @@ package struct Sample: Hashable, Sendable {
     /// Nil stands for the time of receipt.
     package var time: Instant?
     package var labels = Labels()
-    /// The name that earlier releases gave this value. A series of that name goes on if it exists.
+    /// The name that release 0.2 gave this value. A series of that name goes on if it exists.
     package var former: Series?
     package var probe: Probe?
     /// The rule that drops the value, unless its series exists or a person has given it a role.

@@ -23,8 +23,8 @@ extension Language {
             "Angenommene Messwerte sind verloren, mindestens {}: Weder die Datenbank noch ein laufender Knoten hat sie",
         "If a stopped node's data folder still exists, start that node or run 'starling drain' on it":
             "Gibt es den Datenordner eines gestoppten Knotens noch, starten Sie diesen Knoten oder führen Sie 'starling drain' darauf aus",
-        "Otherwise run 'starling prune --approve' to end this alarm":
-            "Andernfalls führen Sie 'starling prune --approve' aus, um diesen Alarm zu beenden",
+        "Otherwise run 'starling prune approve' to end this alarm":
+            "Andernfalls führen Sie 'starling prune approve' aus, um diesen Alarm zu beenden",
         "The copy of the readings of node {} is damaged on node {}, so some are lost unless that node returns with its data folder":
             "Die Kopie der Messwerte von Knoten {} ist auf Knoten {} beschädigt; einige sind verloren, wenn jener Knoten nicht mit seinem Datenordner zurückkehrt",
         "Node {} cannot open its copy of a peer's readings in {}":
@@ -44,8 +44,8 @@ extension Language {
         "Node {} is down": "Knoten {} ist ausgefallen",
         "The others have taken over, but devices that send only to it cannot deliver":
             "Die anderen haben übernommen, aber Geräte, die nur an ihn senden, können nichts abliefern",
-        "Start it again; if it is gone for good, run 'starling prune --approve' and mark this alarm as seen":
-            "Starten Sie ihn wieder; ist er für immer fort, führen Sie 'starling prune --approve' aus und markieren Sie diesen Alarm als gesehen",
+        "Start it again; if it is gone for good, run 'starling prune approve' and mark this alarm as seen":
+            "Starten Sie ihn wieder; ist er für immer fort, führen Sie 'starling prune approve' aus und markieren Sie diesen Alarm als gesehen",
         "Node {} does not answer node {}, so readings of its devices are stored without a verdict":
             "Knoten {} antwortet Knoten {} nicht, daher werden Messwerte seiner Geräte ungeprüft gespeichert",
         "Check that it is not overloaded, and that its gossip port is open for TCP too":
@@ -58,15 +58,15 @@ extension Language {
         "Add a node": "Fügen Sie einen Knoten hinzu",
         "Node {} does not compare its groups of peers, so a weak member may go unnoticed":
             "Knoten {} vergleicht seine Gruppen nicht, daher kann ein schwaches Mitglied unbemerkt bleiben",
-        "Upgrade or restart it": "Aktualisieren Sie ihn oder starten Sie ihn neu",
+        "Restart it": "Starten Sie ihn neu",
         "Because of --delete-after, devices that have been silent since {} will be deleted with their history within a day":
             "Wegen --delete-after werden Geräte, die seit {} stumm sind, binnen eines Tages mit ihrem Verlauf gelöscht",
-        "To keep one, run 'starling prune --refuse --device ID'":
-            "Um eines zu behalten, führen Sie 'starling prune --refuse --device ID' aus",
+        "To keep one, run 'starling prune refuse --device ID'":
+            "Um eines zu behalten, führen Sie 'starling prune refuse --device ID' aus",
         "They are {}": "Es sind {}",
         "The receiver {} takes no messages, so it hears of no alarm":
             "Der Empfänger {} nimmt keine Nachrichten an und erfährt daher von keinem Alarm",
-        "Check its address with 'starling alerts test'": "Prüfen Sie seine Adresse mit 'starling alerts test'",
+        "Check its address with 'starling receivers test'": "Prüfen Sie seine Adresse mit 'starling receivers test'",
         "The receiver {} does not get its alarms: {}": "Der Empfänger {} erhält seine Alarme nicht: {}",
         "The flock has reached its limit of {} series, so new devices and metrics are refused":
             "Der Verbund hat seine Grenze von {} Messreihen erreicht, daher werden neue Geräte und Messgrößen abgelehnt",

@@ -6,7 +6,7 @@ import ServiceLifecycle
 import Store
 import Telemetry
 
-/// Converts the readings of an embedded store in the background, once older releases have left it.
+/// Converts the readings of an embedded store in the background, once 0.1 and 0.2 have left it.
 struct StoreConversion: Service, CustomStringConvertible {
     let store: SQLiteStore
     let node: Node
@@ -38,7 +38,7 @@ struct StoreConversion: Service, CustomStringConvertible {
     private func convert() async throws(StoreError) {
         guard node.owns(Self.slot), store.isReachable else { return }
         if try await store.beginBlocksIfDue(members: node.memberNames, now: SystemClock().moment) {
-            logger.notice("the store now packs readings; 'starling convert-store --to rows' opens it to older releases")
+            logger.notice("the store now packs readings; 'starling convert-store --to rows' opens it to 0.1 and 0.2")
         }
         var (count, start) = (0, ContinuousClock.now)
         while let moved = try await store.convertPart() {

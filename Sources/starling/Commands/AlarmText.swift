@@ -35,7 +35,6 @@ struct AlarmText: Decodable {
     let start: String
     let times: Int
     let reason: String
-    /// Nodes of older releases give none of these three.
     let finding: Words?
     let limit_since: String?
     let deliveries: [Delivery]?

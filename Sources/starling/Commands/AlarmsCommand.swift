@@ -152,16 +152,16 @@ struct AlarmsCommand: AsyncParsableCommand {
         guard count == 0 || filter.isEmpty else {
             throw ValidationError("--place, --label and --search apply only when listing alarms")
         }
-        guard length == nil || shelve != nil else { throw ValidationError("--for needs --shelve") }
+        guard length == nil || shelve != nil else { throw ValidationError("--for needs 'shelve'") }
         guard until == nil || (shelve != nil && length == nil) else {
-            throw ValidationError("--until needs --shelve, and cannot be combined with --for")
+            throw ValidationError("--until needs 'shelve', and cannot be combined with --for")
         }
         guard by == nil || act != nil || relearn != nil else {
-            throw ValidationError("--by needs an action, such as --acknowledge")
+            throw ValidationError("--by needs an action, such as 'acknowledge'")
         }
         guard note == nil || act != nil else {
             throw ValidationError(
-                "--note needs --acknowledge, --unacknowledge, --shelve, --unshelve, --accept or --reopen")
+                "--note needs 'acknowledge', 'unacknowledge', 'shelve', 'unshelve', 'accept' or 'reopen'")
         }
         if let length {
             guard let length = NodeDuration.microseconds(length), length <= AlarmAct.shelvedMax else {

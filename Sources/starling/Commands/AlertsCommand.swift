@@ -9,7 +9,7 @@ import Telemetry
 struct AlertsCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "alerts",
-        abstract: "Checks the receivers that nodes send alerts to.",
+        abstract: "Tests a receiver of alerts, as 'receivers test' does.",
         discussion: """
             To list alarms, use 'starling alarms'.
 
@@ -19,7 +19,7 @@ struct AlertsCommand: ParsableCommand {
         subcommands: [AlertsTestCommand.self])
 }
 
-/// `starling alerts test`.
+/// `starling receivers test`.
 struct AlertsTestCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "test",
@@ -29,10 +29,10 @@ struct AlertsTestCommand: AsyncParsableCommand {
             apply to the test. Exits with 1 if the receiver does not accept the message.
 
             Examples:
-              starling alerts test ntfy+https://ntfy.sh/my-farm
-              starling alerts test alertmanager+http://127.0.0.1:9093
-              starling alerts test mailto:anna@example.org --smtp smtp://mail.example.org
-              starling alerts test phone --config node.json
+              starling receivers test ntfy+https://ntfy.sh/my-farm
+              starling receivers test alertmanager+http://127.0.0.1:9093
+              starling receivers test mailto:anna@example.org --smtp smtp://mail.example.org
+              starling receivers test phone --config node.json
             """)
 
     @Argument(help: "An address as --webhook takes it, or the name of one in the node's settings.")
@@ -54,7 +54,7 @@ struct AlertsTestCommand: AsyncParsableCommand {
         guard !chosen.isEmpty else {
             let names = receivers.targets.map(\.name).joined(separator: ", ")
             let known = names.isEmpty ? "give an address, or the node's settings with --config" : "there are \(names)"
-            throw UsageError.told("no receiver is called '\(receiver)'; \(known)", command: "alerts test")
+            throw UsageError.told("no receiver is called '\(receiver)'; \(known)", command: "receivers test")
         }
         var failures: [String] = []
         for target in chosen {
@@ -75,16 +75,18 @@ struct AlertsTestCommand: AsyncParsableCommand {
     private var isAddress: Bool { receiver.contains(":") }
 
     private func settings() throws -> NodeSettings {
-        if Mailbox(receiver) != nil { throw UsageError.told("write it as mailto:\(receiver)", command: "alerts test") }
+        if Mailbox(receiver) != nil {
+            throw UsageError.told("write it as mailto:\(receiver)", command: "receivers test")
+        }
         do { if isAddress { _ = try ReceiverAddress(receiver) } } catch {
-            throw UsageError.told("the address is not valid; expected \(error.expected)", command: "alerts test")
+            throw UsageError.told("the address is not valid; expected \(error.expected)", command: "receivers test")
         }
         let table = Setting.table
         var flags: [Setting: String] = isAddress ? [table.webhook: receiver, table.webhookRules: "none"] : [:]
         flags[table.smtp] = smtp
         flags[table.publicURL] = publicURL
         do { return try SettingsLoader(flags: flags, config: config).settings } catch let error as SettingsError {
-            throw UsageError.told(error.message, command: "alerts test")
+            throw UsageError.told(error.message, command: "receivers test")
         }
     }
 }

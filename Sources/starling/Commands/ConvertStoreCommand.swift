@@ -9,11 +9,11 @@ import Telemetry
 struct ConvertStoreCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "convert-store",
-        abstract: "Unpacks an embedded store so that an older release can open it, or packs it again.",
+        abstract: "Unpacks an embedded store so that Starling 0.1 or 0.2 can open it, or packs it again.",
         discussion: """
-            Nodes pack readings into blocks by themselves, which older releases cannot read. '--to rows' undoes that, \
-            and needs about 40 bytes of free disk for each reading. The store then keeps rows until a node of an older \
-            release is upgraded again, or until you run '--to blocks'.
+            Nodes pack readings into blocks by themselves, which 0.1 and 0.2 cannot read. '--to rows' undoes that, \
+            and needs about 40 bytes of free disk for each reading. The store then keeps rows until a node of 0.1 or \
+            0.2 is upgraded again, or until you run '--to blocks'.
 
             Nodes may run meanwhile. After an interruption, run the command again.
 
@@ -33,7 +33,7 @@ struct ConvertStoreCommand: AsyncParsableCommand {
         let isInUse = try await SQLiteFlockKeeper(path: path).record().isOpenElsewhere
         _ = try await store.prepare()
         if layout == .blocks, isInUse, try await store.hasOlderNode() {
-            throw Failure("a node of an older release may be using \(path); upgrade it, or stop all nodes first")
+            throw Failure("a node of Starling 0.1 or 0.2 may be using \(path); upgrade it, or stop all nodes first")
         }
         try await store.begin(layout)
         let bar = StepBar(steps: 1)
@@ -46,7 +46,7 @@ struct ConvertStoreCommand: AsyncParsableCommand {
         await store.sweep(for: Self.sweepAfter)
         await store.close()
         StandardOutput.put("All readings of \(path) are in \(layout.rawValue) now.")
-        if layout == .rows { StandardOutput.put("Older releases can open it.") }
+        if layout == .rows { StandardOutput.put("Starling 0.1 and 0.2 can open it.") }
         guard let trouble = store.troubles.first else { return }
         throw Failure("some readings were left out: \(trouble.advice)")
     }

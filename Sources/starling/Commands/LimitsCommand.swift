@@ -130,7 +130,7 @@ struct LimitsCommand: AsyncParsableCommand {
             throw ValidationError("a limit's name may contain only letters, digits, dots, hyphens and underscores")
         }
         if set == nil, let flag = JSONTree(parsing: limit(for: devices)[...])?.members.map(\.key).min() {
-            throw ValidationError("--\(flag) needs --set, or 'starling limits set NAME'")
+            throw ValidationError("--\(flag) needs 'starling limits set NAME'")
         }
         guard [low, high, hysteresis].allSatisfy({ $0?.isFinite ?? true }) else {
             throw ValidationError("--low, --high and --hysteresis need numbers such as -18 or 7.5")
@@ -175,7 +175,6 @@ struct LimitText: Decodable {
     let `for`: String
     let priority: String
     let place: String?
-    /// Nodes of older releases do not count the series.
     let covers: Int?
     let warning: String?
 

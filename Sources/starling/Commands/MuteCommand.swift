@@ -124,7 +124,7 @@ struct MuteRequests {
         {
             (status, body) = try await delete(id)
         }
-        if status == 404 { throw Failure("no mute matches this device and type; see 'starling mute --list'") }
+        if status == 404 { throw Failure("no mute matches this device and type; see 'starling mutes list'") }
         try check(status, body, expected: 204)
         if !json { StandardOutput.put("Lifted.") }
     }

@@ -1,6 +1,6 @@
 import Ports
 
-/// Durations in requests. People write `1h30m`, and nodes of older releases read only one number with one unit.
+/// Durations in requests. People write `1h30m`, and nodes of 0.1 and 0.2 read only one number with one unit.
 enum NodeDuration {
     /// - Returns: nil unless the text is a duration of whole seconds.
     static func microseconds(_ text: String, allowsZero: Bool = false) -> Int64? {

@@ -55,10 +55,10 @@ struct PruneCommand: AsyncParsableCommand {
         case .release: release = true
         case nil: break
         }
-        guard device.isEmpty || refuse || release else { throw ValidationError("--device needs --refuse or --release") }
+        guard device.isEmpty || refuse || release else { throw ValidationError("--device needs 'refuse' or 'release'") }
         guard [isDryRun, approve, refuse, release].count(where: { $0 }) == 1 else {
             throw ValidationError(
-                "pass one of --refuse, --release, --dry-run or --approve; the leader does the pruning itself")
+                "pass one of 'plan', 'approve', 'refuse' or 'release'; the leader does the pruning itself")
         }
     }
 
@@ -96,7 +96,7 @@ struct PruneCommand: AsyncParsableCommand {
         if json { return StandardOutput.put(exactly: body) }
         let changed = try NodeClient.decode(List.self, body, from: url).devices
         guard !changed.isEmpty else {
-            return StandardOutput.put("Nothing changed. 'starling prune --dry-run' lists the due and the kept devices.")
+            return StandardOutput.put("Nothing changed. 'starling prune plan' lists the due and the kept devices.")
         }
         let title = refuse ? PrunePlanText.keptTitle : "Left to the pruner again"
         StandardOutput.put(PrunePlanText.list(title, changed).joined(separator: "\n"))

@@ -92,7 +92,7 @@ package struct Conversation: Hashable, Sendable {
         messages.removeAll { $0.key.event.number != nil && $0.state != .pending && $0.created < old }
     }
 
-    /// Older releases did not record when a message was finished.
+    /// Releases 0.1 and 0.2 did not record when a message was finished.
     private static func place(of message: AlertDelivery) -> (Int, Instant, Int) {
         let isTimed = message.state != .pending && message.tried != nil
         return (

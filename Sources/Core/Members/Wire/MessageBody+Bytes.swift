@@ -2,7 +2,7 @@ import Telemetry
 
 /// Layout: one byte for the kind · the kind's fields.
 extension Message.Body {
-    /// Never reuse a number: older versions would misinterpret it.
+    /// Never reuse a number: the previous release would misinterpret it.
     private enum Kind: UInt8 {
         case ping = 0
         /// A ping without a specific target.

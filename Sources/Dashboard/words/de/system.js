@@ -107,7 +107,7 @@ export const system = {
   "no failure known": "keine Störung bekannt",
   ", {} waiting": ", {} in der Warteschlange",
   "There is none, so alarms show only on these pages. An administrator adds a phone, a mailbox or a chat on the Set-up page, or with the node's setting “--webhook”.": "Es gibt keinen, daher erscheinen Alarme nur auf diesen Seiten. Ein Administrator fügt ein Telefon, ein Postfach oder einen Chat auf der Seite „Einrichtung“ oder mit der Einstellung „--webhook“ hinzu.",
-  "“starling mute --lift” ends a mute early.": "„starling mute --lift“ beendet eine Stummschaltung vorzeitig.",
+  "“starling mutes lift” ends a mute early.": "„starling mutes lift“ beendet eine Stummschaltung vorzeitig.",
   "Retired devices": "Stillgelegte Geräte",
   " These are the first {}; /devices?state=retired lists all.": " Dies sind die ersten {}; /devices?state=retired nennt alle.",
   "They were last heard at these times. Each keeps its history, and comes back with its next reading.{}": "Sie wurden zu diesen Zeiten zuletzt gehört. Jedes behält seinen Verlauf und kehrt mit dem nächsten Messwert zurück.{}",

@@ -16,7 +16,7 @@ package struct PostgresFlockKeeper: FlockKeeper {
         let url = url
         return try await session.use("asking \(url) for its flock", of: nil, isRead: true) { link throws(Failure) in
             let flock = try Self.identity(link, url)
-            // A database of an older version may lack `jobs` and `ticks`.
+            // A database with an early schema may lack `jobs` and `ticks`.
             let pruner =
                 try PostgresOpening.hasTable("jobs", link)
                 ? "UNION ALL SELECT max(last_run) FROM jobs UNION ALL SELECT max(through) FROM ticks" : ""

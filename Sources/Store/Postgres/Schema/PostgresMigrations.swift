@@ -245,8 +245,8 @@ enum PostgresMigrations {
         );
         """
 
-    /// Backward-compatible changes, each detected by a column that it adds. They keep the schema version, because older
-    /// nodes refuse a newer one and share the store during a rolling upgrade.
+    /// Backward-compatible changes, each detected by a column that it adds. They keep the schema version, because the
+    /// previous release refuses a newer one and shares the store during a rolling upgrade.
     static let additions: [(table: String, column: String, script: String)] = [
         SQLDialect.postgres.nameTables,
         (

@@ -1,7 +1,7 @@
 import Ports
 import Telemetry
 
-/// The continuous aggregates that earlier releases made. They stay until an operator drops them.
+/// The continuous aggregates that 0.1 and 0.2 made. They stay until an operator drops them.
 extension Timescale {
     /// The first is built on the second.
     static let averages = ["readings_by_hour", "readings_by_minute"]

@@ -2,7 +2,7 @@ import CDatabases
 import Ports
 import Telemetry
 
-/// Inserts a transaction's rows into `readings` while older releases may share the file, and tells what became of each.
+/// Inserts a transaction's rows into `readings` while the file keeps rows, and tells what became of each.
 struct ReadingInserts {
     enum Outcome {
         case stored, duplicate

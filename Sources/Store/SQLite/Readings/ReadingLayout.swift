@@ -1,11 +1,11 @@
 import Ports
 import Telemetry
 
-/// Whether a file's readings go into blocks, or into the rows that older releases share with this one.
+/// Whether a file's readings go into blocks, or into the rows that 0.1 and 0.2 can read.
 struct ReadingLayout {
-    /// Whether the file has the schema version that keeps older releases out. It has that as long as it may hold blocks.
+    /// Whether the file has the schema version that keeps 0.1 and 0.2 out. It has that as long as it may hold blocks.
     let isClosedToOlder: Bool
-    /// Set by an operator who wants to go back to an older release.
+    /// Set by an operator who wants to go back to 0.1 or 0.2.
     let keepsRows: Bool
     /// The number of the newest commit of blocks.
     let commits: Int64
@@ -20,7 +20,7 @@ struct ReadingLayout {
         (isClosedToOlder, keepsRows, commits) = (row.version == SQLiteMigrations.withBlocks, row.keepsRows, row.commits)
     }
 
-    /// From now on, commits write blocks. The outlines of an older release go, and it makes them again if it returns.
+    /// From now on, commits write blocks. The outlines of 0.2 go, and it makes them again if it returns.
     static func beginBlocks(_ connection: SQLiteConnection) throws(StoreError) {
         try connection.execute(
             """
@@ -30,7 +30,7 @@ struct ReadingLayout {
             """)
     }
 
-    /// Tells an older release that shares the file that its outlines may show deleted readings.
+    /// Tells 0.2, should it open the file again, that its outlines may show deleted readings.
     static func voidOlderOutlines(_ connection: SQLiteConnection) throws(StoreError) {
         guard try connection.int64("SELECT 1 FROM sqlite_master WHERE name = 'outline_state'") != nil else { return }
         try connection.execute("UPDATE outline_state SET stored = -1")
@@ -38,10 +38,10 @@ struct ReadingLayout {
 }
 
 /// Which nodes of a file can read blocks. Such a node copies its writer's id to `checkpoints.block_writer` when it claims
-/// its log, so the two differ once an older release has claimed it.
+/// its log, so the two differ once 0.1 or 0.2 has claimed it.
 struct NodeReleases: Hashable, Sendable {
     private var current: Set<String> = []
-    /// The writer and the position of each node of an older release. They change when it starts or stores.
+    /// The writer and the position of each node of 0.1 or 0.2. They change when it starts or stores.
     private var older: [String: [Int64]] = [:]
 
     init(_ connection: SQLiteConnection) throws(StoreError) {
@@ -54,7 +54,7 @@ struct NodeReleases: Hashable, Sendable {
         current = Set(logs.map(\.node)).subtracting(older.keys)
     }
 
-    /// Whether a node was of an older release when it last used the file.
+    /// Whether a node was of 0.1 or 0.2 when it last used the file.
     var hasOlder: Bool { !older.isEmpty }
 
     func areCurrent(_ members: [String]) -> Bool { members.allSatisfy(current.contains) }
@@ -64,7 +64,7 @@ struct NodeReleases: Hashable, Sendable {
     static func note(_ row: Checkpoint, after before: Checkpoint?, _ connection: SQLiteConnection) throws(StoreError) {
         guard row.writer != before?.writer else { return }
         let isMarked = "SELECT block_writer IS $2 FROM checkpoints WHERE log = $1"
-        // An upgrade ends the operator's wish to keep rows: the older release that they were kept for has come and gone.
+        // An upgrade ends the operator's wish to keep rows: the release that they were kept for has come and gone.
         if let before, try connection.int64(isMarked, [.log(row.log), .bits(before.writer.number)]) == 0 {
             try connection.run("UPDATE layout SET keeps_rows = 0", [])
         }
@@ -72,7 +72,7 @@ struct NodeReleases: Hashable, Sendable {
     }
 }
 
-/// Decides when older releases have left a file for good.
+/// Decides when 0.1 and 0.2 have left a file for good. The flock refuses such a node, but it may still store readings.
 struct ConversionWait: Sendable {
     private var since: (moment: Moment, releases: NodeReleases)?
 

@@ -12,8 +12,8 @@ extension ReadingTables {
         return layout.keepsRows ? try unpackPart() : try packPart()
     }
 
-    /// A file that only this release uses goes over to blocks as soon as they matter, which is when a commit takes it past
-    /// `convertedAtReadings`. Until then older releases may join it.
+    /// A file that no node of 0.1 or 0.2 uses goes over to blocks as soon as they matter, which is when a commit takes it past
+    /// `convertedAtReadings`.
     /// - Returns: The layout for a commit of `count` readings.
     func layout(beforeStoring count: Int) throws(StoreError) -> ReadingLayout {
         let layout = try ReadingLayout(connection)

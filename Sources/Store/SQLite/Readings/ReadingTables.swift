@@ -15,7 +15,7 @@ final class DamageNote: Sendable {
 /// The readings of the embedded store, for the length of one transaction (docs/develop/decisions/0046).
 ///
 /// A reading is in exactly one place: in a block of its series, in a run of recent readings, or in a row of `readings`,
-/// which is all that older releases know. The extensions in this folder append, scan, merge, remove and convert them.
+/// which is all that 0.1 and 0.2 know. The extensions in this folder append, scan, merge, remove and convert them.
 final class ReadingTables {
     let connection: SQLiteConnection
     private let damage: DamageNote

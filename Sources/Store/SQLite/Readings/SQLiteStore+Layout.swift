@@ -17,12 +17,12 @@ extension SQLiteStore {
         }
     }
 
-    /// Whether a node was of an older release when it last used the file.
+    /// Whether a node was of 0.1 or 0.2 when it last used the file.
     package func hasOlderNode() async throws(StoreError) -> Bool {
         try await read("reading the nodes' releases") { try NodeReleases($0).hasOlder }
     }
 
-    /// Goes over to blocks once older releases have left the file. Call this every few seconds.
+    /// Goes over to blocks once 0.1 and 0.2 have left the file. Call this every few seconds.
     /// - Parameter members: The names of the flock's members that have not left.
     /// - Returns: Whether this call did so.
     package func beginBlocksIfDue(members: [String], now: Moment) async throws(StoreError) -> Bool {

@@ -49,7 +49,7 @@ enum LoosePages {
             guard let type = varint(&header), let number = number(ofType: type, &body) else { return nil }
             numbers.append(number)
         }
-        // Rows of the first releases have no reason.
+        // Rows from before the column `reason` have no reason.
         let type = header.isEmpty ? 0 : varint(&header) ?? 1
         guard header.isEmpty, type == 0 || (type >= 13 && type % 2 == 1),
             !isWhole || body.count == max(0, type - 13) / 2,

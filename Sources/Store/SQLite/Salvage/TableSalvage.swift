@@ -25,7 +25,7 @@ final class TableSalvage {
     /// The places within a gap that are tried for rows between two bad pages.
     private static let probesPerGap: Int64 = 64
 
-    /// - Returns: nil if the source lacks the table, as the store of an older release may.
+    /// - Returns: nil if the source lacks the table, as the store of 0.1 or 0.2 may.
     init?(_ table: String, from source: SQLiteConnection, to target: SQLiteConnection) throws(StoreError) {
         let info = "SELECT name FROM pragma_table_info('\(table)')"
         let theirs = try source.select(info, []) { $0.text(0) }

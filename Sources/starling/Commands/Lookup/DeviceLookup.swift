@@ -46,7 +46,7 @@ enum DeviceLookup {
         text.lowercased().split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
 
-    /// The text counts as an id if the key may act but not read, or if the node's release has no names.
+    /// The text counts as an id if the key may act but not read, or if the node runs 0.1, which has no names.
     static func find(_ text: String, at url: String) async throws -> Found {
         if DeviceID(text) != nil {
             let (status, body) = try await NodeClient.get(path(of: text), from: url)
