@@ -1,9 +1,10 @@
 import Blocks
+import Depth
 import Ports
 import Telemetry
 import Testing
 
-@Suite struct BlockCodecTests {
+@Suite(.tags(.seeded)) struct BlockCodecTests {
     private let codec = BlockCodec()
 
     private static let oddValues: [Double] = [
@@ -42,7 +43,7 @@ import Testing
     }
 
     @Test func everyReadingComesBackBitForBit() throws {
-        for seed in 0..<400 as Range<UInt64> {
+        for seed in 0..<Depth.choose(quick: 40, deep: 400) as Range<UInt64> {
             let readings = Self.readings(seed: seed)
             let block = codec.encode(readings[...])
             let back = try codec.readings(of: block)
@@ -81,7 +82,7 @@ import Testing
 
     @Test func badBytesUnderARightChecksumNeverTrap() {
         var random = SeededGenerator(seed: 9)
-        for seed in 0..<20 as Range<UInt64> {
+        for seed in 0..<Depth.choose(quick: 4, deep: 20) as Range<UInt64> {
             let body = Array(codec.encode(Self.readings(seed: seed).prefix(24)).dropFirst(5))
             for _ in 0..<500 {
                 var changed = body

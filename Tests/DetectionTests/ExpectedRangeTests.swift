@@ -1,10 +1,11 @@
+import Depth
 import Telemetry
 import Testing
 
 @testable import Detection
 
 /// The values that would raise no alarm by themselves if they came next.
-@Suite struct ExpectedRangeTests {
+@Suite(.tags(.seeded)) struct ExpectedRangeTests {
     /// Modifications of a clean series that add level shifts or recurring spikes.
     enum Course: CaseIterable {
         case clean, stepped, spiky, faulty
@@ -114,7 +115,7 @@ import Testing
         #expect(range.contains(20) && range.lowerBound > 10 && range.upperBound < 30)
     }
 
-    @Test(arguments: 1...20 as ClosedRange<UInt64>) func extremesNeverTrap(seed: UInt64) throws {
+    @Test(arguments: Depth.seeds(quick: 4, deep: 20)) func extremesNeverTrap(seed: UInt64) throws {
         let extremes = [
             0, -0.0, .greatestFiniteMagnitude, -.greatestFiniteMagnitude, 1e36, -1e36, 1e300, .leastNonzeroMagnitude,
             1, 1e-300, 1e15 + 0.5,
@@ -135,7 +136,7 @@ import Testing
     }
 
     /// States come from the store and from other nodes.
-    @Test(arguments: 1...20 as ClosedRange<UInt64>) func whateverIsReadAsAStateNeverTraps(seed: UInt64) throws {
+    @Test(arguments: Depth.seeds(quick: 4, deep: 20)) func whateverIsReadAsAStateNeverTraps(seed: UInt64) throws {
         let detector = try Self.detector(typical: 1)
         var generator = SeededGenerator(seed: seed)
         var state = DetectorState()

@@ -7,6 +7,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Authentication and authorization.
 @Suite struct AccessTests {
     static let keys = "ingest@device-1*:bound,ingest:sender,read:reader,operate:shift,admin:boss"

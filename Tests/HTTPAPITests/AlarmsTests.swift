@@ -4,30 +4,18 @@ import Ports
 import Telemetry
 import Testing
 
-@Suite struct AlarmsTests {
-    static func alarm(
-        _ device: String, _ start: Int64, _ end: Int64? = nil, priority: AlarmPriority = .low,
-        kind: AnomalyEpisode.Kind = .anomaly
-    ) -> Alarm {
-        let series = Series(device: DeviceID(unchecked: device), metric: Metric(unchecked: "t"))
-        let begin = FakeNode.start.advanced(byMicroseconds: (start - 100) * 1_000_000)
-        let episode = AnomalyEpisode(
-            id: .anomaly(of: series, from: begin), kind: kind, series: series, start: begin, peak: begin,
-            end: end.map { FakeNode.start.advanced(byMicroseconds: ($0 - 100) * 1_000_000) }, score: 0.8, value: 24.1,
-            reason: "outside everything seen so far (3 readings)", model: ModelID(name: "t", version: 1))
-        var alert = Alert(episode, fate: .told)
-        alert.priority = priority
-        return Alarm(alert)
-    }
+@testable import APIKit
 
+@Suite struct AlarmsTests {
     @Test func whatIsWrongIsListedInTheOrderOfNeed() async throws {
         let node = FakeNode()
-        var seen = Self.alarm("seen", 1, priority: .high)
+        var seen = FakeRows.alarm("seen", 1, priority: .high)
         seen.acknowledgement = Alarm.Acknowledgement(by: "anna", at: FakeNode.start, note: "on it", priority: .high)
         node.change {
             $0.alarms = [
-                seen, Self.alarm("late", 9), Self.alarm("early", 2), Self.alarm("grave", 9, priority: .medium),
-                Self.alarm("over", 3, 4), Self.alarm("missed", 3, 4, priority: .high),
+                seen, FakeRows.alarm("late", 9), FakeRows.alarm("early", 2),
+                FakeRows.alarm("grave", 9, priority: .medium),
+                FakeRows.alarm("over", 3, 4), FakeRows.alarm("missed", 3, 4, priority: .high),
             ]
         }
         let list = try await answer(node, .get, "/alarms").list
@@ -65,7 +53,7 @@ import Testing
 
     @Test func anAlarmIsAcknowledgedAndShelved() async throws {
         let node = FakeNode()
-        let alarm = Self.alarm("a b/c", 1)
+        let alarm = FakeRows.alarm("a b/c", 1)
         node.change { $0.alarms = [alarm] }
         let path = "/alarms/\(alarm.id.address)"
         let seen = try await Self.post(node, "\(path)/acknowledge", #"{"note":"on it","rev":1}"#).object
@@ -85,7 +73,7 @@ import Testing
 
     @Test func eachActionShowsItsAuthorAndCanBeUndone() async throws {
         let node = FakeNode()
-        node.change { $0.alarms = [Self.alarm("d", 1)] }
+        node.change { $0.alarms = [FakeRows.alarm("d", 1)] }
         let path = "/alarms/\(node.now.alarms[0].id.address)"
         for (act, field, undo) in [
             ("acknowledge", "acknowledged", "unacknowledge"), ("shelve", "shelved", "unshelve"),
@@ -104,12 +92,12 @@ import Testing
 
     @Test func anEpisodeOfAWholeDeviceSaysSoAndNamesItsAlarm() async throws {
         let node = FakeNode()
-        let alarm = Self.alarm("d", 10)
-        let later = Self.alarm("d", 20).alert.episode
+        let alarm = FakeRows.alarm("d", 10)
+        let later = FakeRows.alarm("d", 20).alert.episode
         let together = AnomalyEpisode(
             id: later.id, kind: .anomaly, series: later.series, start: later.start, peak: later.peak, end: nil,
             score: 0.6, value: 1, reason: "r", model: ModelID(name: "device-watch", version: 1))
-        let others = [Self.alarm("d", 1, 2), Self.alarm("d", 30, kind: .silence)].map(\.alert.episode)
+        let others = [FakeRows.alarm("d", 1, 2), FakeRows.alarm("d", 30, kind: .silence)].map(\.alert.episode)
         node.change { ($0.alarms, $0.anomalies) = ([alarm], [together] + others) }
         let list = try await answer(node, .get, "/anomalies").list
         #expect(list.map { $0["what"] as? String } == ["together", "far", "silence"])
@@ -118,7 +106,7 @@ import Testing
 
     @Test func whatCannotBeDoneSaysWhy() async throws {
         let node = FakeNode()
-        node.change { $0.alarms = [Self.alarm("d", 1)] }
+        node.change { $0.alarms = [FakeRows.alarm("d", 1)] }
         let path = "/alarms/\(node.now.alarms[0].id.address)"
         for (act, body) in [
             ("acknowledge", #"{"for":"1h"}"#), ("acknowledge", #"{"rev":"1"}"#), ("acknowledge", #"{"rev":true}"#),
@@ -146,13 +134,13 @@ import Testing
 
     @Test func theLoadSaysWhetherOnePersonCanBearIt() async throws {
         let node = FakeNode()
-        node.change { $0.alarms = (0..<8).map { Self.alarm("d\($0 % 3)", Int64($0) * 10, Int64($0) * 10 + 1) } }
+        node.change { $0.alarms = (0..<8).map { FakeRows.alarm("d\($0 % 3)", Int64($0) * 10, Int64($0) * 10 + 1) } }
         let quiet = try await answer(node, .get, "/alarms/load").object
         #expect(quiet["alarms"] as? Int == 8 && quiet["worst_10_minutes"] as? Int == 8)
         #expect(quiet["bearable"] as? Bool == true)
         let noisiest = try #require(quiet["noisiest"] as? [[String: Any]])
         #expect(noisiest.map { $0["device_id"] as? String } == ["d0", "d1", "d2"])
-        node.change { $0.alarms = (0..<11).map { Self.alarm("d\($0)", Int64($0)) } }
+        node.change { $0.alarms = (0..<11).map { FakeRows.alarm("d\($0)", Int64($0)) } }
         #expect(try await answer(node, .get, "/alarms/load").object["bearable"] as? Bool == false)
     }
 }

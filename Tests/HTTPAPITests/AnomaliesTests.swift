@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct AnomaliesTests {
     private func node() -> FakeNode {
         let node = FakeNode()

@@ -2,6 +2,8 @@ import HTTPTypes
 import Ports
 import Testing
 
+@testable import APIKit
+
 /// `GET /cluster` with several nodes.
 @Suite struct ClusterTests {
     private static func member(_ name: String, _ status: ClusterView.Member.Status) -> ClusterView.Member {

@@ -7,6 +7,8 @@ import ServiceLifecycle
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// HTTP/1.1 as bytes on a socket: good clients, careless ones, and hostile ones.
 @Suite struct ConnectionTests {
     private static let json = "Content-Type: application/json\r\n"

@@ -5,6 +5,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct DevicesTests {
     private func node(_ names: String...) -> FakeNode {
         let node = FakeNode()

@@ -1,6 +1,8 @@
 import Foundation
 import Testing
 
+@testable import APIKit
+
 /// A `GET /stream` client that decodes chunks and returns events one at a time without retaining them.
 final class EventReader {
     struct Event: Equatable {

@@ -7,6 +7,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Values in = stored + dropped by a rule + listed, for drawn bodies of every way in.
 @Suite struct EveryValueTests {
     private struct Drawing {

@@ -3,6 +3,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Where a series' next reading is expected, in `/latest` and in `/stream`.
 @Suite struct ExpectedRangeTests {
     private static let expected = LatestMetric("t", 21.5, expected: -18.25...23)

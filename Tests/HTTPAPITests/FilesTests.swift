@@ -3,6 +3,8 @@ import HTTPAPI
 import HTTPTypes
 import Testing
 
+@testable import APIKit
+
 @Suite struct FilesTests {
     @Test func thePageIsServedWithItsPolicy() async throws {
         let response = try await answer(FakeNode(), .get, "/")

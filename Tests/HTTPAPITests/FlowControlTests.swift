@@ -2,6 +2,8 @@ import Foundation
 import HTTPAPI
 import Testing
 
+@testable import APIKit
+
 /// The server pauses reading and accepting at its limits, and resumes afterwards.
 @Suite struct FlowControlTests {
     private static let health = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n"

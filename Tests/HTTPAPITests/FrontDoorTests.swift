@@ -6,6 +6,8 @@ import Ports
 import Synchronization
 import Testing
 
+@testable import APIKit
+
 /// Handling common to all requests: ids, routes, methods and errors.
 @Suite struct FrontDoorTests {
     @Test(arguments: ["/nothing", "/data/", "/latest/", "//", "/Latest", "/assets/x", "/metrics/x"])

@@ -2,6 +2,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Merging the answers of several owners.
 @Suite struct GatherTests {
     private static func part(_ devices: [LatestDevice]) -> LatestAnswer {

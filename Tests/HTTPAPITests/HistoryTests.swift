@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct HistoryTests {
     static let series = Series(device: DeviceID(unchecked: "d/1"), metric: Metric(unchecked: "t"))
     static let path = "/history?device_id=d%2F1&type=t"

@@ -3,6 +3,8 @@ import HTTPAPI
 import NIOCore
 import Testing
 
+@testable import APIKit
+
 /// How long a connection may wait for its next request.
 @Suite struct IdleConnectionTests {
     /// A proxy may keep its connection alive, but a connection without a successful request is closed.

@@ -8,6 +8,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Checks an error in the form that the clients of InfluxDB read.
 func expectInfluxError(
     _ response: TestResponse, _ status: Int, saying text: String = " ",

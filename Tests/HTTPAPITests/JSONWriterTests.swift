@@ -4,6 +4,8 @@ import NIOCore
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct JSONWriterTests {
     private func text(_ write: (inout JSONWriter) -> Void) -> String {
         var json = JSONWriter()

@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct LatestBodiesTests {
     /// Devices change, come and go, also at both ends, and one gets a name.
     @Test func aBodyFromThePreviousOneIsThatOfAFreshWriter() {

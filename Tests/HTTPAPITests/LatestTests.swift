@@ -6,6 +6,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct LatestTests {
     private func fleet() -> FakeNode {
         let node = FakeNode()

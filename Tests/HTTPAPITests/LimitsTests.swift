@@ -3,6 +3,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct LimitsTests {
     private static func put(_ node: FakeNode, _ id: String, _ body: String) async throws -> TestResponse {
         try await answer(node, .put, "/limits/\(id)", [.contentType: "application/json"], body: body)

@@ -3,6 +3,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// At most four events per second and series, however often the node publishes.
 @Suite struct LivePacerTests {
     private static func batch(at milliseconds: Int64, _ readings: [LiveReading]) -> LiveBatch {

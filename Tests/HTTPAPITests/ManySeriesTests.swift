@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// `/history` for many series, and `/metrics/readings`.
 @Suite struct ManySeriesTests {
     private let node = FakeNode()

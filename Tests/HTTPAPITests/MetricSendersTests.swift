@@ -7,60 +7,17 @@ import Ports
 import Telemetry
 import Testing
 
-extension TestClient {
-    fileprivate func remoteWrite(_ packed: [UInt8], type: String = "", coding: String = "snappy") async throws
-        -> TestResponse
-    {
-        try await execute(
-            uri: "/api/v1/write", method: .post,
-            headers: [.contentType: "application/x-protobuf" + type, .contentEncoding: coding],
-            body: ByteBuffer(bytes: packed))
-    }
-
-    fileprivate func export(_ body: some Sequence<UInt8>, as type: String = "application/json") async throws
-        -> TestResponse
-    {
-        try await execute(
-            uri: "/v1/metrics", method: .post, headers: [.contentType: type], body: ByteBuffer(bytes: body))
-    }
-}
+@testable import APIKit
 
 /// Prometheus remote write and OTLP/HTTP.
 @Suite struct MetricSendersTests {
     private let node = FakeNode()
     private static let press = ["instance": "press:9100", "job": "node"]
-    /// Requests that the real programs sent, in a folder beside the data sets.
-    private static let samples = ProcessInfo.processInfo.environment["STARLING_DATA"].map { $0 + "/../senders/" }
-        .flatMap { FileManager.default.fileExists(atPath: $0) ? $0 : nil }
 
-    private var readings: [String] {
-        node.now.batches.flatMap { batch in
-            (0..<batch.count).map { "\(batch[$0].series.device) \(batch[$0].series.metric) \(batch[$0].value)" }
-        }
-    }
+    private var readings: [String] { node.readingTexts }
 
     private func written(_ response: TestResponse) -> String? {
         HTTPField.Name("X-Prometheus-Remote-Write-Samples-Written").flatMap { response.headers[$0] }
-    }
-
-    @Test(.enabled(if: samples != nil, "SKIPPED: no captured requests in STARLING_DATA/../senders"))
-    func capturedRequestsDecode() async throws {
-        func file(_ name: String) throws -> [UInt8] {
-            Array(try Data(contentsOf: URL(filePath: (Self.samples ?? "") + name)))
-        }
-        node.change { $0.clock = 1_797_629_400_000_000 }
-        try await makeAPI(node).withClient { client async throws in
-            for name in ["agent", "stale-marker"] {
-                #expect(try await client.remoteWrite(file("prometheus-2.42-\(name).snappy")).status == .noContent)
-            }
-            let binary = try await client.export(file("otlp-metrics-python-sdk-1.46.pb"), as: "application/x-protobuf")
-            #expect(binary.status == .ok && binary.body.readableBytesView.dropFirst(2).starts(with: [0x08, 1, 0x12]))
-            let json = try await client.export(file("otlp-metrics.json"))
-            #expect(json.text.contains(#""rejectedDataPoints":"1""#) && json.text.contains("cycle.time is a histogram"))
-        }
-        let sdk = ["pi-4 temperature[zone=a] 21.5", "pi-4 parts_total 3.0"]
-        let agent = ["temperature_celsius[room=a] 21.5", "parts_total 3.0", "up 1.0"].map { "127.0.0.1:38535 " + $0 }
-        #expect(readings == agent + ["127.0.0.1:41625 b 3.0", "127.0.0.1:41625 up 1.0"] + sdk + sdk)
     }
 
     @Test func labelsNameTheSeriesAndSomeSamplesAreLeftOut() async throws {

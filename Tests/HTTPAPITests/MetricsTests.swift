@@ -6,8 +6,12 @@ import NIOCore
 import Ports
 import Testing
 
+@testable import APIKit
+
 @Suite struct MetricsTests {
-    /// `promtool` is part of Debian's package `prometheus`.
+    private static let hasPromtool = Tool.works("promtool", ["--version"])
+    private static let noPromtool: Comment = "NO promtool HERE: install prometheus"
+
     private func check(_ text: String) async throws {
         let (status, said) = try await onOwnThread {
             try Tool.run("promtool", ["check", "metrics"], input: Data(text.utf8))
@@ -15,7 +19,7 @@ import Testing
         #expect(status == 0 && said.isEmpty, "promtool: \(said)\n\(text)")
     }
 
-    @Test func whatTheNodeServesIsGoodPrometheus() async throws {
+    @Test(.enabled(if: hasPromtool, noPromtool)) func whatTheNodeServesIsGoodPrometheus() async throws {
         let node = FakeNode()
         node.change { state in
             state.ledger.accepted = 12
@@ -47,7 +51,7 @@ import Testing
     }
 
     /// The metrics that alerting rules use exist from startup and track the node's state.
-    @Test func theNodesVitalsAreServedFromTheStart() async throws {
+    @Test(.enabled(if: hasPromtool, noPromtool)) func theNodesVitalsAreServedFromTheStart() async throws {
         let node = FakeNode()
         try await makeAPI(node).withClient { client in
             let before = try await client.execute(uri: "/metrics", method: .get).text
@@ -79,7 +83,7 @@ import Testing
         }
     }
 
-    @Test func everyKindOfMetricIsRendered() async throws {
+    @Test(.enabled(if: hasPromtool, noPromtool)) func everyKindOfMetricIsRendered() async throws {
         let metrics = PrometheusMetrics(help: ["starling_things_total": "Things \\ counted.\nTwice."])
         let counter = Counter(label: "starling.things", dimensions: [("b", "x\"y\\z\n"), ("a", "1")], factory: metrics)
         counter.increment(by: 3)

@@ -4,22 +4,15 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct ModelsTests {
-    static let document = #"{"format":"starling-detector/1","name":"t"}"#
-
-    static func row(_ version: UInt32, _ role: ModelRole, metric: String = "t") -> ModelRow {
-        ModelRow(
-            ModelVersion(
-                metric: Metric(unchecked: metric), model: ModelID(name: metric, version: version), role: role,
-                trainedAt: FakeNode.start, readings: 256, alarmRate: version == 1 ? nil : 0.0005),
-            document: Array(document.utf8))
-    }
-
     static func node() -> FakeNode {
         let node = FakeNode()
         node.change { state in
             state.models = [
-                row(1, .active, metric: "a/b"), row(4, .none), row(3, .shadow), row(2, .active), row(1, .none),
+                FakeRows.model(1, .active, metric: "a/b"), FakeRows.model(4, .none), FakeRows.model(3, .shadow),
+                FakeRows.model(2, .active), FakeRows.model(1, .none),
             ]
         }
         return node
@@ -56,7 +49,7 @@ import Testing
 
     @Test func aDocumentIsPut() async throws {
         let node = Self.node()
-        let put = try await send(.put, "/models/t", Self.document, to: node)
+        let put = try await send(.put, "/models/t", FakeRows.modelDocument, to: node)
         #expect(put.status == .created)
         #expect(try put.object["activated"] as? Bool == false)
         let whole = try await answer(node, .get, "/models/t").text

@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct MuteTests {
     private static func post(_ node: FakeNode, _ body: String) async throws -> TestResponse {
         try await answer(node, .post, "/mute", [.contentType: "application/json"], body: body)

@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct NamingTests {
     let node = FakeNode()
 
@@ -83,7 +85,7 @@ import Testing
     @Test func alarmsAreLimitedAndExported() async throws {
         node.change {
             $0.alarms = [
-                AlarmsTests.alarm("a", 1, priority: .high), AlarmsTests.alarm("b", 2), AlarmsTests.alarm("c", 3, 4),
+                FakeRows.alarm("a", 1, priority: .high), FakeRows.alarm("b", 2), FakeRows.alarm("c", 3, 4),
             ]
         }
         #expect(try await ids("/alarms?limit=1") == "a")

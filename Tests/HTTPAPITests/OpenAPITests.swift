@@ -6,16 +6,22 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct OpenAPITests {
-    /// `openapi-spec-validator` of PyPI, also Debian's `python3-openapi-spec-validator`.
-    @Test func itIsAGoodDocument() async throws {
+    private static let python = [ProcessInfo.processInfo.environment["STARLING_PYTHON"], "python3"]
+        .compactMap { $0 }.first { Tool.works($0, ["-c", "import openapi_spec_validator"]) }
+
+    @Test(.enabled(if: python != nil, "NO OPENAPI VALIDATOR HERE: install python3-openapi-spec-validator"))
+    func itIsAGoodDocument() async throws {
+        let python = try #require(Self.python)
         let response = try await answer(FakeNode(), .get, "/openapi.json")
         #expect(response.headers[.contentType] == "application/json")
         let file = FileManager.default.temporaryDirectory.appending(path: "starling-\(UUID().uuidString).json")
         try Data(Array(response.body.readableBytesView)).write(to: file)
         defer { try? FileManager.default.removeItem(at: file) }
         let (status, said) = try await onOwnThread {
-            try Tool.run("python3", ["-m", "openapi_spec_validator", file.path])
+            try Tool.run(python, ["-m", "openapi_spec_validator", file.path])
         }
         #expect(status == 0, "openapi_spec_validator: \(said)")
     }
@@ -63,15 +69,15 @@ extension OpenAPITests {
         node.change { state in
             state.devices = [LatestDevice("d", [LatestMetric("t", 1)])]
             state.rows = [DeviceRow("d")]
-            state.rejectedDevices = [RejectedTests.row("d")]
+            state.rejectedDevices = [FakeRows.rejected("d")]
             state.history[HistoryTests.series] = [point]
-            state.models = [ModelsTests.row(1, .active)]
+            state.models = [FakeRows.model(1, .active)]
             state.audit = [
                 AuditRow(
                     time: FakeNode.start, job: "prune", device: nil, decision: .wait, reason: "r", token: nil)
             ]
             state.mutes = [Mute(scope: Mute.Scope(), since: FakeNode.start, until: nil, reason: "r")]
-            state.alarms = [AlarmsTests.alarm("e", 0)]
+            state.alarms = [FakeRows.alarm("e", 0)]
             state.limits = [AlarmLimit(id: "l", metric: Metric(unchecked: "t"), low: nil, high: 8)]
             state.anomalies = [
                 AnomalyEpisode(

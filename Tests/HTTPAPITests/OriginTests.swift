@@ -2,6 +2,8 @@ import HTTPAPI
 import HTTPTypes
 import Testing
 
+@testable import APIKit
+
 /// Cross-origin requests are refused unless the origin is allowed.
 @Suite struct OriginTests {
     private static let site = HTTPField.Name("Sec-Fetch-Site") ?? .cookie

@@ -8,6 +8,8 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// What people, and keys that were made on the page, may do on every route.
 @Suite struct PeopleAccessTests {
     private final class Store: SetupStore {

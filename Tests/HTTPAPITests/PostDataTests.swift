@@ -7,6 +7,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct PostDataTests {
     static let message = #"""
         {"device_id":"device-01","timestamp":"2026-11-22T15:04:05Z","metrics":[\#

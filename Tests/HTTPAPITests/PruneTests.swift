@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 @Suite struct PruneTests {
     static let rows = [
         AuditRow(

@@ -5,19 +5,14 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Rejected readings can be looked up by device.
 @Suite struct RejectedTests {
-    static func row(_ device: String?, readings: UInt64 = 3) -> RejectedDevice {
-        RejectedDevice(
-            device: device.map { DeviceID(unchecked: $0) }, readings: readings, first: FakeNode.start,
-            last: FakeNode.start.advanced(byMicroseconds: 1_000_000), field: "metrics[0].value", reason: "is missing",
-            sender: "10.0.0.7")
-    }
-
     @Test func theListSaysWhoseAndWhy() async throws {
         let node = FakeNode()
         node.change {
-            $0.rejectedDevices = [Self.row("a"), Self.row(nil)]
+            $0.rejectedDevices = [FakeRows.rejected("a"), FakeRows.rejected(nil)]
             $0.missing = ["n2"]
         }
         let response = try await answer(node, .get, "/rejected")
@@ -39,7 +34,7 @@ import Testing
         let node = FakeNode()
         node.change {
             $0.rows = [DeviceRow("a"), DeviceRow("b")]
-            $0.rejectedDevices = [Self.row("a"), Self.row("never")]
+            $0.rejectedDevices = [FakeRows.rejected("a"), FakeRows.rejected("never")]
         }
         let rejected = try await answer(node, .get, "/devices/a").object["rejected"] as? [String: Any]
         #expect(rejected?["readings"] as? Int == 3 && rejected?["reason"] as? String == "is missing")

@@ -6,6 +6,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Rate limits and the limit on the number of series.
 @Suite struct SenderLimitTests {
     private static func message(_ device: String, _ readings: Int = 1, type: String = "t") -> String {

@@ -3,6 +3,8 @@ import HTTPAPI
 import HTTPTypes
 import Testing
 
+@testable import APIKit
+
 /// Users sign in with a key, which the browser keeps in a cookie that scripts and other sites cannot use.
 @Suite struct SessionTests {
     private static let form: HTTPFields = [.contentType: "application/x-www-form-urlencoded"]

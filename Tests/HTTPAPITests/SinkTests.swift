@@ -8,6 +8,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// What becomes of the values that arrive: states, roles, units, former names, and the list of the rest.
 @Suite struct SinkTests {
     private let node = FakeNode()

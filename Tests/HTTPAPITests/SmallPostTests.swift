@@ -5,6 +5,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// A client cannot tell whether the event loop or a task served its request.
 @Suite struct SmallPostTests {
     /// Headers that do not change the answer: none, a browser's, and one that moves a post into a task.

@@ -4,6 +4,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 /// Summaries and deletions of `/history`, on a node whose clocks are an hour ahead of UTC.
 @Suite struct SummaryTests {
     /// A local midnight.

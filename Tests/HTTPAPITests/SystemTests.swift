@@ -3,6 +3,8 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import APIKit
+
 struct SystemTests {
     @Test func itShowsDisksBackupsAndConfirmedTroubles() async throws {
         var report = NodeReport(node: "n0", time: .epoch)

@@ -6,6 +6,9 @@ enum Tool {
         let description: String
     }
 
+    /// Whether the program is installed and ends without an error.
+    static func works(_ program: String, _ arguments: [String]) -> Bool { (try? run(program, arguments))?.status == 0 }
+
     /// Runs the program and returns its exit status and all of its output.
     static func run(_ program: String, _ arguments: [String], input: Data = Data()) throws -> (
         status: Int32, text: String

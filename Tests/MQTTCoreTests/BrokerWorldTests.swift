@@ -1,31 +1,28 @@
-import Foundation
+import Depth
+import Simulation
 import Testing
 
-/// Set `STARLING_SEEDS` for more seeds.
-struct BrokerWorldTests {
-    private static let seeds = ProcessInfo.processInfo.environment["STARLING_SEEDS"].flatMap(UInt64.init) ?? 150
+/// For more seeds, run `starling-bench broker --seeds 1..10000`.
+@Suite(.tags(.seeded)) struct BrokerWorldTests {
+    private static let seeds = Depth.seeds(quick: 12, deep: 150)
 
     @Test(arguments: BrokerWorld.Weather.allCases) func noMessageIsLost(weather: BrokerWorld.Weather) throws {
         var promised = 0
-        for seed in 1...Self.seeds {
+        for seed in Self.seeds {
             var world = BrokerWorld(seed: seed, weather: weather)
             world.run()
             promised += world.promised.count
-            try #require(world.faults + world.broker.faults == [], "seed \(seed)")
-            try #require(world.broker.isDrained, "seed \(seed)")
-            try #require(world.promised.filter { world.logged[$0] == nil } == [], "seed \(seed)")
-            guard weather == .cuts else { continue }
-            try #require(world.promised.filter { world.logged[$0] != 1 } == [], "seed \(seed): logged twice")
+            try #require(world.problems == [], "seed \(seed)")
         }
-        #expect(promised > 300 * Int(Self.seeds))
+        #expect(promised > 300 * Self.seeds.count)
     }
 
     /// Without the long pause, the halves would take the session from each other about once a second.
     @Test func theHalvesOfASplitFlockSeldomTakeOver() {
-        for seed in 1...min(Self.seeds, 30) {
+        for seed in Depth.seeds(quick: 3, deep: 30) {
             var world = BrokerWorld(seed: seed, weather: .cuts)
             world.runSplit()
-            #expect((2...50).contains(world.broker.takeOvers), "seed \(seed)")
+            #expect((2...50).contains(world.takeOversCount), "seed \(seed)")
         }
     }
 }

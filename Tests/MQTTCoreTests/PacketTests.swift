@@ -1,4 +1,5 @@
 import MQTTCore
+import Simulation
 import Testing
 
 struct PacketTests {

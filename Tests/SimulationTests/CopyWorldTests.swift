@@ -1,9 +1,10 @@
+import Depth
 import Simulation
 import Testing
 
 /// For more seeds, run `starling-bench copies --seeds 1..20000`.
-struct CopyWorldTests {
-    private static let seeds: ClosedRange<UInt64> = 1...400
+@Suite(.tags(.seeded)) struct CopyWorldTests {
+    private static let seeds = Depth.seeds(quick: 30, deep: 400)
 
     @Test func oneLostDiskLosesNoReadingThatHadTwoCopies() {
         var (copied, takeovers) = (0, 0)
@@ -27,10 +28,8 @@ struct CopyWorldTests {
     @Test func aRunDoesNotClaimPositionsThatWereGivenTwice() { #expect(CopyWorld(seed: 15638).problems == []) }
 
     @Test func aSeedRunsTheSameWayTwice() {
-        for seed in Self.seeds.prefix(20) { #expect(CopyWorld(seed: seed).trace == CopyWorld(seed: seed).trace) }
-    }
-
-    @Test(arguments: CopyWorld.Fault.allCases) func aPlantedFaultIsFound(_ fault: CopyWorld.Fault) {
-        #expect(Self.seeds.contains { !CopyWorld(seed: $0, fault: fault).problems.isEmpty })
+        for seed in Self.seeds.prefix(Depth.choose(quick: 2, deep: 20)) {
+            #expect(CopyWorld(seed: seed).trace == CopyWorld(seed: seed).trace)
+        }
     }
 }

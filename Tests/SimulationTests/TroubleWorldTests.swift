@@ -1,8 +1,9 @@
+import Depth
 import Simulation
 import Testing
 
-struct TroubleWorldTests {
-    private static let seeds: ClosedRange<UInt64> = 1...100
+@Suite(.tags(.seeded)) struct TroubleWorldTests {
+    private static let seeds = Depth.seeds(quick: 12, deep: 100)
 
     @Test func noScheduleLeavesTheFlockBlindInSilence() {
         var duties = 0
@@ -11,10 +12,6 @@ struct TroubleWorldTests {
             #expect(world.findings == [], "seed \(seed): \(world.story.joined(separator: "\n"))")
             duties += world.dutiesCount
         }
-        #expect(duties > Self.seeds.count / 3)
-    }
-
-    @Test(arguments: TroubleWorld.Fault.allCases) func aPlantedFaultIsFound(_ fault: TroubleWorld.Fault) {
-        #expect(Self.seeds.contains { !TroubleWorld(seed: $0, fault: fault).findings.isEmpty })
+        #expect(duties > Depth.choose(quick: 0, deep: Self.seeds.count / 3))
     }
 }

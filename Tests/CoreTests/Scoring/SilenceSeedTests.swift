@@ -1,15 +1,16 @@
 import Core
+import Depth
 import Ports
 import Telemetry
 import Testing
 
 /// Devices that start and stop reporting at random.
-struct SilenceSeedTests {
+@Suite(.tags(.seeded)) struct SilenceSeedTests {
     private static func instant(_ seconds: Double) -> Instant { Instant(microseconds: Int64(seconds * 1_000_000)) }
 
     /// Silence starts and ends alternate, a silence starts at the newest reading, and a device is reported silent
     /// exactly when it is overdue.
-    @Test(arguments: 0..<40)
+    @Test(arguments: 0..<Depth.choose(quick: 5, deep: 40))
     func silencesAndReadingsTakeTurns(seed: Int) {
         var random = SeededGenerator(seed: UInt64(seed))
         var owner = SlotBench("owner")

@@ -1,11 +1,12 @@
+import Depth
 import Formats
 import Telemetry
 import Testing
 
 /// Property tests on seeded random messages.
-struct FormatPropertyTests {
+@Suite(.tags(.seeded)) struct FormatPropertyTests {
     /// One list of messages in every form gives the same readings, the same errors and the same times of receipt.
-    @Test(arguments: 1...40 as ClosedRange<UInt64>)
+    @Test(arguments: Depth.seeds(quick: 8, deep: 40))
     func linesAndArrayAndSingleMessagesAgree(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         let messages = (0..<(1 + generator.draw(below: 40))).map { _ in Drawn.message(using: &generator) }
@@ -30,7 +31,7 @@ struct FormatPropertyTests {
     }
 
     /// Readings written as JSON and parsed again are the same to the last bit.
-    @Test(arguments: 1...20 as ClosedRange<UInt64>)
+    @Test(arguments: Depth.seeds(quick: 4, deep: 20))
     func readingsSurviveTheRoundTrip(seed: UInt64) throws {
         var generator = SeededGenerator(seed: seed)
         let readings = (0..<200).map { _ in Drawn.reading(using: &generator) }

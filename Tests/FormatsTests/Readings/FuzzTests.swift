@@ -1,10 +1,11 @@
+import Depth
 import Formats
 import Telemetry
 import Testing
 
 /// Arbitrary bytes must give a result that satisfies the parser's invariants.
-struct FuzzTests {
-    static let inputsCount = 120_000
+@Suite(.tags(.seeded)) struct FuzzTests {
+    static let inputsCount = Depth.choose(quick: 8_000, deep: 120_000)
 
     @Test(arguments: 0..<8 as Range<UInt64>)
     func anyBytesGiveAResult(part: UInt64) {

@@ -3,6 +3,7 @@ import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
 /// How time ranges are split along chunk boundaries.
 @Suite struct ChunkMapTests {

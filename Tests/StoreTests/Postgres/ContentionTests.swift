@@ -1,11 +1,14 @@
+import Depth
 import Harness
 import Ports
 import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// Nodes that write the same series, flush the same rows and delete the same devices at the same time.
-@Suite("Nodes that share a PostgreSQL store", .enabled(if: Server.isInstalled, .noPostgres))
+@Suite("Nodes that share a PostgreSQL store", .enabled(if: Server.isInstalled, .noPostgres), .tags(.seeded))
 struct ContentionTests {
     private static let devices = 12
     private static let steps = 25
@@ -77,7 +80,7 @@ struct ContentionTests {
         for store in stores { await store.close() }
     }
 
-    @Test(arguments: Mode.here, 1...3 as ClosedRange<UInt64>)
+    @Test(arguments: Mode.atThisDepth, Depth.seeds(quick: 1, deep: 3))
     func neitherLockEachOtherOutNorMiscount(_ mode: Mode, seed: UInt64) async throws {
         let server = try Server.shared(mode)
         let database = try server.database()

@@ -4,6 +4,8 @@ import Ports
 import Store
 import Testing
 
+@testable import StoreKit
+
 @Suite(
     "A PostgreSQL store over TLS", .enabled(if: Server.isInstalled, .noPostgres),
     .enabled(if: Programs.find("openssl") != nil, "NO OPENSSL, to make a certificate: install openssl"))

@@ -1,3 +1,4 @@
+import Depth
 import Harness
 import Ports
 import Store
@@ -5,8 +6,10 @@ import Synchronization
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// After any server or connection failure, every accepted reading is eventually stored exactly once.
-@Suite("A PostgreSQL store in trouble", .enabled(if: Server.isInstalled, .noPostgres))
+@Suite("A PostgreSQL store in trouble", .enabled(if: Server.isInstalled, .noPostgres), .tags(.seeded))
 struct FaultTests {
     private func check(_ work: PostgresWork, _ row: Checkpoint, _ address: String, _ note: String = "") async throws {
         let store = try Server.store(address)
@@ -29,7 +32,7 @@ struct FaultTests {
     }
 
     /// The connection is cut at a random byte of any message: the startup, a COPY, a COMMIT or its reply.
-    @Test(arguments: 0..<4 as Range<UInt64>)
+    @Test(arguments: 0..<Depth.choose(quick: 1, deep: 4) as Range<UInt64>)
     func aLineThatIsCutAnywhere(part: UInt64) async throws {
         let mode: Mode = !Server.hasTimescale || part < 2 ? .plain : part == 2 ? .apache : .community
         let server = try Server.shared(mode)

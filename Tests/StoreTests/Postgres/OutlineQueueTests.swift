@@ -2,6 +2,7 @@ import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
 /// Which series get their outlines precomputed, and when.
 @Suite struct OutlineQueueTests {

@@ -1,11 +1,15 @@
+import Depth
 import Harness
 import Ports
 import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// Outlines consist of actual readings and are always up to date.
-@Suite(.enabled(if: Server.isInstalled, .init(rawValue: PostgresPrograms.advice))) struct OutlineTests {
+@Suite(.enabled(if: Server.isInstalled, .init(rawValue: PostgresPrograms.advice)), .tags(.seeded))
+struct OutlineTests {
     private static let series = Series(device: DeviceID(unchecked: "d"), metric: Metric(unchecked: "t"))
     private static let log = LogID(high: 1, low: 1)
     private static let writer = WriterID(7)
@@ -84,7 +88,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...3 as ClosedRange<UInt64>) func theyAreTheExtremesOfEveryStretch(seed: UInt64) async throws {
+    @Test(arguments: Depth.seeds(quick: 1, deep: 3)) func theyAreTheExtremesOfEveryStretch(seed: UInt64) async throws {
         try await withStore { store in
             let all = points(seed: seed, count: 9_000)
             try await append(all, to: store)

@@ -1,3 +1,4 @@
+import Depth
 import Harness
 import Logging
 import Ports
@@ -5,7 +6,9 @@ import Store
 import Telemetry
 import Testing
 
-@Suite("Opening a PostgreSQL store", .enabled(if: Server.isInstalled, .noPostgres))
+@testable import StoreKit
+
+@Suite("Opening a PostgreSQL store", .enabled(if: Server.isInstalled, .noPostgres), .tags(.seeded))
 struct PostgresOpeningTests {
     private let server: PostgresServer
 
@@ -113,7 +116,7 @@ struct PostgresOpeningTests {
     }
 
     /// The store needs only the privileges of the database's owner.
-    @Test(arguments: Mode.here)
+    @Test(arguments: Mode.atThisDepth)
     func anOrdinaryUserWillDo(_ mode: Mode) async throws {
         let server = try Server.shared(mode)
         let user = "user_" + String(UInt64.random(in: 0...UInt64.max), radix: 36)

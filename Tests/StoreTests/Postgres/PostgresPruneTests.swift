@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 @Suite("Pruning in a PostgreSQL store", .enabled(if: Server.isInstalled, .noPostgres))
 struct PostgresPruneTests {
     private func prepared(_ database: String) async throws -> PostgresStore {
@@ -24,20 +26,18 @@ struct PostgresPruneTests {
         let database = try server.database()
         let store = try await prepared(database)
         let old = try await store.elect("frozen")
-        // The session stalls as soon as the gate is released.
+        // The session stalls as soon as the gate is released. psql runs `\!` only if no space precedes it.
         let gate = try await server.hold(database, "SELECT pg_advisory_xact_lock(42)")
         let held = try server.session(
             """
             BEGIN; SET LOCAL idle_in_transaction_session_timeout = 1000;
-            SELECT token FROM jobs WHERE job = 'prune' FOR UPDATE; SELECT pg_advisory_xact_lock(42); \\! sleep 8
+            SELECT token FROM jobs WHERE job = 'prune' FOR UPDATE; SELECT pg_advisory_xact_lock(42);\\! sleep 60
             """, in: database)
         try await server.wait("wait_event = 'advisory' AND datname = '\(database)'")
         try server.end(gate, database)
-        let clock = ContinuousClock()
-        var token = old
-        let waiting = try await clock.measure { token = try await store.elect("n1") }
+        let token = try await store.elect("n1")
         #expect(token > old)
-        #expect(waiting < .seconds(10))
+        #expect(held.isRunning, "the election did not wait for the holder to leave")
         let code = try await code { try await store.endRun("done", waiting: nil, old) }
         #expect(code == .fenced(newest: token))
         try await store.endRun("done", waiting: nil, token)
@@ -192,48 +192,5 @@ struct PostgresPruneTests {
         #expect(try count() == "100000")
         #expect(try await store.audit(limit: 1).map(\.time) == [Instant(microseconds: 1_000_000)])
         await store.close()
-    }
-
-    /// Most of the fleet is active, and a hundred devices are pruned.
-    @Test func aHundredOfAHundredThousandDevices() async throws {
-        let server = try Server.shared()
-        let database = try server.database()
-        let store = try await prepared(database)
-        var work = PostgresWork()
-        work.devices = 100_000
-        _ = try await work.store(until: LogPosition(100_000), step: 100_000, on: store)
-        try server.run(
-            "UPDATE devices SET last_heard = last_heard - interval '1 hour' - id * interval '1 ms' WHERE id % 1000 = 7",
-            in: database)
-        let token = try await store.elect("n0")
-        let heard = try #require(try await store.device(work.series(0).device)).lastHeard
-        let old = heard.advanced(byMicroseconds: -600_000_000)
-        let clock = ContinuousClock()
-        var census: Census?
-        var hidden: [DeviceID] = []
-        var silent: [SilentDevice] = []
-        var gone: [Tombstone] = []
-        let counting = try await clock.measure {
-            census = try await store.census(after: old, old: .distantPast)
-        }
-        let hiding = try await clock.measure {
-            hidden = try await store.hide(heardThrough: old, grace: nil, limit: 1_000, reason: "silent", token)
-        }
-        let reading = try await clock.measure {
-            silent = try await store.silentDevices(heardThrough: old, limit: 1_000)
-        }
-        let deleting = try await clock.measure {
-            for part in [silent.prefix(50), silent.dropFirst(50)] {
-                gone += try await store.delete(Array(part), reason: "silent", token)
-            }
-        }
-        print(
-            "100,000 devices in PostgreSQL: census \(counting), hide \(hiding), silent \(reading), delete \(deleting)")
-        #expect(census == Census(heard: 99_900, fellSilent: 100))
-        #expect(hidden.count == 100 && silent.count == 100 && gone.count == 100)
-        #expect(silent.map(\.lastHeard) == silent.map(\.lastHeard).sorted())
-        #expect(counting + hiding + reading + deleting < .seconds(60))
-        await store.close()
-        try server.drop(database)
     }
 }

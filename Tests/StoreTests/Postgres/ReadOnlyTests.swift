@@ -5,6 +5,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// A server that an operator switches to read-only in order to copy its data.
 @Suite("A PostgreSQL server switched to read-only", .enabled(if: Server.isInstalled, .noPostgres))
 struct ReadOnlyTests {

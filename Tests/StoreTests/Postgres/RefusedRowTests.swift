@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 @Suite("Rows that PostgreSQL refuses", .enabled(if: Server.isInstalled, .noPostgres))
 struct RefusedRowTests {
     /// Bisection isolates exactly the rows that the server refuses.

@@ -1,11 +1,15 @@
+import Depth
 import Harness
 import Ports
 import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
-@Suite("Moving an embedded store to PostgreSQL", .serialized, .enabled(if: Server.isInstalled, .noPostgres))
+@Suite(
+    "Moving an embedded store to PostgreSQL", .serialized, .enabled(if: Server.isInstalled, .noPostgres), .tags(.seeded)
+)
 struct StoreMoveTests {
     private static let series = [Make.series("tank \"é\""), Make.series("pump"), Make.series("gone")]
 
@@ -26,7 +30,7 @@ struct StoreMoveTests {
         return store
     }
 
-    @Test(arguments: Mode.here) func everyAnswerIsTheSameAfterwards(_ mode: Mode) async throws {
+    @Test(arguments: Mode.atThisDepth) func everyAnswerIsTheSameAfterwards(_ mode: Mode) async throws {
         let (folder, server) = (try DatabaseFolder(), try Server.shared(mode))
         let (source, database) = (try await filled(folder), try server.database())
         func open() throws -> PostgresStore {

@@ -4,6 +4,7 @@ import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
 /// Damage to packed readings is told, and costs no more than the blocks that it hits.
 struct BlockSalvageTests {

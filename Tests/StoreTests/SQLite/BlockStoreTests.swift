@@ -1,11 +1,13 @@
+import Depth
 import Ports
 import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
 /// Compares two nodes on one file with a plain dictionary, while readings pass through rows, runs and blocks.
-@Suite struct BlockStoreTests {
+@Suite(.tags(.seeded)) struct BlockStoreTests {
     private struct Key: Hashable {
         let second: Int64
         let value: Double
@@ -109,7 +111,7 @@ import Testing
         }
     }
 
-    @Test(arguments: 1...4 as ClosedRange<UInt64>) func everyReadingIsThereOnce(seed: UInt64) async throws {
+    @Test(arguments: Depth.seeds(quick: 1, deep: 4)) func everyReadingIsThereOnce(seed: UInt64) async throws {
         let folder = try DatabaseFolder()
         let stores = [try await folder.prepared(seed == 1 ? .rows : .blocks), try await folder.prepared()]
         var world = World(random: SeededGenerator(seed: seed))

@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// When a file goes over to blocks, and that going there and back keeps every reading.
 @Suite struct ConversionTests {
     private static let series = Make.series("d")

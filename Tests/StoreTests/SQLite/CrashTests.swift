@@ -1,3 +1,4 @@
+import Depth
 import Dispatch
 import Glibc
 import Ports
@@ -6,10 +7,12 @@ import Synchronization
 import Telemetry
 import Testing
 
-@Suite("A SQLite store after a crash")
+@testable import StoreKit
+
+@Suite("A SQLite store after a crash", .tags(.seeded))
 struct CrashTests {
     /// The ledger balances for every prefix of the write-ahead log, because rows and checkpoint commit atomically.
-    @Test(arguments: 1...4 as ClosedRange<UInt64>, SQLiteStore.Layout.allCases)
+    @Test(arguments: Depth.seeds(quick: 1, deep: 4), SQLiteStore.Layout.allCases)
     func rowsAndCheckpointSurviveTogether(seed: UInt64, layout: SQLiteStore.Layout) async throws {
         let folder = try DatabaseFolder()
         let store = try await folder.prepared(layout)

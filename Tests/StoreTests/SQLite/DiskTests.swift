@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 @Suite("A SQLite store on a failing disk")
 struct DiskTests {
     /// Uses a small dedicated file system, which only root may mount.

@@ -1,5 +1,7 @@
 import Glibc
 
+@testable import StoreKit
+
 /// Copies files as they are on disk at one moment, to simulate a crash.
 enum FileCopy {
     static func bytes(of path: String) throws -> [UInt8] {

@@ -3,6 +3,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// Reading the cluster id from missing or unusable files. The conformance suite covers the shared behaviour.
 @Suite struct FlockKeeperTests {
     private let folder: DatabaseFolder

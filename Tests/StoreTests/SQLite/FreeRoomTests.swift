@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// The disk gets the room of deleted readings back while the store is open.
 @Suite struct FreeRoomTests {
     enum Removal: CaseIterable { case device, span, retention }

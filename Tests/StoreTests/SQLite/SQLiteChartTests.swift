@@ -3,6 +3,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// Long charts of busy series in the embedded store.
 @Suite struct SQLiteChartTests {
     private static let series = Make.series("meter")

@@ -1,6 +1,8 @@
 import Store
 import Testing
 
+@testable import StoreKit
+
 @Suite("The SQLite store is a reading store")
 struct SQLiteConformanceTests {
     @Test(arguments: ConformanceCase.all, [false, true])

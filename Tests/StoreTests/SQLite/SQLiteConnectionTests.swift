@@ -3,6 +3,7 @@ import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
 @Suite("The connections of a SQLite store") struct SQLiteConnectionTests {
     private let folder: DatabaseFolder

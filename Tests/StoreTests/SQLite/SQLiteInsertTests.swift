@@ -3,6 +3,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// A statement inserts many rows at once, and each row is still counted on its own.
 @Suite struct SQLiteInsertTests {
     @Test(arguments: [[0], [31], [32], [5, 6, 40, 99], Array(0..<100)] as [[Int]], SQLiteStore.Layout.allCases)

@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 @Suite("Opening a SQLite store")
 struct SQLiteOpeningTests {
     private let folder: DatabaseFolder

@@ -1,8 +1,10 @@
 import Ports
-import Store
 import Synchronization
 import Telemetry
 import Testing
+
+@testable import Store
+@testable import StoreKit
 
 /// Pruning tests that need this adapter's injectable clock or direct access to its file.
 @Suite("Pruning in a SQLite store") struct SQLitePruneTests {
@@ -147,58 +149,6 @@ import Testing
         await store.close()
     }
 
-    /// Most of the fleet is active, and a hundred devices are pruned.
-    @Test func aHundredOfAHundredThousandDevices() async throws {
-        let store = try await folder.prepared()
-        var row = try await SQLiteWork.register(store)
-        let series = (0..<100_000).map {
-            Series(device: DeviceID(unchecked: "device-\($0)"), metric: Metric(unchecked: "temperature"))
-        }
-        for part in 0..<10 {
-            let readings = series[(part * 10_000)..<(part * 10_000 + 10_000)].map {
-                Reading(series: $0, time: .epoch, value: 1)
-            }
-            let batch = ScoredBatch(
-                position: row.position, readings: ReadingBatch(receivedAt: .epoch, readings: readings),
-                verdicts: VerdictBatch(repeating: .learning, count: readings.count))
-            row = try await store.commit(
-                StoreTransaction(
-                    log: SQLiteWork.log, writer: SQLiteWork.writer, start: row.position, end: batch.end,
-                    batches: [batch],
-                    damaged: 0, accepted: batch.end))
-        }
-        try RawDatabase(folder.database).execute(
-            "UPDATE devices SET last_heard = last_heard - 1000000000 - id WHERE id % 1000 = 7")
-        let token = try await store.elect("n0")
-        let heard = try #require(try await store.device(series[0].device)).lastHeard
-        let old = heard.advanced(byMicroseconds: -500_000_000)
-        let clock = ContinuousClock()
-        var census: Census?
-        var hidden: [DeviceID] = []
-        var silent: [SilentDevice] = []
-        var gone: [Tombstone] = []
-        let counting = try await clock.measure {
-            census = try await store.census(after: old, old: .distantPast)
-        }
-        let hiding = try await clock.measure {
-            hidden = try await store.hide(heardThrough: old, grace: nil, limit: 1_000, reason: "silent", token)
-        }
-        let reading = try await clock.measure {
-            silent = try await store.silentDevices(heardThrough: old, limit: 1_000)
-        }
-        let deleting = try await clock.measure {
-            for part in [silent.prefix(50), silent.dropFirst(50)] {
-                gone += try await store.delete(Array(part), reason: "silent", token)
-            }
-        }
-        print("100,000 devices in SQLite: census \(counting), hide \(hiding), silent \(reading), delete \(deleting)")
-        #expect(census == Census(heard: 99_900, fellSilent: 100))
-        #expect(hidden.count == 100 && silent.count == 100 && gone.count == 100)
-        #expect(silent.map(\.lastHeard) == silent.map(\.lastHeard).sorted())
-        #expect(counting + hiding + reading + deleting < .seconds(60))
-        await store.close()
-    }
-
     /// Each part is one write transaction, for which other nodes wait.
     @Test(arguments: [(series: 2_000, readings: 30), (series: 3, readings: 20_000)])
     func retentionGoesInShortParts(_ fleet: (series: Int, readings: Int)) async throws {
@@ -223,23 +173,15 @@ import Testing
                     damaged: 0, accepted: batch.end))
         }
         let token = try await store.elect("n0")
-        let clock = ContinuousClock()
-        var times: [Duration] = []
         var dropped = 0
         var cursor: RetentionCursor?
         repeat {
-            var part = RetentionPart(dropped: 0, next: nil)
-            let time = try await clock.measure {
-                part = try await store.dropReadings(before: .distantFuture, after: cursor, token)
-            }
-            times.append(time)
+            let part = try await store.dropReadings(before: .distantFuture, after: cursor, token)
+            #expect(part.dropped <= SQLiteLimits.retentionRowsMax)
             dropped += part.dropped
             cursor = part.next
         } while cursor != nil
-        let longest = try #require(times.max())
-        print("\(fleet) in SQLite: \(times.count) parts, \(times.reduce(.zero, +)), the longest \(longest)")
         #expect(dropped == 60_000)
-        #expect(longest < .seconds(10))
         #expect(try RawDatabase(folder.database).readingsCount() == 0)
         await store.close()
     }

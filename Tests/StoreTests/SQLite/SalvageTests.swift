@@ -4,6 +4,7 @@ import Telemetry
 import Testing
 
 @testable import Store
+@testable import StoreKit
 
 struct SalvageTests {
     private static let series = ["a", "b"].map { Make.series($0) }

@@ -4,6 +4,8 @@ import Store
 import Telemetry
 import Testing
 
+@testable import StoreKit
+
 /// Write ordering among nodes that share one file. Locks on two open files exclude each other within a process as they
 /// do across processes, so each store here stands for a node.
 @Suite("The turn to write", .timeLimit(.minutes(2)))

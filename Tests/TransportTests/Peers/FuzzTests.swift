@@ -1,3 +1,4 @@
+import Depth
 import Distributed
 import NIOCore
 import Ports
@@ -5,11 +6,11 @@ import Telemetry
 import Testing
 import Transport
 
-/// A million malformed inputs. Each throws or is ignored, none crashes the process, and buffers stay within their
+/// Malformed inputs. Each throws or is ignored, none crashes the process, and buffers stay within their
 /// limits. Seeded, so failures are reproducible.
-struct FuzzTests {
+@Suite(.tags(.seeded)) struct FuzzTests {
     /// The total number of inputs. They are kept cheap because test builds are unoptimized.
-    private static let inputsCount = 1_000_000
+    private static let inputsCount = Depth.choose(quick: 40_000, deep: 1_000_000)
 
     /// Changes up to four bytes and sometimes truncates the buffer, as chosen by the random `bits`.
     private static func mutate(_ good: ByteBuffer, _ bits: UInt64) -> ByteBuffer {
@@ -76,7 +77,7 @@ struct FuzzTests {
             }
             most = max(most, session.heldBytes)
         }
-        #expect(errors > 1_000 && most < PeerLimits.partsBytesMax)
+        #expect(errors > Self.inputsCount / 1_000 && most < PeerLimits.partsBytesMax)
     }
 
     /// Feeds mutated hellos to a session before its handshake.
@@ -91,7 +92,7 @@ struct FuzzTests {
             session.append(Self.mutate(good, generator.next()))
             do { while try session.next() != nil {} } catch { errors += 1 }
         }
-        #expect(errors > 1_000)
+        #expect(errors > Self.inputsCount / 1_000)
     }
 
     @Test(arguments: 0..<2) func payloadsOfStrangers(part: Int) throws {
@@ -108,6 +109,6 @@ struct FuzzTests {
                 _ = try decoder.decodeNextArgument() as Blob
             } catch { errors += 1 }
         }
-        #expect(errors > 1_000)
+        #expect(errors > Self.inputsCount / 1_000)
     }
 }

@@ -1,8 +1,9 @@
 import Core
+import Depth
 import Telemetry
 import Testing
 
-@Suite struct SegmentScannerTests {
+@Suite(.tags(.seeded)) struct SegmentScannerTests {
     /// Records one after the other with the offset at which each ends.
     private func segment(seed: UInt64, records count: Int) throws -> (records: [LogRecord], ends: [Int], bytes: [UInt8])
     {
@@ -117,7 +118,7 @@ import Testing
         var samples = LogSamples(seed: 8)
         let good = try segment(seed: 8, records: 3).bytes
         let marker = withUnsafeBytes(of: sampleSeal.marker.littleEndian) { Array($0) }
-        for round in 0..<100_000 {
+        for round in 0..<Depth.choose(quick: 5_000, deep: 100_000) {
             var bytes: [UInt8]
             switch round % 4 {
             case 0: bytes = samples.bytes(count: samples.generator.draw(below: 64))

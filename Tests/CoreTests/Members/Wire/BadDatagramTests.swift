@@ -1,9 +1,10 @@
 import Core
+import Depth
 import Telemetry
 import Testing
 
 /// Malformed datagrams are refused with a reason and never trap.
-struct BadDatagramTests {
+@Suite(.tags(.seeded)) struct BadDatagramTests {
     @Test func anotherVersionSaysSo() throws {
         var datagram = try #require(Datagrams.encode([DatagramTests.message(.ack(1))]).first)
         datagram[0] = Datagrams.version + 1
@@ -55,7 +56,8 @@ struct BadDatagramTests {
         #expect(good.count > 200)
         var accepted = 0
         var refused = 0
-        for round in 0..<1_000_000 {
+        let count = Depth.choose(quick: 50_000, deep: 1_000_000)
+        for round in 0..<count {
             let input = Self.input(round, good, &samples.random)
             guard let messages = try? Datagrams.decode(input) else {
                 refused += 1
@@ -66,8 +68,8 @@ struct BadDatagramTests {
             let again = Datagrams.encode(messages, bytesMax: 64_000)
             #expect(try again.flatMap { try Datagrams.decode($0) } == messages)
         }
-        #expect(accepted > 10_000)
-        #expect(refused > 500_000)
+        #expect(accepted > count / 100)
+        #expect(refused > count / 2)
     }
 
     private static func input(_ round: Int, _ good: [[UInt8]], _ random: inout SeededGenerator) -> [UInt8] {

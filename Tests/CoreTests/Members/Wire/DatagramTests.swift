@@ -1,7 +1,8 @@
 import Core
+import Depth
 import Testing
 
-struct DatagramTests {
+@Suite(.tags(.seeded)) struct DatagramTests {
     static func member(_ name: String, _ host: String = "10.1.2.3", port: UInt16 = 7946) -> MemberID {
         MemberID(name: name, address: MemberAddress(host: host, port: port), incarnation: 1_795_000_000_000_000)
     }
@@ -43,7 +44,7 @@ struct DatagramTests {
         #expect(Datagrams.encode([near]).map(\.count) == [54])
     }
 
-    @Test(arguments: 0..<400)
+    @Test(arguments: 0..<Depth.choose(quick: 40, deep: 400) as Range<UInt64>)
     func messagesComeBackAsTheyWere(seed: UInt64) throws {
         var samples = GossipSamples(seed: seed)
         let messages = samples.messages()
@@ -58,7 +59,7 @@ struct DatagramTests {
     }
 
     /// The core decides what fits from a size estimate, before anything is encoded.
-    @Test(arguments: 400..<800)
+    @Test(arguments: 400..<Depth.choose(quick: 440, deep: 800) as Range<UInt64>)
     func noMessageIsLongerThanACoreTakesItFor(seed: UInt64) throws {
         var samples = GossipSamples(seed: seed)
         for _ in 0..<8 {

@@ -10,6 +10,10 @@ import Testing
 /// The way from a node to a receiver: certificates, and a real proxy.
 @Suite(.timeLimit(.minutes(2))) struct WebhookRouteTests {
     private static let taken = PostAnswer.answered(status: 204, retryAfter: nil)
+    private static let needsProxy = ConditionTrait.enabled(
+        if: Programs.find("tinyproxy") != nil, "NO tinyproxy HERE: install tinyproxy-bin")
+    private static let needsOpenSSL = ConditionTrait.enabled(
+        if: TestAuthority.program != nil, Comment(rawValue: TestAuthority.advice))
 
     private static func post(to text: String, _ environment: [String: String]) async throws -> PostAnswer {
         let url = try #require(WebhookURL(text))
@@ -35,7 +39,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [false, true]) func certificatesAreChecked(throughProxy: Bool) async throws {
+    @Test(needsProxy, needsOpenSSL, arguments: [false, true])
+    func certificatesAreChecked(throughProxy: Bool) async throws {
         let (authority, proxy) = (try TestAuthority(), try WebProxy())
         let right = try await Self.receiver(try authority.issue(for: "IP:127.0.0.1"))
         let misnamed = try await Self.receiver(try authority.issue(for: "DNS:other.example"))
@@ -54,7 +59,7 @@ import Testing
         for receiver in [right, misnamed] { await receiver.close() }
     }
 
-    @Test func theProxyIsUsedExceptForTheListedHosts() async throws {
+    @Test(needsProxy) func theProxyIsUsedExceptForTheListedHosts() async throws {
         let (receiver, proxy) = (try await AlertReceiver(), try WebProxy())
         let environment = ["http_proxy": proxy.url, "no_proxy": "example.org, 127.0.0.1"]
         #expect(try await Self.post(to: receiver.url, environment) == Self.taken)
@@ -65,7 +70,7 @@ import Testing
     }
 
     /// The receiver has never seen the alert, so the reason must point to the proxy.
-    @Test(arguments: ["http", "https"]) func aProxyThatWantsALoginIsNoAnswer(scheme: String) async throws {
+    @Test(needsProxy, arguments: ["http", "https"]) func aProxyThatWantsALoginIsNoAnswer(scheme: String) async throws {
         let (receiver, proxy) = (try await AlertReceiver(), try WebProxy(login: ("anna", "right")))
         let (variable, url) = ("\(scheme)_proxy", "\(scheme)://127.0.0.1:\(receiver.port)/")
         let reason = Self.reason(try await Self.post(to: url, [variable: proxy.url]))

@@ -1,4 +1,5 @@
 import Core
+import Depth
 import Glibc
 import Node
 import Synchronization
@@ -6,7 +7,7 @@ import Telemetry
 import Testing
 
 /// Simulates a crash at every system call by copying the folder at that point and opening the copy.
-@Suite struct CrashTests {
+@Suite(.tags(.seeded)) struct CrashTests {
     let folder: TemporaryFolder
 
     init() throws {
@@ -78,7 +79,9 @@ import Testing
 
     /// The disk loses unsynced writes. A synced append must cover every segment that it touched, including records
     /// after a gap in positions.
-    @Test(arguments: 0..<4) func whatWasSyncedIsNeverLost(seed: UInt64) async throws {
+    @Test(arguments: 0..<Depth.choose(quick: 1, deep: 4) as Range<UInt64>) func whatWasSyncedIsNeverLost(seed: UInt64)
+        async throws
+    {
         var generator = SeededGenerator(seed: seed)
         let crashes = Crashes(data: folder.sub(), copies: folder.sub("copy"), losses: generator)
         let disk = Disk { crashes.before($0) }
@@ -111,7 +114,9 @@ import Testing
         }
     }
 
-    @Test(arguments: 0..<2) func atEveryCallOfAppending(seed: UInt64) async throws {
+    @Test(arguments: 0..<Depth.choose(quick: 1, deep: 2) as Range<UInt64>) func atEveryCallOfAppending(seed: UInt64)
+        async throws
+    {
         let crashes = Crashes(data: folder.sub(), copies: folder.sub("copy"))
         let disk = Disk { crashes.before($0) }
         // Writes come in pieces, so that some crashes are in the middle of a record.

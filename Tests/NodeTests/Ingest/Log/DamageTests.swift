@@ -1,11 +1,12 @@
 import Core
+import Depth
 import Glibc
 import Node
 import Telemetry
 import Testing
 
 /// Recovery from on-disk corruption.
-@Suite struct DamageTests {
+@Suite(.tags(.seeded)) struct DamageTests {
     let folder: TemporaryFolder
     var generator = SeededGenerator(seed: 2)
 
@@ -71,7 +72,9 @@ import Testing
 
     /// The log ends at the last position covered by readings or verdicts. Damaged final readings are lost, but if their
     /// verdicts follow, their positions are never reused.
-    @Test(arguments: 0..<30) func verdictsProveTheEnd(seed: UInt64) async throws {
+    @Test(arguments: 0..<Depth.choose(quick: 5, deep: 30) as Range<UInt64>) func verdictsProveTheEnd(seed: UInt64)
+        async throws
+    {
         var generator = SeededGenerator(seed: seed)
         let (log, _) = try open(folder.sub())
         var records: [LogRecord] = []

@@ -6,6 +6,8 @@ import Testing
 
 /// Folders that cannot be used, and what the messages tell the reader to do.
 @Suite struct FolderTests {
+    private static let flockPath = "/usr/bin/flock"
+
     let folder: TemporaryFolder
     var generator = SeededGenerator(seed: 7)
 
@@ -57,7 +59,8 @@ import Testing
     }
 
     /// flock(1) runs as a separate process and stands in for a second node.
-    @Test func anotherProcessIsKeptOut() async throws {
+    @Test(.enabled(if: FileManager.default.isExecutableFile(atPath: flockPath), "NO flock HERE: install util-linux"))
+    func anotherProcessIsKeptOut() async throws {
         let (log, _) = try open(folder.sub())
         #expect(try flock(folder.sub() + "/lock") == 1)
         await log.close()
@@ -66,7 +69,7 @@ import Testing
 
     private func flock(_ path: String) throws -> Int32 {
         let process = Process()
-        process.executableURL = URL(fileURLWithPath: "/usr/bin/flock")
+        process.executableURL = URL(fileURLWithPath: Self.flockPath)
         process.arguments = ["--nonblock", path, "true"]
         try process.run()
         process.waitUntilExit()

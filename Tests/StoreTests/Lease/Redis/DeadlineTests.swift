@@ -4,14 +4,16 @@ import Ports
 import Store
 import Testing
 
+@testable import StoreKit
+
 /// One deadline covers the whole call, including its time in the queue.
 @Suite struct DeadlineTests {
     @Test func anExpiredCallDoesNotConnect() async throws {
         let server = try SilentServer()
         let lease = RedisLease(
-            try RedisURL("redis://127.0.0.1:\(server.port)"), key: "pruner", limits: RedisLeaseTests.long)
+            try RedisURL("redis://127.0.0.1:\(server.port)"), key: "pruner", limits: Leases.long)
         let error = await #expect(throws: LeaseKeeperError.self) {
-            try await lease.perform(RedisLeaseTests.request(.acquire, 1), until: .now)
+            try await lease.perform(Leases.request(.acquire, 1), until: .now)
         }
         #expect(error?.description.contains("was not asked") == true)
         #expect(server.clientBytes(.zero) == nil, "nobody came in")
@@ -22,31 +24,30 @@ import Testing
     func callsThatWaitForTheirTurnEndWithTheFirst(_ scheme: String) async throws {
         let server = try SilentServer()
         let lease = RedisLease(
-            try RedisURL("\(scheme)://127.0.0.1:\(server.port)"), key: "pruner", limits: RedisLeaseTests.short)
-        let started = ContinuousClock.now
-        let failures = await withTaskGroup(of: Bool.self) { group in
+            try RedisURL("\(scheme)://127.0.0.1:\(server.port)"), key: "pruner", limits: Leases.short)
+        let failures = await withTaskGroup(of: String?.self) { group in
             for life in 1...40 {
                 group.addTask {
                     do throws(LeaseKeeperError) {
-                        _ = try await lease.perform(RedisLeaseTests.request(.acquire, UInt64(life)))
-                        return false
+                        _ = try await lease.perform(Leases.request(.acquire, UInt64(life)))
+                        return nil
                     } catch {
-                        return true
+                        return error.description
                     }
                 }
             }
-            return await group.reduce(into: 0) { $0 += $1 ? 1 : 0 }
+            return await group.reduce(into: [String]()) { if let text = $1 { $0.append(text) } }
         }
-        #expect(failures == 40)
-        // Sequential timeouts would take 40 s.
-        #expect(ContinuousClock.now - started < .seconds(20))
+        #expect(failures.count == 40)
+        // If each deadline began with its turn, every call would reach the server.
+        #expect(failures.contains { $0.contains("was not asked") })
     }
 
     @Test func anUnknownHostIsReportedInTime() async throws {
         let lease = RedisLease(
-            try RedisURL("redis://:corr3ct@nowhere.invalid"), key: "pruner", limits: RedisLeaseTests.short)
+            try RedisURL("redis://:corr3ct@nowhere.invalid"), key: "pruner", limits: Leases.short)
         let error = await #expect(throws: LeaseKeeperError.self) {
-            try await lease.perform(RedisLeaseTests.request(.acquire, 1))
+            try await lease.perform(Leases.request(.acquire, 1))
         }
         #expect(error?.description.contains("cannot resolve the host name") == true, "\(error?.description ?? "none")")
     }

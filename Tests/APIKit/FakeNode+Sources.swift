@@ -1,0 +1,12 @@
+import Ports
+import Telemetry
+
+extension FakeNode: SourceNode {
+    var knownFlock: FlockID? { FlockID(high: 1, low: 2) }
+    func owns(_ slot: Slot) -> Bool { slot == Slot(ofSource: "meter/1") }
+    func show(_: MQTTReaderStatus) {}
+    func offer(_: @escaping BrokerListener) {}
+    func withdraw(reader _: Int) {}
+    func answer(for _: String, with _: @escaping SourceAnswerer) {}
+    func consult(_: String, _: String, within _: Duration) -> [String] { [] }
+}

@@ -1,0 +1,19 @@
+import Simulation
+import Testing
+
+/// Pinned seeds that take long to run.
+@Suite struct RareSeedTests {
+    /// In these, many transactions of a large backlog time out. Returning to the full size after each success is too slow.
+    @Test(arguments: [6852, 9712] as [UInt64]) func aBacklogDrainsDespiteTimeouts(seed: UInt64) {
+        let report = SeedReport(seed: seed)
+        #expect(report.isGood, "\(report)")
+    }
+
+    /// Each of these has a rare meeting of a stepped clock, a crash, a store outage or a second sender.
+    @Test(arguments: [
+        617, 745, 884, 969, 1072, 1210, 1849, 1861, 2076, 2197, 2441, 2442, 2791, 2843, 2878, 3015, 3024, 3310, 3522,
+        3715, 3724, 3781, 3874, 3895, 4025, 4304, 4361, 4547, 4780, 4882, 4930, 5294, 5409, 5866, 6382, 6786, 6960,
+        7749, 7776, 8056, 8434, 8568, 8831, 8833, 8901, 9244, 9432, 9637, 9932,
+    ])
+    func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+}
