@@ -22,20 +22,15 @@ struct AlarmsCommand: ParsableCommand {
     var fault: PlantWorld.Fault?
 
     func run() throws {
-        var (done, failed, alarms, acknowledgements) = (0, 0, 0, 0)
+        var tally = SeedTally()
+        var (alarms, acknowledgements) = (0, 0)
         for seed in try SeedRange.parse(seeds) {
             let world = PlantWorld(seed: seed, fault: fault)
-            done += 1
             alarms += world.alarmsCount
             acknowledgements += world.acknowledgementsCount
-            guard let finding = world.findings.first else { continue }
-            failed += 1
-            if failed <= Simulate.toldMax { print("seed \(seed): \(finding)") }
+            tally.add(seed, problem: world.findings.first)
         }
-        print(
-            #"{"seeds": \#(done), "failed": \#(failed), "alarms": \#(alarms), "acknowledgements": \#(acknowledgements)}"#
-        )
-        if failed > 0 { throw ExitCode.failure }
+        try tally.finish(["alarms": alarms, "acknowledgements": acknowledgements])
     }
 }
 

@@ -22,21 +22,16 @@ struct CopiesCommand: ParsableCommand {
     var trace = false
 
     func run() throws {
-        var (done, failed, copied, takeovers, retirements) = (0, 0, 0, 0, 0)
+        var tally = SeedTally()
+        var (copied, takeovers, retirements) = (0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
             let world = CopyWorld(seed: seed, isTraced: trace)
             for line in world.trace.lines { print(line) }
-            (done, copied) = (done + 1, copied + world.copiedCount)
-            (takeovers, retirements) = (takeovers + world.takeoversCount, retirements + world.retirementsCount)
-            guard let problem = world.problems.first else { continue }
-            failed += 1
-            if failed <= Simulate.toldMax { print("seed \(seed): \(problem)") }
+            copied += world.copiedCount
+            takeovers += world.takeoversCount
+            retirements += world.retirementsCount
+            tally.add(seed, problem: world.problems.first)
         }
-        print(
-            """
-            {"seeds": \(done), "failed": \(failed), "copied_readings": \(copied), "takeovers": \(takeovers), \
-            "retirements": \(retirements)}
-            """)
-        if failed > 0 { throw ExitCode.failure }
+        try tally.finish(["copied_readings": copied, "takeovers": takeovers, "retirements": retirements])
     }
 }

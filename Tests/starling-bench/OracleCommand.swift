@@ -27,22 +27,18 @@ struct OracleCommand: ParsableCommand {
     var story = false
 
     func run() throws {
-        var (done, failed, faults, excused, alarms, messages) = (0, 0, 0, 0, 0, 0)
+        var tally = SeedTally()
+        var (faults, excused, alarms, messages) = (0, 0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
             let world = OracleWorld(seed: seed, fault: fault, isTelling: story)
             for line in world.story { print(line) }
-            done += 1
             faults += world.dutiesCount
             excused += world.excusedCount
             alarms += world.alarmsCount
             messages += world.messagesCount
-            guard let finding = world.findings.first else { continue }
-            failed += 1
-            if failed <= Simulate.toldMax { print("seed \(seed): \(finding)") }
+            tally.add(seed, problem: world.findings.first)
         }
-        let counts = #""faults": \#(faults), "excused": \#(excused), "alarms": \#(alarms), "messages": \#(messages)"#
-        print(#"{"seeds": \#(done), "failed": \#(failed), \#(counts)}"#)
-        if failed > 0 { throw ExitCode.failure }
+        try tally.finish(["faults": faults, "excused": excused, "alarms": alarms, "messages": messages])
     }
 }
 

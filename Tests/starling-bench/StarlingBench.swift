@@ -50,7 +50,8 @@ struct StarlingBench: AsyncParsableCommand {
             """,
         subcommands: [
             Simulate.self, AlarmsCommand.self, OracleCommand.self, TroublesCommand.self, CopiesCommand.self,
-            FlockCommand.self, ClusterCommand.self,
+            FlockCommand.self, LeaseCommand.self, PruningCommand.self, BrokerCommand.self, DeliveryCommand.self,
+            ClusterCommand.self,
         ])
 
     @Option(

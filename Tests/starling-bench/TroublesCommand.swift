@@ -18,17 +18,13 @@ struct TroublesCommand: ParsableCommand {
     var seeds = "1..200"
 
     func run() throws {
-        var (done, failed, faults) = (0, 0, 0)
+        var tally = SeedTally()
+        var faults = 0
         for seed in try SeedRange.parse(seeds) {
             let world = TroubleWorld(seed: seed)
-            (done, faults) = (done + 1, faults + world.dutiesCount)
-            guard let finding = world.findings.first else { continue }
-            failed += 1
-            if failed <= Simulate.toldMax {
-                print((["seed \(seed): \(finding)"] + world.story).joined(separator: "\n  "))
-            }
+            faults += world.dutiesCount
+            tally.add(seed, problem: world.findings.first.map { ([$0] + world.story).joined(separator: "\n  ") })
         }
-        print(#"{"seeds": \#(done), "failed": \#(failed), "faults": \#(faults)}"#)
-        if failed > 0 { throw ExitCode.failure }
+        try tally.finish(["faults": faults])
     }
 }
