@@ -4,106 +4,21 @@ import Platform
 import Telemetry
 import Testing
 
-extension ProgramTests {
+@testable import ProgramKit
+
+extension Serial {
     /// Tests alerts from a real cluster to a real webhook receiver.
     @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct AlertTests {
-        static let secret = "s3cret"
-        static let limit = Duration.seconds(90)
-
-        /// Three nodes that know the model of one metric, and a receiver.
-        struct Watched {
-            let flock: FlockProcess
-            let receiver: AlertReceiver
-            let folder: TemporaryFolder
-
-            init(more: [String] = []) async throws {
-                folder = try TemporaryFolder()
-                receiver = try await AlertReceiver()
-                flock = try FlockProcess(
-                    3, folder: folder,
-                    moreArguments: ["--webhook", receiver.url, "--webhook-secret", AlertTests.secret] + more)
-            }
-
-            func begin(devices: Int) throws {
-                try flock.startAll()
-                let now = Instant(microseconds: Int64(Date().timeIntervalSince1970 * 1e6))
-                for device in 0..<devices {
-                    let messages = (0..<300).map { second in
-                        let time = now.advanced(byMicroseconds: Int64(second - 302) * 1_000_000)
-                        return #"{"device_id":"d\#(device)","timestamp":"\#(time)","#
-                            + #""metrics":[{"type":"t","value":\#(20 + (second * 7 + device) % 5)}]}"#
-                    }
-                    try post("[\(messages.joined(separator: ","))]", to: 0)
-                }
-                // A model trained on one node takes a moment to reach the other owners. Their devices stay in
-                // `learning` until then, so keep sending readings.
-                try wait("every node's model") {
-                    try report(0..<devices, 20, to: 0)
-                    return flock.running.allSatisfy { node in
-                        let latest = try? node.get("/latest?all=true&result=normal")
-                        return (latest?.text.components(separatedBy: "device_id").count ?? 0) == devices + 1
-                    }
-                }
-            }
-
-            func post(_ body: String, to index: Int) throws {
-                let node = try #require(flock.nodes[index])
-                let answer = try send("POST", "/data", to: node, body)
-                #expect(answer.status == 202, "\(answer.text)")
-            }
-
-            /// Posts one current reading for each device.
-            func report(_ devices: some Sequence<Int>, _ value: Double, to index: Int) throws {
-                let messages = devices.map { #"{"device_id":"d\#($0)","metrics":[{"type":"t","value":\#(value)}]}"# }
-                try post("[\(messages.joined(separator: ","))]", to: index)
-            }
-
-            func send(_ method: String, _ path: String, to node: NodeProcess, _ body: String) throws
-                -> HTTPConnection.Answer
-            {
-                try HTTPConnection(port: node.port, at: node.place.network).ask(
-                    method, path, headers: [("Content-Type", "application/json")], body: Array(body.utf8))
-            }
-
-            func wait(_ what: String, _ isSo: () throws -> Bool) throws {
-                let deadline = Deadline(in: AlertTests.limit)
-                while try !isSo() {
-                    let ids = receiver.requests.map(\.id)
-                    guard !deadline.isPast else { throw HarnessError("not \(what); the receiver got \(ids)") }
-                    flock.running.first?.process.nap(50)
-                }
-            }
-
-            /// Waits until exactly one node reports being the alert sender, and returns its index.
-            func sender() throws -> Int {
-                var found: [Int] = []
-                try wait("one sender") {
-                    found = flock.nodes.indices.filter { index in
-                        (try? flock.nodes[index]?.metric("starling_alerts_sender")) == 1
-                    }
-                    return found.count == 1
-                }
-                return found[0]
-            }
-
-            func received(_ device: String, _ event: String, kind: String = "anomaly") -> [AlertReceiver.Request] {
-                receiver.requests.filter {
-                    $0.object["device_id"] as? String == device && $0.object["event"] as? String == event
-                        && $0.object["kind"] as? String == kind
-                }
-            }
-        }
-
         static func isSigned(_ request: AlertReceiver.Request) -> Bool {
             guard let stamp = request.headers["starling-timestamp"] else { return false }
-            let code = SHA256.hmac(Array("\(stamp).".utf8) + Array(request.body), key: Array(secret.utf8))
+            let code = SHA256.hmac(Array("\(stamp).".utf8) + Array(request.body), key: Array(WatchedFlock.secret.utf8))
             return request.headers["starling-signature"]
                 == "sha256=" + code.map { String(format: "%02x", $0) }.joined()
         }
 
         /// The sender is killed between a failed attempt and its retry. Another node must deliver the same message.
         @Test func anAlertArrivesThoughItsSenderIsKilled() async throws {
-            let watched = try await Watched()
+            let watched = try await WatchedFlock()
             try watched.begin(devices: 2)
             let sender = try watched.sender()
             let origin = (sender + 1) % 3
@@ -138,7 +53,7 @@ extension ProgramTests {
         }
 
         @Test func manyThatAlarmTogetherAreOneIncidentOnEveryNode() async throws {
-            let watched = try await Watched()
+            let watched = try await WatchedFlock()
             try watched.begin(devices: 6)
             try watched.report(0..<6, 1e6, to: 1)
             // On a slow machine the devices may already have caused a silence incident.
@@ -163,7 +78,7 @@ extension ProgramTests {
         }
 
         @Test func mutesAndFiltersHoldOnEveryNode() async throws {
-            let watched = try await Watched(more: ["--webhook-devices", "d0,d1*"])
+            let watched = try await WatchedFlock(more: ["--webhook-devices", "d0,d1*"])
             try watched.begin(devices: 3)
             let nodes = watched.flock.running
             let mute = try watched.send("POST", "/mute", to: nodes[0], #"{"device_id":"d1","for":"1h"}"#)

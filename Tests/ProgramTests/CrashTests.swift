@@ -2,7 +2,9 @@ import Harness
 import Telemetry
 import Testing
 
-extension ProgramTests {
+@testable import ProgramKit
+
+extension Serial {
     /// `kill -9` in the middle of traffic: whatever was acknowledged is there after a restart, and nothing twice.
     @Suite(.timeLimit(.minutes(4))) struct CrashTests {
         struct Moment: Sendable, CustomTestStringConvertible {
@@ -22,7 +24,7 @@ extension ProgramTests {
         func nothingAcknowledgedIsLostAndNothingIsStoredTwice(_ moment: Moment) throws {
             var generator = SeededGenerator(seed: moment.seed)
             let folder = try TemporaryFolder()
-            let place = try ProgramTests.place(in: folder)
+            let place = try Nodes.place(in: folder)
             let traffic = Traffic(batches: moment.batches, of: moment.readings)
 
             let victim = try NodeProcess.ready(at: place)
@@ -57,13 +59,13 @@ extension ProgramTests {
             #expect(ledger.accepted == ledger.stored + ledger.duplicates)
             #expect(ledger.duplicates <= first.unanswered.count * moment.readings)
             #expect(ledger.damaged == 0 && ledger.discarded == 0 && ledger.rejected == 0 && ledger.orphaned == 0)
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
             #expect(try Database(place.database).keys() == traffic.keys(of: traffic.batches))
         }
 
         @Test func aBatchSentTwiceIsStoredOnce() throws {
             let folder = try TemporaryFolder()
-            let place = try ProgramTests.place(in: folder)
+            let place = try Nodes.place(in: folder)
             let traffic = Traffic(batches: 1, of: 1_000)
             let node = try NodeProcess.ready(at: place)
             let connection = try HTTPConnection(port: node.port)
@@ -74,14 +76,14 @@ extension ProgramTests {
             }
             let ledger = try node.waitForLedger { $0.pending == 0 }
             #expect(ledger.accepted == 2_000 && ledger.stored == 1_000 && ledger.duplicates == 1_000)
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
             #expect(try Database(place.database).keys() == traffic.keys(of: [0]))
         }
 
         @Test(arguments: [500, 50])
-        func aSupervisorsStopLosesNothingAndIsQuick(readingsPerBatch: Int) throws {
+        func aSupervisorsStopLosesNothing(readingsPerBatch: Int) throws {
             let folder = try TemporaryFolder()
-            let place = try ProgramTests.place(in: folder)
+            let place = try Nodes.place(in: folder)
             let traffic = Traffic(batches: 400, of: readingsPerBatch)
             let node = try NodeProcess.ready(at: place)
             let outcome = try BatchSender(port: node.port, connectionsCount: 4).run(
@@ -90,8 +92,8 @@ extension ProgramTests {
                 if sent == 30 { node.process.send(15) }
                 return sent < 200
             }
-            // The node must exit within a supervisor's grace period.
-            #expect(node.process.wait(.seconds(5)) == .code(0))
+            let exit = timed("the rest of a stop under load") { node.process.wait(Nodes.stopLimit) }
+            #expect(exit == .code(0))
             let accepted = outcome.answers.filter { $0.value.status == 202 }.keys
             let refused = outcome.answers.values.filter { $0.status != 202 }
             #expect(refused.allSatisfy { $0.status == 503 && $0.headers["retry-after"] != nil })
@@ -100,7 +102,7 @@ extension ProgramTests {
             // The next start stores any readings that the shutdown left in the log.
             let next = try NodeProcess.ready(at: place)
             let ledger = try next.waitForLedger { $0.pending == 0 }
-            try ProgramTests.stop(next)
+            try Nodes.stop(next)
             let stored = try Database(place.database).keys()
             #expect(stored.count == ledger.stored && ledger.accepted == ledger.stored)
             let surplus = stored - traffic.keys(of: accepted)

@@ -3,7 +3,9 @@ import Glibc
 import Harness
 import Testing
 
-extension ProgramTests {
+@testable import ProgramKit
+
+extension Serial {
     @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct EarlyStopTests {
         /// A server that accepts connections but never responds blocks startup for a long time.
         @Test(arguments: [SIGTERM, SIGINT]) func aNodeThatWaitsForItsStoreIsStopped(_ number: Int32) throws {
@@ -21,13 +23,15 @@ extension ProgramTests {
             }
             try #require(isListening)
             let folder = try TemporaryFolder()
-            var place = try ProgramTests.place(in: folder)
+            var place = try Nodes.place(in: folder)
             place.store = "postgres://a:b@127.0.0.1:\(UInt16(bigEndian: address.sin_port))/c"
             let node = try NodeProcess(at: place)
             var connection = pollfd(fd: listener, events: Int16(POLLIN), revents: 0)
             try #require(poll(&connection, 1, 30_000) == 1, "it does not ask for its store: \(node.log)")
             node.process.send(number)
-            #expect(node.process.wait(.seconds(5)) == .code(0))
+            let exit = timed("a stop during the start") { node.process.wait(Nodes.stopLimit) }
+            #expect(exit == .code(0))
+            #expect(!node.log.contains(#""ready""#), "the node finished its start first")
         }
     }
 }

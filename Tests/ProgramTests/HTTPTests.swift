@@ -1,7 +1,9 @@
 import Harness
 import Testing
 
-extension ProgramTests {
+@testable import ProgramKit
+
+extension Serial {
     /// Tests the API's error responses over a raw socket.
     @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct HTTPTests {
         private static let good = #"{"device_id":"d","metrics":[{"type":"t","value":1}]}"#
@@ -43,7 +45,7 @@ extension ProgramTests {
 
         @Test func refusalsAreProblemsAndKeepTheConnectionInOrder() throws {
             let folder = try TemporaryFolder()
-            let node = try NodeProcess.ready(at: try ProgramTests.place(in: folder))
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder))
             for refused in Self.cases {
                 let answer = try HTTPConnection(port: node.port).ask(
                     refused.method, refused.path, headers: refused.headers.map { ($0, $1) },
@@ -56,23 +58,23 @@ extension ProgramTests {
                 if refused.status == 405 { #expect(answer.headers["allow"] != nil) }
             }
             #expect(try node.ledger().accepted == 0)
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
         }
 
         @Test func aBodyThatIsTooLargeIsRefusedAndReadToItsEnd() throws {
             let folder = try TemporaryFolder()
-            let node = try NodeProcess.ready(at: try ProgramTests.place(in: folder))
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder))
             let connection = try HTTPConnection(port: node.port)
             // Like a simple client, send the whole body before reading. A reset must not discard the response.
             let answer = try connection.ask(
                 "POST", "/data", headers: [Self.json], body: [UInt8](repeating: 0x20, count: 9 << 20))
             #expect(answer.status == 413 && answer.text.contains("8 MiB"))
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
         }
 
         @Test func continueIsSaidBeforeTheBodyAndARefusalInsteadOfIt() throws {
             let folder = try TemporaryFolder()
-            let node = try NodeProcess.ready(at: try ProgramTests.place(in: folder))
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder))
             let body = Array(Self.good.utf8)
             func head(_ type: String, _ count: Int) -> [UInt8] {
                 Array(
@@ -93,7 +95,7 @@ extension ProgramTests {
                 #expect(try refused.readAnswer().status == status, "without waiting for the body")
             }
             #expect(try node.waitForLedger { $0.pending == 0 }.stored == 1)
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
         }
 
         @Test(arguments: [
@@ -101,12 +103,12 @@ extension ProgramTests {
         ])
         func invalidHTTPIsRefusedAndDoesNoHarm(_ bytes: String) throws {
             let folder = try TemporaryFolder()
-            let node = try NodeProcess.ready(at: try ProgramTests.place(in: folder))
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder))
             let connection = try HTTPConnection(port: node.port)
             try connection.send(Array(bytes.utf8))
             #expect(try connection.readAnswer().status == 400)
             #expect(try node.get("/health").text.contains("healthy"))
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
         }
     }
 }

@@ -3,7 +3,9 @@ import Harness
 import Telemetry
 import Testing
 
-extension ProgramTests {
+@testable import ProgramKit
+
+extension Serial {
     @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct ImportTests {
         /// Runs a shell command in `folder`, in which `$0` is the program.
         private func shell(_ command: String, in folder: TemporaryFolder) throws -> ChildProcess.Result {
@@ -11,7 +13,8 @@ extension ProgramTests {
                 "/bin/sh", ["-c", #"cd "$1" && \#(command)"#, try Programs.starling(), folder.file(".")])
         }
 
-        @Test func aWorkbookIsReadSheetBySheet() throws {
+        @Test(.needs(.python))
+        func aWorkbookIsReadSheetBySheet() throws {
             let folder = try TemporaryFolder()
             func sheet(_ rows: String) -> String { "<worksheet><sheetData>\(rows)</sheetData></worksheet>" }
             let parts = [
@@ -52,7 +55,7 @@ extension ProgramTests {
         @Test func filesAndPipesAreStoredOnceThroughARateLimit() throws {
             let folder = try TemporaryFolder()
             // The node takes a burst of ten seconds, which is 2,000 readings.
-            let place = try ProgramTests.place(in: folder, ["--device-rate", "200"])
+            let place = try Nodes.place(in: folder, ["--device-rate", "200"])
             let node = try NodeProcess.ready(at: place)
             var expected = KeySum()
             let rows = (0..<1100).reversed().map { row in
@@ -86,7 +89,7 @@ extension ProgramTests {
             #expect(result.exit == .code(0) && result.output.contains("imported 2200 readings"), "\(result.errors)")
             #expect(try node.waitForLedger { $0.pending == 0 }.stored == 2200)
             #expect(String(decoding: try node.get("/names").body, as: UTF8.self).contains(#""unit":"°C""#))
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
             #expect(try Database(place.database).keys() == expected)
         }
     }

@@ -2,15 +2,15 @@ import Foundation
 import Harness
 import Testing
 
+@testable import ProgramKit
+
 /// Generates the table at the end of docs/reference/metrics.md from a node's `/metrics`, and checks that the committed
 /// page matches it.
 @Suite(.tags(.waits), .timeLimit(.minutes(1))) struct MetricsPageTests {
     private static let command = "UPDATE_DOCS=1 swift test --filter MetricsPageTests"
     private static let marker = "<!-- The rest of this page is generated from a node's /metrics. -->\n"
     private static let header = "\n| Metric | Type | Labels | Description |\n|---|---|---|---|\n"
-    private static let root = URL(filePath: #filePath)
-        .deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    private static let page = root.appending(path: "docs/reference/metrics.md")
+    private static let page = Inputs.repository.appending(path: "docs/reference/metrics.md")
     /// Texts in the sources that only look like the name of a metric.
     private static let otherNames: Set<String> = ["starling_key"]
 
@@ -52,7 +52,7 @@ import Testing
         let folder = try TemporaryFolder()
         let broker = try SilentServer()
         defer { withExtendedLifetime(broker) {} }
-        let place = try ProgramTests.place(in: folder, ["--mqtt", "mqtt://127.0.0.1:\(broker.port)"])
+        let place = try Nodes.place(in: folder, ["--mqtt", "mqtt://127.0.0.1:\(broker.port)"])
         let node = try NodeProcess.ready(at: place)
         // The reader may start after the node is ready.
         let deadline = Deadline(in: .seconds(20))
@@ -60,13 +60,13 @@ import Testing
             node.process.nap(20)
         }
         let text = try node.get("/metrics").text
-        try ProgramTests.stop(node)
+        try Nodes.stop(node)
         return text
     }
 
     /// The names that the sources spell out. They include those of metrics that a new node does not export.
     private static func namesInSources() throws -> Set<String> {
-        let sources = root.appending(path: "Sources")
+        let sources = Inputs.repository.appending(path: "Sources")
         var names: Set<String> = []
         for path in try FileManager.default.subpathsOfDirectory(atPath: sources.path) where path.hasSuffix(".swift") {
             let text = try String(contentsOf: sources.appending(path: path), encoding: .utf8)

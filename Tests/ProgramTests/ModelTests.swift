@@ -3,7 +3,9 @@ import Harness
 import Telemetry
 import Testing
 
-extension ProgramTests {
+@testable import ProgramKit
+
+extension Serial {
     /// Tests the model registry on two nodes through the command line.
     @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct ModelTests {
         private static let devices = 4
@@ -132,8 +134,7 @@ extension ProgramTests {
         /// Imports a scikit-learn forest trained on unrelated values. It would flag every reading, so it serves only
         /// after explicit activation.
         private func importedForest(_ sender: inout Sender, _ flock: FlockProcess) throws {
-            let parity = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-                .appending(path: "FormatsTests/Models/Parity/d1.json")
+            let parity = Inputs.repository.appending(path: "Tests/FormatsTests/Models/Parity/d1.json")
             let (first, second) = (flock.running[0], flock.running[1])
             let imported = try run(["models", "import", "temperature", parity.path, "--activate"], on: first)
             #expect(imported.exit == .code(1) && imported.errors.contains("starling models activate temperature 3"))
@@ -153,7 +154,7 @@ extension ProgramTests {
 
         @Test func aModelIsTrainedFromAFile() throws {
             let folder = try TemporaryFolder()
-            let node = try NodeProcess.ready(at: try ProgramTests.place(in: folder))
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder))
             var generator = SeededGenerator(seed: 3)
             let rows = (0..<600).map { row in
                 "\(Instant(microseconds: 1_704_067_200_000_000 + Int64(row) * 60_000_000)),\(5 + generator.drawUnit())"
@@ -173,12 +174,12 @@ extension ProgramTests {
             let list = try run(["models", "list", "--json"], on: node)
             let versions = try JSONDecoder().decode([Version].self, from: Data(list.output.utf8))
             #expect(versions.map(\.model) == ["pressure@1"] && versions[0].active)
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
         }
 
         @Test func mistakesAreNamed() throws {
             let folder = try TemporaryFolder()
-            let node = try NodeProcess.ready(at: try ProgramTests.place(in: folder))
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder))
             let short = try folder.write("timestamp,value\n2024-01-01T00:00:00Z,1\n", to: "short.csv")
             let bad = try folder.write("timestamp,value\n2024-01-01T00:00:00Z,x\n", to: "bad.csv")
             let table: [([String], String)] = [
@@ -196,7 +197,7 @@ extension ProgramTests {
             }
             let empty = try run(["models", "list"], on: node)
             #expect(empty.exit == .code(0) && empty.output.contains("No models yet"))
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
             let gone = try run(["models", "list"], on: node)
             #expect(gone.exit == .code(1) && gone.errors.contains("starling node"))
         }

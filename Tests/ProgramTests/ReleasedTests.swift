@@ -2,11 +2,11 @@ import Foundation
 import Harness
 import Testing
 
+@testable import ProgramKit
+
 /// Tests that this version reads all data of a released version and keeps its whole interface. `STARLING_RELEASED`
 /// names the folder with that version's data and the comparison scripts. Without it the tests are skipped.
-@Suite(
-    .tags(.waits), .timeLimit(.minutes(5)),
-    .enabled(if: Released.folder != nil, "SKIPPED: STARLING_RELEASED names no folder"))
+@Suite(.tags(.waits), .timeLimit(.minutes(5)), .needs(.releasedData, .python))
 struct ReleasedTests {
     private static let limit = Duration.seconds(240)
 
@@ -18,7 +18,7 @@ struct ReleasedTests {
     }
 
     @Test(arguments: ["open_stored.py", "interface_kept.py"]) func theProgramPasses(_ check: String) throws {
-        try python([try #require(Released.folder) + "/" + check, try Programs.starling()])
+        try python([try #require(Inputs.released) + "/" + check, try Programs.starling()])
     }
 
     /// Compares a node's responses with those recorded when the dump was made, as `open_stored.py` does for files.
@@ -38,9 +38,9 @@ struct ReleasedTests {
         sys.exit(bool(lost) or not wanted["series"])
         """
 
-    @Test(.enabled(if: PostgresPrograms.found != nil, .init(rawValue: PostgresPrograms.advice)))
+    @Test(.needs(.xz, .postgres))
     func aDumpOfPostgreSQLOpensWhole() throws {
-        let released = try #require(Released.folder)
+        let released = try #require(Inputs.released)
         let suffix = "-postgres.sql.xz"
         let dumps = try FileManager.default.contentsOfDirectory(atPath: released).filter { $0.hasSuffix(suffix) }
         try #require(!dumps.isEmpty, "no dump in \(released)")
@@ -52,16 +52,12 @@ struct ReleasedTests {
             let database = try server.database()
             try server.script(text.output, in: database)
             let folder = try TemporaryFolder()
-            var place = try ProgramTests.place(in: folder, ["--delete-after", "never", "--train-every", "never"])
+            var place = try Nodes.place(in: folder, ["--delete-after", "never", "--train-every", "never"])
             place.store = server.address(database)
             let node = try NodeProcess.ready(at: place)
             let expected = String(path.dropLast(".sql.xz".count)) + ".json"
             try python(["-c", Self.comparison, released, expected, "http://127.0.0.1:\(node.port)"])
-            try ProgramTests.stop(node)
+            try Nodes.stop(node)
         }
     }
-}
-
-private enum Released {
-    static let folder = ProcessInfo.processInfo.environment["STARLING_RELEASED"].flatMap { $0.isEmpty ? nil : $0 }
 }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Campaign
 import Foundation
 import Harness
 import Simulation
@@ -107,7 +108,7 @@ struct StarlingCampaign: ParsableCommand {
             if let obstacle = CampaignSettings.obstacle { throw HarnessError(obstacle) }
             let binary = try binary ?? Programs.starling()
             var settings = CampaignSettings(
-                binary: binary, clockLibrary: try CampaignSettings.clockLibrary(beside: binary)
+                binary: binary, clockLibrary: try StepClock.library(beside: binary)
             ) { Self.put($0) }
             settings.devicesCount = devices
             settings.folder = folder

@@ -27,6 +27,7 @@ package final class Browser: Sendable {
     /// Debian's package is `chromium`.
     private static let names = ["/usr/bin/chromium", "/usr/bin/chromium-browser", "/usr/bin/google-chrome"]
 
+    package static let program = names.first { FileManager.default.isExecutableFile(atPath: $0) }
     package static let advice = "the dashboard's tests need a browser: apt-get install chromium"
 
     /// Starts a browser, hands it to `body`, ends it.
@@ -43,9 +44,7 @@ package final class Browser: Sendable {
     }
 
     private init() throws {
-        guard let program = Self.names.first(where: { FileManager.default.isExecutableFile(atPath: $0) }) else {
-            throw Failure(description: Self.advice)
-        }
+        guard let program = Self.program else { throw Failure(description: Self.advice) }
         profile = FileManager.default.temporaryDirectory.appending(path: "starling-\(UUID().uuidString)")
         // The protocol uses descriptors 3 and 4, but `Process` can only set descriptors 0 to 2.
         let script = "exec \"$0\" \"$@\" 3<&0 4>&1 0</dev/null 1>/dev/null 2>/dev/null"

@@ -107,7 +107,8 @@ package final class HTTPConnection {
         return Answer(status: status, headers: headers, body: body)
     }
 
-    private func readHead() throws -> String {
+    /// Reads the status line and headers alone. `readChunk` then follows a stream.
+    package func readHead() throws -> String {
         var searched = start
         while true {
             let end: [UInt8] = [13, 10, 13, 10]
@@ -124,17 +125,23 @@ package final class HTTPConnection {
 
     private func readChunks() throws -> [UInt8] {
         var body: [UInt8] = []
-        while true {
-            var line: [UInt8] = []
-            while line.last != 10 { line += try take(1) }
-            let digits = String(decoding: line, as: UTF8.self).prefix { $0.isHexDigit }
-            guard let count = Int(digits, radix: 16), body.count + count <= Self.answerBytesMax else {
-                throw HarnessError("no chunk size: \(String(decoding: line, as: UTF8.self))")
-            }
-            body += try take(count)
-            _ = try take(2)
-            if count == 0 { return body }
+        while case let chunk = try readChunk(bytesMax: Self.answerBytesMax - body.count), !chunk.isEmpty {
+            body += chunk
         }
+        return body
+    }
+
+    /// Reads one chunk of a body. The last one is empty.
+    package func readChunk(bytesMax: Int = answerBytesMax) throws -> [UInt8] {
+        var line: [UInt8] = []
+        while line.last != 10 { line += try take(1) }
+        let digits = String(decoding: line, as: UTF8.self).prefix { $0.isHexDigit }
+        guard let count = Int(digits, radix: 16), count <= bytesMax else {
+            throw HarnessError("no chunk size: \(String(decoding: line, as: UTF8.self))")
+        }
+        let chunk = try take(count)
+        _ = try take(2)
+        return chunk
     }
 
     private func take(_ count: Int) throws -> [UInt8] {
@@ -151,13 +158,13 @@ package final class HTTPConnection {
         }
         let before = buffer.count
         guard before <= Self.answerBytesMax else { throw HarnessError("an answer of more than \(before) bytes") }
-        buffer += [UInt8](repeating: 0, count: Self.readBytes)
-        let count = buffer.withUnsafeMutableBytes {
-            recv(descriptor, $0.baseAddress?.advanced(by: before), Self.readBytes, 0)
+        try withUnsafeTemporaryAllocation(of: UInt8.self, capacity: Self.readBytes) { part in
+            let count = recv(descriptor, part.baseAddress, part.count, 0)
+            guard count > 0 else {
+                throw count < 0 ? HarnessError(call: "recv") : HarnessError("the connection was closed")
+            }
+            buffer += UnsafeBufferPointer(rebasing: part[..<count])
         }
-        let error = count < 0 ? HarnessError(call: "recv") : HarnessError("the connection was closed")
-        buffer.removeLast(Self.readBytes - max(0, count))
-        guard count > 0 else { throw error }
     }
 
     /// Whether data or end-of-stream becomes readable within `milliseconds`.

@@ -1,0 +1,36 @@
+import Foundation
+import Harness
+import Testing
+
+@testable import ProgramKit
+
+extension Serial {
+    @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct ImportUndoTests {
+        @Test func aWrongImportGoesAndTheReadingsAtItsTimesStay() throws {
+            let folder = try TemporaryFolder()
+            let node = try NodeProcess.ready(at: Nodes.place(in: folder, ["--time-zone", "Europe/Berlin"]))
+            func run(_ name: String, _ options: [String] = []) throws -> ChildProcess.Result {
+                let url = "http://127.0.0.1:\(node.port)"
+                let result = try ChildProcess.run(
+                    try Programs.starling(),
+                    ["import", "--url", url, "--device", "meter 1+2", "--type", "kWh", folder.file(name)] + options)
+                _ = try node.waitForLedger { $0.pending == 0 }
+                return result
+            }
+            // Two days and a reading, from a local midnight on which a day of 25 hours begins.
+            for (name, factor) in [("right.csv", 0.25), ("wrong.csv", 1 / 3.0)] {
+                let rows = (0...17_640).map { "\(1_729_980_000 + 10 * $0),\(Double(1_000 + $0) * factor)\n" }
+                _ = try folder.write("timestamp,value\n" + rows.joined(), to: name)
+                #expect(try run(name).exit == .code(0))
+            }
+            let undone = try run("wrong.csv", ["--undo"])
+            #expect(undone.output.contains("Deleted 17641 of the 17641"), "\(undone.output) \(undone.errors)")
+            #expect(try run("wrong.csv", ["--undo"]).errors.contains("none of them"))
+            #expect(try node.get("/audit").text.contains("listed readings of kWh"))
+            let days = "/history?device_id=meter%201%2B2&type=kWh&from=1729980000&to=1730156400&every=1d"
+            let text = try node.get(days).text
+            #expect(text.contains(#""start":"2024-10-26T22:00:00.000Z","count":9000,"min":250,"#), "\(text)")
+            #expect(text.contains(#""start":"2024-10-27T23:00:00.000Z","count":8640,"#), "\(text)")
+        }
+    }
+}
