@@ -16,7 +16,7 @@ func inBrowser(_ node: FakeNode, _ body: (Browser, String) async throws -> Void)
 extension Trait where Self == ConditionTrait {
     /// Skips without a browser or without the chart library.
     static var drawsThePage: Self {
-        let hasBrowser = ["chromium", "chromium-browser", "google-chrome"].contains { Programs.find($0) != nil }
+        let hasBrowser = Browser.program != nil
         let hasCharts = FileManager.default.fileExists(atPath: HTTPSettings.defaultChartFolder)
         return .enabled(if: hasBrowser && hasCharts, "NO BROWSER OR CHART.JS HERE: install chromium and libjs-chart.js")
     }
