@@ -23,7 +23,7 @@ import Testing
 
     /// The stub of `cluster/package` ends the release, so its word shows that the tests were accepted.
     @Test(
-        .enabled(if: getuid() == 0, "cluster/release needs root"),
+        .enabled(if: getuid() == 0, "cluster/release needs root"), .needs("git"),
         arguments: [
             (record: "HEAD\n16 \"NO TIMESCALEDB HERE\"", flag: "--tested", tests: false, packs: false),
             (record: "HEAD\n1 \"no data\"", flag: "--tested", tests: false, packs: true),
@@ -62,7 +62,9 @@ import Testing
     }
 
     /// A stub bundle lists two suites. It exits with 0 even when it runs too few tests, as a wrong filter would make it.
-    @Test(arguments: [("--tag=waits", 0), ("--without=waits", 1), ("--tag=unknown", 1)] as [(String, Int32)])
+    @Test(
+        .needs("python3"),
+        arguments: [("--tag=waits", 0), ("--without=waits", 1), ("--tag=unknown", 1)] as [(String, Int32)])
     func suitesAreChosenByTagAndMustRunWhole(option: String, status: Int32) throws {
         try FakeCluster.use { cluster in
             try cluster.install(
@@ -79,7 +81,7 @@ import Testing
         }
     }
 
-    @Test func aSuiteThatNeverEndsFailsByName() throws {
+    @Test(.needs("python3")) func aSuiteThatNeverEndsFailsByName() throws {
         try FakeCluster.use { cluster in
             try cluster.install(
                 "bin/bundle",

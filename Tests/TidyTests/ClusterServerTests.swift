@@ -4,7 +4,7 @@ import Testing
 /// Tests `cluster/up --postgres` with real servers and stub nodes.
 @Suite(
     .timeLimit(.minutes(5)),
-    .enabled(if: FakeCluster.hasServers, "no PostgreSQL or no Redis here; cluster/test installs them"))
+    .enabled(if: FakeCluster.hasServers, "install the packages postgresql and redis-server"))
 struct ClusterServerTests {
     /// Runs `body` with a cluster on PostgreSQL and Redis, then removes everything.
     private func withServers(_ body: (FakeCluster) throws -> Void) throws {

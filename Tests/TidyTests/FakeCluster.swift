@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 /// A private copy of the `cluster/` scripts with stub programs. It tests how the scripts start, find, stop and report
 /// on processes, not how a node behaves.
@@ -54,7 +55,9 @@ struct FakeCluster {
         port = try LoopbackListener.freePorts(Self.nodesMax)
         gossipPort = try LoopbackListener.freePorts(Self.nodesMax, apartFrom: port)
         let manager = FileManager.default
-        try manager.copyItem(at: Repository.root.appending(path: "cluster"), to: folder.appending(path: "cluster"))
+        // `copyItem` also copies the owner, which fails in a tree of another user.
+        let copy = try Tool.run("cp", ["-R", "cluster", folder.path], in: Repository.root)
+        try #require(copy.status == 0, "\(copy.output)")
         for name in [".build/release", "bin", "nodes"] {
             try manager.createDirectory(at: folder.appending(path: name), withIntermediateDirectories: true)
         }

@@ -29,10 +29,12 @@ enum FunctionLengths {
         case 0x66, 0x69, 0x64, 0x73: break
         default: return nil
         }
-        guard index == 0 || (!isWord(bytes[index - 1]) && bytes[index - 1] != UInt8(ascii: ".")) else { return nil }
+        guard index == 0 || (!SourceText.isWord(bytes[index - 1]) && bytes[index - 1] != UInt8(ascii: ".")) else {
+            return nil
+        }
         guard let keyword = keywords.first(where: { bytes[index...].starts(with: $0) }) else { return nil }
         let end = index + keyword.count
-        guard end < bytes.count, !isWord(bytes[end]) else { return nil }
+        guard end < bytes.count, !SourceText.isWord(bytes[end]) else { return nil }
         guard keyword == keywords[0] else { return String(decoding: keyword, as: UTF8.self) }
         let name = bytes[end...].drop { $0 == 0x20 }.prefix { $0 != UInt8(ascii: "(") && $0 != UInt8(ascii: "<") }
         return String(decoding: name, as: UTF8.self)
@@ -68,10 +70,5 @@ enum FunctionLengths {
     private static func continues(after index: Int, in bytes: [UInt8]) -> Bool {
         let rest = bytes[index...].drop { $0 == 0x20 || $0 == 0x0A }
         return continuations.contains { rest.starts(with: $0) }
-    }
-
-    private static func isWord(_ byte: UInt8) -> Bool {
-        (97...122).contains(byte) || (65...90).contains(byte) || (48...57).contains(byte) || byte == UInt8(ascii: "_")
-            || byte == UInt8(ascii: "`") || byte >= 0x80
     }
 }

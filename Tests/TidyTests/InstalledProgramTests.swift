@@ -2,7 +2,7 @@ import Foundation
 import Testing
 
 /// `cluster/up` skips the build when an installed program is at least as new as the tree.
-@Suite(.timeLimit(.minutes(2))) struct InstalledProgramTests {
+@Suite(.timeLimit(.minutes(2)), .needs("git")) struct InstalledProgramTests {
     private static let committedAt = 1_700_000_000
 
     private func shell(_ script: String, _ cluster: FakeCluster) throws {

@@ -87,6 +87,8 @@ import Testing
         ("#\"a\"b\"# c", "#\"   \"# c"), ("\"\"\"\na\"b\n\"\"\" c", "\"\"\"\n   \n\"\"\" c"),
         ("\"\\(f(\")\"))x\" y", "\"          \" y"),
         ("#if os(Linux)\n", "#if os(Linux)\n"),
+        ("#\"\"\"# {", "#\" \"# {"), ("#\"\\#(#\"{\"#)\"# a", "#\"         \"# a"),
+        ("a = #/\"/{/# + b", "a = #/   /# + b"), ("f(/\"\\//) {", "f(/   /) {"), ("a /= b / c / d", "a /= b / c / d"),
     ])
     func codeIsWhatIsNeitherCommentNorText(text: String, code: String) {
         #expect(SourceText.withoutCommentsAndStrings(text) == code)
@@ -144,7 +146,7 @@ import Testing
         }
     }
 
-    @Test(.enabled(if: Tool.find("shellcheck") != nil, "cluster/test installs it"))
+    @Test(.needs("shellcheck"))
     func shellcheckFindsABadScript() throws {
         try Tool.withFolder { folder in
             try "#!/bin/bash\nrm -rf $1/*\n".write(

@@ -16,13 +16,25 @@ struct SourceFile: Sendable {
 
     var linesCount: Int { text.utf8.count { $0 == 0x0A } + (text.isEmpty || text.utf8.last == 0x0A ? 0 : 1) }
 
+    var hasBalancedBraces: Bool {
+        var depth = 0
+        for byte in code.utf8 {
+            if byte == UInt8(ascii: "{") { depth += 1 } else if byte == UInt8(ascii: "}") { depth -= 1 }
+        }
+        return depth == 0
+    }
+
     var codeLines: [Substring] { code.split(separator: "\n", omittingEmptySubsequences: false) }
 
     /// The file's target, such as `Telemetry` for `Sources/Telemetry/Reading.swift`.
     var target: String? {
         let parts = path.split(separator: "/")
-        return parts.count > 2 ? String(parts[1]) : nil
+        let index = Self.groups.contains { path.hasPrefix($0) } ? 2 : 1
+        return parts.count > index + 1 ? String(parts[index]) : nil
     }
+
+    /// Folders that hold several targets.
+    private static let groups = ["Tests/Deep/", "Tests/Fuzz/"]
 }
 
 /// The repository that contains these tests.

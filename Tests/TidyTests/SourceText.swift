@@ -1,9 +1,15 @@
-/// Swift source reduced to its code, well enough for the rules here: nested comments, `"…"`, `"""…"""` and `#"…"#`.
+/// Swift source reduced to its code, well enough for the rules here: nested comments, `"…"`, `"""…"""`, `#"…"#`,
+/// and regular expressions of one line.
 enum SourceText {
     static func withoutCommentsAndStrings(_ text: String) -> String {
         var scanner = Scanner(bytes: Array(text.utf8))
         scanner.run()
         return String(decoding: scanner.bytes, as: UTF8.self)
+    }
+
+    static func isWord(_ byte: UInt8) -> Bool {
+        (97...122).contains(byte) || (65...90).contains(byte) || (48...57).contains(byte) || byte == UInt8(ascii: "_")
+            || byte == UInt8(ascii: "`") || byte >= 0x80
     }
 
     private struct Scanner {
@@ -30,6 +36,7 @@ enum SourceText {
                 case 0x2F where matches("//", at: index):
                     blank(to: bytes[index...].firstIndex(of: 0x0A) ?? bytes.count)
                 case 0x2F where matches("/*", at: index): blankComment()
+                case 0x2F: blankRegex()
                 case 0x22, 0x23: blankString()
                 default: index += 1
                 }
@@ -53,6 +60,23 @@ enum SourceText {
             blank(to: end)
         }
 
+        /// Blanks the contents of `/…/` or `#/…/#`. In formatted code, a space follows the operators `/` and `/=`.
+        private mutating func blankRegex() {
+            let isExtended = index > 0 && matches("#", at: index - 1)
+            index += 1
+            let isOperator = matches(" ", at: index) || matches("= ", at: index) || matches(")", at: index)
+            guard isExtended || !isOperator else { return }
+            var end = index
+            while end < bytes.count, bytes[end] != 0x0A {
+                if matches(isExtended ? "/#" : "/", at: end) {
+                    blank(to: end)
+                    index += 1
+                    return
+                }
+                end += matches("\\", at: end) ? 2 : 1
+            }
+        }
+
         /// Blanks a string literal's contents and keeps its quotes. A `#` that does not start a string is code.
         private mutating func blankString() {
             var hashes = 0
@@ -62,13 +86,16 @@ enum SourceText {
                 index += max(1, hashes)
                 return
             }
-            let quotes = matches("\"\"\"", at: quote) ? 3 : 1
+            let quotes = matches("\"\"\"\n", at: quote) ? 3 : 1
             index = quote + quotes
-            var end = index
-            while end < bytes.count, !isEnd(at: end, quotes: quotes, hashes: hashes) {
-                let isEscape = bytes[end] == UInt8(ascii: "\\") && hashes == 0
-                end += isEscape && matches("\\(", at: end) ? interpolation(at: end) : isEscape ? 2 : 1
+            let start = index
+            while index < bytes.count, !isEnd(at: index, quotes: quotes, hashes: hashes) {
+                let isEscape = bytes[index] == UInt8(ascii: "\\") && isEnd(at: index + 1, quotes: 0, hashes: hashes)
+                if isEscape { index += 1 + hashes }
+                if isEscape, matches("(", at: index) { skipInterpolation() } else { index += 1 }
             }
+            let end = index
+            index = start
             blank(to: end)
             index = min(bytes.count, end + quotes + hashes)
         }
@@ -81,24 +108,17 @@ enum SourceText {
             }
         }
 
-        /// The length of a `\(…)` interpolation. Nested strings may contain quotes and parentheses.
-        private func interpolation(at start: Int) -> Int {
+        /// Moves past the parentheses of `\(…)`. Nested strings may contain quotes and parentheses.
+        private mutating func skipInterpolation() {
             var depth = 0
-            var isInString = false
-            var position = start + 1
-            while position < bytes.count {
-                switch bytes[position] {
-                case UInt8(ascii: "\""): isInString.toggle()
-                case UInt8(ascii: "(") where !isInString: depth += 1
-                case UInt8(ascii: ")") where !isInString:
-                    depth -= 1
-                    if depth == 0 { return position + 1 - start }
-                case UInt8(ascii: "\\") where isInString: position += 1
-                default: break
+            repeat {
+                switch bytes[index] {
+                case UInt8(ascii: "\""), UInt8(ascii: "#"): blankString()
+                case UInt8(ascii: "("): (depth, index) = (depth + 1, index + 1)
+                case UInt8(ascii: ")"): (depth, index) = (depth - 1, index + 1)
+                default: index += 1
                 }
-                position += 1
-            }
-            return position - start
+            } while depth > 0 && index < bytes.count
         }
     }
 }

@@ -70,6 +70,36 @@ import Testing
         #expect(Self.longFunctions.check(sizes) == [])
     }
 
+    /// Syntax that `SourceText` misreads would hide the rest of its file from the rules.
+    @Test func everyFileIsReadToItsEnd() {
+        #expect(all.filter { !$0.hasBalancedBraces }.map(\.path) == [])
+    }
+
+    /// Types with all their extensions. To add to a listed type, first move a job out of it into a type of its own.
+    private static let longTypes = Ratchet(
+        limit: 800,
+        exceptions: [
+            "AlertCore": 1_934,
+            "Handlers": 3_106,
+            "IngestCore": 1_403,
+            "JSONWriter": 970,
+            "MembershipCore": 820,
+            "Node": 2_436,
+            "OracleWorld": 877,
+            "SQLStore": 957,
+            "Scoring": 1_082,
+            "SeriesState": 997,
+            "SlotCore": 931,
+            "World": 1_517,
+        ])
+
+    /// Suites and their kits are exempt, because they grow with every case.
+    @Test func typesStaySmall() {
+        let sizes = TypeLengths.all(in: sources)
+        #expect(sizes.count > 200, "the counter must see the types")
+        #expect(Self.longTypes.check(sizes) == [])
+    }
+
     private static let toolsFolder = "tools"
 
     /// Shell scripts, by path.
@@ -107,7 +137,7 @@ import Testing
         #expect(result.status == 0, "\(result.output.prefix(4000))")
     }
 
-    @Test(.enabled(if: Tool.find("shellcheck") != nil, "cluster/test installs it"))
+    @Test(.needs("shellcheck"))
     func scriptsAreClean() throws {
         let scripts = try Self.scripts()
         try #require(
@@ -121,11 +151,11 @@ import Testing
     }
 
     /// `--help` must work without scikit-learn, which is only required to load a forest.
-    @Test(.enabled(if: Tool.find("python3") != nil, "no python3 here"))
+    @Test(.needs("python3"))
     func toolsTellWhatTheyDo() throws {
         let tools = try Self.tools()
         let names = [
-            "apt_source.py", "bench_copies.py", "bench_mqtt.py", "bench_sites.py",
+            "apt_source.py", "bench_copies.py", "bench_disk.py", "bench_mqtt.py", "bench_sites.py",
             "check_api.py", "check_backup.py", "check_grafana.py", "check_influx.py",
             "check_manifests.py", "check_metrics.py", "check_package.py", "check_receivers.py",
             "export_isolation_forest.py", "make_sbom.py", "run_suites.py",

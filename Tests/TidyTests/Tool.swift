@@ -1,4 +1,5 @@
 import Foundation
+import Testing
 
 /// Runs an external program and returns its exit status and output.
 enum Tool {
@@ -44,5 +45,12 @@ enum Tool {
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(at: folder) }
         return try body(folder)
+    }
+}
+
+extension Trait where Self == ConditionTrait {
+    /// Skips a test unless `program` is in `PATH`. Its Debian package must have the same name.
+    static func needs(_ program: String) -> Self {
+        .enabled(if: Tool.find(program) != nil, "install the package \(program)")
     }
 }
