@@ -2,6 +2,8 @@ import Foundation
 import Harness
 import Testing
 
+@testable import ProgramKit
+
 extension Serial {
     /// Tests real nodes whose cluster keys differ, permanently or during key rotation.
     @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct ClusterKeyTests {

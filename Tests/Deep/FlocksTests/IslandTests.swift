@@ -2,6 +2,8 @@ import Foundation
 import Harness
 import Testing
 
+@testable import ProgramKit
+
 extension Serial {
     /// Tests that nodes of one cluster find each other, and that different clusters stay separate.
     @Suite(.tags(.waits), .timeLimit(.minutes(5))) struct IslandTests {
