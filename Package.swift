@@ -27,24 +27,35 @@ let sanitizers = ["-sanitize=fuzzer,address"]
 /// program, and so the libraries that it has compiled.
 let fuzzedName = Dictionary(
     uniqueKeysWithValues: [
-        "Telemetry", "Detection", "Ports", "Core", "MQTTCore", "Platform", "Formats", "Blocks", "Transport",
-        "CSimdjson",
+        "Telemetry", "Detection", "Ports", "Core", "Reports", "Alerting", "Upkeep", "MQTTCore", "Platform", "Formats",
+        "Messages", "Blocks", "Transport", "HTTPServer", "CSimdjson",
     ].map { ($0, "Fuzzed\($0)") })
 let aliases = fuzzedName.filter { $0.key != "CSimdjson" }.sorted(by: <).flatMap { ["-module-alias", "\($0)=\($1)"] }
 let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + aliases + ["-assert-config", "Debug"])] : [])
 let cxx: [CXXSetting] = isFuzzing ? [.unsafeFlags(["-fsanitize=fuzzer-no-link,address"])] : []
-/// Test code compiles several times faster without the optimiser, and the code that it tests is optimised all the same.
-/// No target imports it, so a separate job for its interface would only expand the macros twice.
+/// Without the optimiser, code compiles in a quarter of the time. A separate job for its interface would check it twice.
 let unoptimised = swift + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
-/// Tests of these targets use `@testable import`, which an optimised build allows only with this flag.
-let testedInside: Set = ["Detection", "MQTT", "Modbus", "Node", "Store", "Transport", "starling"]
+/// Allows `@testable import` in a release build.
+let testable: [SwiftSetting] = [.unsafeFlags(["-enable-testing"], .when(configuration: .release))]
 /// Other targets may inline a core's small functions and specialise its generic ones.
 let inlinedByOthers: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
+
+let testedInside: Set = [
+    "Detection", "HTTPAPI", "HTTPServer", "Lease", "MQTT", "Modbus", "Node", "Pipeline", "SQL", "Store", "Transport",
+    "starling",
+]
+/// The targets that do no work for each reading. The scripts in `cluster` build them without the optimiser, except for
+/// packages (decision 39).
+let besideReadings: Set = [
+    "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Node", "Reports", "SQL", "Setup", "Upkeep", "starling",
+    "Campaign", "Harness", "starling-campaign",
+]
 /// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.
 let brieflyFuzzed: Set = Context.environment["STARLING_FUZZ"] == "brief" ? ["Detection", "Ports", "Core"] : []
+let leftUnoptimised = brieflyFuzzed.union(Context.environment["STARLING_OPTIMISE"] == "readings" ? besideReadings : [])
 
-func settings(of target: String) -> [SwiftSetting] {
-    swift + (testedInside.contains(target) ? [.unsafeFlags(["-enable-testing"], .when(configuration: .release))] : [])
+func settings(of target: String, ifOptimised more: [SwiftSetting] = []) -> [SwiftSetting] {
+    (leftUnoptimised.contains(target) ? unoptimised : swift + more) + (testedInside.contains(target) ? testable : [])
 }
 
 // MARK: Libraries, each at one exact version
@@ -82,8 +93,9 @@ func library(_ name: String, _ dependencies: [Target.Dependency], resources: [Re
 }
 
 func core(_ name: String, _ dependencies: [Target.Dependency] = [], path: String? = nil) -> Target {
-    let chosen = brieflyFuzzed.contains(name) ? unoptimised : settings(of: name) + inlinedByOthers
-    return .target(name: name, dependencies: dependencies, path: path, swiftSettings: chosen)
+    .target(
+        name: name, dependencies: dependencies, path: path,
+        swiftSettings: settings(of: name, ifOptimised: inlinedByOthers))
 }
 
 func program(_ name: String, _ dependencies: [Target.Dependency], in folder: String) -> Target {
@@ -95,40 +107,62 @@ func tests(_ name: String, _ dependencies: [Target.Dependency], resources: [Reso
     .testTarget(name: name, dependencies: dependencies, resources: resources, swiftSettings: unoptimised)
 }
 
+func deep(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .testTarget(name: name, dependencies: dependencies, path: "Tests/Deep/\(name)", swiftSettings: unoptimised)
+}
+
+/// Support code that several test targets share.
+func kit(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: dependencies, path: "Tests/\(name)", swiftSettings: unoptimised + testable)
+}
+
+func tool(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: dependencies, path: "Tests/\(name)", swiftSettings: settings(of: name))
+}
+
 let pure: [Target] = [
     core("Telemetry"),
     core("Detection", ["Telemetry", numerics]),
     core("Ports", ["Telemetry"]),
     core("Core", ["Ports", "Detection"]),
+    core("Reports", ["Ports"]),
+    core("Alerting", ["Core", "Reports"]),
+    core("Upkeep", ["Core"]),
     core("MQTTCore", ["Telemetry"]),
-    core("Evaluation", ["Core"]),
-    core("Simulation", ["Core"], path: "Tests/Simulation"),
+    core("Evaluation", ["Alerting"]),
+    core("Simulation", ["Alerting", "Upkeep", "MQTTCore"], path: "Tests/Simulation"),
 ]
 
-let platform = library("Platform", ["Telemetry", "CCrypto", "CKernel"])
-let formats = library("Formats", ["Detection", "CSimdjson", "CSnappy", "CZlib"])
-let blocks = library("Blocks", ["Ports", "CZlib", "CZstd"])
+/// The drivers that the fuzzers compile whole.
+let codecs: [Target] = [
+    library("Platform", ["Telemetry", "CCrypto", "CKernel"]),
+    library("Formats", ["Detection", "CSimdjson", "CSnappy", "CZlib"]),
+    library("Messages", ["Formats"]),
+    library("Blocks", ["Ports", "CZlib", "CZstd"]),
+]
 
 let drivers: [Target] = [
-    platform,
-    formats,
-    blocks,
     library("Transport", ["Core", "Platform", logging, nioCore, nioPosix, lifecycle]),
     library("HTTPClient", ["Platform", "CCurl"]),
     library("Gate", ["Ports", "Platform", "Formats", logging, metrics, lifecycle]),
-    library("Node", ["Core", "Formats", "Transport", "HTTPClient", "CCurl", metrics]),
-    library("Store", ["Ports", "Platform", "Blocks", "CDatabases", logging, nioCore, nioPosix, nioSSL, nioTLS]),
+    library("Setup", ["Gate"]),
+    library("Pipeline", ["Upkeep", "Formats", "Transport", metrics]),
+    library("Node", ["Pipeline", "Alerting", "Messages", "HTTPClient", "CCurl"]),
+    library("SQL", ["Ports"]),
+    library("Store", ["SQL", "Platform", "Blocks", "CDatabases", logging]),
+    library("Lease", ["Ports", "Platform", "CDatabases", nioCore, nioPosix, nioSSL, nioTLS]),
+    library("HTTPServer", ["Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL]),
     // Installations copy the folder `starling_HTTPAPI.resources`, which SwiftPM names after this target.
     library(
-        "HTTPAPI", ["Ports", "Formats", "Gate", "CPages", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL],
+        "HTTPAPI", ["HTTPServer", "Setup", "Reports", "CPages"],
         resources: [.copy("../Dashboard"), .copy("../../docs"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
     library("Modbus", ["Gate", "CModbus", lifecycle]),
     program(
         "starling",
         [
-            "Node", "Store", "HTTPAPI", "MQTT", "Modbus", "Evaluation", "CMemory", "CWorkbook", argumentParser, nioSSL,
-            unixSignals,
+            "Node", "Store", "Lease", "HTTPAPI", "MQTT", "Modbus", "Evaluation", "CMemory", "CWorkbook", argumentParser,
+            nioSSL, unixSignals,
         ],
         in: "Sources"),
 ]
@@ -155,75 +189,81 @@ let systemLibraries: [Target] = [
 ]
 
 let testTools: [Target] = [
-    // Starts and drives real processes: nodes, servers, a webhook receiver, a browser, fault campaigns.
-    .target(
-        name: "Harness", dependencies: ["Simulation", nioCore, nioHTTP1, nioPosix], path: "Tests/Harness",
-        swiftSettings: swift),
-    // Preloaded into the nodes of a campaign, so that their wall clocks can step. No target links it.
+    // Starts and drives real processes: nodes, servers, a webhook receiver, a browser.
+    tool("Harness", [nioCore, nioHTTP1, nioPosix]),
+    tool("Campaign", ["Harness", "Simulation"]),
+    // Preloaded into a node, so that its wall clock can step. No target links it.
     .target(name: "CClockStep", path: "Tests/CClockStep"),
-    program("starling-bench", ["Node", "Harness", "CDatabases", argumentParser], in: "Tests"),
-    program("starling-campaign", ["Harness", argumentParser], in: "Tests"),
+    program("starling-bench", ["Node", "Harness", "Simulation", "CDatabases", argumentParser], in: "Tests"),
+    program("starling-campaign", ["Campaign", argumentParser], in: "Tests"),
+    kit("Depth", []),
+    kit("APIKit", ["HTTPAPI"]),
+    kit("StoreKit", ["Store", "Lease", "Upkeep", "Alerting", "Harness", "Depth"]),
+    // The tests that use it run the built program. With STARLING_ONLY, run `swift build --product starling` first.
+    kit("ProgramKit", ["Harness", "Blocks", "CDatabases"]),
 ]
 
-let testTargets: [Target] = [
+let quickTests: [Target] = [
     tests("TelemetryTests", ["Telemetry"]),
-    tests("DetectionTests", ["Detection"], resources: [.copy("Released")]),
-    tests("CoreTests", ["Core", "Simulation"]),
+    tests("DetectionTests", ["Detection", "Depth"], resources: [.copy("Released")]),
+    tests("CoreTests", ["Simulation", "Depth"]),
     tests("EvaluationTests", ["Evaluation"]),
-    tests("SimulationTests", ["Simulation"]),
+    tests("SimulationTests", ["Simulation", "Depth"]),
     tests("PlatformTests", ["Platform"]),
-    tests("FormatsTests", ["Formats"], resources: [.copy("Models/Parity")]),
-    tests("BlocksTests", ["Blocks"]),
-    tests("TransportTests", ["Transport"]),
-    tests("GateTests", ["Gate"]),
-    tests("NodeTests", ["Node", "Harness", nioSSL]),
-    tests("StoreTests", ["Store", "Harness", nioEmbedded]),
-    tests("HTTPAPITests", ["HTTPAPI", "Harness"]),
-    tests("MQTTCoreTests", ["MQTTCore"]),
+    tests("FormatsTests", ["Messages", "Depth"], resources: [.copy("Models/Parity")]),
+    tests("BlocksTests", ["Blocks", "Depth"]),
+    tests("TransportTests", ["Transport", "Depth"]),
+    tests("GateTests", ["Setup"]),
+    tests("NodeTests", ["Node", "Harness", "Simulation", "Depth", nioSSL]),
+    tests("StoreTests", ["StoreKit", nioEmbedded]),
+    tests("HTTPAPITests", ["APIKit"]),
+    tests("MQTTCoreTests", ["Simulation", "Depth"]),
     tests("MQTTTests", ["MQTT"]),
     tests("ModbusTests", ["Modbus"]),
     tests("CommandTests", ["starling"]),
-    // These tests run the built program. With STARLING_ONLY, run `swift build --product starling` first.
-    tests("ProgramTests", ["Harness", "Platform", "Blocks", "CDatabases"]),
+    tests("CorpusTests", ["starling", nioEmbedded]),
+    tests("ProgramTests", ["ProgramKit", "Platform"]),
     tests("TidyTests", []),
 ]
 
-// MARK: Fuzzers: one program for each decoder, built only with STARLING_FUZZ
+/// Only `cluster/test --deep` compiles these. `cluster/deep.sh` gives each its part.
+let deepTests: [Target] = [
+    deep("AccuracyTests", ["Evaluation", "APIKit"]),
+    deep("BrowserTests", ["ProgramKit"]),
+    deep("CampaignsTests", ["ProgramKit", "Campaign"]),
+    deep("ClientsTests", ["ProgramKit"]),
+    deep("CrashesTests", ["ProgramKit", "Core", "Platform"]),
+    deep("DatabasesTests", ["StoreKit"]),
+    deep("FlocksTests", ["ProgramKit"]),
+    deep("LoadsTests", ["ProgramKit"]),
+    deep("OutagesTests", ["ProgramKit"]),
+    deep("PageTests", ["APIKit", "Harness"]),
+    deep("PlantTests", ["ProgramKit"]),
+    deep("RecordingsTests", ["ProgramKit"]),
+    deep("UpgradesTests", ["ProgramKit"]),
+    deep("WorldsTests", ["Simulation"]),
+]
 
-func fuzzer(_ name: String, _ dependencies: [Target.Dependency]) -> Target {
-    .executableTarget(
-        name: name, dependencies: ["FuzzKit"] + dependencies, path: "Tests/Fuzz/\(name)", swiftSettings: swift,
-        linkerSettings: [.unsafeFlags(sanitizers + ["-use-ld=lld"])])
+// MARK: The fuzzers' program, built only with STARLING_FUZZ
+
+/// Only the decoders of a target, because the sanitizers make the rest slow to compile.
+func decoders(of name: String, _ dependencies: [Target.Dependency]) -> Target {
+    .target(name: name, dependencies: dependencies, path: "Tests/Fuzz/\(name)", swiftSettings: settings(of: name))
 }
 
 let fuzzers: [Target] = [
     .systemLibrary(name: "CLibFuzzer", path: "Tests/Fuzz/CLibFuzzer"),
-    .target(name: "FuzzKit", dependencies: ["CLibFuzzer"], path: "Tests/Fuzz/FuzzKit", swiftSettings: swift),
-    // Only the decoders of two targets, because the sanitizers make the rest slow to compile.
+    decoders(of: "Transport", ["Core", "Platform", nioCore]),
+    decoders(of: "HTTPServer", ["Ports", "Formats", "Platform", httpTypes, nioCore, nioHTTP1]),
     .target(
-        name: "Transport", dependencies: ["Core", "Platform", nioCore], path: "Tests/Fuzz/Transport",
-        swiftSettings: swift),
-    .target(
-        name: "Settings", dependencies: ["Core", "Formats", "Platform", logging], path: "Sources/starling/Settings",
-        swiftSettings: swift),
-    fuzzer("BlockFuzz", ["Blocks"]),
-    fuzzer("CallFuzz", ["Transport"]),
-    fuzzer("DatagramFuzz", ["Core"]),
-    fuzzer("FrameFuzz", ["Transport"]),
-    fuzzer("GzipFuzz", ["Formats"]),
-    fuzzer("HTTPFuzz", ["Core", "Formats", "Platform", httpTypes, nioCore, nioEmbedded, nioHTTP1]),
-    fuzzer("LineFuzz", ["Formats"]),
-    fuzzer("LogFuzz", ["Core"]),
-    fuzzer("MQTTFuzz", ["MQTTCore", "Core", "Formats"]),
-    fuzzer("MetricsFuzz", ["Formats"]),
-    fuzzer("ModelFuzz", ["Formats"]),
-    fuzzer("ReadingFuzz", ["Formats"]),
-    fuzzer("StateFuzz", ["Core"]),
-    fuzzer("TableFuzz", ["Formats"]),
-    fuzzer("TextFuzz", ["Settings"]),
+        name: "Settings", dependencies: ["Alerting", "Upkeep", "Messages", "Platform", logging],
+        path: "Sources/starling/Settings", swiftSettings: swift),
+    .executableTarget(
+        name: "starling-fuzz",
+        dependencies: ["CLibFuzzer", "MQTTCore", "Blocks", "Transport", "HTTPServer", "Settings", nioEmbedded],
+        path: "Tests/Fuzz/starling-fuzz", swiftSettings: swift + [.define("FUZZING")],
+        linkerSettings: [.unsafeFlags(sanitizers + ["-use-ld=lld"])]),
 ]
-
-let fuzzed = pure + [platform, formats, blocks] + systemLibraries
 
 func renamedForFuzzing(_ target: Target) -> Target {
     target.path = target.path ?? "Sources/\(target.name)"
@@ -256,15 +296,14 @@ func closure(of names: [String], in targets: [Target]) -> [Target] {
     return targets.filter { wanted.contains($0.name) }
 }
 
-let whole = pure + drivers + systemLibraries + testTools + testTargets
+let all = pure + codecs + systemLibraries + (isFuzzing ? fuzzers : drivers + testTools + quickTests + deepTests)
 // SwiftPM compiles a target again only if a module that it names has changed. One that gets a type through another target
 // would keep that type's old layout, and crash.
-for target in whole where !isFuzzing {
+for target in all {
     let named = target.dependencies.compactMap { if case .byNameItem(let name, _) = $0 { name } else { nil } }
-    let used = closure(of: named, in: whole).filter { $0.type == .regular && !named.contains($0.name) }
+    let used = closure(of: named, in: all).filter { $0.type == .regular && !named.contains($0.name) }
     target.dependencies += used.map { .byName(name: $0.name) }
 }
-let all = isFuzzing ? fuzzed + fuzzers : whole
 let chosen =
     Context.environment["STARLING_ONLY"].map {
         closure(of: $0.split(separator: ",").map(String.init), in: all)

@@ -1,9 +1,14 @@
 # shellcheck shell=bash
 # Swift and the builds. Sourced by lib.sh.
 
-# SwiftPM compiles everything again when a flag changes, so all scripts build with these. Backtraces name functions
-# without debug information too.
-RELEASE_FLAGS=(-c release -debug-info-format none -Xcxx "--config=$ROOT/Sources/C/Prelude/clang.cfg")
+# Backtraces name functions without debug information too.
+COMMON_FLAGS=(-c release -debug-info-format none -Xcxx "--config=$ROOT/Sources/C/Prelude/clang.cfg")
+# SwiftPM compiles everything again when a flag changes, so all builds from source use these.
+RELEASE_FLAGS=("${COMMON_FLAGS[@]}" -Xswiftc -driver-use-frontend-path -Xswiftc "$ROOT/cluster/tools/swift-frontend")
+# Which of Starling's targets get the optimiser: those that `readings` pass through, or `all`. A node would warn of
+# the variable, so only builds see it.
+OPTIMISED=${STARLING_OPTIMISE:-readings}
+unset STARLING_OPTIMISE
 # Packages and the image run on machines without Swift. This flag also changes how Swift compiles, so that build has a
 # folder of its own. Linker flags alone would not do: they leave out the time zones, without an error.
 STATIC_FLAGS=(--static-swift-stdlib)
@@ -32,6 +37,7 @@ build() {
     if ! (
         pid=$BASHPID
         if [[ $(/sbin/ldconfig -p 2>/dev/null) == *"$COMPILER_MALLOC "* ]]; then export LD_PRELOAD=$COMPILER_MALLOC; fi
+        export STARLING_OPTIMISE=$OPTIMISED
         cd "$ROOT" && swift build "$@" </dev/null 2>&1 | tee "$log" | show_progress "$pid" "${EXPECTED_CPU_SECONDS:-0}"
     ); then
         warn "--- the end of $log"
@@ -59,8 +65,9 @@ build_release() {
     [[ -x $BIN ]] || die "the build did not produce $BIN; its output is in $log"
 }
 
-# Builds the program with Swift's libraries inside, and makes it BIN.
+# Builds the program fully optimised and with Swift's libraries inside, and makes it BIN.
 build_static() {
+    local OPTIMISED=all RELEASE_FLAGS=("${COMMON_FLAGS[@]}")
     BIN=$STATIC_BUILD/release/starling
     build_release "${STATIC_FLAGS[@]}" --scratch-path "$STATIC_BUILD"
 }

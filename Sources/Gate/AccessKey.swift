@@ -14,9 +14,9 @@ package struct AccessKey: Hashable, Sendable {
     package private(set) var places: [Place] = []
 
     /// - Parameter digest: That of the session's secret; none for a person whom a proxy has signed on.
-    init(_ person: Person, digest: [UInt8]) {
-        self.init(KeyEntry(name: person.name, scopes: [person.role.scope], secret: .digest(digest)))
-        (isOfPerson, places) = (true, (person.places ?? []).map(Place.init))
+    package init(ofPerson name: String, scope: Scope, places: [Place], digest: [UInt8]) {
+        self.init(KeyEntry(name: name, scopes: [scope], secret: .digest(digest)))
+        (isOfPerson, self.places) = (true, places)
     }
 
     package init(_ entry: KeyEntry) {

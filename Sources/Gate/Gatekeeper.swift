@@ -1,5 +1,13 @@
 package import Ports
 
+/// The sessions of people, and the keys that were made on the page.
+package protocol Grants: Sendable {
+    /// The key or session that a client has shown, while it is valid.
+    func key(with digest: KeyDigest) -> AccessKey?
+    /// What a person may do, whoever has signed them in.
+    func key(ofPerson name: String) -> AccessKey?
+}
+
 /// Checks the key that a client presents, over any protocol.
 package struct Gatekeeper: Sendable {
     package enum Denial: Error, Hashable {
@@ -9,12 +17,11 @@ package struct Gatekeeper: Sendable {
 
     /// The valid API keys, or nil if the node requires none.
     private let keys: KeyRegistry?
-    /// The sessions of people, and the keys that were made on the page.
-    private let setup: SetupBook?
+    private let grants: (any Grants)?
 
-    package init(keys: KeyRegistry?, setup: SetupBook? = nil) {
+    package init(keys: KeyRegistry?, grants: (any Grants)?) {
         self.keys = keys
-        self.setup = setup
+        self.grants = grants
     }
 
     /// True if this node requires no key.
@@ -23,7 +30,7 @@ package struct Gatekeeper: Sendable {
     package func find(_ shown: Substring) -> AccessKey? {
         if let key = keys?.find(shown) { return key }
         guard shown.utf8.count <= KeyEntry.keyBytesMax else { return nil }
-        return setup?.grant(KeyDigest(of: String(shown)))?.key
+        return grants?.key(with: KeyDigest(of: String(shown)))
     }
 
     /// Identifies the client. Without a scope, any known key passes. An open node takes an unknown key as none.
@@ -38,7 +45,7 @@ package struct Gatekeeper: Sendable {
 
     /// Identifies a person for whom a trusted proxy vouches.
     package func caller(named name: String, for scope: Scope?) throws(Denial) -> Caller {
-        guard let key = setup?.key(ofPerson: name) else { throw .unknownPerson }
+        guard let key = grants?.key(ofPerson: name) else { throw .unknownPerson }
         if let scope, !key.allows(scope) { throw .missingScope(scope) }
         return .holder(key)
     }
@@ -46,6 +53,7 @@ package struct Gatekeeper: Sendable {
     /// False once the caller's key is revoked or has other scopes. Long-lived connections check this before they send.
     package func isStillKnown(_ caller: Caller) -> Bool {
         guard case .holder(let key) = caller else { return true }
-        return keys?.holds(key) == true || setup?.grant(key.digest)?.key == key || setup?.key(ofPerson: key.name) == key
+        return keys?.holds(key) == true || grants?.key(with: key.digest) == key
+            || grants?.key(ofPerson: key.name) == key
     }
 }

@@ -32,7 +32,7 @@ package struct KeyDigest: Hashable, Sendable {
     }
 
     /// Compares in constant time.
-    func isEqual(to other: KeyDigest) -> Bool {
+    package func isEqual(to other: KeyDigest) -> Bool {
         let difference =
             (words.first ^ other.words.first) | (words.second ^ other.words.second)
             | (words.third ^ other.words.third) | (words.fourth ^ other.words.fourth)

@@ -17,6 +17,11 @@ package protocol Source: Sendable {
     func run(on host: SourceHost) async
 }
 
+/// What people have set up for sources on the page.
+package protocol SourceSetup: Sendable {
+    var modbusLinks: [ModbusEntry] { get }
+}
+
 /// What a node offers one source.
 package struct SourceHost: Sendable {
     package let flock: FlockID
@@ -24,7 +29,7 @@ package struct SourceHost: Sendable {
     package let store: any RecordStore
     package let sink: Sink
     package let logger: Logger
-    package let setup: SetupBook?
+    package let setup: (any SourceSetup)?
     fileprivate let name: String
     fileprivate let board: SourceService.Board
 
@@ -69,12 +74,13 @@ package struct SourceService: Service, TroubleSource {
     private let node: any SourceNode
     private let store: any RecordStore
     private let sink: Sink
-    private let setup: SetupBook?
+    private let setup: (any SourceSetup)?
     private let logger: Logger
     private let board = Board()
 
     package init(
-        _ sources: [any Source], node: any SourceNode, store: any RecordStore, sink: Sink, setup: SetupBook? = nil,
+        _ sources: [any Source], node: any SourceNode, store: any RecordStore, sink: Sink,
+        setup: (any SourceSetup)? = nil,
         logger: Logger
     ) {
         self.setup = setup

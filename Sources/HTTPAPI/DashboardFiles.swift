@@ -1,5 +1,6 @@
 import Formats
 import Foundation
+package import HTTPServer
 import HTTPTypes
 package import Logging
 import NIOCore

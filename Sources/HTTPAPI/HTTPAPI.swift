@@ -1,24 +1,8 @@
 package import Gate
+package import HTTPServer
 package import Logging
 import NIOCore
 package import Ports
-
-/// An error that prevents the HTTP server from starting.
-package enum HTTPAPIError: Error, Hashable, Sendable, CustomStringConvertible {
-    /// A resource file is missing from the bundle next to the executable.
-    case resourceMissing(String)
-    case cannotListen(address: String, reason: String)
-    case certificate(String)
-
-    package var description: String {
-        switch self {
-        case .resourceMissing(let path): "cannot read \(path): it must be next to the executable; rebuild or reinstall"
-        case .cannotListen(let address, let reason):
-            "cannot listen on \(address) (\(reason)): choose another address with --http"
-        case .certificate(let reason): reason
-        }
-    }
-}
 
 /// A node's HTTP API, implemented on top of a `NodeService`.
 package struct HTTPAPI: Sendable {
@@ -46,17 +30,18 @@ package struct HTTPAPI: Sendable {
             deviceRate: settings.deviceRate, keyRate: settings.keyRate, seriesMax: settings.seriesMax)
         sink = Sink(node: node, admission: admission)
         let authenticator = Authenticator(
-            gatekeeper: Gatekeeper(keys: settings.keys, setup: settings.setup), isTLS: settings.certificates != nil,
-            proxy: settings.signOnProxy)
+            gatekeeper: Gatekeeper(keys: settings.keys, grants: settings.setup), isTLS: settings.certificates != nil,
+            proxy: settings.signOnProxy, routesForPlaces: RouteTable.forPlaces)
+        let handlers = Handlers(
+            node: node, sink: sink, files: files, registry: metrics, settings: settings,
+            permits: StreamPermits(limit: settings.streamsMax, factory: metrics),
+            authenticator: authenticator, logger: logger)
         frontDoor = FrontDoor(
-            handlers: Handlers(
-                node: node, sink: sink, files: files, registry: metrics, settings: settings,
-                permits: StreamPermits(limit: settings.streamsMax, factory: metrics),
-                authenticator: authenticator, logger: logger),
+            router: RouteTable.router, endpoints: RoutedHandlers(handlers: handlers), authenticator: authenticator,
             intake: Intake(node: node, sink: sink, tagRules: settings.tagRules),
             origins: Origins(settings.origins, refusesForeignHosts: settings.refusesForeignHosts),
             connections: ConnectionCount(max: settings.connectionsMax, idle: settings.idle),
-            metrics: HTTPMetrics(factory: metrics), ids: RequestIDs(), logger: logger)
+            metrics: HTTPMetrics(of: RouteTable.router, factory: metrics), logger: logger)
     }
 
     /// The help texts of this module's metrics, for `PrometheusMetrics`.
@@ -67,7 +52,9 @@ package struct HTTPAPI: Sendable {
     package func makeService(
         onListening: @escaping @Sendable (Int) async -> Void = { _ in }
     ) -> HTTPServerService {
-        HTTPServerService(settings: settings, frontDoor: frontDoor, onListening: onListening)
+        HTTPServerService(
+            host: settings.host, port: settings.port, certificates: settings.certificates, frontDoor: frontDoor,
+            onListening: onListening)
     }
 
     /// Creates the background service that reloads the known series from the store.

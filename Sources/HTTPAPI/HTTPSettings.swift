@@ -1,7 +1,9 @@
 package import Formats
 package import Gate
+package import HTTPServer
 package import NIOCore
 package import Ports
+package import Setup
 
 /// The configuration of a node's HTTP server.
 package struct HTTPSettings: Sendable {

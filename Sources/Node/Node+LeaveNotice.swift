@@ -1,5 +1,6 @@
 import Distributed
 import Logging
+import Pipeline
 import Ports
 import Telemetry
 

@@ -1,7 +1,7 @@
 import Detection
 import Distributed
-import Formats
 import Logging
+import Pipeline
 import Platform
 import Ports
 import Synchronization

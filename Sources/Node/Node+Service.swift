@@ -1,5 +1,6 @@
 import Core
 import Distributed
+import Pipeline
 import Platform
 package import Ports
 import Synchronization

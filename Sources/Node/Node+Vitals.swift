@@ -1,3 +1,4 @@
+import Pipeline
 import Platform
 package import Ports
 import Telemetry

@@ -2,8 +2,8 @@ package import Core
 import CoreMetrics
 import Detection
 import Distributed
-import Formats
 package import Logging
+package import Pipeline
 import Platform
 package import Ports
 import ServiceLifecycle
@@ -179,7 +179,7 @@ package final class Node: Service {
         (self.log, self.clock, self.logger) = (log, clock, logger)
         (self.peers, self.flock, self.neighbourhood) = (peers, flock, neighbourhood)
         (self.scoring, self.ingest) = (scoring, ingest)
-        keeper = Keeper(settings: settings, beside: ingest)
+        keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
         fills = StoreFallback(store)
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
@@ -251,14 +251,5 @@ package final class Node: Service {
             defer { group.cancelAll() }
             return await group.next() ?? false
         }
-    }
-}
-
-extension Duration {
-    /// Saturating.
-    package var microseconds: Int64 {
-        let (seconds, attoseconds) = components
-        let (product, overflow) = seconds.multipliedReportingOverflow(by: 1_000_000)
-        return overflow ? .max : product.addingReportingOverflow(attoseconds / 1_000_000_000_000).partialValue
     }
 }

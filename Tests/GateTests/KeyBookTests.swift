@@ -1,5 +1,6 @@
 import Gate
 import Ports
+import Setup
 import Telemetry
 import Testing
 

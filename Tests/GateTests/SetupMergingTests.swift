@@ -1,6 +1,7 @@
 import Gate
 import Logging
 import Ports
+import Setup
 import Synchronization
 import Testing
 

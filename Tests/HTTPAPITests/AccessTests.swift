@@ -1,6 +1,5 @@
 import Foundation
 import Gate
-import HTTPAPI
 import HTTPTypes
 import NIOCore
 import Ports
@@ -8,6 +7,8 @@ import Telemetry
 import Testing
 
 @testable import APIKit
+@testable import HTTPAPI
+@testable import HTTPServer
 
 /// Authentication and authorization.
 @Suite struct AccessTests {
@@ -31,7 +32,8 @@ import Testing
     }
 
     /// Every route and method, with the scope that it requires.
-    static let doors: [(method: HTTPRequest.Method, path: String, scope: Scope?)] = Route.all.flatMap { route in
+    static let doors: [(method: HTTPRequest.Method, path: String, scope: Scope?)] = RouteTable.router.routes.flatMap {
+        route in
         route.methods.map { method in
             let path = route.template.replacing("{device_id}", with: "d").replacing("{type}", with: "t")
                 .replacing("{version}", with: "v").replacing("{file}", with: "app.js")

@@ -21,7 +21,7 @@ import Testing
         return node
     }
 
-    @Test func theShapeIsTheContracts() async throws {
+    @Test func theShapeIsAsDocumented() async throws {
         let response = try await answer(node(), .get, "/anomalies")
         #expect(
             response.text

@@ -1,6 +1,7 @@
 import Formats
 import Foundation
 import HTTPAPI
+import HTTPServer
 import NIOCore
 import Ports
 import ServiceLifecycle

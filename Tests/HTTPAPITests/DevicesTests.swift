@@ -14,7 +14,7 @@ import Testing
         return node
     }
 
-    @Test func theShapeIsTheContracts() async throws {
+    @Test func theShapeIsAsDocumented() async throws {
         let response = try await answer(node("a"), .get, "/devices")
         #expect(
             response.text

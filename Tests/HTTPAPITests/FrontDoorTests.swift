@@ -52,7 +52,7 @@ import Testing
         #expect((response.headers[requestID] == id) == isEchoed)
     }
 
-    @Test func healthIsWhatTheContractSays() async throws {
+    @Test func healthIsAsDocumented() async throws {
         let node = FakeNode()
         node.change { $0.storeError = StoreError(.unavailable, "away") }
         #expect(try await answer(node, .get, "/health").text == #"{"status":"healthy"}"#)
@@ -84,7 +84,7 @@ import Testing
         #expect(caught.first?.text.contains("/secret") == true)
     }
 
-    @Test func theClusterIsWhatTheContractSays() async throws {
+    @Test func theClusterIsAsDocumented() async throws {
         let node = FakeNode()
         node.change { state in
             state.ledger.accepted = 10

@@ -24,7 +24,7 @@ import Testing
         return node
     }
 
-    @Test func theShapeIsTheContracts() async throws {
+    @Test func theShapeIsAsDocumented() async throws {
         let response = try await answer(node(points: 2), .get, Self.path)
         #expect(
             response.text

@@ -2,6 +2,7 @@ import Formats
 import Foundation
 import Gate
 import HTTPAPI
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports

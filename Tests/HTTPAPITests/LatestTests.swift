@@ -20,7 +20,7 @@ import Testing
         return node
     }
 
-    @Test func theShapeIsTheContracts() async throws {
+    @Test func theShapeIsAsDocumented() async throws {
         let response = try await answer(fleet(), .get, "/latest")
         #expect(response.status == .ok)
         #expect(response.headers[.contentType] == "application/json")

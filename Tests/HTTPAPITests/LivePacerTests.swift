@@ -1,4 +1,5 @@
 import HTTPAPI
+import HTTPServer
 import Ports
 import Telemetry
 import Testing

@@ -1,6 +1,7 @@
 import CoreMetrics
 import Foundation
 import HTTPAPI
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports

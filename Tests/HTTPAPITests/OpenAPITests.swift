@@ -1,5 +1,5 @@
 import Foundation
-import HTTPAPI
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
@@ -7,6 +7,7 @@ import Telemetry
 import Testing
 
 @testable import APIKit
+@testable import HTTPAPI
 
 @Suite struct OpenAPITests {
     private static let python = [ProcessInfo.processInfo.environment["STARLING_PYTHON"], "python3"]
@@ -29,8 +30,8 @@ import Testing
     @Test func itHasEveryRouteAndNoOther() async throws {
         let document = try await answer(FakeNode(), .get, "/openapi.json").object
         let paths = try #require(document["paths"] as? [String: [String: Any]])
-        #expect(Set(paths.keys) == Set(Route.all.map(\.template)))
-        for route in Route.all {
+        #expect(Set(paths.keys) == Set(RouteTable.router.routes.map(\.template)))
+        for route in RouteTable.router.routes {
             let described = Set(paths[route.template].map { $0.keys } ?? [:].keys).subtracting(["parameters"])
             let served = Set(route.methods.map { $0.rawValue.lowercased() }).subtracting(["head"])
             #expect(described == served, "\(route.template)")

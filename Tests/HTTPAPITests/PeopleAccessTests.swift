@@ -4,6 +4,7 @@ import HTTPAPI
 import HTTPTypes
 import Logging
 import Ports
+import Setup
 import Synchronization
 import Telemetry
 import Testing

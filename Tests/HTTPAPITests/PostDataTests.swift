@@ -98,7 +98,7 @@ import Testing
         #expect(node.now.rejected == 2)
     }
 
-    @Test func theOrderOfChecksIsTheContracts() async throws {
+    @Test func theOrderOfChecksIsAsDocumented() async throws {
         let huge = String(repeating: " ", count: ReadingParser.bodyByteCountMax + 1)
         // 415 before 413, 413 before 400.
         try expectProblem(try await post(FakeNode(), huge, type: "text/plain"), .unsupportedMediaType)

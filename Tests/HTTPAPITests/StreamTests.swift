@@ -21,7 +21,7 @@ import Testing
         }
     }
 
-    @Test func theShapeIsTheContracts() async throws {
+    @Test func theShapeIsAsDocumented() async throws {
         let node = FakeNode()
         let (head, events) = try await talk(node) { port in
             let reader = try EventReader(port: port, headers: "Accept-Encoding: gzip\r\n")

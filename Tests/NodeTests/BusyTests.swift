@@ -2,6 +2,7 @@ import Core
 import Dispatch
 import Logging
 import Node
+import Pipeline
 import Platform
 import Ports
 import Synchronization

@@ -5,6 +5,7 @@ import Telemetry
 import Testing
 
 @testable import Node
+@testable import Pipeline
 
 /// Expected ranges of next readings, from the owner's memory to the wire format.
 struct ExpectedRangeTests {

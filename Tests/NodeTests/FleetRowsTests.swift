@@ -4,6 +4,7 @@ import Telemetry
 import Testing
 
 @testable import Node
+@testable import Pipeline
 
 @Suite struct FleetRowsTests {
     /// Devices come, change and go, slots close, and the clock runs and steps back.

@@ -5,6 +5,7 @@ import Telemetry
 import Testing
 
 @testable import Node
+@testable import Pipeline
 
 /// How long a `/latest` response may be cached.
 @Suite struct LatestTests {
@@ -78,9 +79,10 @@ import Testing
         let owner = Owner(name: "n0", incarnation: 1)
         let reply = LatestReply(devices: [], warm: SlotSet(), version: 7, validFor: 0)
         func entry(until time: Int64) -> LatestCache.Entry {
-            LatestCache.Entry(
-                parts: [owner: .init(reply: reply, validUntil: Moment(microseconds: time))],
-                answer: LatestAnswer(devices: [], missing: []))
+            var entry = LatestCache.Entry()
+            entry.parts = [owner: .init(reply: reply, validUntil: Moment(microseconds: time))]
+            entry.answer = LatestAnswer(devices: [], missing: [])
+            return entry
         }
         var queries: [LatestQuery] = []
         for limit in 1...3 {

@@ -4,6 +4,7 @@ import Telemetry
 import Testing
 
 @testable import Node
+@testable import Pipeline
 
 /// Silences in the live feed, from an owner's memory to the events of a stream. Times in seconds.
 struct LiveSilenceTests {
@@ -90,9 +91,10 @@ struct LiveSilenceTests {
 
     @Test func theNewestRowOfASeriesThatFellSilentSaysSo() {
         let rows = [Self.row(2), Self.row(3), Self.row(3, isSilent: true)]
-        #expect(Node.newest(of: rows) == [Self.row(3, isSilent: true)])
-        #expect(Node.newest(of: rows + [Self.row(20)]) == [Self.row(20)])
-        #expect(Node.newest(of: [Self.row(20), Self.row(3, isSilent: true)]) == [Self.row(20)], "another owner's")
+        #expect(LiveReading.newest(of: rows) == [Self.row(3, isSilent: true)])
+        #expect(LiveReading.newest(of: rows + [Self.row(20)]) == [Self.row(20)])
+        #expect(
+            LiveReading.newest(of: [Self.row(20), Self.row(3, isSilent: true)]) == [Self.row(20)], "another owner's")
     }
 
     @Test func anEpisodeBeginsWithTheSilenceAndEndsWithTheFirstReading() throws {

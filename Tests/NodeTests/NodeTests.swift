@@ -1,6 +1,7 @@
 import Foundation
 import Logging
 import Node
+import Pipeline
 import Ports
 import ServiceLifecycle
 import Synchronization

@@ -4,6 +4,7 @@ import Simulation
 import Synchronization
 import Telemetry
 import Testing
+import Upkeep
 
 /// Single pruner runs and the conditions that block deletion. `PruneWorld` checks invariants across many runs.
 @Suite struct PrunerTests {

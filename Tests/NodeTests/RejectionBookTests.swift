@@ -1,4 +1,5 @@
 import Node
+import Pipeline
 import Ports
 import Telemetry
 import Testing

@@ -9,6 +9,7 @@ import Testing
 import Transport
 
 @testable import Node
+@testable import Pipeline
 
 /// Like the overview of 0.1 and 0.2, it lacks call 7.
 distributed actor OverviewWithoutReport: WireActor {

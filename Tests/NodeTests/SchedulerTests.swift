@@ -8,6 +8,7 @@ import Simulation
 import Synchronization
 import Telemetry
 import Testing
+import Upkeep
 
 @Suite(.timeLimit(.minutes(2))) struct SchedulerTests {
     /// An in-memory lease keeper that can simulate outages.

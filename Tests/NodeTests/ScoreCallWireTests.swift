@@ -1,5 +1,6 @@
 import Core
 import Node
+import Pipeline
 import Ports
 import Telemetry
 import Testing

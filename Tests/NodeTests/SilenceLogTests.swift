@@ -3,6 +3,7 @@ import Telemetry
 import Testing
 
 @testable import Node
+@testable import Pipeline
 
 /// The buffer that holds silences until they are stored.
 struct SilenceLogTests {

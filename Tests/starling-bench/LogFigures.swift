@@ -2,6 +2,7 @@ import Core
 import Glibc
 import Harness
 import Node
+import Pipeline
 import Telemetry
 
 /// Times synced appends to the ingest log. The baseline writes as many bytes to a preallocated file.

@@ -1,4 +1,4 @@
-// The standard headers that most C++ files of the build include. See clang.cfg.
+// The headers that most C++ files of the build include. See clang.cfg.
 #include <algorithm>
 #include <array>
 #include <atomic>
@@ -14,3 +14,8 @@
 #include <string_view>
 #include <type_traits>
 #include <utility>
+
+// BoringSSL's files spend half of their time on its public headers, which this one includes.
+#if __has_include(<CNIOBoringSSL_ssl.h>)
+#include <CNIOBoringSSL_ssl.h>
+#endif

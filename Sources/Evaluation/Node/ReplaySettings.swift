@@ -1,4 +1,4 @@
-package import Core
+package import Alerting
 import Detection
 import Telemetry
 

@@ -5,6 +5,11 @@ package enum JSONTree: Hashable, Sendable {
     package struct Member: Hashable, Sendable {
         package let key: String
         package let value: JSONTree
+
+        package init(key: String, value: JSONTree) {
+            self.key = key
+            self.value = value
+        }
     }
 
     /// Also stands for `NaN`, infinite numbers and strings that are no Unicode.

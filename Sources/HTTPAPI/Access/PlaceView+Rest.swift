@@ -1,3 +1,4 @@
+import HTTPServer
 import Ports
 import Telemetry
 
@@ -90,9 +91,4 @@ extension Handlers {
         do { isPermitted = try await isAllowed(view) } catch { throw problem(of: error) }
         guard isPermitted else { throw .otherPlaces }
     }
-}
-
-extension Problem {
-    static let otherPlaces = Problem(
-        kind: .forbidden, detail: "this concerns places that are not yours: ask somebody who has all places")
 }

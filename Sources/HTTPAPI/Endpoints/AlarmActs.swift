@@ -1,5 +1,6 @@
 import Foundation
 import Gate
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports

@@ -1,4 +1,5 @@
 import Detection
+import HTTPServer
 import Ports
 import Telemetry
 
@@ -9,7 +10,7 @@ extension Handlers {
     }
 }
 
-/// The members of alarms and episodes that tell what is usual and what operators did.
+/// The members of alarms that tell what is usual and what operators did.
 extension JSONWriter {
     mutating func writeDetails(of alarm: Alarm, at now: Instant) {
         let seen = alarm.acknowledgement.map { Alarm.Remark(by: $0.by, at: $0.at, note: $0.note) }
@@ -39,28 +40,6 @@ extension JSONWriter {
             key("members")
             array(members) { $0.value($1.text) }
         }
-    }
-
-    mutating func writeDetails(of episode: AnomalyEpisode) {
-        key("what")
-        value(episode.what.rawValue)
-        key("usual")
-        array(episode.usual) { $0.write(usual: $1) }
-        if let alarm = episode.alarm {
-            key("alarm_id")
-            value(alarm.address)
-        }
-    }
-
-    mutating func write(usual range: ClosedRange<Double>) {
-        object { $0.writeBounds(of: range) }
-    }
-
-    mutating func writeBounds(of range: ClosedRange<Double>) {
-        key("low")
-        value(range.lowerBound)
-        key("high")
-        value(range.upperBound)
     }
 
     private mutating func write(remark: Alarm.Remark?) {

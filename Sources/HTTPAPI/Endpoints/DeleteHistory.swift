@@ -1,5 +1,5 @@
-import Formats
 import Gate
+import HTTPServer
 import NIOCore
 import Ports
 import Telemetry

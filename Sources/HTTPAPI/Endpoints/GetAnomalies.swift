@@ -1,3 +1,4 @@
+import HTTPServer
 import HTTPTypes
 import Ports
 import Telemetry
@@ -24,42 +25,5 @@ extension Handlers {
         var json = JSONWriter(capacity: 256 + episodes.count * 320)
         json.array(await node.linked(episodes)) { $0.write($1, names: names) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
-    }
-}
-
-extension JSONWriter {
-    mutating func write(_ episode: AnomalyEpisode, names: NameCatalogue) {
-        object { json in
-            json.key("id")
-            json.value(episode.id.text)
-            json.key("kind")
-            json.value(episode.kind.rawValue)
-            json.key("device_id")
-            json.value(episode.series.device.text)
-            json.key("type")
-            json.value(episode.series.metric.text)
-            json.writeSeriesNames(names.of(episode), episode.series.metric)
-            json.key("start")
-            json.value(episode.start)
-            json.key("peak")
-            json.value(episode.peak)
-            json.key("end")
-            json.value(episode.end)
-            json.key("score")
-            json.value(episode.score)
-            json.key("value")
-            json.value(episode.value)
-            json.member("state", names.state(of: episode))
-            json.key("reason")
-            json.value(episode.reason)
-            json.key("model")
-            json.value(episode.model.description)
-            json.writeFinding(of: episode, names: names)
-            json.writeDetails(of: episode)
-            if !episode.types.isEmpty {
-                json.key("types")
-                json.array(episode.types) { $0.value($1.text) }
-            }
-        }
     }
 }

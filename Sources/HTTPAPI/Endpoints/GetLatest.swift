@@ -1,7 +1,8 @@
+import HTTPServer
 import HTTPTypes
 import NIOCore
-package import Ports
-package import Telemetry
+import Ports
+import Telemetry
 
 /// `GET /latest`: the latest readings of the whole fleet from any node, with an ETag for cheap polling.
 extension Handlers {
@@ -62,70 +63,5 @@ extension Handlers {
         names.map { name in
             String(name.unicodeScalars.map { (0x21...0x7E).contains($0.value) && $0 != "," ? Character($0) : "?" })
         }.joined(separator: ", ")
-    }
-}
-
-extension Substring {
-    var trimmingSpaces: Substring {
-        var text = drop { $0 == " " || $0 == "\t" }
-        while text.last == " " || text.last == "\t" { text.removeLast() }
-        return text
-    }
-}
-
-extension JSONWriter {
-    package mutating func write(_ device: LatestDevice, names: DeviceNames) {
-        object { json in
-            json.key("device_id")
-            json.value(device.device.text)
-            json.key("timestamp")
-            json.value(device.time)
-            json.key("status")
-            json.value(device.isSilent ? "silent" : "online")
-            json.writeMembers(of: names)
-            json.key("metrics")
-            json.array(device.metrics) { $0.write($1, names: names) }
-        }
-    }
-
-    private mutating func write(_ metric: LatestMetric, names: DeviceNames) {
-        object { json in
-            json.writeMembers(of: metric)
-            json.writeMembers(of: metric.metric, in: names)
-            json.member("state", names.metrics[metric.metric]?.states[metric.value])
-        }
-    }
-
-    mutating func writeMembers(of metric: LatestMetric) {
-        key("type")
-        value(metric.metric.text)
-        key("value")
-        value(metric.value)
-        key("result")
-        value(metric.verdict.result.name)
-        key("confidence")
-        value(metric.verdict.confidence)
-        key("score")
-        value(metric.verdict.score)
-        key("model")
-        value(metric.verdict.model.description)
-        key("timestamp")
-        value(metric.time)
-        key("silent")
-        value(metric.isSilent)
-        if let reason = metric.verdict.reason {
-            key("reason")
-            value(reason)
-            key("finding")
-            write(Finding(reason), text: nil)
-        }
-        if let expected = metric.expected {
-            key("expected")
-            array([expected.lowerBound, expected.upperBound]) { $0.value($1) }
-        }
-        if let until = metric.learnsUntil {
-            key("learns_until")
-            value(until)
-        }
     }
 }

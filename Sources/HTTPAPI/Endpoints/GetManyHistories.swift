@@ -1,4 +1,5 @@
 import Formats
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
@@ -112,19 +113,5 @@ extension Handlers {
     /// - Returns: nil if the series was deleted after it was listed.
     @concurrent func unlessDeleted<Value>(_ read: @concurrent () async throws -> Value) async throws -> Value? {
         do { return try await read() } catch let problem as Problem where problem.kind == .notFound { return nil }
-    }
-}
-
-extension JSONWriter {
-    fileprivate mutating func writeLine(
-        _ point: HistoryPoint, _ series: Series, _ names: DeviceNames?, _ states: [Double: String]
-    ) {
-        object { json in
-            json.member("device_id", series.device.text)
-            json.member("type", series.metric.text)
-            if let names { json.writeSeriesNames(names, series.metric) }
-            json.writeMembers(of: point, states: states)
-        }
-        endLine()
     }
 }

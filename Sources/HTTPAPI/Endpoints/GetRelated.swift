@@ -1,4 +1,5 @@
 import Detection
+import HTTPServer
 import HTTPTypes
 import Ports
 import Telemetry

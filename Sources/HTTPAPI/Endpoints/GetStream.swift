@@ -1,4 +1,5 @@
 import Gate
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
@@ -83,17 +84,5 @@ extension Handlers {
             }
         }
         try await stream.write(events.take())
-    }
-}
-
-extension JSONWriter {
-    mutating func write(_ reading: LiveReading, names: NameCatalogue) {
-        object { json in
-            json.key("device_id")
-            json.value(reading.device.text)
-            json.writeMembers(of: reading.metric)
-            let series = Series(device: reading.device, metric: reading.metric.metric)
-            json.member("state", names.states(of: series)[reading.metric.value])
-        }
     }
 }

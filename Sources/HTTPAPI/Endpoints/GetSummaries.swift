@@ -1,4 +1,4 @@
-import Formats
+import HTTPServer
 import HTTPTypes
 import Ports
 import Telemetry

@@ -1,5 +1,6 @@
 import Formats
 import Gate
+import HTTPServer
 import HTTPTypes
 import Logging
 import NIOCore

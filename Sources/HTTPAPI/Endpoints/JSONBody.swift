@@ -1,4 +1,4 @@
-import Formats
+import HTTPServer
 import HTTPTypes
 import NIOCore
 
@@ -17,11 +17,11 @@ extension Handlers {
 
     /// Collects a body of any media type, and decompresses it.
     func plainBody(_ call: Call, bytesMax: Int) async throws -> ByteBuffer {
-        let isPacked = try Self.isPacked(call.headers)
+        let isPacked = try GzipBody.isPacked(call.headers)
         let tooLarge = Problem(kind: .tooLarge, detail: "the body must be at most \(bytesMax >> 10) KiB")
         guard isPacked else { return try await wholeBody(call, bytesMax: bytesMax, tooLarge: tooLarge) }
         try begin(call, bytesMax: bytesMax, tooLarge: tooLarge)
-        return ByteBuffer(bytes: try await Self.unpacked(call.body, bytesMax: bytesMax, tooLarge: tooLarge))
+        return ByteBuffer(bytes: try await GzipBody.unpacked(call.body, bytesMax: bytesMax, tooLarge: tooLarge))
     }
 
     private func begin(_ call: Call, bytesMax: Int, tooLarge: Problem) throws(Problem) {
@@ -38,31 +38,5 @@ extension Handlers {
             bytes.writeBuffer(&part)
         }
         return bytes
-    }
-
-    static func isPacked(_ headers: RequestHeaders) throws(Problem) -> Bool {
-        guard let coding = headers[.contentEncoding] else { return false }
-        if MediaType.isEssence("identity", of: coding) { return false }
-        if MediaType.isEssence("gzip", of: coding) || MediaType.isEssence("x-gzip", of: coding) { return true }
-        throw Problem(
-            kind: .mediaType, detail: "the only supported Content-Encoding is gzip", headers: [.acceptEncoding: "gzip"])
-    }
-
-    /// Decompresses chunk by chunk, so that a decompression bomb is stopped as soon as it reaches the limit.
-    static func unpacked(
-        _ body: RequestBodyReader, bytesMax: Int, tooLarge: Problem
-    ) async throws -> [UInt8] {
-        let decoder = GzipDecoder(limitBytes: bytesMax)
-        var unpacked: [UInt8] = []
-        do {
-            try await body.forEach { part in
-                try part.withUnsafeReadableBytes { try decoder.decode($0, into: &unpacked) }
-            }
-            try decoder.finish()
-        } catch let error as GzipError {
-            if case .tooLarge = error { throw tooLarge }
-            throw Problem.badRequest(error.description)
-        }
-        return unpacked
     }
 }

@@ -1,4 +1,5 @@
 import Gate
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports

@@ -1,3 +1,4 @@
+import HTTPServer
 import Ports
 import Telemetry
 

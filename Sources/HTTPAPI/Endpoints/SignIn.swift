@@ -1,8 +1,10 @@
 import Foundation
 import Gate
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
+import Setup
 import Telemetry
 
 /// `/session`: signs in to and out of the dashboard, and tells who is signed in and what they may do.

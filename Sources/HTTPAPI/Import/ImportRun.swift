@@ -1,5 +1,6 @@
 import Formats
 import Gate
+import HTTPServer
 import Ports
 import Telemetry
 

@@ -1,8 +1,10 @@
 import Formats
 import Foundation
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
+import Reports
 import Telemetry
 
 /// `GET /report`: the log of a place for one month.

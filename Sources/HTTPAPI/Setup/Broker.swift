@@ -1,7 +1,9 @@
 import Foundation
 import Gate
+import HTTPServer
 import HTTPTypes
 import Ports
+import Setup
 import Telemetry
 
 /// `/broker`: which MQTT broker the nodes read. No answer shows its password.

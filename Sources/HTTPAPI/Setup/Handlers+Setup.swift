@@ -1,7 +1,8 @@
-import Gate
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
+import Setup
 import Telemetry
 
 /// What the routes of the set-up share.

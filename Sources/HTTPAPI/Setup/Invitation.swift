@@ -1,6 +1,7 @@
-import Gate
+import HTTPServer
 import HTTPTypes
 import Ports
+import Setup
 import Telemetry
 
 /// `/invitation/{token}`: the page on which an invited person chooses a password.

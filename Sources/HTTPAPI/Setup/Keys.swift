@@ -1,6 +1,8 @@
 import Gate
+import HTTPServer
 import HTTPTypes
 import Ports
+import Setup
 import Telemetry
 
 /// `/keys`: the keys for devices that administrators make on the page. Those of `--api-keys` are not among them.

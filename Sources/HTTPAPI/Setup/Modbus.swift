@@ -1,7 +1,9 @@
 import Gate
+import HTTPServer
 import HTTPTypes
 import NIOCore
 import Ports
+import Setup
 import Telemetry
 
 /// `/modbus`: the state of the Modbus links, the maps of the Set-up page, and live values for its form.

@@ -1,6 +1,8 @@
 import Gate
+import HTTPServer
 import HTTPTypes
 import Ports
+import Setup
 import Telemetry
 
 /// `/people`: who may sign in, and with which role.

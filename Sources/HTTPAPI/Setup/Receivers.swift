@@ -1,7 +1,9 @@
 import Foundation
 import Gate
+import HTTPServer
 import HTTPTypes
 import Ports
+import Setup
 import Telemetry
 
 /// `/receivers`: who is told of alarms, and whether that works. No answer shows an address.

@@ -1,3 +1,4 @@
+import Alerting
 import Core
 import CoreMetrics
 import Ports
@@ -14,7 +15,7 @@ package enum AlertMetrics {
     static let sends = Meter(label: "starling_alerts_sender")
 
     /// See `NodeMetrics.begin`.
-    static func begin() {
+    package static func begin() {
         _ = [told, muted, grouped, delivered, failed, givenUp]
         _ = [pending, sends]
     }

@@ -1,4 +1,4 @@
-package import Core
+package import Alerting
 package import Ports
 package import Telemetry
 

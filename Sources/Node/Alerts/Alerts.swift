@@ -1,7 +1,9 @@
+import Alerting
 import Core
 import CoreMetrics
 import Detection
 import Logging
+import Pipeline
 import Platform
 import Ports
 import Telemetry

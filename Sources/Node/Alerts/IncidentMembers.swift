@@ -1,4 +1,4 @@
-import Core
+import Alerting
 import Ports
 import Telemetry
 

@@ -1,9 +1,11 @@
 import Core
 import Foundation
 import Logging
+import Pipeline
 import Platform
 import Ports
 import Telemetry
+import Upkeep
 
 /// What a node keeps in its data folder for a start before its store: limits, names, and faults that wait for the store.
 /// It also keeps how its disks have filled.

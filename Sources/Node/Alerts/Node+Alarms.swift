@@ -1,4 +1,5 @@
 import Distributed
+import Pipeline
 import Platform
 package import Ports
 package import Telemetry

@@ -1,5 +1,7 @@
+import Alerting
 import Core
 import Distributed
+import Pipeline
 import Platform
 package import Ports
 import Synchronization

@@ -1,7 +1,8 @@
-import Core
+import Alerting
 import Formats
 import Platform
 import Ports
+import Reports
 import Telemetry
 
 /// Composes bulletins from the store.

@@ -1,9 +1,11 @@
 import Core
 import Detection
 import Distributed
+import Pipeline
 import Ports
 import Synchronization
 import Telemetry
+import Upkeep
 
 /// Brings together what single owners cannot judge or tell: the samples of peers, their alarms, and forecasts.
 extension Node {

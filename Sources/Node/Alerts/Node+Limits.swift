@@ -1,7 +1,8 @@
-import Core
+import Alerting
 import Detection
 import Distributed
 import Logging
+import Pipeline
 package import Ports
 import Synchronization
 package import Telemetry

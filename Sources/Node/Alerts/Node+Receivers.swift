@@ -1,4 +1,4 @@
-import Core
+import Alerting
 import Platform
 package import Ports
 import Synchronization

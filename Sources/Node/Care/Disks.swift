@@ -1,8 +1,8 @@
-import Core
 import Foundation
 import Platform
 import Ports
 import Telemetry
+import Upkeep
 
 /// Watches the disks of the data folder and of an embedded store, on a thread of its own, because a failing disk blocks.
 actor Disks {

@@ -1,6 +1,7 @@
-package import Formats
 import Foundation
 import HTTPClient
+package import Messages
+import Pipeline
 import Platform
 package import Ports
 import Synchronization

@@ -1,10 +1,12 @@
 import Core
 import Distributed
 import Logging
+import Pipeline
 import Platform
 package import Ports
 import Synchronization
 package import Telemetry
+import Upkeep
 
 /// A node looks after itself: it observes its troubles, and the sender collects those of all nodes
 /// (docs/develop/decisions/0044).

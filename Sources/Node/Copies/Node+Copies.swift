@@ -1,5 +1,6 @@
 package import Core
 import Distributed
+import Pipeline
 import Platform
 import Ports
 import Synchronization

@@ -1,8 +1,10 @@
 import Core
+import Pipeline
 import Platform
 import Ports
 import Synchronization
 import Telemetry
+import Upkeep
 
 /// Accounts for the logs that have no live node.
 extension Node {

@@ -1,6 +1,7 @@
 import Core
 import Detection
 import Distributed
+import Pipeline
 import Platform
 package import Ports
 import Telemetry

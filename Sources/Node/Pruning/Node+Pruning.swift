@@ -1,9 +1,11 @@
-package import Core
+import Core
 import Distributed
+import Pipeline
 import Platform
 package import Ports
 import Synchronization
 package import Telemetry
+package import Upkeep
 
 /// This node's part in pruning.
 extension Node {

@@ -1,7 +1,9 @@
 import Core
 import CoreMetrics
 import Logging
+import Pipeline
 import Ports
+import Upkeep
 
 /// One term as the leader.
 extension Scheduler {

@@ -1,9 +1,11 @@
-package import Core
+import Core
 import CoreMetrics
 package import Logging
+import Pipeline
 package import Ports
 import Synchronization
 package import Telemetry
+package import Upkeep
 
 /// The scheduler role: competes for the pruner's lease and runs the pruner while holding it.
 ///

@@ -1,7 +1,7 @@
-package import Core
 package import Ports
 import Synchronization
 package import Telemetry
+package import Upkeep
 
 /// A node's pruning rules and lease configuration.
 package struct Scheduling: Sendable {

@@ -1,6 +1,7 @@
 import Blocks
 import Platform
 package import Ports
+import SQL
 import Synchronization
 import Telemetry
 

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Copies a table from SQLite to PostgreSQL, by the names and the types of the columns there.

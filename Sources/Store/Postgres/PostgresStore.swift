@@ -1,6 +1,7 @@
 package import Logging
 import Platform
 package import Ports
+import SQL
 import Synchronization
 package import Telemetry
 

@@ -1,3 +1,4 @@
+import SQL
 import Telemetry
 
 /// Caches recently used series IDs. IDs are never reused, so an entry is valid until its series is deleted. The writer

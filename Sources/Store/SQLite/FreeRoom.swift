@@ -1,4 +1,5 @@
 import Ports
+import SQL
 
 /// Gives the room of deleted rows back to the disk (https://www.sqlite.org/pragma.html#pragma_incremental_vacuum).
 ///

@@ -1,6 +1,7 @@
 import CDatabases
 import Glibc
 import Ports
+import SQL
 import Telemetry
 
 /// One compiled statement of one connection, freed with this object. Positions count from 1 in parameters and from 0

@@ -1,6 +1,7 @@
 import Blocks
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 /// One connection to the file, closed with this object. It has no mutex: only one thread may use it at a time.

@@ -2,6 +2,7 @@ import CDatabases
 import Glibc
 import Platform
 package import Ports
+import SQL
 package import Telemetry
 
 /// Reads and changes the flock ID of a SQLite file.

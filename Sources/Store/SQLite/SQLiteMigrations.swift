@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// The schema as numbered migrations. Never edit a released migration; add a new one.

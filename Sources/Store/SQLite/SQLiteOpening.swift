@@ -1,6 +1,7 @@
 import CDatabases
 import Glibc
 import Ports
+import SQL
 import Telemetry
 
 /// Opens the connections and migrates the schema. The caller must hold the write lock: if two nodes opened a new file

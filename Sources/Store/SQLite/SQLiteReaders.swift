@@ -1,5 +1,6 @@
 import Dispatch
 import Ports
+import SQL
 import Synchronization
 import Telemetry
 

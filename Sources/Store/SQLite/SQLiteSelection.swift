@@ -1,4 +1,5 @@
 import Ports
+import SQL
 
 /// `SQLDialect.among` for a statement that binds its parameters by number.
 struct SQLiteSelection {

@@ -1,4 +1,5 @@
 package import Ports
+import SQL
 package import Telemetry
 
 /// Finds out what a limit on the store's size demands.

@@ -1,4 +1,5 @@
 package import Ports
+import SQL
 package import Telemetry
 
 /// The pruner's store methods.

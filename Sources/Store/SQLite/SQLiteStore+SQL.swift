@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Gives each shared store method its connection and its transaction.

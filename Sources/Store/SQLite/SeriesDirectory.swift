@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 /// Resolves names to IDs within a transaction: from the cache, from the tables, or by inserting.

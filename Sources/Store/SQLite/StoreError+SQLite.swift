@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 
 extension StoreError {
     /// Maps a SQLite result code (https://www.sqlite.org/rescode.html); the transaction has been rolled back. MISUSE

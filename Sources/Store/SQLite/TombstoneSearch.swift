@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Finds the newest tombstones in a set of slots by merging the newest of each slot.

@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 /// The writer's state while the file is open. Only the actor `Writer` accesses it.

@@ -2,6 +2,7 @@ import Blocks
 import CDatabases
 import Logging
 import Ports
+import SQL
 import Telemetry
 
 extension Writer {

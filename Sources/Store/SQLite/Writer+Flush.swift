@@ -1,6 +1,7 @@
 import CDatabases
 import Logging
 import Ports
+import SQL
 import Telemetry
 
 extension Writer {

@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 extension Writer {

@@ -1,6 +1,7 @@
 import Logging
 import Platform
 import Ports
+import SQL
 import Telemetry
 
 /// Runs all write transactions serially on a dedicated thread. Each method is one transaction without `await`. Larger

@@ -1,10 +1,13 @@
 import Formats
 import Gate
 import HTTPAPI
+import HTTPServer
 import Logging
 import Node
+import Pipeline
 import Ports
 import ServiceLifecycle
+import Setup
 import Telemetry
 
 /// Builds the HTTP server's configuration: API keys, certificate, allowed origins and limits.

@@ -1,9 +1,10 @@
-import Core
 import Foundation
+import Lease
 import Node
+import Pipeline
 import Ports
-import Store
 import Telemetry
+import Upkeep
 
 /// Builds the lease adapter and the pruner's rules from the settings.
 enum LeaseAssembly {

@@ -1,6 +1,7 @@
 import Core
 import Logging
 import Node
+import Pipeline
 import Transport
 
 /// Binds the sockets by which other nodes reach this one: UDP for gossip and TCP for calls, on one port number.

@@ -4,9 +4,11 @@ import Foundation
 import Gate
 import Glibc
 import HTTPAPI
+import HTTPServer
 import Logging
 import MQTT
 import Node
+import Pipeline
 import Platform
 import Ports
 import ServiceLifecycle
@@ -25,10 +27,13 @@ enum NodeAssembly {
     static func run(_ settings: NodeSettings, version: String, logger: Logger) async throws {
         MemoryTrim.prepare()
         let inputs = try SourceAssembly(settings)
-        let help = ([NodeMetrics.help] + inputs.sources.map(\.metricsHelp)).joined().map { ($0.key, $0.value) }
+        let help = ([NodeMetrics.help, AlertMetrics.help] + inputs.sources.map(\.metricsHelp)).joined().map {
+            ($0.key, $0.value)
+        }
         let metrics = PrometheusMetrics(help: HTTPAPI.metricsHelp.merging(help) { first, _ in first })
         MetricsSystem.bootstrap(metrics)
         NodeMetrics.begin()
+        AlertMetrics.begin()
         let scheduling = try LeaseAssembly.scheduling(settings)
         let receivers = try WebhookAssembly.receivers(settings, version: version)
         let telling = try WebhookAssembly.telling(settings, to: receivers, version: version)

@@ -1,8 +1,8 @@
 import Foundation
-import Gate
 import Logging
 import Platform
 import Ports
+import Setup
 
 /// Builds a node's copy of the set-up, and chooses the keys that encrypt its secrets.
 enum SetupAssembly {

@@ -1,7 +1,8 @@
-import Core
-import Formats
+import Alerting
 import Foundation
+import Messages
 import Node
+import Pipeline
 import Ports
 import Telemetry
 

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Formats
 import Foundation
+import Messages
 import Node
 import Ports
 import Telemetry

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import Logging
 import Node
+import Pipeline
 import Platform
 import Ports
 import ServiceLifecycle

@@ -1,3 +1,4 @@
+import Lease
 import Store
 
 /// The settings with which a node on another machine joins this node's flock.

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Modbus
-import Node
+import Pipeline
 import Telemetry
 
 /// `starling modbus`.

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Formats
 import Foundation
-import HTTPAPI
 import HTTPClient
+import HTTPServer
 import Telemetry
 
 /// `starling names`.

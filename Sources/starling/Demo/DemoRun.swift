@@ -1,6 +1,7 @@
 import Foundation
 import HTTPClient
 import Node
+import Pipeline
 import Platform
 import Telemetry
 

@@ -1,3 +1,4 @@
+import Formats
 package import Telemetry
 
 /// Encodes bodies of `POST /data`.
@@ -17,31 +18,5 @@ package enum MessageBody {
         }
         if messages.count != 1 { json.endArray() }
         return json.bytes
-    }
-}
-
-/// The parts of one message of `POST /data`.
-extension JSONWriter {
-    mutating func beginMessage(of device: DeviceID, at time: Instant) {
-        beginObject()
-        member("device_id", device.text)
-        key("timestamp")
-        value(time)
-        key("metrics")
-        beginArray()
-    }
-
-    mutating func write(_ metric: Metric, _ value: Double) {
-        object { json in
-            json.member("type", metric.text)
-            // The first prototype's devices wrote whole numbers with a fraction.
-            json.key("value")
-            json.value(json: Array(value.description.utf8))
-        }
-    }
-
-    mutating func endMessage() {
-        endArray()
-        endObject()
     }
 }

@@ -1,4 +1,4 @@
-import Formats
+package import Formats
 import ServiceLifecycle
 import Synchronization
 import Telemetry

@@ -1,4 +1,4 @@
-import Formats
+package import Formats
 package import Telemetry
 
 /// The state machine of a replay or import: what to send or retry, when and where. It does no I/O.

@@ -1,3 +1,4 @@
+package import Alerting
 package import Core
 import Formats
 import Foundation

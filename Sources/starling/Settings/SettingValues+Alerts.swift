@@ -1,6 +1,6 @@
-package import Core
-import Formats
+package import Alerting
 import Foundation
+import Messages
 
 /// The parsers of the settings that say where alerts go.
 extension SettingValues {

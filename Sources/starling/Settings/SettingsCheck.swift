@@ -1,5 +1,5 @@
-import Core
-import Formats
+import Alerting
+import Messages
 import Ports
 
 /// Validates settings that depend on each other.

@@ -1,7 +1,7 @@
 import Foundation
-import Gate
 import Platform
 import Ports
+import Setup
 
 /// The files that `starling setup` writes beside a node's settings. The node's user can read them, and nobody else.
 struct SetupFiles {

@@ -67,7 +67,7 @@ import Testing
         }
     }
 
-    @Test func variablesOfTheContractHaveTheirNames() {
+    @Test func releasedVariablesHaveTheirNames() {
         #expect(Setting.leaseTTL.environment == ["STARLING_LEASE_TTL"])
         #expect(Setting.dataDirectory.environment == ["STARLING_DATA_DIR"])
         #expect(Setting.store.environment == ["STARLING_STORE", "DATABASE_URL"])

@@ -32,7 +32,7 @@ import starling
         } catch { return "\(error)" }
     }
 
-    @Test func theDefaultsAreTheContracts() throws {
+    @Test func theDefaultsAreAsDocumented() throws {
         let printed = try load().settings.printed.map { "\($0.flag) \($0.value)" }
         #expect(
             printed == [

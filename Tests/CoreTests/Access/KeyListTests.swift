@@ -1,4 +1,5 @@
 import Ports
+import Setup
 import Telemetry
 import Testing
 

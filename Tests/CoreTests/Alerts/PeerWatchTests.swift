@@ -1,8 +1,10 @@
+import Alerting
 import Core
 import Detection
 import Ports
 import Telemetry
 import Testing
+import Upkeep
 
 /// Series are compared with their peers, whatever their timestamps.
 @Suite struct PeerWatchTests {

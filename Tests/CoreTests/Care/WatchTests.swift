@@ -2,6 +2,7 @@ import Core
 import Ports
 import Telemetry
 import Testing
+import Upkeep
 
 private let origin = Instant(rfc3339: "2026-11-22T15:00:00Z") ?? .epoch
 private func moment(_ seconds: Int) -> Moment { Moment(microseconds: Int64(seconds) * 1_000_000) }

@@ -2,6 +2,7 @@ import Core
 import Ports
 import Telemetry
 import Testing
+import Upkeep
 
 /// Single decisions about copies. `CopyWorldTests` has the faults.
 struct CopyTests {

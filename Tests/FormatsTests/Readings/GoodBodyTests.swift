@@ -3,7 +3,7 @@ import Telemetry
 import Testing
 
 struct GoodBodyTests {
-    @Test func theContractsExampleGivesItsTwoReadings() throws {
+    @Test func theManualsExampleGivesItsTwoReadings() throws {
         let body = #"""
             {"device_id":"device-01","timestamp":"2026-11-22T15:04:05Z",
              "metrics":[{"type":"temperature","value":21.5},{"type":"humidity","value":40}]}

@@ -1,3 +1,4 @@
+import Alerting
 package import Core
 package import Telemetry
 

@@ -1,6 +1,7 @@
 import Core
 import Ports
 import Telemetry
+import Upkeep
 
 /// The result of the lease simulation for one seed.
 package struct LeaseReport: Sendable, CustomStringConvertible {

@@ -1,6 +1,7 @@
 import Core
 import Ports
 import Telemetry
+import Upkeep
 
 extension LeaseWorld {
     // MARK: Message delays

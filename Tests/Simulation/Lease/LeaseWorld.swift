@@ -1,6 +1,7 @@
 import Core
 import Ports
 import Telemetry
+import Upkeep
 
 /// Simulates nodes competing for a lease, the lease server and the store's fencing tokens, on drifting virtual clocks.
 ///

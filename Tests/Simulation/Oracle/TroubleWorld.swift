@@ -1,6 +1,8 @@
+import Alerting
 import Core
 import Ports
 import Telemetry
+import Upkeep
 
 /// Proves that no schedule of faults leaves a flock blind without a system alarm or a missed heartbeat.
 ///

@@ -1,5 +1,6 @@
-package import Core
+import Core
 import Telemetry
+package import Upkeep
 
 /// The scenario of a `PruneWorld`, generated from its seed. Times are in microseconds, aligned to simulation steps.
 package struct PruneScenario: Sendable {

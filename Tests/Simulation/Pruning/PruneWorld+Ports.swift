@@ -1,6 +1,7 @@
-package import Core
+import Core
 package import Ports
 package import Telemetry
+package import Upkeep
 
 /// The pruner's ports, backed by the simulation.
 extension PruneWorld: PrunedFlock {

@@ -1,6 +1,7 @@
 import Core
 import Ports
 import Telemetry
+import Upkeep
 
 /// Runs the pruner against simulated devices, nodes and a store, each of which has outages.
 ///

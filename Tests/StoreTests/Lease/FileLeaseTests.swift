@@ -1,5 +1,6 @@
 import Foundation
 import Harness
+import Lease
 import Ports
 import Store
 import Telemetry

@@ -2,6 +2,7 @@ import Depth
 import Harness
 import Logging
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing

@@ -3,6 +3,7 @@ import Ports
 import Telemetry
 import Testing
 
+@testable import SQL
 @testable import Store
 @testable import StoreKit
 

@@ -2,6 +2,7 @@ import Depth
 import Dispatch
 import Glibc
 import Ports
+import SQL
 import Store
 import Synchronization
 import Telemetry

@@ -1,5 +1,6 @@
 import Foundation
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing

@@ -1,5 +1,6 @@
 import Glibc
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing

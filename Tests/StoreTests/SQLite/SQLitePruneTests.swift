@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Synchronization
 import Telemetry
 import Testing

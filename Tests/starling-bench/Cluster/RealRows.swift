@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import Ports
+import Reports
 import Telemetry
 import Transport
 

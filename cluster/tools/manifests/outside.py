@@ -26,7 +26,7 @@ def check_image(facts: Facts) -> Findings:
     for package in packages:
         if package not in text:
             yield f"cluster/Dockerfile: cluster/up installs {package}, the image does not"
-    lists = [required(rf"^{name}_FLAGS=\((.*)\)$", builds, re.MULTILINE).group(1) for name in ("RELEASE", "STATIC")]
+    lists = [required(rf"^{name}_FLAGS=\((.*)\)$", builds, re.MULTILINE).group(1) for name in ("COMMON", "STATIC")]
     root = required(r"^WORKDIR (.*)$", text, re.MULTILINE).group(1)
     flags = {*shlex.split(" ".join(lists).replace("$ROOT", root)), "--product", "starling"}
     built = re.search(r"swift build ([^&\n]*)", text.replace("\\\n", ""))

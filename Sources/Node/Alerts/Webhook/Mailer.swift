@@ -1,7 +1,7 @@
 import CCurl
-import Formats
 import Foundation
 import HTTPClient
+import Messages
 import Ports
 import Synchronization
 

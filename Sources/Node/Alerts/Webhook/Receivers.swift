@@ -1,5 +1,6 @@
-package import Core
+package import Alerting
 import Formats
+import Messages
 import Platform
 package import Ports
 import Synchronization

@@ -1,6 +1,6 @@
-package import Formats
 import Foundation
 import HTTPClient
+package import Messages
 package import Ports
 package import Telemetry
 

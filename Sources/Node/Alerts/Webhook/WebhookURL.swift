@@ -1,4 +1,4 @@
-package import Formats
+package import Messages
 import Platform
 package import Ports
 

@@ -1,3 +1,4 @@
+import SQL
 import Telemetry
 
 /// Caches one connection's recently used IDs. IDs are never reused, so an entry is valid until its device is deleted.

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Atomically stores readings and advances a log's checkpoint; see `ReadingStore.commit`.

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// A statement parameter in PostgreSQL's binary format. Its type is explicit, so the server infers nothing.

@@ -1,6 +1,7 @@
 import Logging
 import Platform
 import Ports
+import SQL
 import Telemetry
 
 /// A connection and its dedicated thread. It connects on first use and reconnects after a loss. While the server is

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// The cached summary of a series for long charts. For each ten-minute stretch it holds the lowest and highest

@@ -1,5 +1,6 @@
 import Platform
 import Ports
+import SQL
 import Telemetry
 
 /// Computes outlines: on demand for a chart, and in advance for series with many readings.

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// See `ReadingStore.outline`. The edges of the range and readings too recent for outlines are read raw.

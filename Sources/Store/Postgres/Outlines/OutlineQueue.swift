@@ -1,3 +1,4 @@
+import SQL
 import Telemetry
 
 /// The series with so many readings not yet outlined that their first chart would be slow.

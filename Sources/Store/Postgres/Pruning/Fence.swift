@@ -1,5 +1,6 @@
 import Platform
 import Ports
+import SQL
 import Telemetry
 
 /// Transactions that lock the pruner's job row, so that a new fencing token cannot be issued while one runs.

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// The table `silences`.

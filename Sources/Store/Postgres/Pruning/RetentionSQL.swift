@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Deletes expired readings: whole chunks on a hypertable, otherwise series by series.

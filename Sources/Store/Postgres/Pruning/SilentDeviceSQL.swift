@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Queries devices by the time they last reported.

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// A query for one page of a series' readings.

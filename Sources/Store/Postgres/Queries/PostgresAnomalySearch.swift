@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Finds anomalous readings, newest first and window by window, each with the next normal reading of its series.

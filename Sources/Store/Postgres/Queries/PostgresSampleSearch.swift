@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Fetches the newest readings of a seeded random sample of a metric's series, searching windows newest first.

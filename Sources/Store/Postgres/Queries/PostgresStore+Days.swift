@@ -1,4 +1,5 @@
 package import Ports
+import SQL
 package import Telemetry
 
 /// Reads for a report. The server sends a page as two arrays, which costs a fraction of sending its rows.

@@ -1,4 +1,5 @@
 package import Ports
+import SQL
 package import Telemetry
 
 /// Time range queries. On a hypertable a long range takes one statement per window, so that other queries can

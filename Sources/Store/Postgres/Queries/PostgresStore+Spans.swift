@@ -1,4 +1,5 @@
 package import Ports
+import SQL
 import Telemetry
 
 extension PostgresStore {

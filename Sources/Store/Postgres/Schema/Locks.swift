@@ -1,7 +1,9 @@
+import SQL
+
 /// The lock that writers hold shared and a deletion holds exclusively, until their transactions end. It is a table lock
 /// because, unlike row locks, those are granted in request order.
 enum DeletionLock {
-    static let keepOut = Link.Statement("LOCK TABLE flock IN ROW SHARE MODE")
+    static let keepOut = Link.Statement(SQLDialect.keepDeletionsOut)
     static let take = Link.Statement("LOCK TABLE flock IN EXCLUSIVE MODE")
 }
 

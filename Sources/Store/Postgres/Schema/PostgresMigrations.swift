@@ -1,3 +1,5 @@
+import SQL
+
 /// The schema as numbered migrations. Never edit a released migration; add a new one.
 enum PostgresMigrations {
     /// `all[i]` migrates from version i to version i + 1.

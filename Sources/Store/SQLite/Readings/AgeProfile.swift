@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// How the room of packed readings spreads over time. That of a block counts as evenly spread between its ends.

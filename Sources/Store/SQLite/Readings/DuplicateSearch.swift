@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 
 /// For each series, a time that none of its stored readings is after. A later reading cannot be a duplicate.
 ///

@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 /// Inserts a transaction's rows into `readings` while the file keeps rows, and tells what became of each.

@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Telemetry
 
 /// Whether a file's readings go into blocks, or into the rows that 0.1 and 0.2 can read.

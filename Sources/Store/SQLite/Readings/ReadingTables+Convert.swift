@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 import Telemetry
 
 /// Moves readings between rows and blocks. Each step is a part of one transaction, so a crash loses and repeats nothing.

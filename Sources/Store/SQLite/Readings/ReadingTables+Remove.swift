@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 
 /// Deletes readings, wherever they are.
 extension ReadingTables {

@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 
 /// Puts new readings into blocks and runs, and merges runs.
 extension ReadingTables {

@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 import Synchronization
 import Telemetry
 

@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 import Telemetry
 
 /// Anomalous readings, newest first, each with the next normal reading of its series.

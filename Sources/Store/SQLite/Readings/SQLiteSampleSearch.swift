@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 import Telemetry
 
 /// Fetches the readings of a seeded random sample of a metric's series.

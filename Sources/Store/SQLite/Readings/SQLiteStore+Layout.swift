@@ -1,5 +1,6 @@
 import Logging
 package import Ports
+import SQL
 import Synchronization
 package import Telemetry
 

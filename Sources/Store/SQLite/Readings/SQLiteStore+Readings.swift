@@ -1,5 +1,6 @@
 import Blocks
 package import Ports
+import SQL
 package import Telemetry
 
 /// The store's methods that read or delete readings.

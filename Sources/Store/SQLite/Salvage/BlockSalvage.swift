@@ -1,5 +1,6 @@
 import Blocks
 import Ports
+import SQL
 import Telemetry
 
 /// Copies the readable blocks and runs of a damaged file, as blocks.

@@ -1,4 +1,5 @@
 import Glibc
+import SQL
 
 /// Finds readings on the pages of a damaged file that SQLite cannot reach, because a page above them is lost.
 ///

@@ -1,5 +1,6 @@
 import Platform
 package import Ports
+import SQL
 package import Telemetry
 
 /// Copies all that is readable of a damaged store into a new one.

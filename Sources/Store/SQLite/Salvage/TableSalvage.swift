@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 /// Copies the readable rows of one table of a damaged file.

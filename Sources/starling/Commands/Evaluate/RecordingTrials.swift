@@ -1,5 +1,6 @@
 import Evaluation
 import Node
+import Pipeline
 import Telemetry
 
 /// Replays recorded devices through detection with a node's default settings.

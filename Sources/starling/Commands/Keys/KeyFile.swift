@@ -2,6 +2,7 @@ import Formats
 import Foundation
 import Gate
 import Ports
+import Setup
 import Telemetry
 
 /// The nodes' file of API keys, read as they read it.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Formats
 import Foundation
 import Ports
+import Setup
 import Telemetry
 
 extension KeysCommand {

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Gate
 import Ports
+import Setup
 import Telemetry
 
 /// `starling keys`.

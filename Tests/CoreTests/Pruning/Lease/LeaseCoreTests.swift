@@ -2,6 +2,7 @@ import Core
 import Ports
 import Telemetry
 import Testing
+import Upkeep
 
 /// How a single `LeaseCore` handles events.
 @Suite struct LeaseCoreTests {

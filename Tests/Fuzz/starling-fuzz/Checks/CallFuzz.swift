@@ -4,7 +4,7 @@ import Telemetry
 import Transport
 
 #if !FUZZING
-    @testable import Node
+    @testable import Pipeline
 #endif
 
 /// Fuzzes the arguments and results of calls between nodes. The first byte selects the type. Every decoded value must

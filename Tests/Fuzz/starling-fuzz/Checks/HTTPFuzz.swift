@@ -5,6 +5,8 @@ import NIOEmbedded
 import NIOHTTP1
 import Telemetry
 
+@testable import HTTPServer
+
 #if !FUZZING
     @testable import HTTPAPI
 #endif
@@ -36,7 +38,7 @@ enum HTTPFuzz: FuzzCheck {
         let target = RequestTarget(uri)
         precondition(target.path.utf8.count + target.query.utf8.count <= max(1, uri.utf8.count), "\(uri)")
         checkDecoded(target.path)
-        if let match = RouteMatch(path: target.path) {
+        if let match = RouteTable.router.match(uri) {
             let template = match.route.template
             precondition(match.parameters.count == template.count { $0 == "{" }, "\(uri) is \(template)")
             precondition(!match.parameters.contains(where: \.isEmpty), "\(uri) is \(template)")
@@ -83,6 +85,7 @@ enum HTTPFuzz: FuzzCheck {
         let announced = Int(head.headers.first(name: "content-length")?.filter(\.isNumber) ?? "") ?? 0
         let paths =
             ["/data", "/api/v1/write", "/v1/metrics"]
+            + ["ttn", "chirpstack", "ecowitt", "json"].map { "/ingest/" + $0 }
             + ["/write", "/api/v2/write", "/api/v3/write_lp"].flatMap { [$0, "/influx" + $0] }
         precondition(head.method == .POST && paths.contains(String(RequestTarget(head.uri).path)), "\(head)")
         precondition((1...HTTPLimits.smallBodyBytesMax).contains(announced), "\(announced) bytes")
@@ -135,7 +138,7 @@ enum HTTPFuzz: FuzzCheck {
             case .head(let head):
                 checkTarget(head.uri)
                 checkHeaders(head.headers)
-                current = Request(head, ids: ids).map { ($0, head, 0) }
+                current = Request(head, router: RouteTable.router, ids: ids).map { ($0, head, 0) }
                 if let current { checkRequest(current.request, head) }
             case .body(let bytes): current?.received += bytes.readableBytes
             case .end:

@@ -1,1 +1,1 @@
-../../../../Sources/HTTPAPI/Server/RouteTable.swift
+../../../../Sources/HTTPAPI/RouteTable.swift

@@ -2,6 +2,7 @@ import Core
 import Depth
 import Glibc
 import Node
+import Pipeline
 import Synchronization
 import Telemetry
 import Testing

@@ -1,5 +1,6 @@
 import Glibc
 import Node
+import Pipeline
 import Synchronization
 
 /// The real file system calls, with a hook before each and injectable faults.

@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Node
+import Pipeline
 import Synchronization
 import Telemetry
 import Testing

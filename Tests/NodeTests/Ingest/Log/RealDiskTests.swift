@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Node
+import Pipeline
 import Telemetry
 import Testing
 

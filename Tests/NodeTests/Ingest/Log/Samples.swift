@@ -1,5 +1,6 @@
 import Core
 import Node
+import Pipeline
 import Telemetry
 
 let firstLog = LogID(high: 0x1111, low: 0x2222)

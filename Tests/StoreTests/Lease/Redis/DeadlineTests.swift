@@ -1,5 +1,6 @@
 import Dispatch
 import Harness
+import Lease
 import Ports
 import Store
 import Testing

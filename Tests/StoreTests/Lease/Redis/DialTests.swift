@@ -1,6 +1,7 @@
 import Harness
 import Testing
 
+@testable import Lease
 @testable import Store
 
 /// Connecting to a host name that has several addresses.

@@ -1,3 +1,4 @@
+import Lease
 import Ports
 import Store
 import Synchronization

@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Lease
 @testable import Store
 
 /// The replies with which a Redis Cluster names the node that has a key.

@@ -3,6 +3,7 @@ import NIOEmbedded
 import NIOTLS
 import Testing
 
+@testable import Lease
 @testable import Store
 
 /// Read scheduling between the tunnel's two ends, without sockets.

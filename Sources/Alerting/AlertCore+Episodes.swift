@@ -1,0 +1,236 @@
+import Core
+import Ports
+import Telemetry
+
+/// Handles incoming episodes.
+extension AlertCore {
+    mutating func hear(_ episode: AnomalyEpisode, _ source: EpisodeSource, _ step: inout Step) {
+        guard episode.kind.isOfDevice else { return }
+        let line = AlertLine(episode)
+        takeLatePeak(of: episode, in: line, &step)
+        var entries = lines[line] ?? []
+        // The episode is already fully reported. If it appears open, the source is lagging. If it ends later, late
+        // readings merged it with the next one, which takes that end and keeps its own id.
+        let isKnown = entries.contains { $0.knowsAll(of: episode) }
+        if isKnown, episode.end == nil { return }
+        let same = entries.indices.filter { entries[$0].isSame(episode) }
+        let open = same.filter { !entries[$0].isOver }
+        if let last = same.last, open.isEmpty {
+            // A late reading ended the silence and the device is silent again: report it under a new id.
+            let isNews =
+                source == .live || entries[last].touched < step.moment.advanced(byMicroseconds: -2 * limits.lookEvery)
+            guard entries[last].isVoid, episode.end == nil, isNews else { return }
+            begin(
+                episode.with(id: episode.id.with(episode.peak.microseconds), end: nil), in: line, source,
+                &step)
+            return
+        }
+        guard !open.isEmpty else { return begin(episode, in: line, source, &step) }
+        if let index = open.first(where: { entries[$0].becomesWorse(by: episode, limits) }),
+            let past = entries[index].splitOff()
+        {
+            lines[line] = entries
+            write(past)
+            follow(entries[index], &step)
+            return begin(episode, in: line, source, isWorse: true, &step)
+        }
+        let mayRename = !isKnown && !entries.contains { $0.isOver && $0.episode.id == episode.id }
+        for index in open { grow(&entries[index], by: episode, in: line, mayRename: mayRename, &step) }
+        lines[line] = entries
+    }
+
+    mutating func begin(
+        _ heard: AnomalyEpisode, in line: AlertLine, _ source: EpisodeSource, isWorse: Bool = false,
+        _ step: inout Step
+    ) {
+        guard !names.expects(heard) else { return }
+        let isTaken = taken[heard.id].map { $0 != heard.series } == true
+        let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
+        var entry = AlertEntry(Alert(episode, fate: .unwanted), .held, touched: step.moment)
+        entry.isWorse = isWorse
+        entry.alert.priority = priority(of: entry, at: step.time)
+        if isMuted(episode, at: step.time) {
+            entry.fate = .muted
+            add(entry, to: line)
+            if !resume(from: episode.start, in: line, &step) { noteMuted(entry, &step) }
+            return
+        }
+        // A flapping device already has an alarm and does not count towards incidents.
+        let stutters = lines[line]?.contains { $0.fate.written != nil && $0.isClosing(at: episode.start) } == true
+        let mayGroup = !stutters && episode.mayJoinIncident
+        if mayGroup, let incident = fleet(for: line, episode, isLive: source == .live, at: step.time) {
+            entry.fate = .member(incident)
+            join(incident, entry, in: line, &step)
+            step.effects.append(.note(.grouped))
+        } else {
+            let wait = min(episode.due.microseconds(since: episode.start) / 4, limits.silenceHoldMax)
+            hold(line, from: episode.start, until: step.moment.advanced(byMicroseconds: max(limits.holdBack, wait)))
+            // Episodes truncated by the row limit only appear to start together.
+            if source != .storeCut, mayGroup {
+                groups[line.group, default: []].append(
+                    GroupedEpisode(line: line, start: episode.start, due: episode.due, heard: step.moment))
+                changedGroups.insert(line.group)
+            }
+        }
+        add(entry, to: line)
+        guard closing.contains(line) else { return }
+        for old in lines[line] ?? [] where old.isReplaced(by: entry, limits) { follow(old, &step) }
+    }
+
+    /// Keeps `held` in the order in which its episodes are due.
+    mutating func hold(_ line: AlertLine, from start: Instant, until: Moment) {
+        let place = held.lastIndex { $0.until <= until }.map { $0 + 1 } ?? 0
+        held.insert(HeldEpisode(line: line, start: start, until: until), at: place)
+    }
+
+    private mutating func grow(
+        _ entry: inout AlertEntry, by episode: AnomalyEpisode, in line: AlertLine, mayRename: Bool, _ step: inout Step
+    ) {
+        entry.touched = step.moment
+        entry.missingSince = nil
+        if entry.isPast(episode) { return }
+        let old = entry.alert
+        if episode.isWatchedFault, entry.fate == .held, episode.differs(from: old.episode, limits) {
+            entry.hasVaried = true
+        }
+        if episode.types.count > old.episode.types.count { entry.episode.types = episode.types }
+        entry.hasSeveralReadings = entry.hasSeveralReadings || episode.hasSeveralReadings
+        // Until the episode is reported, prefer the store's id, which has the true start.
+        let isEarlier = mayRename && entry.fate == .held && episode.start < old.episode.start
+        // A fault in unscored readings has no end in the store, and becomes part of the alarm that follows it.
+        let isMissed =
+            mayRename && entry.fate.written != nil && episode.limitSince != nil && old.through <= step.time
+            && episode.start < old.episode.start
+            && old.episode.start.microseconds(since: episode.start) < limits.sameWithin
+        entry.episode = entry.episode.with(
+            id: isEarlier ? episode.id : nil, start: isEarlier || isMissed ? episode.start : nil,
+            peakOf: episode.score >= old.episode.score ? episode : nil, end: episode.end)
+        // A worse value may score lower, while the `for` of a more urgent limit starts anew.
+        let isWorse = episode.isWatchedFault && episode.isWorse(than: (entry.present ?? old.episode).value, times: 1)
+        // After a clock went back, a new worst reading seems to be older than the alarm's return.
+        let isPresent = episode.peak >= old.through || (episode.end == nil && episode.score > old.episode.score)
+        if isPresent, isWorse || entry.present.map({ episode.score > $0.score }) == true {
+            entry.present = episode
+        }
+        if isEarlier {
+            entry.alert.through = episode.start
+            for index in held.indices where held[index].line == line && held[index].start == old.episode.start {
+                held[index] = HeldEpisode(line: line, start: episode.start, until: held[index].until)
+            }
+        }
+        if case .member(let id) = entry.fate, entry.episode.score > old.episode.score,
+            fleets[id]?.takePeak(of: entry.episode) == true
+        {
+            raise(id, to: entry.alert.priority, &step)
+        }
+        rate(&entry, &step)
+        let isGraver = entry.episode.score > old.episode.score || entry.alert.priority > old.priority
+        let isChanged = isGraver || isMissed || entry.isOver || entry.episode.limitSince != old.episode.limitSince
+        if isChanged, let fate = entry.fate.written { write(entry.written(fate)) }
+        guard entry.isOver else { return }
+        entry.standing = nil
+        endMembership(of: entry, in: line)
+    }
+
+    mutating func add(_ entry: AlertEntry, to line: AlertLine) {
+        lines[line, default: []].append(entry)
+        entriesCount += 1
+        index(entry)
+        if entriesCount > limits.entriesMax { forgetEntries() }
+    }
+
+    private mutating func noteMuted(_ entry: AlertEntry, _ step: inout Step) {
+        let alert = entry.written(.muted)
+        write(alert)
+        step.effects.append(.note(.muted(alert)))
+    }
+
+    func isShelved(_ series: Series, at time: Instant) -> Bool { shelved[series.device].map { time < $0 } ?? false }
+
+    func isMuted(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
+        isShelved(episode.series, at: time) || Mute.holding(episode, among: mutes, at: time) != nil
+    }
+
+    // MARK: Notifying
+
+    /// Releases episodes whose hold time has elapsed and that joined no incident.
+    mutating func releaseHeld(_ step: inout Step) {
+        let due = held.prefix { $0.until <= step.moment }
+        guard !due.isEmpty else { return }
+        let released = ranked(Array(due), step)
+        held.removeFirst(released.count)
+        for one in released {
+            guard !resume(from: one.start, in: one.line, &step),
+                let index = lines[one.line]?.firstIndex(where: { $0.fate == .held && $0.episode.start == one.start }),
+                var entry = lines[one.line]?[index]
+            else { continue }
+            rate(&entry, &step)
+            release(&entry, &step)
+            lines[one.line]?[index] = entry
+        }
+    }
+
+    private mutating func release(_ entry: inout AlertEntry, _ step: inout Step) {
+        guard isWanted(entry.episode, at: step.time), settings.filter.hasLasted(entry.alert, at: step.time) else {
+            entry.fate = .unwanted
+            return write(entry.written(.unwanted))
+        }
+        // The series may have been muted during the hold.
+        if isMuted(entry.episode, at: step.time) {
+            entry.fate = .muted
+            return noteMuted(entry, &step)
+        }
+        if isLed(entry, step) {
+            (entry.fate, entry.isPart) = (.unwanted, true)
+            step.effects.append(.note(.joined(entry.written(.unwanted))))
+            return write(entry.written(.unwanted))
+        }
+        entry.fate = .told
+        write(entry.written(.told))
+        follow(entry, isNews: true, &step)
+    }
+
+    /// Whether there are targets, the filter accepts the episode, and no system alarm is told in its place.
+    func isWanted(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
+        hasTargets && settings.filter.accepts(episode, names: names) && !isExplained(episode, at: time)
+    }
+
+    // MARK: Eviction
+
+    /// Drops entries that ended too long ago for a store poll to return them.
+    mutating func forgetOver(_ step: Step) {
+        let line = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
+        let gone = Set(lines.values.joined().filter { $0.isOver && $0.touched < line && !awaitsLeader($0) })
+        keepEntries { !($0.isOver && gone.contains($0)) }
+        let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
+        fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
+        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(troubles.keys).union(
+            outbox.keys.lazy.map(\.alert))
+        conversations = conversations.filter { known.contains($0.key) || unwritten.alerts[$0.key] != nil }
+    }
+
+    /// Evicts a tenth of the entries at once to amortise the cost, ended ones first.
+    private mutating func forgetEntries() {
+        let all = lines.values.joined().filter { $0.fate != .held }
+        let order = all.sorted {
+            ($0.isOver ? 0 : 1, $0.touched, $0.episode.id) < ($1.isOver ? 0 : 1, $1.touched, $1.episode.id)
+        }
+        let gone = Set(order.prefix(max(1, limits.entriesMax / 10)).map(\.episode.id))
+        keepEntries { !gone.contains($0.episode.id) }
+        for id in gone.subtracting(outbox.keys.lazy.map(\.alert)) { conversations[id] = nil }
+    }
+
+    private mutating func keepEntries(_ isKept: (AlertEntry) -> Bool) {
+        for (line, entries) in lines {
+            let kept = entries.filter(isKept)
+            guard kept.count < entries.count else { continue }
+            lines[line] = kept.isEmpty ? nil : kept
+            entriesCount -= entries.count - kept.count
+            guard kept.isEmpty else { continue }
+            let device = line.series.device
+            deviceLines[device]?.all.remove(line)
+            deviceLines[device]?.told.remove(line)
+            if deviceLines[device]?.all.isEmpty == true { deviceLines[device] = nil }
+        }
+    }
+}

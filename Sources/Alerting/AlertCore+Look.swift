@@ -1,0 +1,262 @@
+import Core
+import Ports
+import Telemetry
+
+/// Polls the store.
+extension AlertCore {
+    mutating func look(_ step: inout Step) {
+        guard !isLooking else { return }
+        let isFull = step.moment >= lookAt
+        guard isFull || ((hasTargets || !valueLimits.isEmpty) && step.moment >= mutesAt) else { return }
+        isLooking = true
+        let catchesUp = answersSince.map { step.moment < $0.advanced(byMicroseconds: limits.catchUpFor) } ?? true
+        let from = step.time.advanced(byMicroseconds: -max(limits.lookBack, catchesUp ? limits.catchUpBack : 0))
+        // The sender before may have died during an off-delay, and left a receiver without the end.
+        let alertsFrom = from.advanced(byMicroseconds: hasRestored ? -limits.sameWithin : -limits.givenUpAfter)
+        let to = step.time.advanced(byMicroseconds: limits.lookAhead)
+        var request = AlertPoll.Request(
+            isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
+            followed: isFull ? followed(outside: from..<max(from, to)) : [], known: Set(fleets.keys))
+        if isFull {
+            request.unsettled = conversations.filter { $0.value.values.contains { $0.firstPending != nil } }.keys
+                .sorted()
+        }
+        step.effects.append(.look(request))
+    }
+
+    mutating func missLook(_ activeDevices: Int, _ step: inout Step) {
+        isLooking = false
+        answersSince = nil
+        self.activeDevices = activeDevices
+        hasPolled = true
+        lookAt = max(lookAt, step.moment.advanced(byMicroseconds: limits.lookAgain))
+        mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
+    }
+
+    mutating func take(_ look: AlertPoll, _ step: inout Step) {
+        isLooking = false
+        guard isSender else { return }
+        mutes = look.mutes
+        if look.request.isFull { incidentShelvings = look.incidentShelvings }
+        shelved = Dictionary((look.shelvings + incidentShelvings).map { ($0.device, $0.until) }, uniquingKeysWith: max)
+        mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
+        handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
+        guard look.request.isFull else {
+            if hasRestored { take(faults: look.faults, &step) }
+            return
+        }
+        // Poll again soon after the first poll or an outage: readings scored around then may be in neither the poll nor
+        // the live feed.
+        let usual = hasTargets ? limits.lookEvery : limits.lookEveryAlone
+        lookAt = step.moment.advanced(byMicroseconds: answersSince == nil ? limits.lookAgain : usual)
+        (hasPolled, hasRestored) = (true, true)
+        answersSince = answersSince ?? step.moment
+        activeDevices = look.activeDevices
+        taken = Dictionary(look.alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
+        restoreConversations(look, step)
+        for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
+        for delivery in look.deliveries { restore(delivery, &step) }
+        // Do this first, so that incident members are not mistaken for separate episodes.
+        for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
+            follow(id, episodes, look, &step)
+        }
+        let cut = look.cut(limits.cutMargin)
+        for episode in look.episodes.sorted(by: Self.isBefore)
+        where episode.start < look.request.to || episode.end == nil {
+            let isCut = episode.kind == .anomaly && episode.start < cut
+            hearStored(episode, isCut ? .storeCut : .store, &step)
+        }
+        take(faults: look.faults, &step)
+        let seen = max(look.request.from, look.cutAt ?? look.request.from)
+        for id in fleets.keys where fleets[id].map({ $0.alert.episode.start >= seen }) == true {
+            fleets[id]?.isWhole = true
+        }
+        adoptMembers(&step)
+        endAlarms(of: look.deleted, &step)
+        endAlarms(ofRetired: look.retired, &step)
+        endUnwatched(&step)
+        endUncompared(&step)
+        rateOpen(&step)
+        forgetOver(step)
+    }
+
+    private static func isBefore(_ one: Alert, _ other: Alert) -> Bool { isBefore(one.episode, other.episode) }
+
+    private static func isBefore(_ one: AnomalyEpisode, _ other: AnomalyEpisode) -> Bool {
+        (one.start, one.id) < (other.start, other.id)
+    }
+
+    // MARK: Restoring another sender's state
+
+    /// A message of 0.1 or 0.2 is taken to have described its alarm as that is now.
+    private mutating func restoreConversations(_ look: AlertPoll, _ step: Step) {
+        let alerts = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
+        for var message in look.told {
+            let key = message.key
+            if message.priority == nil {
+                let known = conversations[key.alert]?[key.target]?.messages.first { $0.key == key }
+                message.priority = known?.priority ?? alerts[key.alert]?.priority
+                message.value = known?.value ?? alerts[key.alert]?.episode.value
+            }
+            let isExpired = step.time.microseconds(since: message.created) >= limits.givenUpAfter
+            if message.state == .pending, isExpired, outbox[key] == nil { message.state = .givenUp }
+            // Another sender has finished it.
+            if message.state != .pending, outbox[key]?.isInFlight == false { outbox[key] = nil }
+            remember(message, isStored: true)
+        }
+    }
+
+    private mutating func restore(_ alert: Alert, _ request: AlertPoll.Request, _ step: inout Step) {
+        if alert.cause == .system { return restore(system: alert, step) }
+        if alert.episode.kind == .fleet {
+            restore(incident: alert, request, step)
+            if isAwaitingEnd(alert) { follow(incident: alert, &step) }
+            return
+        }
+        let line = AlertLine(alert.episode)
+        var entries = lines[line] ?? []
+        if let known = entries.firstIndex(where: { $0.episode.id == alert.id }) {
+            if entries[known].fate == .held { entries[known].fate = alert.fate.entryFate }
+            // Another sender reported this member alone, so its own row must end too.
+            if case .member = entries[known].fate, alert.episode.end == nil {
+                entries[known].fate = alert.fate.entryFate
+                if entries[known].isOver { write(entries[known].written(alert.fate)) }
+            }
+            if entries[known].fate.written != nil, alert.fate == .told { entries[known].fate = .told }
+            let wasOver = entries[known].isOver
+            entries[known].alert = entries[known].alert.joined(with: alert)
+            if entries[known].isOver, !wasOver { endMembership(of: entries[known], in: line) }
+            lines[line] = entries
+            return awaitEnd(of: entries[known].alert)
+        }
+        let entry = AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
+        awaitEnd(of: alert)
+        // The stored alert replaces a held entry for the same episode with a different id.
+        if let held = entries.firstIndex(where: { $0.fate == .held && $0.isSame(alert.episode) }) {
+            entries[held] = entry
+            lines[line] = entries
+        } else {
+            add(entry, to: line)
+        }
+    }
+
+    /// Whether a target's last message about the alert is a start.
+    private func isAwaitingEnd(_ alert: Alert) -> Bool {
+        alert.episode.end != nil
+            && conversations[alert.id]?.values.contains { $0.lastWord(ofAlarmOver: true)?.key.event.isEnd == false }
+                == true
+    }
+
+    private mutating func awaitEnd(of alert: Alert) {
+        guard isAwaitingEnd(alert) else { return }
+        closing.insert(AlertLine(alert.episode))
+        closingAt = .distantPast
+    }
+
+    /// Ends the alarms of deleted devices.
+    private mutating func endAlarms(of deleted: [Tombstone], _ step: inout Step) {
+        guard !deleted.isEmpty else { return }
+        let times = Dictionary(deleted.map { ($0.device, $0.time) }, uniquingKeysWith: max)
+        for line in lines.keys.filter({ times[$0.series.device] != nil }).sorted() {
+            guard let time = times[line.series.device] else { continue }
+            for entry in lines[line] ?? [] where !entry.isOver && entry.alert.through < time {
+                endDeleted(entry.episode, at: time, &step)
+            }
+        }
+    }
+
+    /// Ends the alarms that began before their devices' long silence. No reading will end them.
+    private mutating func endAlarms(ofRetired heard: [DeviceID: Instant], _ step: inout Step) {
+        guard !heard.isEmpty else { return }
+        for line in lines.keys.filter({ heard[$0.series.device] != nil }).sorted() {
+            let last = heard[line.series.device] ?? .distantPast
+            for entry in lines[line] ?? []
+            where !entry.isOver && entry.alert.through.microseconds(since: last) <= Alert.aheadMax {
+                let episode = entry.episode.with(end: entry.end(notBefore: step.time))
+                hear(
+                    episode.with(reason: ReasonText.withoutEnding(episode.reason) + ReasonText.retiredSuffix), .store,
+                    &step)
+            }
+        }
+    }
+
+    private mutating func endDeleted(_ episode: AnomalyEpisode, at time: Instant, _ step: inout Step) {
+        hear(episode.with(end: time).with(reason: episode.reason + ReasonText.deletedSuffix), .store, &step)
+    }
+
+    private mutating func restore(incident alert: Alert, _ request: AlertPoll.Request, _ step: Step) {
+        guard let known = fleets[alert.id] else {
+            var incident = FleetIncident(
+                alert, lastEnd: alert.episode.end ?? alert.episode.start, tellAt: nil, joinedAt: step.moment)
+            incident.isWhole = incident.isOver
+            fleets[alert.id] = incident
+            return
+        }
+        // Another sender has reported the incident's end.
+        if let end = alert.episode.end, !known.isOver {
+            fleets[alert.id]?.alert.episode = known.alert.episode.with(end: end)
+            dismiss(known.open, of: alert.id, step)
+            fleets[alert.id]?.open = []
+        }
+        if known.tellAt != nil { fleets[alert.id]?.alert.fate = alert.fate }
+        fleets[alert.id]?.tellAt = nil
+    }
+
+    // MARK: Alerts older than the poll window
+
+    /// The open alerts to query individually. Rotates through them if there are too many.
+    private mutating func followed(outside window: Range<Instant>) -> [AlertPoll.Followed] {
+        let incidents = fleets.values.filter { !$0.isOver && (!window.contains($0.alert.episode.start) || !$0.isWhole) }
+            .map { AlertPoll.Followed($0.alert) }
+        let singles = lines.values.joined().filter {
+            $0.fate.written != nil && !$0.isOver && $0.episode.strand.isInReadings && !window.contains($0.alert.through)
+        }.map { AlertPoll.Followed($0.alert, device: $0.episode.series.device) }
+        let all = (incidents + singles).sorted { $0.alert < $1.alert }
+        guard all.count > limits.followedMax else { return all }
+        if followFrom >= all.count { followFrom = 0 }
+        defer { followFrom += limits.followedMax }
+        return Array((all[followFrom...] + all[..<followFrom]).prefix(limits.followedMax))
+    }
+
+    private mutating func follow(
+        _ id: AlertID, _ episodes: [AnomalyEpisode], _ look: AlertPoll, _ step: inout Step
+    ) {
+        for episode in episodes.sorted(by: Self.isBefore) { hearStored(episode, .store, &step) }
+        if let fleet = fleets[id] {
+            fleets[id]?.isWhole = true
+            guard !look.partial.contains(id) else { return }
+            let known = Set(episodes.map(AlertLine.init))
+            for member in fleet.open.sorted(by: { ($0.start, $0.line) < ($1.start, $1.line) })
+            where member.start < look.request.from && !known.contains(member.line) {
+                miss(in: member.line, &step) { $0.episode.start == member.start }
+            }
+            return
+        }
+        guard episodes.isEmpty else { return }
+        for (line, entries) in lines where entries.contains(where: { $0.episode.id == id && !$0.isOver }) {
+            return miss(in: line, &step) { $0.episode.id == id }
+        }
+    }
+
+    /// Handles an open episode missing from the store: its readings were deleted or are not stored yet.
+    private mutating func miss(in line: AlertLine, _ step: inout Step, where isIt: (AlertEntry) -> Bool) {
+        guard let index = lines[line]?.firstIndex(where: { isIt($0) && !$0.isOver }),
+            let entry = lines[line]?[index]
+        else { return }
+        let since = entry.missingSince ?? step.moment
+        lines[line]?[index].missingSince = since
+        let silent = max(since, answersSince ?? step.moment).advanced(byMicroseconds: limits.goneAfter)
+        guard silent <= step.moment else { return }
+        endDeleted(entry.episode, at: step.time, &step)
+    }
+}
+
+extension Alert.Fate {
+    fileprivate var entryFate: AlertEntry.Fate {
+        switch self {
+        case .told: .told
+        case .muted: .muted
+        case .unwanted: .unwanted
+        }
+    }
+}

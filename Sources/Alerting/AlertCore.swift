@@ -1,0 +1,232 @@
+package import Core
+package import Detection
+package import Ports
+package import Telemetry
+
+/// The alerting state machine: turns episodes into alerts, groups similar ones into incidents, and tracks their
+/// delivery.
+///
+/// It is deterministic, with no clock, socket or randomness of its own. The node drives it, as do simulations with
+/// sender crashes, store outages and failing receivers.
+///
+/// ## How to drive it
+///
+/// Send `tick` a few times a second, and `sending` whenever this node becomes or stops being the sender. Perform the
+/// effects, concurrently if you like, and report each result: `look` as `looked` or `lookFailed`, `record` as
+/// `recorded` or `recordFailed`, `post` as `posted`. At most one `look` (store poll) and one `record` are in flight.
+///
+/// ## Guarantees
+///
+/// 1. **Stored before sent.** A delivery is sent once it is stored with its alert. If the store is unavailable, it is
+///    sent immediately and stored later.
+/// 2. **At least once.** After a crash, the next sender finds the stored deliveries and derives the rest from the
+///    stored episodes. A delivery has the same id on every node, so receivers can deduplicate.
+/// 3. **Once per episode.** An episode that overlaps a known one of its series is the same, whatever its id: a new
+///    subscriber joins the live feed mid-episode, and late readings move episode starts.
+/// 4. **In order**, per alarm and target. An undeliverable message blocks the next until it is abandoned.
+/// 5. **Delivery follows state.** A target's last message comes to agree with the alarm (`DeliveryPlan`).
+/// 6. **Bounded memory**: see `AlertLimits`.
+package struct AlertCore: Hashable, Sendable {
+    package enum Event: Hashable, Sendable {
+        case tick
+        case sending(Bool)
+        /// An administrator has changed the receivers or their rules.
+        case receivers([AlertTarget], rules: [AlertRule])
+        /// The live feed reported episodes that began, changed or ended.
+        case heard([AnomalyEpisode])
+        /// How the nodes are. Send it every few seconds.
+        case examined(FlockHealth)
+        /// The forecasts of all owners that answered. Send it every few seconds.
+        case foreseen([Forecast], isWhole: Bool)
+        /// The nodes' answers to `peerAlarms`. Send it every few seconds.
+        case compared([PeerAlarm], PeerGroup.Kind)
+        /// What a `Bulletin` has made.
+        case composed([AlertDelivery])
+        case looked(AlertPoll)
+        /// - Parameter activeDevices: the count according to the nodes.
+        case lookFailed(activeDevices: Int)
+        /// - Parameter fresh: the newly inserted deliveries.
+        case recorded(UInt64, fresh: Set<AlertDelivery.Key>)
+        /// The write failed, but may still have been committed.
+        case recordFailed(UInt64)
+        case posted(AlertDelivery.Key, PostAnswer)
+
+        var isAnswer: Bool { if case .posted = self { true } else { false } }
+    }
+
+    package enum Effect: Hashable, Sendable {
+        case look(AlertPoll.Request)
+        case record(UInt64, AlertChange)
+        case post(AlertDelivery)
+        case note(Note)
+    }
+
+    /// An event for logs and metrics.
+    package enum Note: Hashable, Sendable {
+        case told(Alert, AlertDelivery.Event)
+        case muted(Alert)
+        case grouped
+        /// The alarm is not sent, because another of its device speaks for it.
+        case joined(Alert)
+        case delivered(AlertDelivery.Key)
+        /// The attempt failed and will be retried.
+        case failed(AlertDelivery.Key, reason: String)
+        case gaveUp(AlertDelivery.Key, reason: String)
+    }
+
+    package var settings: AlertSettings
+    /// The names for messages and for the filter. The driver keeps them current.
+    package var names = NameCatalogue()
+    /// The value limits, which give a silence its priority. The driver keeps them current too.
+    package var valueLimits = LimitIndex()
+    package internal(set) var isSender = false
+    var sendingSince = Instant.distantPast
+    var random: SeededGenerator
+
+    // Known episodes and incidents
+    var lines: [AlertLine: [AlertEntry]] = [:]
+    var entriesCount = 0
+    var deviceLines: [DeviceID: DeviceLines] = [:]
+    var held: [HeldEpisode] = []
+    var groups: [AlertGroup: [GroupedEpisode]] = [:]
+    var changedGroups: Set<AlertGroup> = []
+    var fleets: [AlertID: FleetIncident] = [:]
+    var troubles: [AlertID: SystemAlarm] = [:]
+    /// The troubles that may explain silences.
+    var causes: [Alert] = []
+    /// The series of each alert id in the last poll. Ids written by release 0.1 may collide with new ones.
+    var taken: [AlertID: Series] = [:]
+    var mutes: [Mute] = []
+    /// When each device's shelving ends, whether it was shelved individually or with an incident.
+    var shelved: [DeviceID: Instant] = [:]
+    var incidentShelvings: [Shelving] = []
+    var activeDevices = 0
+    /// The alarms that operators have acknowledged or shelved.
+    var handled: [AlertID: Alarm] = [:]
+    var reviewAt = Moment(microseconds: .min)
+    /// Lines with an alarm in its off-delay, and when to check them next.
+    var closing: Set<AlertLine> = []
+    var closingAt = Instant.distantFuture
+
+    // Store polls
+    var isLooking = false
+    /// Whether a poll has succeeded or failed since this node became the sender. Nothing is reported before that.
+    var hasPolled = false
+    var lookAt = Moment(microseconds: .min)
+    var mutesAt = Moment(microseconds: .min)
+    var followFrom = 0
+    /// Whether a full poll has succeeded since this node became the sender.
+    var hasRestored = false
+    /// The start of the current run of successful polls; nil after a failure.
+    var answersSince: Moment?
+
+    // Pending writes and deliveries
+    var unwritten = Unwritten()
+    var recording: WriteInFlight?
+    var recordsCount: UInt64 = 0
+    var recordAt = Moment(microseconds: .min)
+    var upkeepAt = Moment(microseconds: .min)
+    var isStoreAway = false
+    var outbox: [AlertDelivery.Key: Outgoing] = [:]
+    /// What each target was told about each alert.
+    var conversations: [AlertID: [String: Conversation]] = [:]
+    var lanes: [String: Lane] = [:]
+
+    /// - Parameter seed: the random seed for this process run; different on every node.
+    package init(settings: AlertSettings, seed: UInt64) {
+        self.settings = settings
+        random = SeededGenerator(seed: seed)
+    }
+
+    package var limits: AlertLimits { settings.limits }
+    var hasTargets: Bool { !settings.targets.isEmpty }
+
+    /// The number of pending deliveries known to this node.
+    package var pendingCount: Int { outbox.count }
+    /// The number of tracked episodes.
+    package var knownCount: Int { entriesCount }
+    /// When the next held episode and the next end are due, for drivers that do not tick continuously.
+    package var heldUntil: Moment? { held.first?.until }
+    package var endsAt: Instant { closingAt }
+    /// Whether the core has not seen this episode yet.
+    package func isNew(_ episode: AnomalyEpisode) -> Bool {
+        lines[AlertLine(episode)]?.contains { $0.isSame(episode) } != true
+    }
+
+    /// The devices with an open alarm.
+    package var alarmedDevices: Set<DeviceID> {
+        Set(lines.lazy.filter { $0.value.contains { !$0.isOver } }.map(\.key.series.device))
+    }
+
+    /// - Parameters:
+    ///   - now: monotonic time, for timers.
+    ///   - time: wall-clock time, for stored timestamps.
+    package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
+        var step = Step(moment: now, time: time)
+        if !event.isAnswer { for index in lanes.indices { lanes.values[index].turns = [] } }
+        switch event {
+        case .tick: break
+        case .sending(let isSender): send(isSender, &step)
+        case .receivers(let targets, let rules): take(targets, rules, &step)
+        case .heard(let episodes):
+            guard isSender else { break }
+            for episode in episodes { hearLive(episode, &step) }
+        case .examined(let health): take(health, &step)
+        case .foreseen(let forecasts, let isWhole): take(forecasts, isWhole: isWhole, &step)
+        case .compared(let alarms, let kind): take(alarms, of: kind, &step)
+        case .composed(let deliveries): take(composed: deliveries, &step)
+        case .looked(let look): take(look, &step)
+        case .lookFailed(let activeDevices): missLook(activeDevices, &step)
+        case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)
+        case .recordFailed(let number): noteRecordFailed(number, &step)
+        case .posted(let key, let answer): note(answer, to: key, &step)
+        }
+        if isSender {
+            if hasPolled {
+                formFleets(&step)
+                releaseHeld(&step)
+                releaseEnds(&step)
+                moveFleets(&step)
+                // Members that outlast their incident get their rows in the same write as its end.
+                releaseHeld(&step)
+                review(&step)
+            }
+            look(&step)
+        }
+        record(&step)
+        post(&step)
+        return step.effects
+    }
+
+    private mutating func send(_ isSender: Bool, _ step: inout Step) {
+        guard isSender != self.isSender else { return }
+        self.isSender = isSender
+        sendingSince = step.time
+        (lines, deviceLines) = ([:], [:])
+        entriesCount = 0
+        held = []
+        closing = []
+        groups = [:]
+        changedGroups = []
+        fleets = [:]
+        (troubles, causes) = ([:], [])
+        for target in lanes.keys { lanes[target]?.failingSince = nil }
+        taken = [:]
+        hasRestored = false
+        hasPolled = false
+        answersSince = nil
+        lookAt = step.moment
+        mutesAt = step.moment
+        // The next sender finds the stored deliveries; only this node knows the others.
+        if !isSender { outbox = outbox.filter { $0.value.isInFlight || !$0.value.isRecorded } }
+    }
+}
+
+/// The time and accumulated effects of one `handle` call.
+struct Step {
+    let moment: Moment
+    let time: Instant
+    var effects: [AlertCore.Effect] = []
+    /// The messages noted so far, without their targets.
+    var told: Set<AlertDelivery.Key> = []
+}

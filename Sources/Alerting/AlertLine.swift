@@ -1,0 +1,195 @@
+import Core
+import Ports
+import Telemetry
+
+/// The key of a sequence of episodes: one kind in one series.
+struct AlertLine: Hashable, Comparable, Sendable {
+    let series: Series
+    let kind: AnomalyEpisode.Kind
+    let strand: AnomalyEpisode.Strand
+
+    init(_ episode: AnomalyEpisode) { self.init(episode.series, episode.kind, episode.strand) }
+
+    private init(_ series: Series, _ kind: AnomalyEpisode.Kind, _ strand: AnomalyEpisode.Strand = .main) {
+        (self.series, self.kind, self.strand) = (series, kind, strand)
+    }
+
+    /// The lines of a series whose episodes cannot outlast this row.
+    static func ended(by row: LiveReading) -> [AlertLine] {
+        let series = row.series
+        let silences =
+            row.metric.isSilent ? [] : [AlertLine(series, .silence), AlertLine(series, .silence, .silenceOfSeries)]
+        return row.metric.verdict.result == .normal ? silences + [AlertLine(series, .anomaly)] : silences
+    }
+
+    var group: AlertGroup { AlertGroup(metric: series.metric, kind: kind) }
+
+    static func < (lhs: Self, rhs: Self) -> Bool {
+        (lhs.series, lhs.kind.rawValue, lhs.strand.rawValue) < (
+            rhs.series, rhs.kind.rawValue, rhs.strand.rawValue
+        )
+    }
+}
+
+/// The key of episodes that can form an incident: same kind and metric, or silences of any metric.
+struct AlertGroup: Hashable, Comparable, Sendable {
+    private let metric: Metric
+    let kind: AnomalyEpisode.Kind
+
+    init(metric: Metric, kind: AnomalyEpisode.Kind) {
+        self.metric = kind == .silence ? Metric(unchecked: "*") : metric
+        self.kind = kind
+    }
+
+    static func < (lhs: Self, rhs: Self) -> Bool {
+        (lhs.metric, lhs.kind.rawValue) < (rhs.metric, rhs.kind.rawValue)
+    }
+}
+
+/// An alarm tracked by the core: an episode and its recurrences.
+struct AlertEntry: Hashable, Sendable {
+    enum Fate: Hashable, Sendable {
+        /// Not reported yet, in case it becomes part of an incident.
+        case held
+        case told
+        case muted
+        /// Excluded by the filter, or there are no targets.
+        case unwanted
+        /// Reported as part of this incident.
+        case member(AlertID)
+    }
+
+    struct Standing: Hashable, Sendable {
+        let start: Instant
+        let at: Moment
+    }
+
+    /// The alert as it is stored, except for its fate.
+    var alert: Alert
+    var fate: Fate
+    let knownSince: Moment
+    /// When the episode was last seen.
+    var touched: Moment
+    /// When the episode was first unexpectedly missing from the store.
+    var missingSince: Moment?
+    /// The alert before its latest recurrence; nil if there was none, or another sender handled it.
+    var before: Alert?
+    /// The score already reported. A much worse recurrence is reported separately.
+    var knownScore: Double?
+    /// Whether this is a separate alarm because it is much worse than the previous one.
+    var isWorse = false
+    /// Whether the alarm was not sent at first because another of its device led it.
+    var isPart = false
+    /// The worst reading of the latest occurrence, if an earlier one was worse.
+    var present: AnomalyEpisode?
+    /// Whether the fault was heard with values so far apart that each could have been a message of its own.
+    var hasVaried = false
+    /// When the live feed last showed the fault of a watched series to last, and with which start.
+    var standing: Standing?
+    /// Whether the latest occurrence has more than one anomalous reading.
+    var hasSeveralReadings: Bool
+
+    init(_ alert: Alert, _ fate: Fate, touched: Moment) {
+        self.alert = alert
+        self.fate = fate
+        self.touched = touched
+        knownSince = touched
+        hasSeveralReadings = alert.episode.hasSeveralReadings
+    }
+
+    var episode: AnomalyEpisode {
+        get { alert.episode }
+        set { alert.episode = newValue }
+    }
+    var isOver: Bool { episode.end != nil }
+    /// Whether this is a zero-length silence, cancelled by a late reading.
+    var isVoid: Bool { episode.end == alert.through }
+
+    /// Whether the alarm ended before the clock went back. It then only seems to overlap the present faults.
+    func endsInFuture(_ now: Instant) -> Bool {
+        episode.end.map { max($0, alert.through).microseconds(since: now) > Alert.aheadMax } == true
+    }
+
+    /// Whether the owner has seen this broken limit later than `time`.
+    func isSeen(after time: Instant) -> Bool { !isOver && episode.kind == .anomaly && standing?.start ?? time > time }
+
+    /// Whether the series has recovered at `time` but the off-delay has not elapsed.
+    func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }
+
+    /// The time at which to end the alarm, which must be later than its last start.
+    func end(notBefore time: Instant) -> Instant { max(time, alert.through.advanced(byMicroseconds: 1)) }
+
+    /// The alert to store, with the given fate.
+    func written(_ fate: Alert.Fate) -> Alert {
+        var alert = alert
+        alert.fate = fate
+        return alert
+    }
+
+    /// The alert as a start describes it: with the worst reading since it last returned.
+    var presentAlert: Alert {
+        var shown = written(.told)
+        if let present, present.what == episode.what { shown.episode = episode.with(peakOf: present, end: episode.end) }
+        return shown
+    }
+
+    /// Whether this entry already covers `other` from start to end.
+    func knowsAll(of other: AnomalyEpisode) -> Bool {
+        guard let end = episode.end, !isVoid, !episode.isOnOtherSide(of: other) else { return false }
+        return episode.id == other.id || episode.start == other.start
+            || (alert.through == other.start && end > other.start)
+    }
+
+    /// Whether `other` ended before this alarm's latest recurrence.
+    func isPast(_ other: AnomalyEpisode) -> Bool {
+        guard let end = other.end else { return false }
+        return other.start < alert.through && end <= alert.through
+    }
+
+    /// Whether the list shows this alarm and a later or overlapping one as one.
+    func isListed(with other: AlertEntry) -> Bool {
+        episode.start <= other.episode.start
+            ? episode.isFollowed(by: other.episode, score: episode.score) : !isOver && isSame(other.episode)
+    }
+
+    /// Whether `other` is the same episode, seen later or by another source.
+    func isSame(_ other: AnomalyEpisode) -> Bool {
+        if episode.id == other.id || episode.start == other.start { return true }
+        return other.start < (episode.end ?? .distantFuture) && episode.start < (other.end ?? .distantFuture)
+            && !episode.isOnOtherSide(of: other)
+    }
+}
+
+/// The source of an episode.
+enum EpisodeSource: Hashable, Sendable {
+    /// The live feed.
+    case live
+    /// The store, which may lag behind.
+    case store
+    /// The store, near the start of the polled range, so the episode may have begun earlier.
+    case storeCut
+}
+
+/// An episode that is held back.
+struct HeldEpisode: Hashable, Sendable {
+    let line: AlertLine
+    let start: Instant
+    let until: Moment
+}
+
+/// An episode that is a candidate for an incident.
+struct GroupedEpisode: Hashable, Sendable {
+    let line: AlertLine
+    let start: Instant
+    /// For a silence, when the next reading was due.
+    let due: Instant
+    let heard: Moment
+}
+
+extension AnomalyEpisode {
+    /// Whether a receiver that has heard one of two faults would be told of the other as worse.
+    func differs(from other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
+        model != other.model || isWorse(than: other.value, times: limits.worseTimes)
+            || other.isWorse(than: value, times: limits.worseTimes)
+    }
+}

@@ -1,0 +1,33 @@
+import HTTPServer
+import HTTPTypes
+import Ports
+
+/// One row of the route table: a route, and the handler of each of its methods.
+struct RouteRow: Sendable {
+    typealias Handler = @Sendable (Handlers) -> (Call) async throws -> Answer
+
+    struct Action: Sendable {
+        let operation: Route.Operation
+        /// Nil for readings, which the server takes itself.
+        let handler: Handler?
+
+        static let readings = Self(operation: Route.Operation(.post, .ingest, takesReadings: true), handler: nil)
+
+        static func on(_ method: HTTPRequest.Method, _ scope: Scope?, _ handler: @escaping Handler) -> Self {
+            Self(operation: Route.Operation(method, scope), handler: handler)
+        }
+    }
+
+    let route: Route
+    private let actions: [Action]
+
+    init(
+        _ path: String, alsoBelow prefix: String? = nil, for senders: Route.Senders? = nil,
+        as purpose: Route.Purpose? = nil, _ actions: Action...
+    ) {
+        route = Route(path, alsoBelow: prefix, for: senders, as: purpose, actions.map(\.operation))
+        self.actions = actions
+    }
+
+    func handler(of method: HTTPRequest.Method) -> Handler? { actions.first { $0.operation.method == method }?.handler }
+}

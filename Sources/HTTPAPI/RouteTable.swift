@@ -1,0 +1,155 @@
+import HTTPServer
+import HTTPTypes
+import Ports
+
+/// Every route with its methods, their scopes and their handlers. Routing, keys, `405` with `Allow` and the labels of
+/// metrics all follow from these rows. A test compares them with `openapi.json`.
+enum RouteTable {
+    typealias Row = RouteRow
+
+    private static let all = Array(
+        [forSenders, ofReadings, ofDevices, ofAlarms, ofJournal, ofModels, ofSetup, ofNode].joined())
+    static let router = Router(all.map(\.route))
+    static let rows = Dictionary(uniqueKeysWithValues: all.map { ($0.route, $0) })
+
+    /// The routes that a person of some places may use, as far as the role goes. They see the node through a `PlaceView`.
+    static let forPlaces = Set((ofReadings + ofAlarms + ofJournal).map(\.route)).union(
+        router.routes.filter {
+            ["/", "/session", "/openapi.json", "/cluster", "/names", "/roles", "/audit"].contains($0.template)
+                || ["/devices", "/assets/", "/manual"].contains(where: $0.template.hasPrefix)
+        })
+
+    private static let forSenders: [Row] = [
+        Row("/data", for: .starling, .readings),
+        Row("/write", alsoBelow: "/influx", for: .influx, .readings),
+        Row("/api/v2/write", alsoBelow: "/influx", for: .influx, .readings),
+        Row("/api/v3/write_lp", alsoBelow: "/influx", for: .influx, .readings),
+        Row("/ping", alsoBelow: "/influx", for: .influx, .on(.get, nil, Handlers.getPing)),
+        Row(
+            "/query", alsoBelow: "/influx", for: .influx, .on(.get, .ingest, Handlers.answerQuery),
+            .on(.post, .ingest, Handlers.answerQuery)),
+        Row("/influx/health", for: .influx, .on(.get, nil, Handlers.getInfluxHealth)),
+        Row("/api/v1/write", for: .prometheus, .readings),
+        Row("/v1/metrics", for: .otlp, .readings),
+        Row("/ingest/ttn", for: .webhooks, .readings),
+        Row("/ingest/chirpstack", for: .webhooks, .readings),
+        Row("/ingest/ecowitt", for: .webhooks, .readings),
+        Row("/ingest/json", for: .webhooks, .readings),
+    ]
+
+    private static let ofReadings: [Row] = [
+        Row("/latest", .on(.get, .read, Handlers.getLatest)),
+        Row("/history", .on(.get, .read, Handlers.getHistory), .on(.delete, .admin, Handlers.deleteHistory)),
+        Row("/history/remove", .on(.post, .admin, Handlers.postRemove)),
+        Row("/history/durations", .on(.get, .read, Handlers.getDurations)),
+        Row("/stream", .on(.get, .read, Handlers.getStream)),
+        Row("/usual", .on(.get, .read, Handlers.getUsual)),
+        Row("/anomalies", .on(.get, .read, Handlers.getAnomalies)),
+        Row("/rejected", .on(.get, .read, Handlers.getRejected)),
+        Row("/metrics/readings", .on(.get, .read, Handlers.getReadingMetrics)),
+    ]
+
+    private static let ofDevices: [Row] = [
+        Row("/devices", .on(.get, .read, Handlers.getDevices)),
+        Row(
+            "/devices/{device_id}", .on(.get, .read, Handlers.getDevice), .on(.patch, .operate, Handlers.patchDevice),
+            .on(.delete, .admin, Handlers.deleteDevice)),
+        Row("/devices/{device_id}/metrics/{type}", .on(.patch, .operate, Handlers.patchMetric)),
+        Row("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
+        Row("/devices/{device_id}/retire", .on(.post, .admin, Handlers.postRetire)),
+        Row("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
+        Row("/devices/{device_id}/replace", .on(.post, .operate, Handlers.postReplace)),
+        Row("/names", .on(.get, .read, Handlers.getNames), .on(.post, .operate, Handlers.postNames)),
+        Row("/roles", .on(.get, .read, Handlers.getRoles)),
+        Row("/audit", .on(.get, .read, Handlers.getAudit)),
+        Row("/prune", .on(.get, .read, Handlers.getPrune)),
+        Row("/prune/approve", .on(.post, .admin, Handlers.postApprove)),
+        // Keeping a device loses nothing, but releasing it lets the pruner delete its readings.
+        Row(
+            "/prune/refuse", .on(.post, .operate, Handlers.changeRefusal), .on(.delete, .admin, Handlers.changeRefusal)),
+    ]
+
+    /// The ids of alarms from webhooks and `/anomalies` contain slashes.
+    private static let ofAlarms: [Row] = [
+        Row("/alarms", .on(.get, .read, Handlers.getAlarms)),
+        Row("/alarms/load", .on(.get, .read, Handlers.getAlarmLoad)),
+        Row("/alarms/{id...}/related", .on(.get, .read, Handlers.getRelated)),
+        Row("/alarms/{id...}/acknowledge", .on(.post, .operate, Handlers.postAcknowledge)),
+        Row("/alarms/{id...}/unacknowledge", .on(.post, .operate, Handlers.postUnacknowledge)),
+        Row("/alarms/{id...}/shelve", .on(.post, .operate, Handlers.postShelve)),
+        Row("/alarms/{id...}/unshelve", .on(.post, .operate, Handlers.postUnshelve)),
+        Row("/alarms/{id...}/accept", .on(.post, .operate, Handlers.postAccept)),
+        Row("/alarms/{id...}/reopen", .on(.post, .operate, Handlers.postReopen)),
+        Row("/limits", .on(.get, .read, Handlers.getLimits)),
+        Row("/limits/{id}", .on(.put, .operate, Handlers.putLimit), .on(.delete, .operate, Handlers.deleteLimit)),
+        Row("/mute", .on(.post, .admin, Handlers.postMute), .on(.delete, .admin, Handlers.deleteMute)),
+        Row("/mutes", .on(.get, .read, Handlers.getMutes)),
+        Row("/receivers", .on(.get, .read, Handlers.getReceivers)),
+        Row("/seen/{token}", as: .link, .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen)),
+    ]
+
+    private static let ofJournal: [Row] = [
+        Row("/report", .on(.get, .read, Handlers.getReport)),
+        Row("/history/strike", .on(.get, .read, Handlers.getStrikes), .on(.post, .operate, Handlers.postStrike)),
+        Row("/history/strike/{id}", .on(.delete, .operate, Handlers.deleteStrike)),
+        Row("/notes", .on(.get, .read, Handlers.getNotes), .on(.post, .operate, Handlers.postNote)),
+        Row("/notes/{id}", .on(.delete, .operate, Handlers.deleteNote)),
+        Row("/work", .on(.get, .read, Handlers.getWork), .on(.post, .operate, Handlers.postWork)),
+        Row("/work/{id}", .on(.delete, .operate, Handlers.deleteWork)),
+        Row("/views", .on(.get, .read, Handlers.getViews), .on(.post, .operate, Handlers.postView)),
+        Row("/views/{id}", .on(.delete, .operate, Handlers.deleteView)),
+    ]
+
+    private static let ofSetup: [Row] = [
+        Row(
+            "/receivers/{name}", .on(.put, .admin, Handlers.putReceiver), .on(.delete, .admin, Handlers.deleteReceiver)),
+        Row("/receivers/{name}/test", .on(.post, .admin, Handlers.postReceiverTest)),
+        Row(
+            "/broker", .on(.get, .admin, Handlers.getBroker), .on(.put, .admin, Handlers.putBroker),
+            .on(.delete, .admin, Handlers.deleteBroker)),
+        Row("/broker/test", .on(.post, .admin, Handlers.postBrokerTest)),
+        Row(
+            "/modbus/links", .on(.get, .admin, Handlers.getModbusLinks), .on(.post, .admin, Handlers.postModbusLinks),
+            .on(.delete, .admin, Handlers.deleteModbusLink)),
+        Row("/modbus/probe", .on(.post, .admin, Handlers.postModbusProbe)),
+        Row("/import", as: .upload, .on(.post, .admin, Handlers.postImport)),
+        Row("/people", .on(.get, .admin, Handlers.getPeople), .on(.post, .admin, Handlers.postPerson)),
+        Row("/people/{name}", .on(.patch, .admin, Handlers.patchPerson), .on(.delete, .admin, Handlers.deletePerson)),
+        Row("/people/{name}/invitation", .on(.post, .admin, Handlers.postReset)),
+        Row("/people/{name}/sessions", .on(.delete, .admin, Handlers.deleteSessions)),
+        // The link's secret stands in for a key.
+        Row("/invitation/{token}", .on(.get, nil, Handlers.getInvitation), .on(.post, nil, Handlers.postInvitation)),
+        Row("/keys", .on(.get, .admin, Handlers.getKeys), .on(.post, .admin, Handlers.postKey)),
+        Row("/keys/{name}", .on(.delete, .admin, Handlers.deleteKey)),
+    ]
+
+    private static let ofModels: [Row] = [
+        Row("/models", .on(.get, .read, Handlers.getModels)),
+        Row("/models/{type}", .on(.get, .read, Handlers.getModel), .on(.put, .admin, Handlers.putModel)),
+        Row("/models/{type}/train", .on(.post, .admin, Handlers.postTrain)),
+        Row("/models/{type}/activate", .on(.post, .admin, Handlers.postActivate)),
+        Row("/models/{type}/shadow", .on(.get, .read, Handlers.getShadow), .on(.post, .admin, Handlers.postShadow)),
+        Row("/models/{type}/rollback", .on(.post, .admin, Handlers.postRollback)),
+    ]
+
+    private static let ofNode: [Row] = [
+        Row("/", as: .dashboard, .on(.get, .read, Handlers.getDashboard)),
+        // A client that signs in or out has no key yet, or one that is no longer valid.
+        Row(
+            "/session", as: .session, .on(.get, .read, Handlers.getSession), .on(.post, nil, Handlers.postSession),
+            .on(.delete, nil, Handlers.deleteSession)),
+        Row("/assets/{version}/{file...}", .on(.get, .read, Handlers.getAsset)),
+        Row("/manual", .on(.get, .read, Handlers.getManualStart)),
+        Row("/manual/{file...}", .on(.get, .read, Handlers.getManual)),
+        Row("/openapi.json", .on(.get, .read, Handlers.getOpenAPI)),
+        Row("/cluster", .on(.get, .read, Handlers.getCluster)),
+        Row("/system", .on(.get, .read, Handlers.getSystem)),
+        Row("/mqtt", .on(.get, .read, Handlers.getMQTT)),
+        Row("/mqtt/listen", .on(.post, .admin, Handlers.postListen)),
+        Row("/modbus", .on(.get, .read, Handlers.getModbus)),
+        Row("/metrics", .on(.get, .read, Handlers.getMetrics)),
+        Row("/health", .on(.get, nil, Handlers.getHealth)),
+        Row("/livez", .on(.get, nil, Handlers.getLiveness)),
+        Row("/readyz", .on(.get, nil, Handlers.getReadiness)),
+    ]
+}

@@ -1,0 +1,20 @@
+import Gate
+import HTTPServer
+import HTTPTypes
+import Ports
+
+/// Passes each request of the server to its handler in the route table.
+struct RoutedHandlers: Endpoints {
+    let handlers: Handlers
+
+    func answer(_ call: Call, at route: Route, by method: HTTPRequest.Method) async throws -> Answer {
+        guard let handler = RouteTable.rows[route]?.handler(of: method) else { throw Problem.unknownPath }
+        var handlers = handlers
+        if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
+        return try await handler(handlers)(call)
+    }
+
+    func signInPage(_ status: HTTPResponse.Status, for request: Request) -> Answer {
+        handlers.signInPage(status, in: request.language)
+    }
+}

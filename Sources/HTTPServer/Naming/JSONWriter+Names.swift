@@ -1,0 +1,69 @@
+package import Ports
+package import Telemetry
+
+/// Names in answers. A member is absent unless it is set.
+extension JSONWriter {
+    /// A row of `GET /names`.
+    package mutating func write(namesOf device: DeviceID, in catalogue: NameCatalogue) {
+        object { json in
+            json.member("device_id", device.text)
+            json.writeMembers(of: catalogue[device])
+            json.member("replaces", catalogue[device].predecessor?.device.text)
+            json.member("replaced_by", catalogue.successors[device]?.device.text)
+            json.writeMetrics(of: device, in: catalogue)
+        }
+    }
+
+    package mutating func writeMembers(of names: DeviceNames, nameKey: StaticString = "name") {
+        member(nameKey, names.name)
+        member("place", names.place)
+        write(labelsOf: names)
+    }
+
+    package mutating func writeMetrics(of device: DeviceID, in catalogue: NameCatalogue) {
+        key("metrics")
+        array(catalogue[device].metrics.keys.sorted()) { json, metric in
+            json.object { $0.writeSettings(of: Series(device: device, metric: metric), in: catalogue) }
+        }
+    }
+
+    /// A role is absent if it is `watched` without anybody's choice.
+    package mutating func writeSettings(of series: Series, in catalogue: NameCatalogue) {
+        member("type", series.metric.text)
+        writeMembers(of: series.metric, in: catalogue[series.device])
+        let role = catalogue.roles.role(of: series)
+        if role != .watched || catalogue.roles.chosenRole(of: series) != nil { member("role", role.rawValue) }
+        if let valid = catalogue.roles.validRange(of: series) {
+            key("valid")
+            object { json in
+                if valid.low.isFinite { json.member("low", valid.low) }
+                if valid.high.isFinite { json.member("high", valid.high) }
+            }
+        }
+        if let formula = catalogue.formulas[series.device]?[series.metric] {
+            key("formula")
+            write(formula)
+        }
+        let states = catalogue.states(of: series)
+        guard !states.isEmpty else { return }
+        key("states")
+        array(states.sorted { $0.key < $1.key }) { json, state in
+            json.object {
+                $0.member("value", state.key)
+                $0.member("state", state.value)
+            }
+        }
+    }
+
+    mutating func writeMembers(of metric: Metric, in names: DeviceNames, nameKey: StaticString = "name") {
+        guard let named = names.metrics[metric] else { return }
+        member(nameKey, named.name)
+        member("unit", named.unit)
+    }
+
+    /// The names of both device and metric, for an object about one series.
+    package mutating func writeSeriesNames(_ names: DeviceNames, _ metric: Metric) {
+        writeMembers(of: names, nameKey: "device_name")
+        writeMembers(of: metric, in: names, nameKey: "type_name")
+    }
+}

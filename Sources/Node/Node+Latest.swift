@@ -1,0 +1,82 @@
+import Core
+import Distributed
+import Pipeline
+import Platform
+package import Ports
+import Synchronization
+import Telemetry
+
+/// `GET /latest`, put together from the owners' memory.
+extension Node {
+    /// Timeout for reading from the store in place of an unresponsive peer.
+    static let fillPatience = Duration.milliseconds(300)
+    /// A busy peer needs longer than `peerTimeout` for a large part of the fleet: this much for each device, up to a limit.
+    private static let patiencePerDevice = Duration.microseconds(500)
+    private static let patienceMax = Duration.seconds(2)
+
+    /// Queries all owners concurrently. Slots that none covers fall back to the store's `latest` rows.
+    package func latest(_ query: LatestQuery) async -> LatestAnswer {
+        let now = clock.moment
+        let (known, partSize) = latestCache.withLock { ($0.entry(for: query, now: now), $0.partSize) }
+        let needed = Self.patiencePerDevice * (query.device == nil ? min(partSize, query.limit ?? .max) : 1)
+        let patience = max(Self.peerTimeout, min(needed, Self.patienceMax))
+        let peers = peers
+        async let others = peers.ask(peers.owners, within: patience) { owner in
+            try await peers.scoring(of: owner).wholeLatest(query, known: known.parts[owner]?.reply)
+        }
+        let own = try? await scoring.wholeLatest(query, known: known.parts[owner]?.reply)
+        if let own, !own.isUnchanged { latestCache.withLock { $0.partSize = max($0.partSize, own.devices.count) } }
+        let answers = await others
+        var replies = Dictionary(answers.given.map { ($0.owner, $0.answer) }) { first, _ in first }
+        if let own { replies[owner] = own }
+        if let answer = known.answer, Set(replies.keys) == Set(known.parts.keys),
+            replies.values.allSatisfy(\.isUnchanged)
+        {
+            return answer
+        }
+        var entry = LatestCache.Entry()
+        for (owner, reply) in replies {
+            guard reply.isUnchanged else {
+                entry.parts[owner] = LatestCache.Part(
+                    reply: reply, validUntil: now.advanced(byMicroseconds: reply.validFor))
+                continue
+            }
+            entry.parts[owner] = known.parts[owner]
+        }
+        let answer = await answer(to: query, from: entry.parts.values.map(\.reply), missing: answers.missing)
+        // Rows read from the store cannot be revalidated, so such an answer is not cached.
+        entry.answer = answer.isWhole ? answer.answer : nil
+        if query.since == nil { latestCache.withLock { $0.keep(entry, for: query) } }
+        return answer.answer
+    }
+
+    private func answer(
+        to query: LatestQuery, from replies: [LatestReply], missing: [Owner]
+    ) async -> (answer: LatestAnswer, isWhole: Bool) {
+        var parts = replies.map(\.devices)
+        var warm = SlotSet()
+        for reply in replies { warm.formUnion(reply.warm) }
+        let cold = (query.device.map { [Slot(of: $0)] } ?? warm.missing.slots).filter { !warm.contains($0) }
+        if cold.isEmpty {
+            return (LatestAnswer(gathering: parts, missing: [], limit: query.limit), missing.isEmpty)
+        }
+        if let filled = await stored(query, in: cold) {
+            parts.append(filled)
+            return (LatestAnswer(gathering: parts, missing: [], limit: query.limit), false)
+        }
+        let ring = ring.withLock { $0 }
+        let owners = Set(cold.map { ring.owner(of: $0)?.name ?? settings.name })
+        return (
+            LatestAnswer(gathering: parts, missing: Array(owners.union(missing.map(\.name))), limit: query.limit), false
+        )
+    }
+
+    /// The stored `latest` rows of slots that no owner covered; nil if the store times out too.
+    private func stored(_ query: LatestQuery, in slots: [Slot]) async -> [LatestDevice]? {
+        guard let rows = await fills.rows(in: slots, within: Self.fillPatience) else { return nil }
+        let states = SeriesStates(rows.lazy.map { (key: $0.series, value: SeriesState($0)) })
+        let builder = LatestBuilder(
+            query: query, now: clock.instant, inactiveAfter: settings.inactiveAfter.microseconds)
+        return builder.rows(from: [states]).devices
+    }
+}

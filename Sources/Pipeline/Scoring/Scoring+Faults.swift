@@ -1,0 +1,77 @@
+import Core
+import Detection
+import Distributed
+import Logging
+import Platform
+package import Ports
+package import Telemetry
+
+/// The faults that wait for the store, and the quiet series that wait to be compared with it.
+package struct FaultLog {
+    /// Maximum number of buffered faults. The readings of further ones are still marked, and raise alarms that way.
+    package static let faultsMax = 20_000
+    /// Maximum number of faults per store call, and of series that wait to be compared.
+    static let toldMax = 500
+    static let quietMax = 20_000
+    /// How many series are compared at a time.
+    static let comparedMax = 4
+
+    package var faults: [AnomalyEpisode] = []
+    var isWriting = false
+    /// Each series waits once, in the order of `queue`.
+    var quiet: [Series: Instant] = [:]
+    var queue: ArraySlice<Series> = []
+
+    package mutating func note(_ new: [AnomalyEpisode]) { faults += new.prefix(max(0, Self.faultsMax - faults.count)) }
+}
+
+/// Passes on the faults that the slots find.
+extension Scoring {
+    package func use(_ limits: LimitIndex) {
+        models.limits = limits
+        for index in slots.indices { slots[index].checkLimitsAgain() }
+    }
+
+    func noticeFaults(in index: Int) {
+        let news = slots[index].takeFaults(
+            clock.moment, noticed: clock.instant, limits: listens ? models.limits : nil)
+        guard !news.isEmpty else { return }
+        if !news.faults.isEmpty { noteChange(in: index) }
+        faults.note(news.faults)
+        for (series, after) in news.quiet where faults.quiet.count < FaultLog.quietMax {
+            if faults.quiet.updateValue(after, forKey: series) == nil { faults.queue.append(series) }
+        }
+        guard feed.isWatched(clock.moment) else { return }
+        for row in news.rows { feed.note(standing: row) }
+    }
+
+    /// Writes buffered faults to the store. Those that it does not take are retried.
+    package func tellFaults() async {
+        guard !faults.faults.isEmpty, !faults.isWriting, store.isReachable else { return }
+        faults.isWriting = true
+        defer { faults.isWriting = false }
+        let part = Array(faults.faults.prefix(FaultLog.toldMax))
+        guard (try? await store.note(faults: part)) != nil else { return }
+        faults.faults.removeFirst(part.count)
+    }
+
+    /// Compares a few quiet series with the store, and scores the readings that their states have missed.
+    package func catchUp() async {
+        for _ in 0..<FaultLog.comparedMax where store.isReachable {
+            guard let series = faults.queue.popFirst(), let after = faults.quiet.removeValue(forKey: series) else {
+                return
+            }
+            let from = after.advanced(byMicroseconds: 1)
+            guard
+                let points = try? await store.history(
+                    of: series, from: from, to: .distantFuture, after: nil, limit: SlotCore.pointsMax)
+            else { continue }
+            let index = Int(Slot(of: series.device).number)
+            let ended = slots[index].catchUp(
+                series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
+            if !points.isEmpty { noteChange(in: index) }
+            for end in ended { hearAgain(end) }
+            noticeFaults(in: index)
+        }
+    }
+}

@@ -1,0 +1,253 @@
+package import Core
+import CoreMetrics
+package import Detection
+package import Distributed
+package import Logging
+package import Platform
+package import Ports
+package import Telemetry
+package import Transport
+
+/// The scoring role: drives the `SlotCore`s of this node's slots and answers queries about their state.
+///
+/// It is a distributed actor, so an origin calls it the same way locally and remotely. `score` never calls a peer, so
+/// two nodes cannot deadlock.
+package distributed actor Scoring {
+    package typealias ActorSystem = ClusterActorSystem
+
+    var slots: [SlotCore]
+    package var models: ModelRegistry
+    let store: any ReadingStore & SilenceStore & FaultStore & ModelStore
+    let clock: SystemClock
+    let logger: Logger
+    /// Metrics whose first model is being trained or stored.
+    var inTraining: Set<Metric> = []
+    var trainAgainAt = Moment(microseconds: .min)
+    /// Metrics for whose model a call has paused already.
+    var pausedFor: Set<Metric> = []
+    var trainingPatience = TrainingPatience()
+    /// Signals the node to run `trainReady`. Repeated signals are coalesced.
+    package let trainingOrders: AsyncStream<Void>
+    package let trainingWakes: AsyncStream<Void>.Continuation
+    /// Slots whose `latest` rows must be loaded from the store.
+    var toWarm: Set<Slot> = []
+    /// Signals the node to run `warmReady`. Repeated signals are coalesced.
+    package let warmOrders: AsyncStream<Void>
+    let warmWakes: AsyncStream<Void>.Continuation
+    /// Slots that are to be pulled or offered; wakes the node to run `handOver`.
+    var handOver = HandOver()
+    package let handOverOrders: AsyncStream<Void>
+    let handOverWakes: AsyncStream<Void>.Continuation
+    /// Whether loading the `latest` rows is failing, so that this is logged once.
+    var isWarmStuck = false
+    var openWaiters: [CheckedContinuation<Void, Never>] = []
+    var isStopped = false
+    var pending: [SlotCore.Ticket: PendingCall] = [:]
+    private var ticketsCount: UInt64 = 0
+    var tickFrom = 0
+    private var flushFrom = 0
+    var isFlushing = false
+    var flushWaiters: [CheckedContinuation<Void, Never>] = []
+    /// The store's deletion count at the last check, and the earliest time of the next.
+    var deletionsKnown: Int64?
+    /// The devices that the store has shown as retired, and when to look whether one is back.
+    var retired: (devices: Set<DeviceID>, dueAt: Moment) = ([], Moment(microseconds: .min))
+    var deletionsDueAt = Moment(microseconds: .min)
+    /// How many times slot state has arrived from other owners.
+    var giftsCount: UInt64 = 0
+    /// Devices silent for more microseconds than this are omitted from `latest`.
+    let inactiveAfter: Int64
+    /// Whether devices send to this node. If not, silences are not reported.
+    let listens: Bool
+    /// Hidden devices that an operator restored, and when.
+    var shown = ShownDevices()
+    var feed = LiveFeed()
+    var silences = SilenceLog()
+    package var faults = FaultLog()
+    var names = NameCatalogue()
+    package var derived = DerivedQueue()
+    package var lateOperands: [Series: ClosedRange<Instant>] = [:]
+    package let derivedOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    var families = PeerWatch(.family)
+    var labelled = PeerWatch(.labelled)
+    /// Increases with every event that may change the result of `latest`.
+    private(set) var changes: UInt64 = 1
+    /// The rows of the active devices and those of all, in that order, while clients ask for them.
+    var fleetRows: [FleetRows?] = [nil, nil]
+
+    /// The most derived readings that wait for the log.
+    static let derivedMax = 1_000_000
+    /// Maximum number of rows per flush.
+    package static let flushRowsMax = 20_000
+    /// A periodic flush that has this many rows skips the further series whose saving can wait.
+    private static let flushRowsUsual = 2_000
+    /// A flush encodes and writes about this many rows at a time, which bounds its memory.
+    private static let flushPartRows = 5_000
+
+    package init(
+        store: any ReadingStore & SilenceStore & FaultStore & ModelStore, clock: SystemClock,
+        wallClock: LocalClock = .utc, acceptAfter: Duration? = nil, inactiveAfter: Duration, listens: Bool = true,
+        logger: Logger,
+        actorSystem: ClusterActorSystem
+    ) {
+        self.actorSystem = actorSystem
+        self.inactiveAfter = inactiveAfter.microseconds
+        self.listens = listens
+        self.store = store
+        self.clock = clock
+        self.logger = logger
+        slots = (0..<UInt16(Slot.count)).map { SlotCore(slot: Slot($0)) }
+        models = ModelRegistry()
+        models.clock = wallClock
+        models.acceptAfter = acceptAfter?.microseconds
+        (trainingOrders, trainingWakes) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (warmOrders, warmWakes) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+        (handOverOrders, handOverWakes) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
+    }
+
+    /// Scores a call's readings, each only once even if the call is retried.
+    ///
+    /// When a reading completes a metric's training set, the call pauses for the first model, so that the following
+    /// readings are scored by it however fast they arrive.
+    package distributed func score(_ call: ScoreCall) async throws -> ScoreReply {
+        var call = call
+        call.arrivedAt = clock.instant
+        ticketsCount &+= 1
+        let ticket = SlotCore.Ticket(ticketsCount)
+        defer { pending[ticket] = nil }
+        var verdicts = VerdictBatch()
+        var judged: [ScoreCall.Part] = []
+        var isPending = false
+        var parts = ArraySlice(call.parts)
+        var training = TrainingWatch(models)
+        let derivation = names.formulas.isEmpty ? nil : derivation(of: call)
+        while let part = parts.popFirst() {
+            let (next, rest) = training.split(part, of: call, models)
+            if let rest { parts = [rest] + parts }
+            var effects: [SlotCore.Effect] = []
+            if !isPending, scoreIfOpen(call, next, into: &verdicts) {
+                judged.append(next)
+            } else {
+                effects = handle(.score(ticket, call, next), in: next.slot)
+            }
+            for effect in effects {
+                switch effect {
+                // A cold slot can open at once.
+                case .reply(ticket, _, let given) where !isPending:
+                    for verdict in given { verdicts.append(verdict) }
+                    judged.append(next)
+                // Slots that this call woke continue to warm up.
+                case .refuse(ticket, _): throw ScoringError.overloaded(next.slot)
+                case .moved(ticket, _, _) where !isPending:
+                    isPending = true
+                    pending[ticket] = PendingCall(call, judged, verdicts, since: clock.moment)
+                    perform(effect)
+                default: perform(effect)
+                }
+            }
+            // Slow path for slots that are warming up: assemble the reply part by part from here on.
+            if !isPending, verdicts.count < next.readings.upperBound {
+                isPending = true
+                pending[ticket] = PendingCall(call, judged, verdicts, since: clock.moment)
+            }
+            if training.mayBeComplete {
+                await pauseForTraining()
+                training = TrainingWatch(models)
+            }
+        }
+        let answer = isPending ? try await answer(to: ticket) : ScoreAnswer(verdicts: verdicts)
+        count(answer.verdicts)
+        if let derivation { pass(derivation) }
+        if feed.isWatched(clock.moment), answer.moved.isEmpty { feed.note(call, answer.verdicts) }
+        return ScoreReply(answer)
+    }
+
+    private func scoreIfOpen(_ call: ScoreCall, _ part: ScoreCall.Part, into verdicts: inout VerdictBatch) -> Bool {
+        let index = Int(part.slot.number)
+        guard
+            let ended = slots[index].scoreIfOpen(
+                call, part, now: clock.moment, models: &models, reply: { verdicts.append($0) })
+        else { return false }
+        noteChange(in: index)
+        for end in ended { hearAgain(end) }
+        if slots[index].hasFaults { noticeFaults(in: index) }
+        return true
+    }
+
+    /// Call this after anything that may change a slot's rows in `latest`.
+    func noteChange(in slot: Int) {
+        changes &+= 1
+        for kind in fleetRows.indices { fleetRows[kind]?.invalidate(slot: slot) }
+    }
+
+    /// A model gives its metric's rows their expected ranges.
+    func activate(_ model: Model, for metric: Metric) {
+        models.activate(model, for: metric)
+        fleetRows = [nil, nil]
+    }
+
+    private func count(_ verdicts: VerdictBatch) {
+        NodeMetrics.scored.increment(by: verdicts.count)
+        let anomalies = verdicts.results.count { $0 == .anomaly }
+        if anomalies > 0 { NodeMetrics.anomalies.increment(by: anomalies) }
+    }
+
+    func handle(_ event: SlotCore.Event, in slot: Slot) -> [SlotCore.Effect] {
+        noteChange(in: Int(slot.number))
+        return slots[Int(slot.number)].handle(event, now: clock.moment, models: &models)
+    }
+
+    /// Writes the changes since the last flush to the store, one row per series. Resumes at the slot where the last
+    /// flush stopped, so that no slot starves.
+    /// - Returns: the result of the flush.
+    func tellStore(maySkip: Bool) async -> Told {
+        // Silences go first: if a crash loses an end, it is detected again from the old row.
+        await tellSilences()
+        await tellFaults()
+        await tellShadows()
+        // A slot that opened without its rows must read them before its own replace them.
+        let blind = slots.indices.filter {
+            let status = slots[$0].status()
+            return status.isOpen && status.awaitsRows
+        }.map { slots[$0].slot }
+        if !blind.isEmpty, store.isReachable {
+            toWarm.formUnion(blind)
+            await warmReady()
+        }
+        var (slotsCount, room) = (0, Self.flushRowsMax)
+        while slotsCount < slots.count, room > 0 {
+            var rows: [LatestRow] = []
+            while slotsCount < slots.count, rows.count < Self.flushPartRows {
+                let left = room - rows.count
+                rows += slots[flushFrom].takeChanged(
+                    atMost: left, maySkip: maySkip && Self.flushRowsMax - left >= Self.flushRowsUsual)
+                // The current slot may have more changes.
+                guard rows.count < room else { break }
+                slotsCount += 1
+                flushFrom = (flushFrom + 1) % slots.count
+            }
+            room -= rows.count
+            guard await write(rows) else { return .nothing }
+        }
+        return .slots(slotsCount)
+    }
+
+    /// - Returns: false if the store is unavailable.
+    private func write(_ rows: [LatestRow]) async -> Bool {
+        guard !rows.isEmpty else { return true }
+        let unknown = (try? await store.flush(latest: rows)).map(Set.init)
+        // Retry in the next flush: the store was unavailable, or the reading is not stored yet.
+        let again = rows.filter { unknown?.contains($0.series) ?? true }
+        for (slot, rows) in Dictionary(grouping: again, by: { Slot(of: $0.series.device) }) {
+            slots[Int(slot.number)].markChanged(rows)
+        }
+        return unknown != nil
+    }
+}
+
+package enum ScoringError: Error, Hashable, Sendable {
+    case overloaded(Slot)
+    /// The call's slots were not ready within the origin's timeout.
+    case late
+    case stopped
+}

@@ -1,0 +1,130 @@
+package import Ports
+package import Telemetry
+
+/// The log of a place for one month (docs/use/records.md).
+package struct Report: Sendable {
+    /// Nil for the whole plant.
+    package let place: String?
+    package let month: Range<Instant>
+    package let clock: LocalClock
+    package let made: Instant
+    package let names: NameCatalogue
+    package fileprivate(set) var series: [(series: Series, log: DayLog)] = []
+    /// Oldest first, as are the two lists below.
+    package fileprivate(set) var alarms: [Alarm] = []
+    /// Notes, planned work and corrections, with those that were withdrawn.
+    package fileprivate(set) var entries: [JournalEntry] = []
+    /// The changes of its limits since the month began. The days are judged by the limits of today.
+    package fileprivate(set) var limitChanges: [AuditRow] = []
+    /// Whether it has too many series, alarms or entries to list all.
+    package fileprivate(set) var isCut = false
+
+    fileprivate static let seriesMax = 2_000
+    fileprivate static let rowsMax = 10_000
+    fileprivate static let readersMax = 4
+
+    /// `2026-11`
+    package var monthText: String { String(clock.date(of: month.lowerBound).dropLast(3)) }
+}
+
+extension NodeService {
+    /// - Parameter time: Any time in the month.
+    package func report(of place: String?, around time: Instant, on clock: LocalClock) async throws(StoreError)
+        -> Report
+    {
+        let (names, area) = (names, Place(place ?? ""))
+        let month = CalendarUnit.month.period(around: time, on: clock)
+        var report = Report(place: place, month: month, clock: clock, made: receiptTime(), names: names)
+        let rows = try await devices(in: area)
+        // A series without readings is a finding only if it should have had some.
+        var isExpected: [Series: Bool] = [:]
+        for row in rows {
+            let isInUse = row.firstSeen < month.upperBound && !(row.isRetired && row.lastHeard < month.lowerBound)
+            for metric in row.metrics {
+                let series = Series(device: names.heir(of: row.device), metric: metric)
+                isExpected[series] = isExpected[series] == true || (isInUse && names.roles.role(of: series) != .dropped)
+            }
+        }
+        let all = isExpected.keys.sorted {
+            (names[$0.device].name ?? $0.device.text, $0) < (names[$1.device].name ?? $1.device.text, $1)
+        }
+        report.series = try await logs(of: all.prefix(Report.seriesMax), for: report).filter {
+            isExpected[$0.series] == true || $0.log.days.contains { $0.count > 0 || $0.beyondAny > 0 }
+        }
+        var query = AlarmQuery(from: month.lowerBound, to: month.upperBound, limit: Report.rowsMax)
+        if place != nil { query.among = SeriesSelection(devices: Set(rows.map(\.device))) }
+        report.alarms = rows.isEmpty ? [] : try await alarms(query, in: Set(Alarm.State.allCases))
+        report.alarms.sort { ($0.alert.episode.start, $0.id) < ($1.alert.episode.start, $1.id) }
+        var asked = JournalQuery(.note, .strike, .deletion, .work, .replacement, in: month)
+        // A note on an alarm stands at the alarm's start.
+        (asked.from, asked.withWithdrawn) = (
+            min(month.lowerBound, report.alarms.first?.alert.episode.start ?? time), true
+        )
+        let (entries, listed) = (try await journal(asked), Set(report.alarms.map(\.id.address)))
+        report.entries = entries.reversed().filter {
+            ($0.span.upperBound >= month.lowerBound && $0.concerns(area, names)) || listed.contains($0.link ?? "")
+        }
+        report.limitChanges = try await limitChanges(of: report, Set(rows.map(\.device)))
+        report.isCut = all.count > Report.seriesMax || max(report.alarms.count, entries.count) >= Report.rowsMax
+        return report
+    }
+
+    private func devices(in area: Place) async throws(StoreError) -> [DeviceRow] {
+        let names = names
+        var (rows, page) = ([DeviceRow](), [DeviceRow]())
+        repeat {
+            page = try await devices(after: page.last?.device, limit: Report.rowsMax)
+            rows += page.filter { area.contains(names[names.heir(of: $0.device)].place) }
+        } while page.count == Report.rowsMax && rows.count <= Report.seriesMax
+        return rows
+    }
+
+    private func logs(of all: ArraySlice<Series>, for report: Report) async throws(StoreError) -> [(
+        series: Series, log: DayLog
+    )] {
+        let limits = LimitIndex(try await limits(), places: report.names.places)
+        let first = CalendarUnit.day.period(around: report.month.lowerBound, on: report.clock)
+        let days = Array(
+            sequence(first: first) { CalendarUnit.day.period(around: $0.upperBound, on: report.clock) }
+                .prefix { $0.lowerBound < min(report.month.upperBound, report.made) })
+        let results = await withTaskGroup(of: (Series, Result<DayLog, StoreError>).self) { group in
+            var results: [Series: Result<DayLog, StoreError>] = [:]
+            for (index, series) in all.enumerated() {
+                if index >= Report.readersMax, let (done, result) = await group.next() { results[done] = result }
+                group.addTask { (series, await self.log(of: series, on: days, limits.limits(of: series), report)) }
+            }
+            for await (done, result) in group { results[done] = result }
+            return results
+        }
+        var logs: [(series: Series, log: DayLog)] = []
+        for series in all { if let log = try results[series]?.get() { logs.append((series, log)) } }
+        return logs
+    }
+
+    private func log(of series: Series, on days: [Range<Instant>], _ limits: [AlarmLimit], _ report: Report) async
+        -> Result<DayLog, StoreError>
+    {
+        do {
+            let codes = try await usual(of: series, from: report.made, to: report.made).errorCodes
+            let sieve = ErrorSieve(valid: report.names.roles.validRange(of: series), codes: codes)
+            let empty = DayLog(
+                days: days, limits: limits, sieve: sieve, hasStates: !report.names.states(of: series).isEmpty)
+            var log = try await fill(empty, from: series)
+            log.finish(at: report.made)
+            return .success(log)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Nothing says what a removed limit has covered, so all removals are listed.
+    private func limitChanges(of report: Report, _ devices: Set<DeviceID>) async throws(StoreError) -> [AuditRow] {
+        let ids = Set(report.series.flatMap(\.log.limits).map(\.id))
+        return try await audit(limit: Report.rowsMax).reversed().filter { row in
+            guard row.decision == .limit, row.time >= report.month.lowerBound else { return false }
+            let words = row.reason.split { $0 == " " || $0 == ":" }
+            let isOwn = zip(words, words.dropFirst()).contains { $0 == "limit" && ids.contains(String($1)) }
+            return isOwn || row.device.map(devices.contains) ?? (AlarmLimit.removed(by: row.reason) != nil)
+        }
+    }
+}

@@ -1,0 +1,37 @@
+extension SQLDialect {
+    /// The addition for faults, for the state of deliveries and for links.
+    package var faultTables: (table: String, column: String, script: String) {
+        let time = timeType
+        let name = self == .sqlite ? "TEXT COLLATE BINARY" : #"text COLLATE "C""#
+        let script = """
+            ALTER TABLE limits ADD COLUMN place text;
+            ALTER TABLE alerts ADD COLUMN limit_since \(time);
+            ALTER TABLE deliveries ADD COLUMN priority smallint;
+            ALTER TABLE deliveries ADD COLUMN value double precision;
+            ALTER TABLE deliveries ADD COLUMN of_limit smallint NOT NULL DEFAULT 0;
+            ALTER TABLE deliveries ADD COLUMN tried \(time);
+            ALTER TABLE deliveries ADD COLUMN trouble text NOT NULL DEFAULT '';
+            CREATE INDEX deliveries_tried ON deliveries (target, tried) WHERE tried IS NOT NULL;
+            CREATE TABLE link_key (id bigint PRIMARY KEY CHECK (id = 1), secret text NOT NULL);
+            CREATE TABLE faults (
+                id \(name) PRIMARY KEY,
+                kind text NOT NULL,
+                device \(name) NOT NULL,
+                metric \(name) NOT NULL,
+                start \(time) NOT NULL,
+                peak \(time) NOT NULL,
+                limit_since \(time),
+                score double precision NOT NULL,
+                value double precision NOT NULL,
+                reason text NOT NULL,
+                model text NOT NULL,
+                model_version bigint NOT NULL,
+                taken bigint NOT NULL DEFAULT 0
+            );
+            CREATE INDEX faults_new ON faults (score) WHERE taken = 0;
+            CREATE INDEX faults_by_start ON faults (start);
+            CREATE INDEX faults_by_device ON faults (device, start);
+            """
+        return ("faults", "taken", script)
+    }
+}

@@ -1,0 +1,67 @@
+package import Ports
+package import Telemetry
+
+/// Reads alerts. Each adapter writes them itself: SQLite row by row, PostgreSQL as arrays.
+extension SQLStore {
+    package func alerts(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alert] {
+        try await read("reading alerts", on: .search) { connection in
+            let recent = connection.dialect.any(
+                of: [("alerts_open", "ended IS NULL"), ("alerts_by_end", "ended >= $1")], in: "alerts")
+            let sql = """
+                SELECT \(AlertTable.columns) FROM alerts WHERE \(recent)
+                ORDER BY ended IS NOT NULL, start DESC, id LIMIT $2
+                """
+            return try connection.select(sql, [.time(time), .limit(limit)], AlertTable.row)
+                .sorted { ($1.episode.start, $0.id) < ($0.episode.start, $1.id) }
+        }
+    }
+
+    package func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert] {
+        try await read("reading fleet incidents", on: .search) { connection in
+            guard query.from < query.to else { return [] }
+            var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit)]
+            let conditions = values.add(filters: ["device": query.device?.text, "metric": query.metric?.text])
+            return try connection.select(
+                """
+                SELECT \(AlertTable.columns) FROM alerts \(connection.dialect.indexed(by: "incidents_by_start"))
+                WHERE kind = 'fleet' AND start < $2 AND (ended IS NULL OR ended >= $1)\(conditions)
+                ORDER BY start DESC, id LIMIT $3
+                """, values, AlertTable.row)
+        }
+    }
+}
+
+/// The table `alerts`.
+package enum AlertTable {
+    package static let columns = """
+        id, kind, cause, device, metric, start, through, peak, ended, score, value, reason, model, model_version, devices,
+        fate, times, priority, limit_since
+        """
+
+    /// Incidents and system alarms have the device `*`, which a real device may be called too.
+    package static let isOfDevice = "kind NOT IN ('fleet', 'system')"
+
+    /// Keeps the more severe peak when two versions of an alert are merged (`Alert.joined`).
+    package static let peak = ["peak", "score", "value", "reason", "model", "model_version"].map { column in
+        """
+        \(column) = CASE WHEN (excluded.score, excluded.devices, excluded.through)
+            >= (alerts.score, alerts.devices, alerts.through) THEN excluded.\(column) ELSE alerts.\(column) END
+        """
+    }.joined(separator: ", ")
+
+    /// - Returns: nil if the row has unknown values, written by a newer version.
+    static func row(_ row: some SQLRow) -> Alert? {
+        guard let kind = AnomalyEpisode.Kind(rawValue: row.text(1)),
+            let cause = AnomalyEpisode.Kind(rawValue: row.text(2)), let fate: Alert.Fate = row.enumeration(15),
+            let priority: AlarmPriority = row.enumeration(17)
+        else { return nil }
+        var episode = AnomalyEpisode(
+            id: AlertID(row.text(0)), kind: kind, series: row.series(3, 4), start: row.time(5), peak: row.time(7),
+            end: row.timeIfAny(8), score: row.double(9), value: row.double(10), reason: row.text(11),
+            model: row.model(12, 13))
+        episode.limitSince = row.timeIfAny(18)
+        return Alert(
+            episode, cause: cause, through: row.time(6), devices: Int(clamping: row.int64(14)), fate: fate,
+            times: Int(clamping: row.int64(16)), priority: priority)
+    }
+}

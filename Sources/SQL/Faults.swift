@@ -1,0 +1,90 @@
+package import Ports
+package import Telemetry
+
+/// The table `faults`.
+extension SQLStore {
+    /// Checks tombstones, so that an owner unaware of a device's deletion does not bring its faults back. Every writer
+    /// locks rows in the same order.
+    package func note(faults: [AnomalyEpisode]) async throws(StoreError) {
+        let sql = """
+            INSERT INTO faults (\(FaultTable.columns)) SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12
+            WHERE NOT EXISTS (SELECT 1 FROM tombstones WHERE device = $3 AND time >= $5)
+            ON CONFLICT (id) DO UPDATE SET limit_since = excluded.limit_since, score = excluded.score,
+                value = excluded.value, reason = excluded.reason, model = excluded.model, taken = 0
+            WHERE excluded.score > faults.score
+            """
+        try await write("writing faults") { connection in
+            for one in faults.sorted(by: { $0.id < $1.id }) {
+                try connection.run(
+                    sql,
+                    [
+                        .text(one.id.text), .text(one.kind.rawValue), .text(one.series.device.text),
+                        .text(one.series.metric.text), .time(one.start), .time(one.peak), .time(one.limitSince),
+                        .double(one.score), .double(one.value), .text(one.reason), .text(one.model.name),
+                        .int64(Int64(one.model.version)),
+                    ])
+            }
+        }
+    }
+
+    package func faults(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
+        try await read("reading faults", on: .search) { connection in
+            var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit)]
+            var conditions = values.add(filters: ["device": query.device?.text, "metric": query.metric?.text])
+            conditions += connection.dialect.among(query.among, device: "device", metric: "metric") {
+                values.add(.text($0))
+            }
+            let chosen = "start >= $1 AND start < $2\(conditions) ORDER BY start DESC, id LIMIT $3"
+            return try self.faults(where: chosen, values, connection)
+                .sorted { ($1.start, $0.id) < ($0.start, $1.id) }
+        }
+    }
+
+    package func newFaults(limit: Int) async throws(StoreError) -> [AnomalyEpisode] {
+        try await read("reading new faults") { connection in
+            // Planning the search for ends takes long on a table with many chunks, and there is seldom a new fault.
+            guard try connection.int64("SELECT taken FROM faults WHERE taken = 0 LIMIT 1") != nil else { return [] }
+            return try self.faults(where: "taken = 0 ORDER BY score DESC LIMIT $1", [.limit(limit)], connection)
+                .sorted { ($1.score, $0.id) < ($0.score, $1.id) }
+        }
+    }
+
+    package func markTaken(_ faults: [AnomalyEpisode], at time: Instant) async throws(StoreError) {
+        try await write("marking faults") { connection in
+            for one in faults.sorted(by: { $0.id < $1.id }) {
+                try connection.run(
+                    "UPDATE faults SET taken = 1 WHERE id = $1 AND score <= $2",
+                    [.text(one.id.text), .double(one.score)])
+            }
+            try connection.run(
+                """
+                DELETE FROM faults WHERE id IN (SELECT id FROM faults WHERE start < $1 AND taken = 1 AND NOT EXISTS (
+                    SELECT 1 FROM alerts WHERE alerts.device = faults.device AND ended IS NULL) ORDER BY start LIMIT $2)
+                """,
+                [.time(time.advanced(byMicroseconds: -AlertRetention.faultsKept)), .limit(AlertRetention.forgottenMax)])
+        }
+    }
+}
+
+package enum FaultTable {
+    static let columns =
+        "id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version"
+
+    /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.
+    package static let endingResults: [ScoreResult] = [.normal, .learning]
+
+    /// - Parameter end: The expression for the end of a `fault`.
+    package static func select(_ chosen: String, end: String) -> String {
+        "SELECT fault.*, \(end) FROM (SELECT \(columns) FROM faults WHERE \(chosen)) AS fault"
+    }
+
+    package static func row(_ row: some SQLRow) -> AnomalyEpisode? {
+        guard let kind = AnomalyEpisode.Kind(rawValue: row.text(1)) else { return nil }
+        var fault = AnomalyEpisode(
+            id: AlertID(row.text(0)), kind: kind, series: row.series(2, 3), start: row.time(4), peak: row.time(5),
+            end: row.timeIfAny(12), score: row.double(7), value: row.double(8), reason: row.text(9),
+            model: row.model(10, 11))
+        fault.limitSince = row.timeIfAny(6)
+        return fault
+    }
+}

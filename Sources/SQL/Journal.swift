@@ -1,0 +1,99 @@
+package import Ports
+import Telemetry
+
+/// The table `journal`.
+package enum JournalTable {
+    static let columns = """
+        id, kind, device, metric, place, link, start, finish, readings, low, high, author, written, words, withdrawn_by, withdrawn
+        """
+
+    package static func addition(_ dialect: SQLDialect) -> (table: String, column: String, script: String) {
+        let time = dialect.timeType
+        let script = """
+            CREATE TABLE journal (
+                id text PRIMARY KEY,
+                kind text NOT NULL,
+                device text,
+                metric text,
+                place text,
+                link text,
+                start \(time) NOT NULL,
+                finish \(time) NOT NULL,
+                readings bigint,
+                low double precision,
+                high double precision,
+                author text NOT NULL,
+                written \(time) NOT NULL,
+                words text NOT NULL,
+                withdrawn_by text,
+                withdrawn \(time)
+            );
+            CREATE INDEX journal_by_device ON journal (device, kind, finish);
+            CREATE INDEX journal_by_kind ON journal (kind, finish);
+            """
+        return ("journal", "withdrawn", script)
+    }
+
+    static func row(_ row: some SQLRow) -> JournalEntry? {
+        guard let kind = JournalEntry.Kind(rawValue: row.text(1)) else { return nil }
+        var entry = JournalEntry(kind, Alarm.Remark(by: row.text(11), at: row.time(12), note: row.text(13)))
+        (entry.id, entry.place, entry.link) = (row.text(0), row.textIfAny(4), row.textIfAny(5))
+        entry.device = row.textIfAny(2).map(DeviceID.init(unchecked:))
+        entry.metric = row.textIfAny(3).map(Metric.init(unchecked:))
+        entry.span = row.time(6)..<max(row.time(6), row.time(7))
+        if let count = row.int64IfAny(8) {
+            var readings = JournalEntry.Readings()
+            (readings.count, readings.low, readings.high) = (Int(clamping: count), row.double(9), row.double(10))
+            entry.readings = readings
+        }
+        entry.withdrawal = row.timeIfAny(15).map { Alarm.Remark(by: row.textIfAny(14) ?? "", at: $0, note: "") }
+        return entry
+    }
+}
+
+extension SQLStore {
+    package func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
+        try await read("reading the journal") { connection in
+            guard !query.kinds.isEmpty else { return [] }
+            var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit)]
+            let kinds = query.kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
+            let filters = values.add(filters: [
+                "device": query.device?.text, "metric": query.metric?.text, "id": query.id,
+            ])
+            return try connection.select(
+                """
+                SELECT \(JournalTable.columns) FROM journal WHERE kind IN (\(kinds)) AND finish >= $1 AND start < $2\(filters)
+                \(query.withWithdrawn ? "" : "AND withdrawn IS NULL") ORDER BY start DESC, written DESC, id LIMIT $3
+                """, values, JournalTable.row)
+        }
+    }
+
+    package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
+        try await write("writing into the journal") { connection in
+            guard try connection.int64("SELECT count(*) FROM journal") ?? 0 < JournalEntry.countMax else {
+                return false
+            }
+            let (readings, remark) = (entry.readings, entry.remark)
+            try connection.run(
+                """
+                INSERT INTO journal (\(JournalTable.columns))
+                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, NULL, NULL) ON CONFLICT DO NOTHING
+                """,
+                [
+                    .text(entry.id), .text(entry.kind.rawValue), .text(entry.device?.text), .text(entry.metric?.text),
+                    .text(entry.place), .text(entry.link), .time(entry.span.lowerBound), .time(entry.span.upperBound),
+                    .int64(readings.map { Int64($0.count) }), .double(readings?.low), .double(readings?.high),
+                    .text(remark.by), .time(remark.at), .text(remark.note),
+                ])
+            return true
+        }
+    }
+
+    package func withdraw(_ id: String, _ remark: Alarm.Remark) async throws(StoreError) {
+        try await write("withdrawing from the journal") { connection in
+            _ = try connection.run(
+                "UPDATE journal SET withdrawn_by = $2, withdrawn = $3 WHERE id = $1 AND withdrawn IS NULL",
+                [.text(id), .text(remark.by), .time(remark.at)])
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package import Ports
+package import Telemetry
+
+/// The column `devices.kept` holds the `last_heard` at which an operator refused the device's removal. The next report
+/// moves `last_heard` past it, so flushes need not know the column.
+package enum KeptDevices {
+    static let kept = "devices.kept >= devices.last_heard"
+    package static let notKept = "(devices.kept IS NULL OR devices.kept < devices.last_heard)"
+
+    /// Whether the device has no alarm that was shelved or unseen when the pruner's last run began.
+    package static func notSpared(_ dialect: SQLDialect) -> String {
+        hasNoAlarm(unseenIf: "alerts.ended > jobs.last_run - \(dialect.span(microseconds: Alarm.unseenFor))", dialect)
+    }
+
+    /// Whether the device has no alarm that is shelved, or that matches the condition and is unacknowledged. An incident of
+    /// silent devices counts for those that were last heard at its time.
+    static func hasNoAlarm(unseenIf condition: String, _ dialect: SQLDialect) -> String {
+        let margin = dialect.span(microseconds: Alert.aheadMax)
+        let own = "alerts.device = devices.name AND \(AlertTable.isOfDevice)"
+        let incident = """
+            alerts.kind = 'fleet' AND alerts.cause = 'silence' AND alerts.ended IS NULL
+            AND devices.last_heard BETWEEN alerts.start - \(margin) AND alerts.through + \(margin)
+            """
+        return [("alerts_by_device", own), ("incidents_by_start", incident)].map { index, whose in
+            """
+            NOT EXISTS (
+                SELECT 1 FROM alerts \(dialect.indexed(by: index)), jobs WHERE \(whose) AND jobs.job = '\(JobTable.job)'
+                AND (alerts.shelved_until > jobs.last_run
+                    OR \(condition) AND alerts.priority > coalesce(alerts.seen_priority, 0)))
+            """
+        }.joined(separator: " AND ")
+    }
+}
+
+extension SQLStore {
+    package func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID] {
+        let sql = "SELECT name FROM devices WHERE \(KeptDevices.kept) ORDER BY name LIMIT $1"
+        return try await read("reading kept devices") { connection in
+            try connection.select(sql, [.limit(limit)]) { DeviceID(unchecked: $0.text(0)) }
+        }
+    }
+
+    package func setKept(_ isKept: Bool, _ devices: [DeviceID], by name: String) async throws(StoreError) -> [DeviceID]
+    {
+        var changed: [DeviceID] = []
+        for start in stride(from: 0, to: devices.count, by: SQLLimits.listedNames) {
+            let names = (start..<start + SQLLimits.listedNames).map { $0 < devices.count ? devices[$0].text : nil }
+            changed += try await write("keeping devices") { try $0.setKept(isKept, names, by: name) }
+        }
+        return changed.sorted()
+    }
+}
+
+extension SQLConnection {
+    /// Blocks deletions meanwhile, and locks devices in ID order, as flushes do.
+    fileprivate func setKept(_ isKept: Bool, _ names: [String?], by name: String) throws(Fault) -> [DeviceID] {
+        if dialect.locksRows { try run(SQLDialect.keepDeletionsOut, []) }
+        var values: [SQLValue] = []
+        let places = names.map { values.add(.text($0)) }.joined(separator: ", ")
+        let sql = """
+            UPDATE devices SET kept = \(isKept ? "last_heard" : "NULL") WHERE id IN (
+                SELECT id FROM devices WHERE name IN (\(places)) AND \(isKept ? KeptDevices.notKept : KeptDevices.kept)
+                ORDER BY id \(dialect.forUpdate))
+            RETURNING name
+            """
+        let changed = try select(sql, values) { DeviceID(unchecked: $0.text(0)) }
+        let reason = "\(name): \(isKept ? "kept until it reports again" : "left to the pruner again")"
+        for device in changed.sorted() {
+            try audit(isKept ? .keep : .release, job: AuditRow.operatorJob, of: device, reason, nil)
+        }
+        return changed
+    }
+}

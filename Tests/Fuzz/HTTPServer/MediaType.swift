@@ -1,0 +1,1 @@
+../../../Sources/HTTPServer/Encoding/MediaType.swift

@@ -1,0 +1,1 @@
+../../../Sources/HTTPServer/Connections/Route.swift

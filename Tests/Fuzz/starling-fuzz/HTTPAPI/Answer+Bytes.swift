@@ -1,1 +1,0 @@
-../../../../Sources/HTTPAPI/Server/Answer+Bytes.swift

@@ -1,1 +1,0 @@
-../../../../Sources/HTTPAPI/Encoding/MediaType.swift

@@ -1,1 +1,0 @@
-../../../../Sources/HTTPAPI/Server/Request.swift

@@ -1,1 +1,0 @@
-../../../../Sources/Node/Calls/NodeStatus.swift
