@@ -47,12 +47,15 @@ build() {
     fi
 }
 
+# The file with the processor seconds of BIN's first build, which is the unit of the tests' cost on this host.
+first_build_record() { echo "${BIN%/*}-build.seconds"; }
+
 # Builds the optimised program into BIN. Usage: build_release [SWIFT-BUILD-ARGUMENTS…]
 # shellcheck disable=SC2120  # only build_static passes arguments
 build_release() {
-    local EXPECTED_CPU_SECONDS=0 cores minutes log=${BIN%/*}-build.log
-    # An interrupted first build leaves object files, and continues like a rebuild.
-    if [[ ! -x $BIN && -z $(find "${BIN%/*}/" -name '*.o' -print -quit 2>/dev/null) ]]; then
+    local EXPECTED_CPU_SECONDS=0 shell=$BASHPID used cores minutes log=${BIN%/*}-build.log
+    # An interrupted first build leaves object files, and continues like a rebuild. The code rules' files do not count.
+    if [[ ! -x $BIN && -z $(find "${BIN%/*}/" -name '*.o' -not -path '*Tests.build/*' -print -quit 2>/dev/null) ]]; then
         EXPECTED_CPU_SECONDS=$FIRST_BUILD_CPU_SECONDS
         cores=$(nproc)
         minutes=$((EXPECTED_CPU_SECONDS / cores / 60 + 1))
@@ -61,7 +64,9 @@ build_release() {
         say "Building what changed since the last time."
         warn_of_new_headers
     fi
+    used=$(cpu_seconds "$shell")
     build "$log" "${RELEASE_FLAGS[@]}" --product starling "$@"
+    ((EXPECTED_CPU_SECONDS == 0)) || echo $(($(cpu_seconds "$shell") - used)) >"$(first_build_record)"
     [[ -x $BIN ]] || die "the build did not produce $BIN; its output is in $log"
 }
 

@@ -12,8 +12,8 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 RUN_DIR=${STARLING_RUN_DIR:-$ROOT/cluster/.run}
 BIN=$ROOT/.build/release/starling
 TEST_LOGS=$ROOT/.build/test-logs
-# The commit of the last green cluster/test, then the reasons for which it skipped tests.
-TEST_RECORD=$TEST_LOGS/passed
+# A green run of cluster/test leaves this file among its logs: its commit, then what it skipped and why.
+TEST_RECORD=passed
 
 # Timeouts in seconds. A node is normally ready within two seconds and known to the others a moment later. A graceful
 # stop takes less than five.
@@ -65,7 +65,7 @@ BUILD_PACKAGES=(
     libmodbus-dev
 )
 
-# Minimum library versions. Debian 12, Ubuntu 22.04 and later releases meet them.
+# Minimum library versions. Debian 12 meets them.
 OLDEST_LIBRARIES=(libsimdjson-dev=1.0 libpq-dev=14 libssl-dev=3.0 libcurl4-openssl-dev=7.80)
 
 # Reports an outdated library before it causes obscure compiler errors.
@@ -75,7 +75,7 @@ check_libraries() {
         package=${library%=*}
         version=$(dpkg-query -W -f='${Version}' "$package" 2>/dev/null) || continue
         dpkg --compare-versions "$version" ge "${library#*=}" ||
-            die "$package is $version here, and ${library#*=} or newer is needed. Use Debian 12, Ubuntu 22.04 or a newer" \
+            die "$package is $version here, and ${library#*=} or newer is needed. Use Debian 12 or a newer" \
                 "release, or run the image: docker build -f cluster/Dockerfile -t starling ."
     done
 }
@@ -153,6 +153,19 @@ ensure_packages() {
     disable_new_units "$before"
     mapfile -t missing < <(missing_packages "$@")
     ((${#missing[@]} == 0)) || die "still not installed: ${missing[*]}"
+}
+
+# Installs those of the given packages that this user can get from this distribution, and names the rest.
+try_packages() {
+    local missing package
+    mapfile -t missing < <(missing_packages "$@")
+    ((${#missing[@]})) || return 0
+    # One unknown package makes apt refuse them all.
+    if as_root true 2>/dev/null && ! (ensure_packages "${missing[@]}"); then
+        for package in "${missing[@]}"; do (ensure_packages "$package") || true; done
+    fi
+    mapfile -t missing < <(missing_packages "$@")
+    ((${#missing[@]} == 0)) || say "Going on without: ${missing[*]}"
 }
 
 install_packages() {

@@ -21,31 +21,83 @@ import Testing
         }
     }
 
-    /// The stub of `cluster/package` ends the release, so its word shows that the tests were accepted.
+    /// The stub of `cluster/package` ends the release, so its word shows that the tests were accepted. The record is that
+    /// of one deep part, and all other runs have passed.
     @Test(
         .enabled(if: getuid() == 0, "cluster/release needs root"), .needs("git"),
         arguments: [
-            (record: "HEAD\n16 \"NO TIMESCALEDB HERE\"", flag: "--tested", tests: false, packs: false),
-            (record: "HEAD\n1 \"no data\"", flag: "--tested", tests: false, packs: true),
-            (record: "another commit", flag: "--tested", tests: true, packs: false),
-            (record: "HEAD", flag: "", tests: true, packs: false),
+            (record: "HEAD\nNO TIMESCALEDB HERE:", flag: "--tested", tests: "", end: "the tests on TimescaleDB"),
+            (record: "HEAD\ninstall pgbouncer:", flag: "--tested", tests: "", end: "for lack of these packages"),
+            (record: "HEAD\nno data:", flag: "--tested", tests: "", end: "packing"),
+            (record: "another commit", flag: "--tested", tests: "databases", end: "the tests on TimescaleDB"),
+            (record: "HEAD", flag: "", tests: "quick", end: "the tests on TimescaleDB"),
         ])
-    func aReleaseNeedsTheTestsOnTimescaleDB(record: String, flag: String, tests: Bool, packs: Bool) throws {
+    func aReleaseNeedsTheTestsOnTimescaleDB(record: String, flag: String, tests: String, end: String) throws {
         try FakeCluster.use { cluster in
             try cluster.install("cluster/package", "#!/bin/sh\necho packing; exit 1\n")
             try cluster.install(
                 "cluster/test",
-                "#!/bin/sh\necho testing; (git rev-parse HEAD; echo NO TIMESCALEDB) >.build/test-logs/passed\n")
+                """
+                #!/bin/sh
+                echo "testing ${2:-quick}"; (git rev-parse HEAD; echo NO TIMESCALEDB) >.build/test-logs/${2:-quick}/passed
+                """)
             let script = """
                 git init -q . && echo '*' >.git/info/exclude
                 git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m one
-                mkdir .build/test-logs && echo "${1/HEAD/$(git rev-parse HEAD)}" >.build/test-logs/passed
+                source cluster/deep.sh
+                for run in quick $(deep_parts); do
+                    mkdir -p .build/test-logs/$run && git rev-parse HEAD >.build/test-logs/$run/passed
+                done
+                echo "${1/HEAD/$(git rev-parse HEAD)}" >.build/test-logs/databases/passed
                 cluster/release $2
                 """
             let output = try Tool.run("bash", ["-ec", script, "bash", record, flag], in: cluster.folder).output
-            #expect(output.contains("testing") == tests && output.contains("packing") == packs, "\(output)")
-            #expect(output.contains("skipped the tests on TimescaleDB") != packs, "\(output)")
+            #expect(output.contains("testing \(tests)") == !tests.isEmpty, "\(output)")
+            #expect(output.contains(end) && output.contains("packing") == (end == "packing"), "\(output)")
         }
+    }
+
+    /// A target that no part names would never be compiled or run.
+    @Test func everyDeepTargetRunsInAPart() throws {
+        let script = #"""
+            source cluster/deep.sh
+            parts=$(for part in $(deep_parts); do declare -f "run_$part" || exit; done)
+            for folder in Tests/Deep/*; do
+                grep -qw "${folder##*/}" <<<"$parts" && grep -q "deep(\"${folder##*/}\"" Package.swift || echo "$folder"
+            done
+            """#
+        let result = try Tool.run("bash", ["-ec", script], in: Repository.root)
+        #expect(result.status == 0 && result.output.isEmpty, "\(result.output)")
+    }
+
+    /// Apt knows all packages but `b`.
+    @Test(arguments: [(isRoot: true, left: "b"), (isRoot: false, left: "a b c")])
+    func aMissingPackageIsNamedAndEndsNothing(isRoot: Bool, left: String) throws {
+        let script = """
+            source "$1/cluster/lib.sh"
+            as_root() { \(isRoot); }
+            missing_packages() { for one; do [[ -e $one ]] || echo "$one"; done; }
+            ensure_packages() { [[ $* != *b* ]] || exit 1; touch "$@"; }
+            try_packages a b c
+            """
+        let result = try Tool.withFolder { try Tool.run("bash", ["-c", script, "bash", Repository.root.path], in: $0) }
+        #expect(result.status == 0 && result.output == "Going on without: \(left)\n", "\(result.output)")
+    }
+
+    @Test func theSummaryNamesWhatWasSkippedAndTheCost() throws {
+        let script = #"""
+            source "$1/cluster/lib.sh"; LOGS=$PWD BIN=$PWD/release/starling; source "$1/cluster/steps.sh"
+            echo 100 >release-build.seconds
+            printf 'passed\t0\t0\t%s\t%s\n' 100 "build of the program" 50 "build of the tests" 25 tests >steps.tsv
+            mkdir suites && echo '➜ Test a() skipped: "SKIPPED: install socat"' >suites/T.Serial.log
+            skip "check lines" "install socat"
+            LC_ALL=C summary
+            """#
+        let output = try Tool.withFolder { try Tool.run("bash", ["-c", script, "bash", Repository.root.path], in: $0) }
+            .output
+        #expect(output.contains("install socat:\n    T.Serial\n    check lines\n"), "\(output)")
+        #expect(output.contains("175 processor seconds, 1.75 times the first build"), "\(output)")
+        #expect(output.contains("1.00 to build the program, 0.50 to build the tests, 0.25 to set up"), "\(output)")
     }
 
     @Test func aFailedStepInTheBackgroundFailsTheRun() throws {

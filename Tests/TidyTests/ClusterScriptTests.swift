@@ -188,7 +188,7 @@ import Testing
             cluster.set("FAKE_VERSION", to: version)
             let up = try cluster.run("up", "1", "--detach", "--devices", "0")
             #expect(up.status == status, "\(up.output)")
-            #expect(up.output.contains("Use Debian 12, Ubuntu 22.04 or a newer release") == (status != 0))
+            #expect(up.output.contains("Use Debian 12 or a newer release") == (status != 0))
         }
     }
 }

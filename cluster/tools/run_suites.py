@@ -26,7 +26,7 @@ EXAMPLES = """examples:
 """
 # The stable versions of the event stream leave the tags out.
 LISTING = ["--list-tests", "--event-stream-version", "0", "--event-stream-output-path"]
-# A test's own time limit only cancels its task, which a stuck test may ignore. The slowest suite takes five minutes.
+# A test's own time limit only cancels its task, which a stuck test may ignore.
 SUITE_SECONDS_MAX = 900
 # SIGQUIT makes Swift print a backtrace; SIGKILL follows after this time.
 BACKTRACE_SECONDS_MAX = 30
@@ -78,7 +78,7 @@ def limited(seconds: int) -> list[str]:
 
 
 def run(suite: Suite, bundle: str, logs: pathlib.Path, seconds_max: int) -> bool:
-    name = suite.name.replace("/", ".").replace("ProgramTests.ProgramTests.", "ProgramTests.")
+    name = suite.name.replace("/", ".").replace(".Serial.", ".")
     log = logs / f"{name}.log"
     filters = [part for test in suite.tests for part in ("--filter", f"^{re.escape(test)}$")]
     begin = time.monotonic()
@@ -94,8 +94,9 @@ def run(suite: Suite, bundle: str, logs: pathlib.Path, seconds_max: int) -> bool
     text = log.read_text(errors="replace")
     passed = status == 0 and re.search(rf"Test run with {len(suite.tests)} tests? .*passed", text) is not None
     result = "passed" if passed else "FAILED"
+    skipped = len(re.findall(r"^➜ Test .* skipped", text, re.MULTILINE))
     with (logs / "suites.tsv").open("a") as table:
-        table.write(f"{result}\t{seconds:.0f}\t{processor:.0f}\t{len(suite.tests)}\t{name}\n")
+        table.write(f"{result}\t{seconds:.0f}\t{processor:.0f}\t{len(suite.tests)}\t{name}\t{skipped}\n")
     if not passed:
         lines = [line for line in text.splitlines() if FAILURE.match(line)] or text.splitlines()[-FAILURE_LINES_MAX:]
         print(f"FAILED: {name}; its output is in {log}", *lines[:FAILURE_LINES_MAX], sep="\n", flush=True)
@@ -115,21 +116,23 @@ def main() -> int:
     parser.add_argument("--without", metavar="TAGS", type=names, default=set(), help="no suite with one of these tags")
     parser.add_argument("--targets", metavar="NAMES", type=names, help="only suites of these test targets")
     parser.add_argument("--except-targets", metavar="NAMES", type=names, default=set(), help="no suite of these")
+    parser.add_argument("--or-none", action="store_true", help="succeed if the bundle has only other suites")
     parser.add_argument("--jobs", metavar="N", type=int, default=1, help="suites that run at once (1)")
     parser.add_argument(
         "--seconds", metavar="N", type=int, default=SUITE_SECONDS_MAX, help="a suite fails after them (%(default)s)"
     )
     parser.add_argument("--logs", metavar="FOLDER", type=pathlib.Path, default=pathlib.Path(".build/test-logs/suites"))
     options = parser.parse_args()
+    listed = list_suites(options.bundle)
     chosen = [
         suite
-        for suite in list_suites(options.bundle)
+        for suite in listed
         if (options.tag is None or options.tag in suite.tags)
         and not suite.tags & options.without
         and (options.targets is None or suite.target in options.targets)
         and suite.target not in options.except_targets
     ]
-    if not chosen:
+    if not (listed if options.or_none else chosen):
         print("No suite of the bundle matches.", file=sys.stderr)
         return 1
     options.logs.mkdir(parents=True, exist_ok=True)

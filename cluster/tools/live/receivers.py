@@ -260,7 +260,7 @@ def the_test_command_says_what_came_back(program: str, folder: str) -> str:
         test(1, "sslrootcert", to, "--smtp", starttls.address().split("?")[0])
         test(1, "tls=off", to, "--smtp", plain.address())
         expect("the mails taken", [len(boxes.mails) for boxes in (starttls, implicit, plain)], [0, 1, 1])
-    return "starling alerts test reached every form and named each refusal"
+    return "the test message reached every form and named each refusal"
 
 
 def check(program: str, hold: float) -> None:
