@@ -47,7 +47,8 @@ let testedInside: Set = [
 /// The targets that do no work for each reading. The scripts in `cluster` build them without the optimiser, except for
 /// packages (decision 39).
 let besideReadings: Set = [
-    "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Node", "Reports", "SQL", "Setup", "Upkeep", "starling",
+    "Alerting", "Evaluation", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
+    "Upkeep", "starling",
     "Campaign", "Harness", "starling-campaign",
 ]
 /// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.

@@ -13,8 +13,10 @@ unset STARLING_OPTIMISE
 # folder of its own. Linker flags alone would not do: they leave out the time zones, without an error.
 STATIC_FLAGS=(--static-swift-stdlib)
 STATIC_BUILD=$ROOT/.build/static
-# The compilers need 6 % less time with this allocator. cluster/test installs it, and a build uses it if it is there.
+# The compilers need 6 to 11 % less time with this allocator, so a build uses it if it is there.
 COMPILER_MALLOC=libtcmalloc_minimal.so.4
+# shellcheck disable=SC2034  # read by up and test
+COMPILER_MALLOC_PACKAGE=libtcmalloc-minimal4
 
 ensure_swift() {
     command -v swift >/dev/null ||

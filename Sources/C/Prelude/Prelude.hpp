@@ -18,4 +18,7 @@
 // BoringSSL's files spend half of their time on its public headers, which this one includes.
 #if __has_include(<CNIOBoringSSL_ssl.h>)
 #include <CNIOBoringSSL_ssl.h>
+#ifndef RAND_bytes
+#error "BoringSSL's functions would lose their prefix; see clang.cfg"
+#endif
 #endif
