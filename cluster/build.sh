@@ -28,6 +28,17 @@ ensure_swift() {
         die "Swift ${major}.${minor} in PATH is too old; 6.3 or newer is needed (https://www.swift.org/install/linux)"
 }
 
+# Usage: swift_build SWIFT-BUILD-ARGUMENTS…
+swift_build() {
+    local libraries
+    # Swift would look for its own libraries beside the script that stands in for the compiler.
+    if [[ $* == *-driver-use-frontend-path* ]] && libraries=$(swiftc -print-target-info 2>/dev/null); then
+        libraries=$(sed -nE 's/.*"runtimeResourcePath": "(.*)".*/\1/p' <<<"$libraries")
+        set -- "$@" -Xswiftc -resource-dir -Xswiftc "$libraries"
+    fi
+    STARLING_OPTIMISE=$OPTIMISED swift build "$@"
+}
+
 # Runs `swift build`, shows its progress and writes its full output to LOG.
 # Usage: [EXPECTED_CPU_SECONDS=N] build LOG SWIFT-BUILD-ARGUMENTS…
 build() {
@@ -39,8 +50,7 @@ build() {
     if ! (
         pid=$BASHPID
         if [[ $(/sbin/ldconfig -p 2>/dev/null) == *"$COMPILER_MALLOC "* ]]; then export LD_PRELOAD=$COMPILER_MALLOC; fi
-        export STARLING_OPTIMISE=$OPTIMISED
-        cd "$ROOT" && swift build "$@" </dev/null 2>&1 | tee "$log" | show_progress "$pid" "${EXPECTED_CPU_SECONDS:-0}"
+        cd "$ROOT" && swift_build "$@" </dev/null 2>&1 | tee "$log" | show_progress "$pid" "${EXPECTED_CPU_SECONDS:-0}"
     ); then
         warn "--- the end of $log"
         grep -E 'error:|fatal' "$log" | sort -u | tail -n 20 >&2 || true
