@@ -47,7 +47,7 @@ let testedInside: Set = [
 /// The targets that do no work for each reading. The scripts in `cluster` build them without the optimiser, except for
 /// packages (decision 39).
 let besideReadings: Set = [
-    "Alerting", "Evaluation", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
+    "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
     "Upkeep", "starling",
     "Campaign", "Harness", "starling-campaign",
 ]

@@ -80,11 +80,10 @@ import Testing
         limit: 800,
         exceptions: [
             "AlertCore": 1_934,
-            "Handlers": 3_106,
+            "Handlers": 3_080,
             "IngestCore": 1_403,
-            "JSONWriter": 970,
             "MembershipCore": 820,
-            "Node": 2_436,
+            "Node": 2_421,
             "OracleWorld": 877,
             "SQLStore": 957,
             "Scoring": 1_082,

@@ -1,5 +1,4 @@
 import Alerting
-import Core
 import Foundation
 import Ports
 import Telemetry
