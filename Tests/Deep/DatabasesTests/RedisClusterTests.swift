@@ -1,4 +1,5 @@
 import Harness
+import Lease
 import Ports
 import Testing
 

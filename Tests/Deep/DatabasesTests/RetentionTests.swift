@@ -1,5 +1,6 @@
 import Harness
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing

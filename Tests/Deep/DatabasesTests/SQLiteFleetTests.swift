@@ -1,4 +1,5 @@
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing

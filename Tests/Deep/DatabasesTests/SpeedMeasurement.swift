@@ -1,6 +1,7 @@
 import Foundation
 import Harness
 import Ports
+import SQL
 import Store
 import Telemetry
 import Testing
