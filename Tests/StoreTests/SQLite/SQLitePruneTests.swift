@@ -178,7 +178,8 @@ import Testing
         var cursor: RetentionCursor?
         repeat {
             let part = try await store.dropReadings(before: .distantFuture, after: cursor, token)
-            #expect(part.dropped <= SQLiteLimits.retentionRowsMax)
+            // A part ends with the block that reaches the limit.
+            #expect(part.dropped < SQLiteLimits.retentionRowsMax + SQLiteLimits.blockReadings)
             dropped += part.dropped
             cursor = part.next
         } while cursor != nil
