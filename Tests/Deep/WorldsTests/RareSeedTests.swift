@@ -1,3 +1,4 @@
+import Foundation
 import Simulation
 import Testing
 
@@ -16,4 +17,11 @@ import Testing
         7749, 7776, 8056, 8434, 8568, 8831, 8833, 8901, 9244, 9432, 9637, 9932,
     ])
     func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+
+    /// In these, three or four devices fall silent at about the same time.
+    @Test(arguments: [(700_002, .stutter), (700_011, .faults), (700_019, .faults)] as [(UInt64, DeliveryReport.Course)])
+    func silencesThatMeetAreEachDelivered(seed: UInt64, course: DeliveryReport.Course) {
+        let report = DeliveryReport(seed: seed, course: course) { try JSONSerialization.jsonObject(with: Data($0)) }
+        #expect(report.problems == [])
+    }
 }

@@ -134,6 +134,8 @@ package struct AlertWorld {
     private mutating func start(_ index: Int) {
         var settings = AlertSettings(targets: [Self.target], flock: "f", node: "n\(index)")
         settings.limits.sameWithin = sameWithin
+        // The checks know no incidents, and silences would form one whatever their metrics are.
+        settings.limits.silentDevicesMin = Self.devices + 1
         nodes[index].life += 1
         nodes[index].core = AlertCore(settings: settings, seed: random.next())
         nodes[index].listensFrom = time
