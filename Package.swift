@@ -49,7 +49,6 @@ let testedInside: Set = [
 let besideReadings: Set = [
     "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
     "Upkeep", "starling",
-    "Campaign", "Harness", "starling-campaign",
 ]
 /// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.
 let brieflyFuzzed: Set = Context.environment["STARLING_FUZZ"] == "brief" ? ["Detection", "Ports", "Core"] : []

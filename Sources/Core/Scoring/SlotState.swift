@@ -1,7 +1,6 @@
 package import Telemetry
 
-/// The complete state of a slot, as transferred to its next owner. Scoring continues there as if the slot had never
-/// moved.
+/// The complete state of a slot, as transferred to its next owner.
 package struct SlotState: Hashable, Sendable {
     package internal(set) var series: [Series: SeriesState]
     /// The latest verdicts sent to each origin, in log order, so that a retry gets the same ones.
