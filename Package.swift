@@ -44,8 +44,8 @@ let testedInside: Set = [
     "Detection", "HTTPAPI", "HTTPServer", "Lease", "MQTT", "Modbus", "Node", "Pipeline", "SQL", "Store", "Transport",
     "starling",
 ]
-/// The targets that do no work for each reading. The scripts in `cluster` build them without the optimiser, except for
-/// packages (decision 39).
+/// The targets that do no work for each reading, and Modbus, whose machines answer slowly. The scripts in `cluster` build
+/// them without the optimiser, except for packages (decision 39).
 let besideReadings: Set = [
     "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
     "Upkeep", "starling",
@@ -143,6 +143,7 @@ let codecs: [Target] = [
 
 let drivers: [Target] = [
     library("Transport", ["Core", "Platform", logging, nioCore, nioPosix, lifecycle]),
+    library("InputFiles", ["Formats", "CWorkbook"]),
     library("HTTPClient", ["Platform", "CCurl"]),
     library("Gate", ["Ports", "Platform", "Formats", logging, metrics, lifecycle]),
     library("Setup", ["Gate"]),
@@ -161,7 +162,8 @@ let drivers: [Target] = [
     program(
         "starling",
         [
-            "Node", "Store", "Lease", "HTTPAPI", "MQTT", "Modbus", "Evaluation", "CMemory", "CWorkbook", argumentParser,
+            "Node", "Store", "Lease", "HTTPAPI", "MQTT", "Modbus", "Evaluation", "InputFiles", "CMemory",
+            argumentParser,
             nioSSL, unixSignals,
         ],
         in: "Sources"),

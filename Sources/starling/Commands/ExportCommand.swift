@@ -75,8 +75,8 @@ struct ExportCommand: AsyncParsableCommand {
             advice: "If the history is long, export it in parts with --from and --to")
         guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
         // The table ends in a line feed, which `put` adds again.
-        StandardOutput.put(exactly: body.dropLast())
-        if !body.dropLast().contains(UInt8(ascii: "\n")) {
+        StandardOutput.put(exactly: Array(body.prefix(max(0, body.count - 1))))
+        if body.firstIndex(of: UInt8(ascii: "\n")) ?? .max >= body.count - 1 {
             StandardError.put("Warning: no reading lies in that time. \(id) was last heard at \(known.last_heard).")
         }
     }

@@ -1,4 +1,5 @@
 import Formats
+import InputFiles
 import Platform
 import Telemetry
 

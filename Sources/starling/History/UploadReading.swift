@@ -2,6 +2,7 @@ import ArgumentParser
 import Formats
 import Foundation
 import HTTPAPI
+import InputFiles
 import NIOCore
 import Platform
 import Synchronization

@@ -80,7 +80,7 @@ struct Workbook {
         }
         sharedBytes += Self.entryBytes
         guard sharedBytes <= min(Self.sharedBytesMax, file.unpackedBytesMax / 4) else {
-            throw Failure("\(file): the workbook has too many texts; save it as CSV")
+            throw InputError("\(file): the workbook has too many texts; save it as CSV")
         }
     }
 
@@ -91,10 +91,10 @@ struct Workbook {
         if let (sheet, width) = filled.first, filled.count == 1 { return try open(sheet.relation, width: width) }
         func list(_ names: [String]) -> String { names.map { "'\($0)'" }.abridged }
         guard filled.isEmpty else {
-            throw Failure("\(file) has values on the sheets \(list(filled.map(\.0.name))): choose one with --sheet")
+            throw InputError("\(file) has values on the sheets \(list(filled.map(\.0.name))): choose one with --sheet")
         }
         let place = wanted.map { "on a sheet '\($0)'" } ?? "on any sheet"
-        throw Failure("\(file) has no values \(place); its sheets are \(list(sheets.map(\.name)))")
+        throw InputError("\(file) has no values \(place); its sheets are \(list(sheets.map(\.name)))")
     }
 
     private func open(_ relation: String, width: Int) throws -> Sheet {

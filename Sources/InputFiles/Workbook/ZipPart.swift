@@ -47,8 +47,8 @@ final class ZipPart {
         unzClose(archive)
     }
 
-    static func damage(of file: NamedFile) -> Failure {
-        Failure("\(file): the workbook is damaged; copy the file again, or save it as CSV")
+    static func damage(of file: NamedFile) -> InputError {
+        InputError("\(file): the workbook is damaged; copy the file again, or save it as CSV")
     }
 
     /// - Returns: nil at the end.

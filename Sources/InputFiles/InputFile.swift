@@ -2,38 +2,43 @@ import Formats
 import Glibc
 
 /// Where a file of readings is, and what people call it. Messages show the name.
-struct NamedFile: CustomStringConvertible {
-    let path: String
-    let name: String
+package struct NamedFile: CustomStringConvertible {
+    package let path: String
+    package let name: String
     /// Limits what gzip and each part of a workbook unpack to.
-    var unpackedBytesMax = Int.max
+    package let unpackedBytesMax: Int
 
-    var description: String { name == InputFile.standardInput ? "standard input" : name }
+    package init(path: String, name: String, unpackedBytesMax: Int = .max) {
+        (self.path, self.name, self.unpackedBytesMax) = (path, name, unpackedBytesMax)
+    }
+
+    package var description: String { name == InputFile.standardInput ? "standard input" : name }
 }
 
 /// Reads a file or standard input in chunks, and unpacks it if it is gzip. A workbook comes as CSV.
-final class InputFile {
-    static let standardInput = "-"
+package final class InputFile {
+    package static let standardInput = "-"
     private static let chunkBytesCount = 256 << 10
     /// Gzip unpacks to at most a thousand times its size.
     private static let packedChunkBytesCount = 4 << 10
 
-    let name: String
+    package let name: String
     /// nil for a pipe.
-    let bytesCount: Int?
-    private(set) var position = 0
+    package let bytesCount: Int?
+    package private(set) var position = 0
     private let descriptor: Int32
     private let unpackedBytesMax: Int
     private var gzip: GzipDecoder?
     private var sheet: Workbook.Sheet?
 
     /// - Parameter sheet: The sheet to read if the file is a workbook.
-    init(_ file: NamedFile, sheet: String?) throws {
+    package init(_ file: NamedFile, sheet: String?) throws {
         let path = file.path
         (name, unpackedBytesMax) = (file.description, file.unpackedBytesMax)
         descriptor = path == Self.standardInput ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else {
-            throw Failure("cannot read \(name): \(errno == ENOENT ? "no such file" : String(cString: strerror(errno)))")
+            throw InputError(
+                "cannot read \(name): \(errno == ENOENT ? "no such file" : String(cString: strerror(errno)))")
         }
         var status = stat()
         bytesCount = fstat(descriptor, &status) == 0 && status.st_mode & S_IFMT == S_IFREG ? status.st_size : nil
@@ -47,7 +52,7 @@ final class InputFile {
     deinit { close(descriptor) }
 
     /// - Returns: nil at the end.
-    func next() throws -> [UInt8]? {
+    package func next() throws -> [UInt8]? {
         if let sheet { return try sheet.next() }
         let chunk = try bytes(position == 0 || gzip != nil ? Self.packedChunkBytesCount : Self.chunkBytesCount)
         if position == 0, chunk.starts(with: [0x1F, 0x8B]) { gzip = GzipDecoder(limitBytes: unpackedBytesMax) }
@@ -58,14 +63,14 @@ final class InputFile {
             if chunk.isEmpty { try gzip.finish() } else { try gzip.decode(chunk, into: &unpacked) }
         } catch {
             if case .tooLarge = error { throw Self.tooLarge(name) }
-            throw Failure(
+            throw InputError(
                 "\(name): the gzip data \(error == .truncated ? "ends too early" : "is damaged"); copy the file again")
         }
         return chunk.isEmpty ? nil : unpacked
     }
 
-    static func tooLarge(_ name: String) -> Failure {
-        Failure("\(name) holds too much for an upload: use the command starling import")
+    package static func tooLarge(_ name: String) -> InputError {
+        InputError("\(name) holds too much for an upload: use the command starling import")
     }
 
     private func bytes(_ wanted: Int) throws -> [UInt8] {
@@ -74,7 +79,7 @@ final class InputFile {
                 let result = read(descriptor, buffer.baseAddress?.advanced(by: count), wanted - count)
                 if result == 0 { return }
                 guard result > 0 || errno == EINTR else {
-                    throw Failure("cannot read \(name): \(String(cString: strerror(errno)))")
+                    throw InputError("cannot read \(name): \(String(cString: strerror(errno)))")
                 }
                 count += max(0, result)
             }
