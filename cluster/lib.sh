@@ -12,7 +12,7 @@ ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 RUN_DIR=${STARLING_RUN_DIR:-$ROOT/cluster/.run}
 BIN=$ROOT/.build/release/starling
 TEST_LOGS=$ROOT/.build/test-logs
-# A green run of cluster/test leaves this file among its logs: its commit, then what it skipped and why.
+# A green run of cluster/test leaves this file among its logs: its commit and what was optimised, then what it skipped and why.
 TEST_RECORD=passed
 
 # Timeouts in seconds. A node is normally ready within two seconds and known to the others a moment later. A graceful

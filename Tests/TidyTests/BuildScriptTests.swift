@@ -26,11 +26,12 @@ import Testing
     @Test(
         .enabled(if: getuid() == 0, "cluster/release needs root"), .needs("git"),
         arguments: [
-            (record: "HEAD\nNO TIMESCALEDB HERE:", flag: "--tested", tests: "", end: "the tests on TimescaleDB"),
-            (record: "HEAD\ninstall pgbouncer:", flag: "--tested", tests: "", end: "for lack of these packages"),
-            (record: "HEAD\nno data:", flag: "--tested", tests: "", end: "packing"),
+            (record: "HEAD all\nNO TIMESCALEDB HERE:", flag: "--tested", tests: "", end: "the tests on TimescaleDB"),
+            (record: "HEAD all\ninstall pgbouncer:", flag: "--tested", tests: "", end: "for lack of these packages"),
+            (record: "HEAD all\nno data:", flag: "--tested", tests: "", end: "packing"),
+            (record: "HEAD readings", flag: "--tested", tests: "databases", end: "the tests on TimescaleDB"),
             (record: "another commit", flag: "--tested", tests: "databases", end: "the tests on TimescaleDB"),
-            (record: "HEAD", flag: "", tests: "quick", end: "the tests on TimescaleDB"),
+            (record: "HEAD all", flag: "", tests: "quick", end: "the tests on TimescaleDB"),
         ])
     func aReleaseNeedsTheTestsOnTimescaleDB(record: String, flag: String, tests: String, end: String) throws {
         try FakeCluster.use { cluster in
@@ -39,14 +40,15 @@ import Testing
                 "cluster/test",
                 """
                 #!/bin/sh
-                echo "testing ${2:-quick}"; (git rev-parse HEAD; echo NO TIMESCALEDB) >.build/test-logs/${2:-quick}/passed
+                echo "testing ${2:-quick}"
+                printf '%s all\\nNO TIMESCALEDB' $(git rev-parse HEAD) >.build/test-logs/${2:-quick}/passed
                 """)
             let script = """
                 git init -q . && echo '*' >.git/info/exclude
                 git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m one
                 source cluster/deep.sh
                 for run in quick $(deep_parts); do
-                    mkdir -p .build/test-logs/$run && git rev-parse HEAD >.build/test-logs/$run/passed
+                    mkdir -p .build/test-logs/$run && echo "$(git rev-parse HEAD) all" >.build/test-logs/$run/passed
                 done
                 echo "${1/HEAD/$(git rev-parse HEAD)}" >.build/test-logs/databases/passed
                 cluster/release $2
