@@ -19,7 +19,8 @@ import Testing
     func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
 
     /// In these, three or four devices fall silent at about the same time.
-    @Test(arguments: [(700_002, .stutter), (700_011, .faults), (700_019, .faults)] as [(UInt64, DeliveryReport.Course)])
+    @Test(
+        arguments: [(700_002, .stutter), (700_011, .faults), (700_019, .faults)] as [(UInt64, DeliveryReport.Course)])
     func silencesThatMeetAreEachDelivered(seed: UInt64, course: DeliveryReport.Course) {
         let report = DeliveryReport(seed: seed, course: course) { try JSONSerialization.jsonObject(with: Data($0)) }
         #expect(report.problems == [])
