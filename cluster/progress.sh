@@ -5,9 +5,9 @@
 # compares the build's CPU time with the expected total instead. The cost of a rebuild is unknown, so for rebuilds it
 # shows only the elapsed time.
 
-# CPU seconds (user + system) of a clean release build on AMD EPYC. On faster cores the build ends before 100 %.
+# CPU seconds (user + system) of a clean release build on a Xeon at 2 GHz. On faster cores the build ends before 100 %.
 # shellcheck disable=SC2034  # read by lib.sh
-FIRST_BUILD_CPU_SECONDS=1500
+FIRST_BUILD_CPU_SECONDS=1600
 
 # Seconds between progress lines when the output is not a terminal.
 PROGRESS_LOG_SECONDS=30
