@@ -35,6 +35,7 @@ let swift = always + (isFuzzing ? [.unsafeFlags(sanitizers + aliases + ["-assert
 let cxx: [CXXSetting] = isFuzzing ? [.unsafeFlags(["-fsanitize=fuzzer-no-link,address"])] : []
 /// Without the optimiser, code compiles in a quarter of the time. A separate job for its interface would check it twice.
 let unoptimised = swift + [.unsafeFlags(["-Onone", "-no-emit-module-separately-wmo"], .when(configuration: .release))]
+let compact: [SwiftSetting] = [.unsafeFlags(["-Osize"], .when(configuration: .release))]
 /// Allows `@testable import` in a release build.
 let testable: [SwiftSetting] = [.unsafeFlags(["-enable-testing"], .when(configuration: .release))]
 /// Other targets may inline a core's small functions and specialise its generic ones.
@@ -50,12 +51,17 @@ let besideReadings: Set = [
     "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
     "Upkeep", "starling",
 ]
+/// The targets that mostly hand on whole batches. Those scripts build them with less inlining, which saves a fifth of the time.
+let aroundReadings: Set = ["Evaluation", "HTTPServer", "MQTT", "MQTTCore", "Pipeline", "Store", "Transport"]
 /// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.
 let brieflyFuzzed: Set = Context.environment["STARLING_FUZZ"] == "brief" ? ["Detection", "Ports", "Core"] : []
-let leftUnoptimised = brieflyFuzzed.union(Context.environment["STARLING_OPTIMISE"] == "readings" ? besideReadings : [])
+let isFromSource = Context.environment["STARLING_OPTIMISE"] == "readings"
+let leftUnoptimised = brieflyFuzzed.union(isFromSource ? besideReadings : [])
 
 func settings(of target: String, ifOptimised more: [SwiftSetting] = []) -> [SwiftSetting] {
-    (leftUnoptimised.contains(target) ? unoptimised : swift + more) + (testedInside.contains(target) ? testable : [])
+    let optimised = swift + more + (isFromSource && !isFuzzing && aroundReadings.contains(target) ? compact : [])
+    return (leftUnoptimised.contains(target) ? unoptimised : optimised)
+        + (testedInside.contains(target) ? testable : [])
 }
 
 // MARK: Libraries, each at one exact version

@@ -20,7 +20,7 @@ upgrades     a rolling upgrade from the previous release, and the way back
 worlds       the simulations' rare seeds and planted faults"
 
 NAMESPACE_PACKAGES=(iproute2 iptables)
-# Generated requests per route; this many take half a minute in all.
+# Generated requests per route; this many take about three minutes in all.
 API_EXAMPLES=25
 API_KEY=starling_of-the-node-that-is-asked-all-that-it-documents
 
