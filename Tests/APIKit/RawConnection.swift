@@ -75,6 +75,13 @@ final class RawConnection {
         return text
     }
 
+    /// Waits until the server closes the connection. That is a reset if the server has not read all that was sent.
+    func waitForClose() throws {
+        do {
+            _ = try readToEnd()
+        } catch let failure as Failure where failure.description.hasPrefix("recv: \(ECONNRESET) ") {}
+    }
+
     /// Reads until `mark` occurs `times` times in everything received so far.
     @discardableResult
     func read(until mark: String, times: Int = 1) throws -> String {
@@ -95,7 +102,9 @@ final class RawConnection {
     /// Returns the next bytes without retaining them. Empty at the end of the stream.
     func receive() throws -> ArraySlice<UInt8> {
         var buffer = [UInt8](repeating: 0, count: 65_536)
-        let count = recv(socket, &buffer, buffer.count, 0)
+        var count: Int
+        // The kernel does not restart a call with a timeout after the process was paused.
+        repeat { count = recv(socket, &buffer, buffer.count, 0) } while count < 0 && errno == EINTR
         guard count >= 0 else { throw Failure(description: "recv: \(errno) after: \(text)") }
         return buffer.prefix(count)
     }

@@ -8,6 +8,18 @@ import Testing
 
 /// How long a connection may wait for its next request.
 @Suite struct IdleConnectionTests {
+    private static let triesMax = 20
+
+    /// A connection whose first request was answered. On a busy machine, one may time out before it has sent that.
+    private static func connection(to port: Int, after request: String) throws -> RawConnection {
+        for _ in 0..<triesMax {
+            let connection = try RawConnection(port: port)
+            try connection.send(request)
+            if (try? connection.read(until: "}")) != nil { return connection }
+        }
+        throw RawConnection.Failure(description: "no answer to \(request)")
+    }
+
     /// A proxy may keep its connection alive, but a connection without a successful request is closed.
     @Test func anIdleConnectionIsClosedUnlessItWasOfUse() async throws {
         let api = try makeAPI(FakeNode()) {
@@ -17,11 +29,8 @@ import Testing
         try await withServer(api) { port, _ in
             try await onOwnThread {
                 let request = "GET /health HTTP/1.1\r\nHost: x\r\n\r\n"
-                let proxies = try [request, ConnectionTests.post(ConnectionTests.reading)].map { first in
-                    let connection = try RawConnection(port: port)
-                    try connection.send(first)
-                    try connection.read(until: "}")
-                    return connection
+                let proxies = try [request, ConnectionTests.post(ConnectionTests.reading)].map {
+                    try Self.connection(to: port, after: $0)
                 }
                 // These connections become idle after the proxies' connections, yet are closed before them.
                 for begun in [
@@ -30,7 +39,7 @@ import Testing
                 ] {
                     let connection = try RawConnection(port: port)
                     try connection.send(begun)
-                    _ = try connection.readToEnd()
+                    try connection.waitForClose()
                 }
                 for connection in proxies {
                     try connection.send(request)

@@ -211,9 +211,14 @@ import Testing
             while let more = try? slow.connection.receive(), !more.isEmpty {}
             node.publish([LiveReading("after", "t", 0)])
             #expect(try fast.nextNamed()?.data.contains("after") == true)
-            let metrics = try RawConnection(port: port)
-            try metrics.send("GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
-            return try metrics.readToEnd()
+            // The stream's task may end after its socket has closed.
+            let end = ContinuousClock.now + .seconds(60)
+            while true {
+                let metrics = try RawConnection(port: port)
+                try metrics.send("GET /metrics HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n")
+                let text = try metrics.readToEnd()
+                if text.contains("\nstarling_http_streams 1\n") || ContinuousClock.now > end { return text }
+            }
         }
         #expect(text.contains("\nstarling_http_streams_dropped_total 1\n"))
         #expect(text.contains("\nstarling_http_streams 1\n"))

@@ -26,8 +26,8 @@ extension Serial {
             try watched.report([0], 1e6, to: origin)
             try watched.wait("an attempt") { !watched.received("d0", "start").isEmpty }
             watched.flock.kill(sender)
-            watched.receiver.behave([])
             let failed = watched.received("d0", "start")
+            watched.receiver.behave([])
             try watched.wait("another attempt") { watched.received("d0", "start").count > failed.count }
             let all = watched.received("d0", "start")
             #expect(Set(all.map(\.id)).count == 1 && Set(all.map(\.body)).count == 1)

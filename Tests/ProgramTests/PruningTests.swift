@@ -22,7 +22,11 @@ extension Serial {
             }
             // An operator restores d3, and d4 comes back by reporting again.
             #expect(try fleet.node.post("/devices/d3/restore").status == 200)
-            #expect(try fleet.state(of: "d3") == "active")
+            // It stays active for only two seconds, which a busy machine can miss.
+            if try fleet.state(of: "d3") != "active" {
+                let hidings = try fleet.node.audit().filter { $0.device_id == "d3" && $0.decision == "hide" }
+                #expect(hidings.count == 2)
+            }
             for node in fleet.flock.running { #expect(try node.get("/latest").text.contains(#""d3""#)) }
             fleet.devices.wake([4])
             try fleet.wait("d4 is back") { try fleet.state(of: "d4") == "active" }

@@ -7,9 +7,7 @@ import Testing
 
 /// Leases on a Redis server, and requests for them.
 enum Leases {
-    /// Limits with a request timeout of one second.
-    static let short = LeaseLimits(ttl: 6_000_000)
-    /// Limits with a request timeout of ten seconds.
+    /// A lease that outlasts a test.
     static let long = LeaseLimits(ttl: 60_000_000)
 
     static func lease(
@@ -22,6 +20,29 @@ enum Leases {
         _ operation: LeaseRequest.Operation, _ life: UInt64, attempt: UInt64 = 1
     ) -> LeaseRequest {
         LeaseRequest(number: 1, operation: operation, owner: LeaseOwner(life: WriterID(life), attempt: attempt))
+    }
+}
+
+extension RedisLease {
+    private static let hangLimit = Duration.seconds(60)
+
+    /// For a call that must not time out. `perform` allows a second at most, which a busy machine can miss.
+    func performPatiently(_ request: LeaseRequest) throws(LeaseKeeperError) -> LeaseAnswer {
+        try perform(request, until: .now + Self.hangLimit)
+    }
+
+    /// For a call that must time out at the server. Repeats it if its time ran out on the way there.
+    func performUntilAsked(_ request: LeaseRequest) async throws(LeaseKeeperError) -> LeaseAnswer {
+        let early = ["was not asked", "cannot resolve the host name in time", "no connection in time"]
+        let deadline = Deadline(in: Self.hangLimit)
+        while true {
+            do throws(LeaseKeeperError) {
+                return try await perform(request)
+            } catch {
+                let text = error.description
+                guard !deadline.isPast, early.contains(where: { text.contains($0) }) else { throw error }
+            }
+        }
     }
 }
 

@@ -24,10 +24,11 @@ struct FakeCluster {
                 if runs "${file##*/}"; then echo '{"status":"alive"}'; else echo '{"status":"dead"}'; fi
             done ;;
         node)
-            echo $$ >"$FAKE_NODES/${5##*:}"
             echo "node $*"
             echo "store ${STARLING_STORE_FILE:-none}, lease ${STARLING_LEASE_FILE:-none}"
             trap 'echo bye; exit 0' TERM
+            # From here on the node counts as ready.
+            echo $$ >"$FAKE_NODES/${5##*:}"
             while :; do read -rt 1 <> <(:); done ;;
         simulate) echo "simulate $*"; trap 'exit 0' TERM; while :; do read -rt 1 <> <(:); done ;;
         esac

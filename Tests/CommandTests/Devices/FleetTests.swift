@@ -68,8 +68,9 @@ import starling
     }
 
     @Test func aServerThatIsAwayIsReplacedByAnother() async throws {
-        let gone = try await TestServer.run { $0.address }
         try await TestServer.run { server in
+            // Nothing listens there. A port that was merely closed could go to another test's server.
+            let gone = try #require(ServerAddress(server.address.base.replacing("127.0.0.1", with: "127.0.0.2")))
             try await run(options([gone, server.address], devices: 4, count: 5))
             #expect(server.recorder.stored.count == 40)
             #expect(ledger.counts.accepted == 40)

@@ -163,9 +163,9 @@ struct FaultTests {
         line.cut()
         #expect(await failed?.code == .unavailable)
         #expect(try await store.checkpoint(of: work.log) == row)
-        let left = try server.run(
-            "SELECT count(*) FROM pg_stat_activity WHERE query LIKE '%COPY readings%' AND datname = '\(database)'")
-        #expect(left == "0")
+        // A backend releases its locks before it leaves the list.
+        let orphan = "query LIKE '%COPY readings%' AND datname = '\(database)'"
+        try await server.wait("NOT EXISTS (SELECT FROM pg_stat_activity WHERE \(orphan))")
         try server.end(held, database)
         let last = try await work.store(until: row.position + 800, step: 400, on: store)
         try await check(work, last, server.address(database))

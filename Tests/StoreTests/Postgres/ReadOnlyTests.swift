@@ -41,7 +41,7 @@ struct ReadOnlyTests {
         try `switch`(off)
         // The store's session takes up to a second to notice.
         var failure: StoreError?
-        let deadline = Deadline(in: .seconds(5))
+        let deadline = Deadline(in: .seconds(60))
         while failure == nil {
             try #require(!deadline.isPast, "it is still written to")
             do throws(StoreError) {

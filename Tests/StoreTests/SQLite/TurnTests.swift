@@ -54,7 +54,8 @@ struct TurnTests {
         try await withThrowingTaskGroup(of: Int.self) { group in
             for (number, store) in stores.enumerated() {
                 group.addTask { try await register(firstLog + number, in: store) }
-                try await line.wait { $0.isLocked(number) }
+                // A writer takes its place before it frees the one behind, where it would pass for the next writer.
+                try await line.wait { $0.isLocked(number) && !$0.isLocked(number + 1) }
             }
             turn.release()
             try await group.waitForAll()

@@ -95,7 +95,8 @@ struct GossipTransportTests {
         try await Self.wait({ receiver.counts.refused[.wrongKey, default: 0] > 3 }) {
             stranger.send([(Self.message(1), address)])
         }
-        friend.send([(Self.message(2), address)])
+        // The stranger may have filled the socket's buffer.
+        try await Self.wait({ receiver.counts.messagesReceived > 0 }) { friend.send([(Self.message(2), address)]) }
         #expect(try #require(await Self.next(receiver)).0 == Self.message(2))
         #expect(receiver.takeUnopened().isEmpty)
         var noted: Set<MemberAddress> = []
@@ -237,7 +238,7 @@ struct GossipTransportTests {
         let second = GossipTransport(.init(host: address.host, port: address.port), keys: nil, logger: Self.logger)
         let error = await #expect(throws: GossipTransportError.self) { _ = try await second.start() }
         #expect(error?.description.contains("--gossip") == true)
-        let nowhere = Self.transport(host: "no.such.name.invalid")
+        let nowhere = Self.transport(host: SeedLookupTests.unknownHost)
         await #expect(throws: GossipTransportError.self) { _ = try await nowhere.start() }
         await one.close()
     }

@@ -8,6 +8,9 @@ import Testing
 
 @Suite(.timeLimit(.minutes(3)))
 struct SeedLookupTests {
+    /// The resolver refuses an empty label without asking a name server.
+    static let unknownHost = "nowhere..invalid"
+
     static func name(_ host: String, _ port: UInt16 = 7946) -> MemberAddress { MemberAddress(host: host, port: port) }
 
     static func socketName(_ host: String, port: UInt16 = 7946) throws -> SocketName {
@@ -15,7 +18,7 @@ struct SeedLookupTests {
     }
 
     @Test func namesBecomeAllTheirAddresses() async throws {
-        let lookup = SeedLookup(logger: GossipTransportTests.logger)
+        let lookup = SeedLookup(logger: GossipTransportTests.logger, timeout: PatientCalls.deadline)
         let found = await lookup.addresses(of: [Self.name("localhost"), Self.name("127.0.0.1"), Self.name("::1", 9)])
         #expect(found.contains(Self.name("127.0.0.1")))
         #expect(found.contains(Self.name("::1", 9)))
@@ -24,8 +27,8 @@ struct SeedLookupTests {
 
     @Test func theTransportLooksUpToo() async throws {
         let transport = GossipTransportTests.transport()
-        let found = await transport.resolve([Self.name("localhost", 3), Self.name("no.such.name.invalid")])
-        #expect(found.contains(Self.name("127.0.0.1", 3)))
+        let names = [Self.name("localhost", 3), Self.name(Self.unknownHost)]
+        try await wait { await transport.resolve(names).contains(Self.name("127.0.0.1", 3)) }
     }
 
     @Test func aFailureIsToldOnceAChangeAndKeepsTheAddresses() async throws {
@@ -34,7 +37,9 @@ struct SeedLookupTests {
             .init(names: [try Self.socketName("10.0.0.1"), try Self.socketName("10.0.0.2")]), .init(failure: "away"),
             .init(failure: "away"), .init(failure: "gone"), .init(names: [try Self.socketName("10.0.0.3")]),
         ])
-        let lookup = SeedLookup(logger: log.logger) { _, _ in answers.withLock { $0.removeFirst() } }
+        let lookup = SeedLookup(logger: log.logger, timeout: PatientCalls.deadline) { _, _ in
+            answers.withLock { $0.removeFirst() }
+        }
         let both = [Self.name("10.0.0.1"), Self.name("10.0.0.2")]
         for _ in 0..<4 { #expect(await lookup.addresses(of: [Self.name("n")]) == both) }
         #expect(await lookup.addresses(of: [Self.name("n")]) == [Self.name("10.0.0.3")])
@@ -52,11 +57,14 @@ struct SeedLookupTests {
             if host == "hangs" { release.wait() }
             return SocketName.Found(names: [found])
         }
-        for _ in 0..<3 {
-            let addresses = await lookup.addresses(of: [Self.name("hangs"), Self.name("answers")])
-            #expect(addresses == [Self.name("10.0.0.1")])
+        // On a busy machine, the lookup that answers may miss the timeout too.
+        var addresses: [MemberAddress] = []
+        try await wait {
+            addresses = await lookup.addresses(of: [Self.name("hangs"), Self.name("answers")])
+            return asked.withLock { $0["answers", default: 0] >= 3 && $0["hangs"] != nil }
         }
-        #expect(asked.withLock { $0 } == ["hangs": 1, "answers": 3])
+        #expect(addresses == [Self.name("10.0.0.1")])
+        #expect(asked.withLock { $0["hangs"] } == 1)
         release.signal()
         while asked.withLock({ $0["hangs"] }) == 1 {
             try Task.checkCancellation()

@@ -41,6 +41,8 @@ import Transport
             }
             await #expect(throws: ClusterActorError.refused("b#1", refusal)) { try await counter.add(Number(2)) }
             #expect(a.system.counters.connectionsRefused == [refusal.kind: 1])
+            // The callee sends its refusal before it counts it.
+            try await wait { !b.system.counters.connectionsRefused.isEmpty }
             #expect(b.system.counters.connectionsRefused == [refusal.kind: 1])
             #expect(b.system.counters.requestsServed == 0)
         }

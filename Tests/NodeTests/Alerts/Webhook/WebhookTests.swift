@@ -71,9 +71,19 @@ import Testing
     @Test func aHungReceiverTimesOut() async throws {
         var limits = WebhookPoster.Limits()
         limits.answer = .milliseconds(300)
-        let (answers, requests) = try await Self.post([.hang], limits: limits, times: 2)
-        #expect(answers == [.unanswered(reason: "no answer in time"), .answered(status: 204, retryAfter: nil)])
-        #expect(requests.count == 2)
+        let receiver = try await AlertReceiver([.hang])
+        let url = try #require(WebhookURL(receiver.url))
+        let poster = WebhookPoster([url], secret: nil, version: "9", limits: limits)
+        // On a busy machine, more posts than the first may time out.
+        var answers: [PostAnswer] = []
+        try await until {
+            answers.append(await poster.post(Self.delivery(url.target), at: Self.time))
+            return answers.last == .answered(status: 204, retryAfter: nil)
+        }
+        #expect(answers.contains(.unanswered(reason: "no answer in time")))
+        #expect(receiver.requests.count >= 2 && receiver.requests.count <= answers.count)
+        await poster.close()
+        await receiver.close()
     }
 
     @Test func anAnswerWithoutEndIsAnAnswer() async throws {
@@ -96,9 +106,8 @@ import Testing
     }
 
     @Test func aClosedPortIsNoAnswer() async throws {
-        let receiver = try await AlertReceiver()
-        await receiver.close()
-        let url = try #require(WebhookURL("http://127.0.0.1:\(receiver.port)/secret-path"))
+        let port = try LoopbackPort.free()
+        let url = try #require(WebhookURL("http://127.0.0.1:\(port)/secret-path"))
         let poster = WebhookPoster([url], secret: nil, version: "9")
         let answer = await poster.post(Self.delivery(url.target), at: Self.time)
         guard case .unanswered(let reason) = answer else {

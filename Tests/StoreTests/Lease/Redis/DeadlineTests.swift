@@ -25,7 +25,7 @@ import Testing
     func callsThatWaitForTheirTurnEndWithTheFirst(_ scheme: String) async throws {
         let server = try SilentServer()
         let lease = RedisLease(
-            try RedisURL("\(scheme)://127.0.0.1:\(server.port)"), key: "pruner", limits: Leases.short)
+            try RedisURL("\(scheme)://127.0.0.1:\(server.port)"), key: "pruner", limits: Leases.long)
         let failures = await withTaskGroup(of: String?.self) { group in
             for life in 1...40 {
                 group.addTask {
@@ -44,11 +44,12 @@ import Testing
         #expect(failures.contains { $0.contains("was not asked") })
     }
 
+    /// The resolver refuses an empty label without asking a name server.
     @Test func anUnknownHostIsReportedInTime() async throws {
         let lease = RedisLease(
-            try RedisURL("redis://:corr3ct@nowhere.invalid"), key: "pruner", limits: Leases.short)
+            try RedisURL("redis://:corr3ct@nowhere..invalid"), key: "pruner", limits: Leases.long)
         let error = await #expect(throws: LeaseKeeperError.self) {
-            try await lease.perform(Leases.request(.acquire, 1))
+            try await lease.performUntilAsked(Leases.request(.acquire, 1))
         }
         #expect(error?.description.contains("cannot resolve the host name") == true, "\(error?.description ?? "none")")
     }

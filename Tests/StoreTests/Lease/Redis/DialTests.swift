@@ -24,9 +24,13 @@ import Testing
         let (full, server) = (try SilentServer(listenBacklog: 0), try SilentServer())
         let places = [try Self.place(full.port), try Self.place(server.port)]
         let guests = try Self.fill(places[0])
-        let started = ContinuousClock.now
-        let line = try Dial.connect(places, until: started + .seconds(2))
-        #expect(line.number >= 0)
+        // A busy machine can miss the second address's share. Without a share, every attempt would fail.
+        let deadline = Deadline(in: .seconds(60))
+        var started = ContinuousClock.now
+        while (try? Guest(Dial.connect(places, until: started + .seconds(2)))) == nil {
+            try #require(!deadline.isPast, "the second address is never reached")
+            started = .now
+        }
         #expect(ContinuousClock.now - started >= .seconds(1), "the first had its half")
         guests.forEach { $0.close() }
     }

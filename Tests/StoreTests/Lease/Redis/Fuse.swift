@@ -22,15 +22,15 @@ final class Fuse: Sendable {
         for count in breaks {
             bytes = count
             do throws(LeaseKeeperError) {
-                _ = try await lease.perform(Leases.request(.acquire, 1))
+                _ = try await lease.performPatiently(Leases.request(.acquire, 1))
             } catch {
                 failures += 1
             }
             await lease.close()
             bytes = nil
-            _ = try await lease.perform(Leases.request(.acquire, 1))
-            #expect(try await lease.perform(Leases.request(.renew, 1)) == .granted)
-            #expect(try await lease.perform(Leases.request(.release, 1)) == .granted)
+            _ = try await lease.performPatiently(Leases.request(.acquire, 1))
+            #expect(try await lease.performPatiently(Leases.request(.renew, 1)) == .granted)
+            #expect(try await lease.performPatiently(Leases.request(.release, 1)) == .granted)
             await lease.close()
         }
         #expect(failures > 10, "the line must have broken")

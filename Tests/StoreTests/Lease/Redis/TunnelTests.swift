@@ -11,18 +11,14 @@ import Testing
     "A lease over TLS", .enabled(if: RedisServer.program != nil, .noServer),
     .enabled(if: TestAuthority.program != nil, Comment(rawValue: TestAuthority.advice)))
 struct TunnelTests {
-    private static func lease(
-        _ address: String, _ limits: LeaseLimits = Leases.long, key: String = "pruner"
-    ) throws -> RedisLease {
-        RedisLease(try RedisURL(address), key: key, limits: limits)
+    private static func lease(_ address: String, key: String = "pruner") throws -> RedisLease {
+        RedisLease(try RedisURL(address), key: key, limits: Leases.long)
     }
 
-    private static func error(
-        _ address: String, _ limits: LeaseLimits = Leases.long
-    ) async throws -> String {
-        let lease = try lease(address, limits)
+    private static func error(_ address: String, timesOut: Bool = false) async throws -> String {
+        let (lease, request) = (try lease(address), Leases.request(.acquire, 1))
         let error = await #expect(throws: LeaseKeeperError.self) {
-            try await lease.perform(Leases.request(.acquire, 1))
+            try await timesOut ? lease.performUntilAsked(request) : lease.performPatiently(request)
         }
         let text = error?.description ?? ""
         #expect(!text.contains("corr3ct") && text.contains("rediss://"), "\(text)")
@@ -35,13 +31,13 @@ struct TunnelTests {
         let server = try RedisServer(tls: .init(try authority.issue(for: "IP:127.0.0.1", "DNS:localhost")))
         let address = server.address(host: host, database: 2, roots: authority.certificate)
         let (first, second) = (try Self.lease(address), try Self.lease(address))
-        #expect(try await first.perform(Leases.request(.renew, 1)) == .refused, "nobody has it")
-        #expect(try await first.perform(Leases.request(.acquire, 1)) == .granted)
-        #expect(try await second.perform(Leases.request(.acquire, 2)) == .refused)
-        #expect(try await second.perform(Leases.request(.release, 2)) == .refused)
-        #expect(try await first.perform(Leases.request(.renew, 1)) == .granted)
-        #expect(try await first.perform(Leases.request(.release, 1)) == .granted)
-        #expect(try await second.perform(Leases.request(.acquire, 2)) == .granted)
+        #expect(try await first.performPatiently(Leases.request(.renew, 1)) == .refused, "nobody has it")
+        #expect(try await first.performPatiently(Leases.request(.acquire, 1)) == .granted)
+        #expect(try await second.performPatiently(Leases.request(.acquire, 2)) == .refused)
+        #expect(try await second.performPatiently(Leases.request(.release, 2)) == .refused)
+        #expect(try await first.performPatiently(Leases.request(.renew, 1)) == .granted)
+        #expect(try await first.performPatiently(Leases.request(.release, 1)) == .granted)
+        #expect(try await second.performPatiently(Leases.request(.acquire, 2)) == .granted)
     }
 
     /// The command is larger than every buffer along its path.
@@ -50,9 +46,9 @@ struct TunnelTests {
         let server = try RedisServer(tls: .init(try authority.issue(for: "IP:127.0.0.1")))
         let key = String(repeating: "a long key ", count: 400_000)
         let lease = try Self.lease(server.address(roots: authority.certificate), key: key)
-        #expect(try await lease.perform(Leases.request(.acquire, 1)) == .granted)
-        #expect(try await lease.perform(Leases.request(.renew, 1)) == .granted)
-        #expect(try await lease.perform(Leases.request(.acquire, 2)) == .refused)
+        #expect(try await lease.performPatiently(Leases.request(.acquire, 1)) == .granted)
+        #expect(try await lease.performPatiently(Leases.request(.renew, 1)) == .granted)
+        #expect(try await lease.performPatiently(Leases.request(.acquire, 2)) == .refused)
     }
 
     @Test func anUntrustedServerIsRefused() async throws {
@@ -84,7 +80,7 @@ struct TunnelTests {
     @Test func aPortWithoutTLSIsAnError() async throws {
         let server = try RedisServer()
         let address = server.address().replacing("redis://", with: "rediss://")
-        let error = try await Self.error(address, Leases.short)
+        let error = try await Self.error(address, timesOut: true)
         #expect(error.contains("tls-port"), "\(error)")
         // A plaintext client connects to a TLS server.
         let authority = try TestAuthority()
@@ -109,43 +105,45 @@ struct TunnelTests {
         let authority = try TestAuthority()
         let server = try RedisServer(tls: .init(try authority.issue(for: "IP:127.0.0.1")))
         let lease = try Self.lease(server.address(roots: authority.certificate))
-        #expect(try await lease.perform(Leases.request(.acquire, 1)) == .granted)
+        #expect(try await lease.performPatiently(Leases.request(.acquire, 1)) == .granted)
         server.kill()
         for _ in 0..<3 {
             let error = await #expect(throws: LeaseKeeperError.self) {
-                try await lease.perform(Leases.request(.renew, 1))
+                try await lease.performPatiently(Leases.request(.renew, 1))
             }
             #expect(
                 error?.description.contains("see whether the server runs") == true, "\(error?.description ?? "none")")
         }
         try server.start()
-        #expect(try await lease.perform(Leases.request(.renew, 1)) == .refused)
-        #expect(try await lease.perform(Leases.request(.acquire, 1)) == .granted)
+        #expect(try await lease.performPatiently(Leases.request(.renew, 1)) == .refused)
+        #expect(try await lease.performPatiently(Leases.request(.acquire, 1)) == .granted)
     }
 
     @Test func aStoppedServerCostsNoMoreThanTheTimeOut() async throws {
         let authority = try TestAuthority()
         let server = try RedisServer(tls: .init(try authority.issue(for: "IP:127.0.0.1")))
         let address = server.address(roots: authority.certificate)
-        let (first, second) = (try Self.lease(address, Leases.short), try Self.lease(address))
-        #expect(try await first.perform(Leases.request(.release, 1)) == .refused)
+        let (first, second) = (try Self.lease(address), try Self.lease(address))
+        #expect(try await first.performPatiently(Leases.request(.release, 1)) == .refused)
         server.pause()
         let stopped = await #expect(throws: LeaseKeeperError.self) {
-            try await first.perform(Leases.request(.renew, 1))
+            try await first.performUntilAsked(Leases.request(.renew, 1))
         }
         #expect(stopped?.description.contains("no answer in time") == true)
         // A new connection times out too: the kernel accepts it, but the server does not reply.
-        let new = await #expect(throws: LeaseKeeperError.self) { try await first.perform(Leases.request(.renew, 1)) }
+        let new = await #expect(throws: LeaseKeeperError.self) {
+            try await first.performUntilAsked(Leases.request(.renew, 1))
+        }
         #expect(new?.description.contains("the TLS handshake timed out") == true)
         server.resume()
-        #expect(try await second.perform(Leases.request(.acquire, 1)) == .granted)
-        #expect(try await second.perform(Leases.request(.renew, 1)) == .granted)
+        #expect(try await second.performPatiently(Leases.request(.acquire, 1)) == .granted)
+        #expect(try await second.performPatiently(Leases.request(.renew, 1)) == .granted)
     }
 
     /// The server accepts the connection and never replies. The call times out, and the connection is closed.
     @Test(.timeLimit(.minutes(1))) func aSilentServerCostsNoMoreThanTheTimeOut() async throws {
         let server = try SilentServer()
-        let error = try await Self.error("rediss://:corr3ct@127.0.0.1:\(server.port)", Leases.short)
+        let error = try await Self.error("rediss://:corr3ct@127.0.0.1:\(server.port)", timesOut: true)
         #expect(error.contains("the TLS handshake timed out"), "\(error)")
         let bytes = try #require(server.clientBytes(.seconds(30)), "the connection ends too")
         #expect(bytes > 0, "the greeting of TLS, and nothing of what hiredis said")
@@ -170,19 +168,19 @@ struct TunnelTests {
         let line = try FaultyProxy(to: server.port) { nil }
         defer { line.end() }
         let lease = try Self.lease(server.address(port: line.port, roots: authority.certificate))
-        #expect(try await lease.perform(Leases.request(.acquire, 1)) == .granted)
+        #expect(try await lease.performPatiently(Leases.request(.acquire, 1)) == .granted)
         line.cut()
         // Calls still succeed until the proxy's thread performs the cut.
         let deadline = Deadline(in: .seconds(60))
         var told: LeaseKeeperError?
         while told == nil, !deadline.isPast {
             do throws(LeaseKeeperError) {
-                _ = try await lease.perform(Leases.request(.renew, 1))
+                _ = try await lease.performPatiently(Leases.request(.renew, 1))
             } catch {
                 told = error
             }
         }
         #expect(told?.description.contains("see whether the server runs") == true, "\(told?.description ?? "no error")")
-        #expect(try await lease.perform(Leases.request(.renew, 1)) == .granted)
+        #expect(try await lease.performPatiently(Leases.request(.renew, 1)) == .granted)
     }
 }
