@@ -86,6 +86,8 @@ package struct CampaignRun {
         // A node that left while the store was unreachable still has readings in its log, possibly unknown to others.
         report.drained = try world.drainLeavers()
         expectGhostsPruned(try Self.names(in: ghosts.recorded()))
+        // Without its lease the pruner rests. It would take the stopped devices while the checks run.
+        world.redis.kill()
         if !devices.isRunning || !devices.stop() {
             report.violations.append(Violation(.devicesSent, "the devices ended by themselves: \(devices.lastWords)"))
         }
@@ -153,7 +155,7 @@ package struct CampaignRun {
     private func expectGhostsPruned(_ ghosts: Set<DeviceID>) {
         let rows = rows
         // The audit check reports any ghosts that remain.
-        if !wait(Self.pruningLimit, { try rows.deletedDevices(among: ghosts) == ghosts }) {
+        if !wait(Self.pruningLimit, { try rows.deletedDevices(among: ghosts) == ghosts && rows.isSwept() }) {
             settings.tell("not all that fell silent for good were deleted within \(Self.pruningLimit)")
         }
     }
@@ -180,7 +182,8 @@ package struct CampaignRun {
         for one in devices { try readings.add(one.recorded()) }
         let stored = try rows.readings()
         let deleted = try rows.deletedDevices(among: ghosts)
-        let audit = try rows.audit()
+        let pauses = try devices.map { Pauses(try $0.recorded()) }
+        let audit = pauses.reduce(try rows.audit()) { $0.map($1.excusing) }
         report.sent = readings.sent.count
         report.accepted = readings.accepted.count
         report.stored = stored.count

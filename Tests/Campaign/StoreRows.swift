@@ -28,7 +28,7 @@ struct StoreRows: Sendable {
     }
 
     func audit() throws -> [Checks.AuditRow] {
-        try rows("SELECT decision, device, fencing_token, time FROM audit ORDER BY id").map { row in
+        try rows("SELECT decision, device, fencing_token, to_json(time) #>> '{}' FROM audit ORDER BY id").map { row in
             guard row.count == 4 else { throw HarnessError("no row of audit: \(row)") }
             return Checks.AuditRow(
                 decision: String(row[0]), device: DeviceID(String(row[1])), token: Int(row[2]), time: String(row[3]))
@@ -59,6 +59,9 @@ struct StoreRows: Sendable {
         let there = Set(try rows("SELECT name FROM devices").compactMap { $0.first.map(String.init) })
         return devices.filter { !there.contains($0.text) }
     }
+
+    /// Whether the readings of all deleted devices are gone.
+    func isSwept() throws -> Bool { try rows("SELECT series FROM deleted_series LIMIT 1").isEmpty }
 
     static let dumped = [
         "devices", "series", "readings", "latest", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks",
