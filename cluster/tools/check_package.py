@@ -28,6 +28,7 @@ INSTALL_MEGABYTES_MAX = 150
 EXPOSURE_MAX = 2.0
 READINGS = 500
 SETTINGS = "/etc/starling/starling.env"
+BROKER = "/etc/mosquitto/conf.d/starling.conf"
 STORE = "/var/lib/starling/starling.db"
 
 
@@ -134,6 +135,10 @@ def check_setup(machine: Machine) -> None:
     machine.get(link, *cookies, "--data", "password=a+long+password")
     wait_until("the node reads the new broker", lambda: '"connected":true' in machine.get("/mqtt", *cookies))
     expect("whether the manual is served", "<h1" in machine.get("/manual/getting-started.md", *cookies), True)
+    fresh = machine.sh(f"cat {BROKER}")
+    machine.sh(f"sed -i '/^upgrade_/d; s/_changes false/_changes true/; s/_interval .*/_interval 100/' {BROKER}")
+    machine.sh("dpkg --install /srv/new.deb && systemctl is-active mosquitto")
+    expect("the settings of 0.3's broker after an upgrade", machine.sh(f"cat {BROKER}"), fresh)
     machine.sh("apt-get purge --yes starling mosquitto")
     print("setup installs a broker, restarts the node, and lets the first administrator in")
 
@@ -148,6 +153,11 @@ def check_archive(machine: Machine) -> None:
     print("the archive runs without Debian's versions of its libraries")
 
 
+def newest_program(released: pathlib.Path) -> pathlib.Path:
+    """The names begin with the release's number, and r10 comes after r9."""
+    return max(released.glob("r*-starling.xz"), key=lambda path: int(path.name[1:].partition("-")[0]))
+
+
 def pack_released(released: pathlib.Path, deb: pathlib.Path, target: pathlib.Path) -> None:
     """Packs the released program, and runs the checks of compatibility on the program of `deb`."""
     with tempfile.TemporaryDirectory() as folder:
@@ -155,7 +165,7 @@ def pack_released(released: pathlib.Path, deb: pathlib.Path, target: pathlib.Pat
         program = pathlib.Path(folder, "usr/lib/starling/starling")
         for check in ("interface_kept.py", "open_stored.py"):
             print(run("python3", released / check, program).strip())
-        program.write_bytes(lzma.decompress(max(released.glob("*-starling.xz")).read_bytes()))
+        program.write_bytes(lzma.decompress(newest_program(released).read_bytes()))
         run(ROOT / "cluster/package", "deb", "--program", program, "--revision", "0", "--out", f"{folder}/out")
         shutil.move(next(pathlib.Path(folder, "out").iterdir()), target)
 

@@ -6,11 +6,13 @@ import Telemetry
 /// Sets Debian's mosquitto up as the broker of a node (docs/send/mqtt.md).
 struct Mosquitto {
     static let installed = "/etc/mosquitto"
-    private static let port = 1_883
+    private static let port = MosquittoSettings.port
     private static let passwordBytes = 12
     private static let fileBytesMax = 1 << 20
 
     let folder: String
+
+    private var path: String { folder + "/conf.d/starling.conf" }
 
     /// Prints how devices log in.
     /// - Returns: The address for the node's `--mqtt`.
@@ -28,25 +30,43 @@ struct Mosquitto {
         try DurableFile.write("starling:\(own)\ndevices:\(devices)\n", to: passwords)
         try Program.run("mosquitto_passwd", ["-U", passwords], of: "mosquitto")
         try DurableFile.write(try text(of: passwords), to: passwords, mode: 0o640, group: Services.group("mosquitto"))
-        try DurableFile.write(
-            """
-            # Written by 'starling setup'.
-            listener \(Self.port)\(isNetworked ? "" : " 127.0.0.1")
-            allow_anonymous false
-            password_file \(passwords)
-            # The broker keeps the messages while no node reads them.
-            persistence true
-            autosave_on_changes true
-            autosave_interval 100
-            max_queued_messages 100000
-            queue_qos0_messages true
-
-            """, to: parts + "/starling.conf", mode: 0o644)
+        let settings = MosquittoSettings(passwordFile: passwords, isNetworked: isNetworked)
+        try DurableFile.write(settings.text, to: path, mode: 0o644)
         try Services.restart("mosquitto", isInstalled: folder == Self.installed)
         StandardError.put(
             "\nDevices reach the broker at \(host):\(Self.port) as the user devices, with the password \(devices). Write it "
                 + "down: it is not shown again. MQTT is not encrypted.\n")
         return "mqtt://starling:\(own)@127.0.0.1:\(Self.port)"
+    }
+
+    /// Brings the broker of an earlier run up to date, if there is one. Its clients stay connected.
+    func upgrade() throws {
+        guard let old = try settings(), old.upgraded != old else { return }
+        try SetupFiles.replace(path, with: old.upgraded.text)
+        StandardError.put(
+            "Updated the settings for queues and saving in \(path). A broker that is killed loses what it has queued since "
+                + "its last save; see 'The broker' on the manual's page about MQTT.")
+        try Services.reload("mosquitto", isInstalled: folder == Self.installed)
+    }
+
+    /// Lets other machines reach the broker of an earlier run, or says that they cannot. The passwords stay.
+    /// - Parameter isWanted: Asked only if the broker is closed to them, and can be opened.
+    func open(at host: String, if isWanted: () -> Bool) throws {
+        guard let old = try settings(), old.isLocal else { return }
+        let closed = "Only this machine can reach the broker. To change that,"
+        guard let new = old.opened else {
+            return StandardError.put(
+                "\n\(closed) edit the listener in \(path), which was changed by hand, and restart mosquitto.\n")
+        }
+        guard isWanted() else { return StandardError.put("\n\(closed) run this command with --network --broker.\n") }
+        try SetupFiles.replace(path, with: new.text)
+        try Services.restart("mosquitto", isInstalled: folder == Self.installed)
+        StandardError.put(
+            "\nDevices now reach the broker at \(host):\(Self.port), with the same password. MQTT is not encrypted.\n")
+    }
+
+    private func settings() throws -> MosquittoSettings? {
+        FileManager.default.fileExists(atPath: path) ? MosquittoSettings(text: try text(of: path)) : nil
     }
 
     /// A broker that somebody has set up may have clients, which new passwords would lock out.

@@ -37,7 +37,17 @@ struct SetupCommand: AsyncParsableCommand {
     @Option(help: .init("The folder of mosquitto's settings.", valueName: "folder"))
     var brokerFolder = Mosquitto.installed
 
+    @Flag(help: "Only bring the broker of an earlier run up to date. The package does so when it is upgraded.")
+    var upgrade = false
+
     func run() async throws {
+        let mosquitto = Mosquitto(folder: brokerFolder)
+        if upgrade {
+            guard name == nil, network == nil, certificate == nil, broker == nil else {
+                throw UsageError.told("--upgrade sets nothing else up; leave it out to do both", command: "setup")
+            }
+            return try mosquitto.upgrade()
+        }
         let files = try SetupFiles(config)
         let old = try settings()
         let isNetworked =
@@ -61,7 +71,16 @@ struct SetupCommand: AsyncParsableCommand {
                 "\(isCertified || old.tls != nil ? "https" : "http")://\(host):\(old.http.port)"
         }
         if hasBroker {
-            values["STARLING_MQTT"] = try Mosquitto(folder: brokerFolder).setUp(at: host, isNetworked: isNetworked)
+            values["STARLING_MQTT"] = try mosquitto.setUp(at: host, isNetworked: isNetworked)
+        } else if old.mqtt != nil {
+            try mosquitto.upgrade()
+            if isNetworked {
+                let answer = broker == false ? false : old.http.isLoopback ? true : network
+                try mosquitto.open(at: host) { Question.yes("May other machines connect to the broker too?", answer) }
+            }
+        }
+        if isNetworked, network == false {
+            StandardError.put("Other machines can still connect. To end that, change STARLING_HTTP in \(config).")
         }
         if !values.isEmpty {
             try files.set(values)
@@ -131,11 +150,20 @@ private enum Question {
 enum Services {
     /// - Parameter isInstalled: Whether the changed files are those that the package's service reads.
     static func restart(_ name: String, isInstalled: Bool) throws {
+        try tell(name, to: "restart", saying: "Restarting", isInstalled: isInstalled)
+    }
+
+    /// A service that is stopped stays so.
+    static func reload(_ name: String, isInstalled: Bool) throws {
+        try tell(name, to: "try-reload-or-restart", saying: "Reloading", isInstalled: isInstalled)
+    }
+
+    private static func tell(_ name: String, to command: String, saying verb: String, isInstalled: Bool) throws {
         guard isInstalled, FileManager.default.fileExists(atPath: "/run/systemd/system") else {
             return StandardError.put("Start or restart \(name) now, so that it reads its new settings.")
         }
-        StandardError.put("Restarting \(name).")
-        try Program.run("systemctl", ["restart", name + ".service"], of: "systemd")
+        StandardError.put("\(verb) \(name).")
+        try Program.run("systemctl", [command, name + ".service"], of: "systemd")
     }
 
     /// The group of a service, if this process may give files to it.

@@ -7,8 +7,8 @@ import Setup
 struct SetupFiles {
     private let path: String
     private let folder: String
-    private let group = Services.group("starling")
 
+    private static let group = Services.group("starling")
     private static let keyName = "setup"
     private static let mode: mode_t = 0o640
     /// Apple's systems refuse a certificate that is valid for longer (https://support.apple.com/103769).
@@ -29,11 +29,11 @@ struct SetupFiles {
 
     func set(_ values: [String: String]) throws {
         let old = String(decoding: try SmallFile.read(path, bytesMax: SettingsFile.bytesCountMax), as: UTF8.self)
-        try replace(path, with: EnvironmentFile.text(old, setting: values))
+        try Self.replace(path, with: EnvironmentFile.text(old, setting: values))
     }
 
     /// Keeps the mode and the group of a file that exists.
-    private func replace(_ path: String, with text: String) throws {
+    static func replace(_ path: String, with text: String) throws {
         var old = stat()
         let isThere = stat(path, &old) == 0
         try DurableFile.write(
@@ -63,7 +63,7 @@ struct SetupFiles {
         let kept = String(decoding: old, as: UTF8.self).split(whereSeparator: \.isNewline).filter {
             !$0.hasPrefix("\(Self.keyName)=admin:sha256:") || $0.contains(",")
         }
-        try replace(file, with: (kept.map(String.init) + [made.entry]).joined(separator: "\n") + "\n")
+        try Self.replace(file, with: (kept.map(String.init) + [made.entry]).joined(separator: "\n") + "\n")
         return made.key
     }
 
@@ -83,7 +83,7 @@ struct SetupFiles {
             throw Failure("openssl made no certificate; set STARLING_TLS_CERT and STARLING_TLS_KEY by hand")
         }
         let (certificate, key) = (folder + "/node.pem", folder + "/node-key.pem")
-        try DurableFile.write(String(text[..<start]), to: key, mode: Self.mode, group: group)
+        try DurableFile.write(String(text[..<start]), to: key, mode: Self.mode, group: Self.group)
         try DurableFile.write(text[start...] + "\n", to: certificate, mode: 0o644)
         (values["STARLING_TLS_CERT"], values["STARLING_TLS_KEY"]) = (certificate, key)
     }
