@@ -29,17 +29,39 @@ import Testing
         #expect(Set(kept).count == kept.count)
         let anomalies = all.filter { $0.result == .anomaly }
         let keptAnomalies = kept.filter { $0.result == .anomaly }
-        if anomalies.count <= limit {
-            #expect(keptAnomalies == anomalies)
-        } else {
-            #expect(keptAnomalies.count >= limit / 2)
-            #expect(keptAnomalies.map(\.score).max() == anomalies.map(\.score).max())
+        if anomalies.count <= limit / 3 { #expect(keptAnomalies == anomalies) }
+        if limit >= 2 { Self.expectShape(of: all, in: kept, limit: limit) }
+    }
+
+    /// Checks the extremes and the worst anomaly of the finest buckets for which three points each are enough.
+    private static func expectShape(of all: [HistoryPoint], in kept: [HistoryPoint], limit: Int) {
+        let (first, last) = (all[0].time.microseconds, all[all.count - 1].time.microseconds)
+        let shift = (0..<63).first { (last >> $0) - (first >> $0) < max(1, limit / 3) } ?? 63
+        func shape(_ points: [HistoryPoint]) -> [Int64: [Double?]] {
+            Dictionary(grouping: points) { $0.time.microseconds >> shift }.mapValues { bucket in
+                let (values, scores) = (bucket.map(\.value), bucket.filter { $0.result == .anomaly }.map(\.score))
+                return [values.min(), values.max(), limit >= 3 ? scores.max() : nil]
+            }
         }
-        // If the limit allows a minimum and a maximum per bucket, the global extremes are kept.
-        if limit >= anomalies.count + 2 {
-            let others = all.filter { $0.result != .anomaly }.map(\.value)
-            #expect(kept.map(\.value).min() ?? 0 <= others.min() ?? 0)
-            #expect(kept.map(\.value).max() ?? 0 >= others.max() ?? 0)
+        #expect(shape(kept) == shape(all))
+    }
+
+    private static func reduced(_ points: some Sequence<HistoryPoint>, to limit: Int) -> [HistoryPoint] {
+        var reducer = HistoryReducer(pointsMax: limit)
+        for point in points { reducer.add(point) }
+        return reducer.finish()
+    }
+
+    /// The parts of a replaced sensor's history are reduced twice.
+    @Test(arguments: [40, 119, 120, 121, 700]) func aLongAlarmHidesNothing(length: Int) {
+        let all = Self.series(seed: 8, count: 1_000, anomalyShare: 0.005).enumerated().map { index, point in
+            (250..<250 + length).contains(index)
+                ? HistoryPoint(time: point.time, value: point.value + 500, score: 1, result: .anomaly) : point
+        }
+        for points in [all, Self.reduced(all[..<300], to: 120) + Self.reduced(all[300...], to: 120)] {
+            let kept = Self.reduced(points, to: 120)
+            #expect(kept.count <= 120)
+            Self.expectShape(of: all, in: kept, limit: 120)
         }
     }
 

@@ -16,6 +16,8 @@ const GAP_STEPS = 8;
 const GAP_MILLISECONDS_MIN = 20000;
 /** A gap must also exceed this multiple of the range divided by the number of points. */
 const GAP_SHARES = 4;
+/** At least this share of a downsampled series is spread over its whole time. The rest may be the anomalies of one hour. */
+const SPREAD_SHARE_MIN = 1 / 3;
 const MARGIN = 0.08;
 /** Minimum distance between anomaly marks, in rem. */
 const MARK_ROOM = 0.9;
@@ -245,7 +247,8 @@ export function withGaps(points, length) {
   const steps = [];
   for (let index = 1; index < points.length; index += 1) steps.push(points[index].x - points[index - 1].x);
   const usual = [...steps].sort((one, other) => one - other)[Math.floor(steps.length / 2)];
-  const longest = Math.max(GAP_MILLISECONDS_MIN, usual * GAP_STEPS, (length / points.length) * GAP_SHARES);
+  const spread = Math.max(points.filter((point) => !point.isAnomaly).length, points.length * SPREAD_SHARE_MIN);
+  const longest = Math.max(GAP_MILLISECONDS_MIN, usual * GAP_STEPS, (length / spread) * GAP_SHARES);
   if (steps.every((step) => step <= longest)) return points;
   const all = [points[0]];
   for (let index = 1; index < points.length; index += 1) {

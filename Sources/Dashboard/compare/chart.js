@@ -38,7 +38,7 @@ export class CompareChart {
     const datasets = lines.map(({ label, unit, colour, shift, points }) => ({
       label,
       yAxisID: `y${units.indexOf(unit)}`,
-      data: withGaps(points.map(({ x, y }) => ({ x, y: drawable(y) })), range.to - range.from),
+      data: withGaps(points.map(({ x, y, isAnomaly }) => ({ x, y: drawable(y), isAnomaly })), range.to - range.from),
       borderColor: series[colour],
       backgroundColor: series[colour],
       borderWidth: rem * 0.1,

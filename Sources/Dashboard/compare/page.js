@@ -132,7 +132,7 @@ export class ComparePage {
     const line = { series, label, colour, shift, unit: names.unit(id, type), written: (value) => names.value(id, type, value), states: names.states(id, type), spells: [], points: [], figures: [], trouble: "" };
     try {
       const rows = await history(id, type, from, to, POINTS);
-      const points = rows.filter(({ error }) => !error).map(({ timestamp, value }) => ({ x: Date.parse(timestamp) + shift, y: value }));
+      const points = rows.filter(({ error }) => !error).map(({ timestamp, value, result }) => ({ x: Date.parse(timestamp) + shift, y: value, isAnomaly: result === "anomaly" }));
       const isBand = isContact(points, line.states);
       line.spells = spellsOf(points, (value) => (isBand || isStateCode(value) ? { value, state: line.written(value) } : undefined), Math.min(to, this.#site.feed.now) + shift);
       line.points = isBand ? [] : points.filter(({ y }) => !isStateCode(y));

@@ -15,6 +15,25 @@ const RETRY_MILLISECONDS = 5000;
 const RELOAD_MILLISECONDS = 30000;
 const RELOAD_SHARE = 0.002;
 
+/**
+ * Downsamples to the lowest and the highest point of equal intervals, for when the node cannot.
+ * @param {ChartPoint[]} points oldest first
+ * @param {number} pointsMax
+ */
+function extremes(points, pointsMax) {
+  if (points.length <= pointsMax) return points;
+  const width = (points[points.length - 1].x - points[0].x + 1) / Math.floor(pointsMax / 2);
+  /** @type {ChartPoint[][]} */
+  const buckets = [];
+  for (const point of points) {
+    const index = Math.floor((point.x - points[0].x) / width);
+    const [low, high] = buckets[index] ?? [point, point];
+    buckets[index] = [point.y < low.y ? point : low, point.y > high.y ? point : high];
+  }
+  const kept = new Set(buckets.flat());
+  return points.filter((point) => kept.has(point));
+}
+
 export class Series {
   /** @type {ChartPoint[]} Oldest first. */
   points = [];
@@ -67,7 +86,7 @@ export class Series {
     if (ranges.status === "fulfilled") [this.usual, this.learnsUntil] = [ranges.value.spans, ranges.value.learnsUntil];
     this.trouble = found.status === "rejected" && found.reason.status !== 404 ? found.reason.message : "";
     if (found.status === "fulfilled") this.points = this.#stored(found.value);
-    else this.points = this.points.filter((point) => point.x >= from && point.x <= to).slice(-pointsMax);
+    else this.points = extremes(this.points.filter((point) => point.x >= from && point.x <= to), pointsMax);
     this.isLoaded = true;
     this.#catchUp(Infinity);
     const hasFailed = answers.some((answer) => answer.status === "rejected" && answer.reason.status !== 404);

@@ -73,8 +73,8 @@ package protocol ReadingStore: Sendable {
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
     ) async throws(StoreError) -> [HistoryPoint]
 
-    /// Downsamples a series in `from..<to` for a chart of `points` points, oldest first: the anomalies (the
-    /// highest-scoring, if there are very many) and the minimum and maximum other reading of each time bucket.
+    /// Downsamples a series in `from..<to` for a chart of `points` points, oldest first: the minimum and maximum of each
+    /// time bucket, and the anomalies (the highest-scoring, if there are very many).
     /// - Returns: nil if downsampling is no faster than reading everything.
     /// - Throws: `.unknownSeries` if the store never saw the series.
     func outline(

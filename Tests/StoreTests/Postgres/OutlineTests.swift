@@ -17,9 +17,9 @@ struct OutlineTests {
     private static let start = Instant(rfc3339: "2024-02-28T23:51:30Z") ?? .epoch
     private static let stretch: Int64 = 600_000_000
 
-    private func withStore(_ body: (PostgresStore) async throws -> Void) async throws {
+    private func withStore(in database: String? = nil, _ body: (PostgresStore) async throws -> Void) async throws {
         let server = try Server.shared()
-        let store = try Server.store(server.address(try server.database()))
+        let store = try Server.store(server.address(try database ?? server.database()))
         _ = try await store.prepare()
         _ = try await store.register(log: Self.log, node: "n0", by: Self.writer, replacing: nil)
         try await body(store)
@@ -129,8 +129,10 @@ struct OutlineTests {
         }
     }
 
-    @Test func manyAnomaliesAreThinnedToTheHighestScores() async throws {
-        try await withStore { store in
+    @Test func manyAnomaliesAreThinnedToTheirExtremesAndHighestScores() async throws {
+        let server = try Server.shared()
+        let database = try server.database()
+        try await withStore(in: database) { store in
             let all = points(seed: 5, count: 9_000)
             let noisy = all.enumerated().map { index, point in
                 HistoryPoint(
@@ -140,12 +142,20 @@ struct OutlineTests {
             try await append(noisy, to: store)
             let outline = try #require(
                 try await store.outline(of: Self.series, from: .distantPast, to: .distantFuture, points: 300))
-            let peaks = outline.filter { $0.result == .anomaly }
-            let groups = Dictionary(grouping: noisy.filter { $0.result == .anomaly }) {
-                $0.time.microseconds / Self.stretch
+            func stretches(_ points: [HistoryPoint]) -> [Int64: [HistoryPoint]] {
+                Dictionary(grouping: points.filter { $0.result == .anomaly }) { $0.time.microseconds / Self.stretch }
             }
-            #expect(peaks.count == groups.count)
-            #expect(peaks.allSatisfy { $0.score == groups[$0.time.microseconds / Self.stretch]?.map(\.score).max() })
+            func shape(_ points: [HistoryPoint]) -> [Double?] {
+                [points.map(\.value).min(), points.map(\.value).max(), points.map(\.score).max()]
+            }
+            #expect(stretches(outline).mapValues(shape) == stretches(noisy).mapValues(shape))
+            #expect(stretches(outline).values.allSatisfy { $0.count <= 3 } && Set(outline).count == outline.count)
+            // The outlines of Starling 0.3 are completed.
+            _ = try server.run(
+                "UPDATE outlines SET bottom_time = NULL, bottom = NULL, top_time = NULL, top = NULL", in: database)
+            let again = try await store.outline(of: Self.series, from: .distantPast, to: .distantFuture, points: 300)
+            #expect(again == outline)
+            #expect(try server.run("SELECT count(peak) - count(top) FROM outlines", in: database) == "0")
         }
     }
 

@@ -15,7 +15,7 @@ interface ComparedLine {
   colour: number;
   /** The milliseconds by which its points were moved forward. */
   shift: number;
-  points: { x: number; y: number }[];
+  points: { x: number; y: number; isAnomaly: boolean }[];
   written(value: number): string;
   /** Minimum, mean and maximum, or one text on its states. */
   figures: string[];

@@ -3,7 +3,7 @@ import SQL
 import Telemetry
 
 /// The cached summary of a series for long charts. For each ten-minute stretch it holds the lowest and highest
-/// non-anomalous reading and the highest-scoring anomaly, unmodified.
+/// non-anomalous reading, and the lowest, highest and highest-scoring anomaly, unmodified.
 ///
 /// An outline is computed on first use, once its stretch is well in the past. A commit that adds a late reading deletes
 /// the outline in the same transaction, so outlines are correct on every kind of server (docs/develop/decisions/0014).
@@ -58,30 +58,41 @@ enum Outline {
 
     static let columns = """
         stretch, low_time, low, low_score, low_result, high_time, high, high_score, high_result,
-            peak_time, peak, peak_score
+            peak_time, peak, peak_score, \(anomalyColumns.joined(separator: ", "))
+        """
+
+    /// The lowest and the highest anomaly.
+    private static let anomalyColumns = ["bottom_time", "bottom", "bottom_score", "top_time", "top", "top_score"]
+    static let addition = (
+        table: "outlines", column: "top_score",
+        script: "ALTER TABLE outlines "
+            + anomalyColumns.map { "ADD COLUMN \($0) \($0.hasSuffix("_time") ? "timestamptz" : "double precision")" }
+            .joined(separator: ", ")
+    )
+    /// Starling 0.3 leaves those columns empty. Its outline of a stretch with anomalies counts as missing.
+    static let isWhole = "(outlines.peak IS NULL OR outlines.top IS NOT NULL)"
+    static let completing = """
+        ON CONFLICT (series, stretch) DO UPDATE
+        SET \(anomalyColumns.map { "\($0) = excluded.\($0)" }.joined(separator: ", ")) WHERE NOT \(isWhole)
         """
 
     /// Points of one row of `columns`.
     struct Row {
         let stretch: Int64
         let extremes: [HistoryPoint]
-        let peak: HistoryPoint?
+        let anomalies: Set<HistoryPoint>
 
         init(_ rows: Rows, _ row: Int) {
-            func point(_ column: Int32) -> HistoryPoint? {
+            func point(_ column: Int32, _ result: ScoreResult? = nil) -> HistoryPoint? {
                 rows.isNull(row, column)
                     ? nil
                     : HistoryPoint(
                         time: rows.time(row, column), value: rows.double(row, column + 1),
-                        score: rows.double(row, column + 2), result: rows[row].result(column + 3))
+                        score: rows.double(row, column + 2), result: result ?? rows[row].result(column + 3))
             }
             stretch = Stretch.holding(rows.time(row, 0))
             extremes = [point(1), point(5)].compactMap(\.self)
-            peak =
-                rows.isNull(row, 9)
-                ? nil
-                : HistoryPoint(
-                    time: rows.time(row, 9), value: rows.double(row, 10), score: rows.double(row, 11), result: .anomaly)
+            anomalies = Set([9, 12, 15].compactMap { point($0, .anomaly) })
         }
     }
 
@@ -91,33 +102,34 @@ enum Outline {
     static let made = """
         SELECT stretches.stretch, low.time AS low_time, low.value AS low, low.score AS low_score,
             low.result AS low_result, high.time AS high_time, high.value AS high, high.score AS high_score,
-            high.result AS high_result, peak.time AS peak_time, peak.value AS peak, peak.score AS peak_score
+            high.result AS high_result, peak.time AS peak_time, peak.value AS peak, peak.score AS peak_score,
+            bottom.time AS bottom_time, bottom.value AS bottom, bottom.score AS bottom_score,
+            top.time AS top_time, top.value AS top, top.score AS top_score
         FROM generate_series($2::timestamptz, $3::timestamptz - \(stretchInterval), \(stretchInterval))
             AS stretches (stretch)
         LEFT JOIN (
             SELECT date_bin(\(stretchInterval), time, 'epoch') AS stretch,
                 min(value) FILTER (WHERE result <> 1) AS low, max(value) FILTER (WHERE result <> 1) AS high,
+                min(value) FILTER (WHERE result = 1) AS bottom, max(value) FILTER (WHERE result = 1) AS top,
                 max(score) FILTER (WHERE result = 1) AS peak
             FROM readings WHERE series = $1 AND time >= $2 AND time < $3 GROUP BY 1) AS found
             ON found.stretch = stretches.stretch
-        LEFT JOIN LATERAL (
-            SELECT time, value, score, result FROM readings
-            WHERE series = $1 AND time >= $2 AND time < $3
-                AND time >= found.stretch AND time < found.stretch + \(stretchInterval)
-                AND value = found.low AND result <> 1
-            ORDER BY time LIMIT 1) AS low ON true
-        LEFT JOIN LATERAL (
-            SELECT time, value, score, result FROM readings
-            WHERE series = $1 AND time >= $2 AND time < $3
-                AND time >= found.stretch AND time < found.stretch + \(stretchInterval)
-                AND value = found.high AND result <> 1 AND found.high > found.low
-            ORDER BY time LIMIT 1) AS high ON true
-        LEFT JOIN LATERAL (
-            SELECT time, value, score FROM readings
-            WHERE series = $1 AND time >= $2 AND time < $3
-                AND time >= found.stretch AND time < found.stretch + \(stretchInterval)
-                AND result = 1 AND score = found.peak
-            ORDER BY time LIMIT 1) AS peak ON true
+        \(first("low", where: "value = found.low AND result <> 1"))
+        \(first("high", where: "value = found.high AND result <> 1 AND found.high > found.low"))
+        \(first("peak", where: "score = found.peak AND result = 1"))
+        \(first("bottom", where: "value = found.bottom AND result = 1"))
+        \(first("top", where: "value = found.top AND result = 1"))
         ORDER BY stretches.stretch
         """
+
+    /// Joins the first such reading of a stretch.
+    private static func first(_ name: String, where condition: String) -> String {
+        """
+        LEFT JOIN LATERAL (
+            SELECT time, value, score, result FROM readings
+            WHERE found.\(name) IS NOT NULL AND series = $1 AND time >= $2 AND time < $3
+                AND time >= found.stretch AND time < found.stretch + \(stretchInterval) AND \(condition)
+            ORDER BY time LIMIT 1) AS \(name) ON true
+        """
+    }
 }

@@ -38,7 +38,7 @@ enum OutlineMaker {
                     kept AS (
                         INSERT INTO outlines (series, \(Outline.columns))
                         SELECT $1, made.* FROM made WHERE EXISTS (SELECT 1 FROM series WHERE id = $1)
-                        ON CONFLICT DO NOTHING)
+                        \(Outline.completing))
                     SELECT \(Outline.columns) FROM made
                     """ : Outline.made, parameters)
             return rows.indices.map { Outline.Row(rows, $0) }
@@ -53,7 +53,7 @@ enum OutlineMaker {
         let all = Outline.stretches(from: span.first, through: span.last, now: now)
         guard !all.isEmpty, all.count <= PostgresLimits.outlineStretchesMax else { return false }
         let known = try link.query(
-            "SELECT stretch FROM outlines WHERE series = $1 AND stretch >= $2 ORDER BY stretch",
+            "SELECT stretch FROM outlines WHERE series = $1 AND stretch >= $2 AND \(Outline.isWhole) ORDER BY stretch",
             [.int64(id), .time(Stretch.start(of: all.lowerBound))])
         let stretches = known.indices.map { Stretch.holding(known.time($0, 0)) }
         for gap in gaps(in: all, between: stretches) {

@@ -28,7 +28,7 @@ struct OutlineQuery: Sendable {
         let rows = try link.query(
             """
             SELECT \(Outline.columns) FROM outlines
-            WHERE series = $1 AND stretch >= $2 AND stretch < $3 ORDER BY stretch
+            WHERE series = $1 AND stretch >= $2 AND stretch < $3 AND \(Outline.isWhole) ORDER BY stretch
             """,
             [
                 .int64(id), .time(Stretch.start(of: stretches.lowerBound)),
@@ -44,7 +44,7 @@ struct OutlineQuery: Sendable {
         if let anomalies = try anomalies(of: plan, link) {
             found += anomalies
         } else {
-            found += rows.compactMap(\.peak)
+            found += rows.flatMap(\.anomalies)
         }
         for end in [from..<max(from, plan.start), min(plan.end, to)..<to] {
             guard let points = try whole(end, of: plan, link) else { return nil }

@@ -280,6 +280,6 @@ enum PostgresMigrations {
         ),
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLDialect.postgres.faultTables,
         JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states, SetupTable.addition,
-        JournalTable.addition(.postgres),
+        JournalTable.addition(.postgres), Outline.addition,
     ]
 }
