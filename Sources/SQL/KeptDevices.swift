@@ -6,30 +6,6 @@ package import Telemetry
 package enum KeptDevices {
     static let kept = "devices.kept >= devices.last_heard"
     package static let notKept = "(devices.kept IS NULL OR devices.kept < devices.last_heard)"
-
-    /// Whether the device has no alarm that was shelved or unseen when the pruner's last run began.
-    package static func notSpared(_ dialect: SQLDialect) -> String {
-        hasNoAlarm(unseenIf: "alerts.ended > jobs.last_run - \(dialect.span(microseconds: Alarm.unseenFor))", dialect)
-    }
-
-    /// Whether the device has no alarm that is shelved, or that matches the condition and is unacknowledged. An incident of
-    /// silent devices counts for those that were last heard at its time.
-    static func hasNoAlarm(unseenIf condition: String, _ dialect: SQLDialect) -> String {
-        let margin = dialect.span(microseconds: Alert.aheadMax)
-        let own = "alerts.device = devices.name AND \(AlertTable.isOfDevice)"
-        let incident = """
-            alerts.kind = 'fleet' AND alerts.cause = 'silence' AND alerts.ended IS NULL
-            AND devices.last_heard BETWEEN alerts.start - \(margin) AND alerts.through + \(margin)
-            """
-        return [("alerts_by_device", own), ("incidents_by_start", incident)].map { index, whose in
-            """
-            NOT EXISTS (
-                SELECT 1 FROM alerts \(dialect.indexed(by: index)), jobs WHERE \(whose) AND jobs.job = '\(JobTable.job)'
-                AND (alerts.shelved_until > jobs.last_run
-                    OR \(condition) AND alerts.priority > coalesce(alerts.seen_priority, 0)))
-            """
-        }.joined(separator: " AND ")
-    }
 }
 
 extension SQLStore {

@@ -13,6 +13,28 @@ package enum RetiredDevices {
     package static func isRetired(_ dialect: SQLDialect) -> String {
         "(devices.retired IS NOT NULL AND devices.hidden AND devices.retired >= \(dialect.heard))"
     }
+
+    /// Retires up to $2 devices that have not reported after $1.
+    fileprivate static func retiringDueOnes(_ dialect: SQLDialect) -> String {
+        """
+        UPDATE devices SET retired = \(dialect.heard) WHERE id IN (
+            SELECT id FROM devices WHERE hidden AND \(dialect.heard) <= $1
+            AND NOT \(isRetired(dialect)) AND \(KeptDevices.notKept)
+            AND \(SparedDevices.mayBeRetired(dialect))
+            ORDER BY id LIMIT $2 \(dialect.forUpdate))
+        RETURNING name
+        """
+    }
+
+    /// Retires the device $1, unless it still reports.
+    fileprivate static func retiringNamed(_ dialect: SQLDialect) -> String {
+        """
+        UPDATE devices SET hidden = TRUE, retired = \(dialect.heard) WHERE name = $1 AND (hidden OR EXISTS (
+            SELECT 1 FROM series JOIN silences ON silences.series = series.id
+            WHERE series.device = devices.id AND silences.ended IS NULL))
+        RETURNING name
+        """
+    }
 }
 
 extension SQLStore {
@@ -23,14 +45,7 @@ extension SQLStore {
         try await write("retiring devices", as: .fenced(token)) { connection in
             let dialect = connection.dialect
             if dialect.locksRows { try connection.run(SQLDialect.keepDeletionsOut, []) }
-            let sql = """
-                UPDATE devices SET retired = \(dialect.heard) WHERE id IN (
-                    SELECT id FROM devices WHERE hidden AND \(dialect.heard) <= $1
-                    AND NOT \(RetiredDevices.isRetired(dialect)) AND \(KeptDevices.notKept)
-                    AND \(KeptDevices.hasNoAlarm(unseenIf: "alerts.ended IS NULL", dialect))
-                    ORDER BY id LIMIT $2 \(dialect.forUpdate))
-                RETURNING name
-                """
+            let sql = RetiredDevices.retiringDueOnes(dialect)
             let names = try connection.select(sql, [.time(time), .limit(limit)]) { DeviceID(unchecked: $0.text(0)) }
             for device in names.sorted() {
                 try connection.endSilences(of: device)
@@ -45,12 +60,7 @@ extension SQLStore {
         try await write("retiring a device") { connection in
             let dialect = connection.dialect
             if dialect.locksRows { try connection.run(SQLDialect.keepDeletionsOut, []) }
-            let sql = """
-                UPDATE devices SET hidden = TRUE, retired = \(dialect.heard) WHERE name = $1 AND (hidden OR EXISTS (
-                    SELECT 1 FROM series JOIN silences ON silences.series = series.id
-                    WHERE series.device = devices.id AND silences.ended IS NULL))
-                RETURNING name
-                """
+            let sql = RetiredDevices.retiringNamed(dialect)
             guard try !connection.select(sql, [.text(device.text)], { $0.text(0) }).isEmpty else { return false }
             try connection.endSilences(of: device)
             try connection.audit(.retire, job: AuditRow.operatorJob, of: device, "\(name): it is gone for good", nil)

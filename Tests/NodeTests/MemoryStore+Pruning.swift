@@ -72,6 +72,14 @@ extension MemoryStore {
         try prune { store throws(StoreError) in try store.dropReadings(before: time, after: cursor, token) }
     }
 
+    func noteSpared(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) async throws(StoreError) -> Int {
+        try prune { store throws(StoreError) in
+            try store.noteSpared(heardThrough: time, limit: limit, reason: reason, token)
+        }
+    }
+
     func endRun(_ result: String, waiting: Waiting?, _ token: FencingToken) async throws(StoreError) {
         try prune { store throws(StoreError) in try store.endRun(result, waiting: waiting, token) }
     }

@@ -9,7 +9,8 @@ package import Telemetry
 /// - Throws: `.fenced` if the token is not the newest. Nothing was done, and the token must not be used again.
 ///
 /// `silentDevices`, `hide`, `retire` and `delete` skip the devices that an operator keeps (`KeepStore`); `census` counts them.
-/// `delete`, and `silentDevices` for hidden and visible devices alike, also skip those with a shelved or unseen alarm.
+/// `delete`, and `silentDevices` for hidden and visible devices alike, also skip those with a shelved or unseen alarm,
+/// or an open one that nobody has acknowledged and that is more than a silence of low priority.
 /// `retire` skips those with a shelved alarm, or an open one of medium or high priority that nobody has acknowledged.
 ///
 /// Times use the store's clock unless stated otherwise. Silence is never measured by that clock alone: see `Tick`.
@@ -60,6 +61,12 @@ package protocol PruneStore: Sendable {
     func delete(
         _ devices: [SilentDevice], reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [Tombstone]
+
+    /// Counts up to `limit` devices that have not reported after `time`, and that only an alarm keeps from deletion. Each gets
+    /// one audit row for its silence.
+    func noteSpared(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) async throws(StoreError) -> Int
 
     /// Drops a batch of readings timestamped before `time`, and their derived data. Drops whole chunks if the store has
     /// them, but never a newer reading. Each chunk drop writes an audit row.

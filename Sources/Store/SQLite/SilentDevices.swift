@@ -49,7 +49,7 @@ enum SilentDevices {
     ) throws(StoreError) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
-        let wanted = isHidden.map { " AND hidden = \($0 ? 1 : 0)" } ?? " AND \(KeptDevices.notSpared(.sqlite))"
+        let wanted = isHidden.map { " AND hidden = \($0 ? 1 : 0)" } ?? " AND \(SparedDevices.mayBeDeleted(.sqlite))"
         let isDue = GraceSQL.isOver(grace, heard: heard)
         let page = try connection.prepare(select("\(heard) <= ?\(wanted) AND \(isDue) ORDER BY heard, name LIMIT ?"))
         try page.bind(time.microseconds, 1)
@@ -66,7 +66,7 @@ enum SilentDevices {
         private let count: Counting
 
         init(_ connection: SQLiteConnection) throws(StoreError) {
-            page = try connection.prepare(SilentDevices.select("name = ? AND \(KeptDevices.notSpared(.sqlite))"))
+            page = try connection.prepare(SilentDevices.select("name = ? AND \(SparedDevices.mayBeDeleted(.sqlite))"))
             count = try Counting(connection)
         }
 

@@ -5,6 +5,8 @@ package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
     package var deleted = 0
     /// Devices due for deletion but kept, because more than half of the fleet may be cut off.
     package var held = 0
+    /// Devices due for deletion but kept for an alarm.
+    package var spared = 0
     /// The number of readings, or chunks, dropped.
     package var dropped = 0
     /// Why old readings could not be dropped.
@@ -20,6 +22,7 @@ package struct PruneCounts: Hashable, Sendable, CustomStringConvertible {
         if dropped > 0 { parts.append("dropped \(dropped)") }
         if let dropFailure { parts.append("old readings are kept, since they could not be dropped: \(dropFailure)") }
         if held > 0 { parts.append("kept \(held) back, since more than half of the devices are late") }
+        if spared > 0 { parts.append("spared \(spared) with an alarm that is shelved or that nobody has seen") }
         return parts.isEmpty ? "nothing to do" : parts.joined(separator: ", ")
     }
 }

@@ -16,7 +16,7 @@ import Telemetry
 /// 4. Write the tick and hide the silent devices.
 /// 5. Delete the candidates with no activity or new readings since step 2, unless more than half of the fleet is late,
 ///    which in a slow fleet may be the start of a network outage. Readings still in flight are newer than the tombstone
-///    and recreate the device.
+///    and recreate the device. The store checks for alarms in the deletion's own transaction.
 /// 6. Retire hidden devices after their longer silence. Their next report brings them back, so this needs no such care.
 package struct Pruner: Sendable {
     private let rules: PruneRules
@@ -49,6 +49,8 @@ package struct Pruner: Sendable {
     /// Maximum number of devices retired per transaction, and per run.
     private static let retiredAtOnceMax = 200
     private static let retiredMax = 10_000
+    /// Maximum number of devices that a run counts as spared, and the audit names.
+    private static let sparedMax = 10_000
 
     /// - Parameters:
     ///   - token: the fencing token from this leader's election.
@@ -105,7 +107,8 @@ package struct Pruner: Sendable {
         // After an interruption, give live devices time to report.
         let isWatched = isUnbroken && tick.total > start.lastTick?.total ?? .max
         let mayDelete = isWatched && tick.total - unbrokenSince >= rules.rewatch
-        let doomed = mayDelete ? try await doomed(totals) : []
+        let due = mayDelete ? try await dueThrough(totals) : nil
+        let doomed = try await doomed(heardThrough: due)
         let unsettled = await flock.settle(report)
         guard unsettled.isEmpty else {
             return try await wait(
@@ -130,6 +133,11 @@ package struct Pruner: Sendable {
         counts.held = census.isUnclear ? doomed.count : 0
         let isActed = try await act(tick, census.isUnclear ? [] : doomed, &counts)
         guard isActed, try await retire(census.isUnclear ? nil : totals.retire, &counts) else { return .stopped }
+        if let due {
+            guard await mayAct() else { return .stopped }
+            counts.spared = try await store.noteSpared(
+                heardThrough: due, limit: Self.sparedMax, reason: Self.sparing, token)
+        }
         return try await finish(counts)
     }
 
@@ -145,11 +153,21 @@ package struct Pruner: Sendable {
         reason: "the flock has just begun to listen, and more than half of the devices are not heard yet",
         approval: Approval())
 
+    private static let sparing =
+        "due for deletion, but an alarm of it or of the fleet is shelved, or nobody has seen it: "
+        + "acknowledge the alarm to let the device go"
+
     // MARK: Queries
 
-    private func doomed(_ totals: PruneRules.Totals) async throws(StoreError) -> [SilentDevice] {
-        guard let total = totals.delete, let limit = try await store.tick(atMost: total) else { return [] }
-        return try await store.silentDevices(heardThrough: limit.through, limit: Self.deletedMax)
+    /// Devices that have not reported after this time are due for deletion.
+    private func dueThrough(_ totals: PruneRules.Totals) async throws(StoreError) -> Instant? {
+        guard let total = totals.delete else { return nil }
+        return try await store.tick(atMost: total)?.through
+    }
+
+    private func doomed(heardThrough time: Instant?) async throws(StoreError) -> [SilentDevice] {
+        guard let time else { return [] }
+        return try await store.silentDevices(heardThrough: time, limit: Self.deletedMax)
     }
 
     /// Builds the census query from the store's clock, since no ticks are written while the fleet is silent.

@@ -87,6 +87,7 @@ extension PruneWorld: PruneStore {
         try pass()
         let hidden = try store.hide(heardThrough: time, grace: grace, limit: limit, reason: reason, token)
         hiddenCount += hidden.count
+        alarm(among: hidden)
         checkToken(token)
         return hidden
     }
@@ -103,11 +104,18 @@ extension PruneWorld: PruneStore {
         _ silent: [SilentDevice], reason: String, _ token: FencingToken
     ) async throws(StoreError) -> [Tombstone] {
         try pass()
+        // These alarms open between the decision and the deletion.
+        alarm(among: silent.map(\.device))
+        doomed += silent
         let tombstones = try store.delete(silent, reason: reason, token)
         checkToken(token)
         checkDeleted(tombstones)
         return tombstones
     }
+
+    package func noteSpared(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) async throws(StoreError) -> Int { try store.noteSpared(heardThrough: time, limit: limit, reason: reason, token) }
 
     package func dropReadings(
         before time: Instant, after cursor: RetentionCursor?, _ token: FencingToken

@@ -42,6 +42,7 @@ package actor PruneWorld {
     package internal(set) var problems: [String] = []
     package private(set) var deletedCount = 0
     package private(set) var refusedCount = 0
+    package private(set) var sparedCount = 0
     package internal(set) var hiddenCount = 0
     var store: VirtualPruneStore
     let fault: PlantedPruneFault?
@@ -50,6 +51,9 @@ package actor PruneWorld {
     var devices: [Device]
     private(set) var nodes: [Node]
     private var isCalm = false
+    private var alarms: PruneAlarms?
+    /// The devices that the present run has asked the store to delete.
+    var doomed: [SilentDevice] = []
 
     static let step: Int64 = 500_000
     /// How long an accepted reading takes to reach its owner and the store.
@@ -58,7 +62,8 @@ package actor PruneWorld {
     /// A node that is down for longer than this is reported as dead.
     static let detection: Int64 = 3_000_000
 
-    package init(seed: UInt64, fault: PlantedPruneFault? = nil) {
+    package init(seed: UInt64, fault: PlantedPruneFault? = nil, hasAlarms: Bool = true) {
+        alarms = hasAlarms ? PruneAlarms(seed: seed) : nil
         var random = SeededGenerator(seed: seed)
         let scenario = PruneScenario(using: &random)
         self.scenario = scenario
@@ -75,6 +80,7 @@ package actor PruneWorld {
     package func run() async {
         while now < scenario.end, problems.isEmpty { await lead(until: scenario.end) }
         isCalm = true
+        (alarms, store.alarmed) = (nil, [])
         let stretch = 4 * ((scenario.rules.deleteAfter ?? 0) + scenario.rules.period)
         let quiet = now + 4 * stretch
         while now < quiet, problems.isEmpty {
@@ -90,10 +96,14 @@ package actor PruneWorld {
         let term = isCalm ? end : min(end, now + Int64(random.draw(below: 40)) * scenario.rules.period)
         var pruner = Pruner(scenario.rules, self, self, token) { true }
         while now < term, problems.isEmpty {
+            doomed = []
             do throws(StoreError) {
                 switch try await pruner.run() {
                 case .early(let wait): advance(by: wait)
-                case .waited, .done, .stopped: advance(by: Self.step)
+                case .waited, .stopped: advance(by: Self.step)
+                case .done:
+                    checkSpared()
+                    advance(by: Self.step)
                 }
             } catch {
                 if case .fenced = error.code {
@@ -103,6 +113,12 @@ package actor PruneWorld {
                 advance(by: 1_000_000)
             }
         }
+    }
+
+    /// Some of the devices get an alarm, and the alarms whose time has come are seen.
+    func alarm(among devices: [DeviceID]) {
+        alarms?.open(among: devices, at: now)
+        store.alarmed = alarms?.unseen(at: now) ?? []
     }
 
     // MARK: Time
@@ -191,6 +207,7 @@ package actor PruneWorld {
         let unseenCut = max(rules.crowdAfter, CensusQuery.silentIntervals * (devices.map(\.interval).max() ?? 0))
         for tombstone in tombstones {
             guard let device = devices.first(where: { $0.id == tombstone.device }) else { continue }
+            if store.alarmed.contains(device.id) { problems.append("\(device.id) was deleted with an unseen alarm") }
             let end = min(now, device.pause.upperBound)
             let isOver = now - end > unseenCut + 2 * rules.period + 4 * Self.judgedAfter
             // Silence counts from the last report before the pause.
@@ -200,6 +217,14 @@ package actor PruneWorld {
             } else if silence < limit - 2 * rules.period - (unseenCut > rules.patience ? unseenCut : 0) {
                 problems.append("\(device.id) was deleted after \(silence) µs of its own silence")
             }
+        }
+    }
+
+    private func checkSpared() {
+        for one in doomed where store.alarmed.contains(one.device) && store.devices[one.device]?.heard == one.lastHeard
+        {
+            sparedCount += 1
+            if !store.isWaitTold(for: one.device) { problems.append("the audit does not say why \(one.device) stays") }
         }
     }
 

@@ -30,6 +30,8 @@ package struct VirtualPruneStore: Sendable {
     /// The store's clock.
     package var virtualTime: Instant
     package var devices: [DeviceID: Device] = [:]
+    /// The devices with an open alarm that nobody has seen.
+    package var alarmed: Set<DeviceID> = []
     package private(set) var tombstones: [DeviceID: Instant] = [:]
     package private(set) var ticks: [Tick] = []
     package private(set) var audit: [AuditRow] = []
@@ -106,6 +108,7 @@ package struct VirtualPruneStore: Sendable {
         let silent = devices.filter {
             $0.value.isDue(time, grace) && $0.value.isHidden == isHidden ?? $0.value.isHidden
         }
+        .filter { isHidden != nil || !alarmed.contains($0.key) }
         .sorted { ($0.value.heard, $0.key) < ($1.value.heard, $1.key) }
         return silent.prefix(limit).map {
             SilentDevice(
@@ -142,7 +145,7 @@ package struct VirtualPruneStore: Sendable {
     ) throws(StoreError) -> [DeviceID] {
         try check(token)
         let due = devices.filter { $0.value.isHidden && !$0.value.isRetired && $0.value.heard <= time }
-        let found = due.keys.sorted().prefix(limit)
+        let found = Set(due.keys).subtracting(alarmed).sorted().prefix(limit)
         for device in found {
             devices[device]?.retired = due[device]?.heard
             note(.retire, device, reason, token)
@@ -159,6 +162,7 @@ package struct VirtualPruneStore: Sendable {
             guard let known = devices[one.device] else { continue }
             let isUntouched = known.heard == one.lastHeard && known.readings == one.readings
             guard isUntouched || faults.contains(.deletedUnchecked) else { continue }
+            guard !alarmed.contains(one.device) || faults.contains(.alarmUnchecked) else { continue }
             let wanted = faults.contains(.tombstoneNow) ? virtualTime : one.tombstone(at: virtualTime).time
             let time = max(wanted, tombstones[one.device] ?? .distantPast)
             tombstones[one.device] = time
@@ -167,6 +171,21 @@ package struct VirtualPruneStore: Sendable {
             deleted.append(Tombstone(device: one.device, time: time))
         }
         return deleted
+    }
+
+    package mutating func noteSpared(
+        heardThrough time: Instant, limit: Int, reason: String, _ token: FencingToken
+    ) throws(StoreError) -> Int {
+        try check(token)
+        let spared = alarmed.filter { devices[$0]?.isDue(time, nil) == true }.sorted().prefix(limit)
+        for device in spared where !isWaitTold(for: device) { note(.wait, device, reason, token) }
+        return spared.count
+    }
+
+    /// Whether the audit has said since the device's last report why it is not deleted.
+    func isWaitTold(for device: DeviceID) -> Bool {
+        guard let row = audit.last(where: { $0.decision == .wait && $0.device == device }) else { return false }
+        return row.time >= devices[device]?.heard ?? .distantPast
     }
 
     package mutating func dropReadings(
@@ -238,6 +257,8 @@ package enum PlantedPruneFault: String, CaseIterable, Sendable {
     case anyToken
     /// A device is deleted although it was active or had a reading stored after it was selected.
     case deletedUnchecked
+    /// A device is deleted although an alarm opened after it was selected.
+    case alarmUnchecked
     /// Readings in flight during their device's deletion are discarded.
     case tombstoneNow
     /// Members confirm that they flushed device activity to the store without doing so.

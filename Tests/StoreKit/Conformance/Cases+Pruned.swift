@@ -9,6 +9,7 @@ extension ConformanceCase {
         .init("silent devices among a thousand are deleted whole", amongThousand),
         .init("a tombstone gets no older", tombstoneStays),
         .init("a device with a shelved or unseen alarm is not deleted", sparedForAlarms),
+        .init("an incident, an alarm that is back and a new fault spare a device", sparedForNews),
     ]
 
     private static func all(_ store: any Store) async throws -> [SilentDevice] {
@@ -23,23 +24,70 @@ extension ConformanceCase {
         let alarms: [(device: String, AlarmPriority, end: Instant?, AlarmAct.Kind?)] = [
             ("shelved", .low, nil, .shelve(until: time(1))), ("unseen", .medium, time(-6), nil),
             ("open", .high, nil, nil), ("seen", .high, time(-1), .acknowledge), ("low", .low, time(-1), nil),
-            ("old", .high, time(-8), nil), ("was-shelved", .low, nil, .shelve(until: time(-1))),
+            ("old", .high, time(-8), nil), ("was-shelved", .low, time(-1), .shelve(until: time(-1))),
+            ("open-low", .low, nil, nil), ("open-seen", .high, nil, .acknowledge), ("silent-low", .low, nil, nil),
+            ("silent-high", .high, nil, nil),
         ]
         let series = alarms.map { Make.series($0.device) }
         try await store.append(series.map { Make.reading($0, 0) })
         try await store.flush(latest: series.map { Make.latest($0, 0) })
         let listed = try await all(store)
         for (device, priority, end, act) in alarms {
+            let kind: AnomalyEpisode.Kind = device.hasPrefix("silent") ? .silence : .anomaly
             let episode = AnomalyEpisode(
-                id: "\(device)", kind: .anomaly, series: Make.series(device), start: time(-9), peak: time(-9), end: end,
+                id: "\(device)", kind: kind, series: Make.series(device), start: time(-9), peak: time(-9), end: end,
                 score: 1, value: 1, reason: "r", model: .none)
-            let alert = Alert(episode, cause: .anomaly, through: time(-9), devices: 1, fate: .told, priority: priority)
+            let alert = Alert(episode, cause: kind, through: time(-9), devices: 1, fate: .told, priority: priority)
             _ = try await store.record(AlertChange(alerts: [alert]))
             if let act { _ = try await store.act(AlarmAct(act, by: "anna", at: time(-2)), on: alert.id) }
         }
-        let due: Set = ["open", "seen", "low", "old", "was-shelved"]
+        let due: Set = ["open-seen", "silent-low", "seen", "low", "old", "was-shelved"]
         #expect(try await Set(all(store).map(\.device.text)) == due)
         #expect(try await Set(store.delete(listed, reason: "r", token).map(\.device.text)) == due)
+        let spared = Set(alarms.map(\.device)).subtracting(due).sorted()
+        for _ in 0..<2 {
+            let count = try await store.noteSpared(heardThrough: .distantFuture, limit: 99, reason: "alarm", token)
+            let told = try await store.audit(limit: 99).filter { $0.decision == .wait && $0.reason == "alarm" }
+            #expect(count == spared.count && told.compactMap(\.device?.text).sorted() == spared)
+        }
+        // Hiding and retention leave the alarms as they are.
+        let before = try await store.alarms(AlarmQuery(limit: 99))
+        _ = try await store.hide(heardThrough: .distantFuture, grace: nil, limit: 99, reason: "r", token)
+        _ = try await store.dropReadings(before: time(400), after: nil, token)
+        #expect(try await store.alarms(AlarmQuery(limit: 99)) == before)
+        #expect(try await all(store).isEmpty)
+        _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: now), on: "open")
+        #expect(try await store.delete(all(store), reason: "r", token).map(\.device.text) == ["open"])
+    }
+
+    private static func sparedForNews(_ store: any Store) async throws {
+        let series = ["back", "fault", "member", "plain"].map { Make.series($0, $0) }
+        try await store.append(series.map { Make.reading($0, 0) })
+        let token = try await store.elect("n0")
+        _ = try await store.beginRun(token, every: 0)
+        let heard = try #require(try await all(store).first).lastHeard
+        func ago(_ seconds: Int64) -> Instant { heard.advanced(byMicroseconds: -seconds * 1_000_000) }
+        func due() async throws -> Set<String> { Set(try await all(store).map(\.device.text)) }
+        func alert(_ device: String, _ id: String, cause: AnomalyEpisode.Kind = .anomaly) -> Alert {
+            let episode = AnomalyEpisode(
+                id: "\(id)", kind: device == "*" ? .fleet : cause, series: Make.series(device, id), start: ago(9),
+                peak: ago(9), end: nil, score: 1, value: 1, reason: "r", model: .none)
+            return Alert(episode, cause: cause, through: ago(9), devices: 1, fate: .told, priority: .high)
+        }
+        var back = alert("back", "back")
+        _ = try await store.record(AlertChange(alerts: [back, alert("*", "member")]))
+        _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: ago(8)), on: back.id)
+        try await store.note(faults: [alert("fault", "fault").episode])
+        #expect(try await due() == ["back", "plain"])
+        (back.through, back.times) = (ago(7), 2)
+        _ = try await store.record(AlertChange(alerts: [back, alert("*", "cut", cause: .silence)]))
+        #expect(try await due().isEmpty)
+        try await store.endRun(
+            "waits", waiting: Waiting(reason: "r", approval: Approval(heardThrough: ago(-60))), token)
+        _ = try await store.approve()
+        #expect(try await due() == ["plain"], "an approval covers only the common silence")
+        for id in [back.id, "member"] { _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: heard), on: id) }
+        #expect(try await due() == ["back", "member", "plain"])
     }
 
     private static func notDeleted(_ store: any Store) async throws {

@@ -42,7 +42,7 @@ enum SilentDeviceSQL {
     ) throws(Failure) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
-        let wanted = isHidden.map { " AND hidden = \($0)" } ?? " AND \(KeptDevices.notSpared(.postgres))"
+        let wanted = isHidden.map { " AND hidden = \($0)" } ?? " AND \(SparedDevices.mayBeDeleted(.postgres))"
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(heard) <= $1\(wanted)
             AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
@@ -60,7 +60,7 @@ enum SilentDeviceSQL {
         for one in devices { asked[one.device] = one }
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices
-            WHERE name = ANY ($1) AND \(KeptDevices.notKept) AND \(KeptDevices.notSpared(.postgres))
+            WHERE name = ANY ($1) AND \(KeptDevices.notKept) AND \(SparedDevices.mayBeDeleted(.postgres))
             """
         let rows = try counted(page, [.texts(asked.keys.map(\.text))], link)
         return rows.indices.compactMap { row in
