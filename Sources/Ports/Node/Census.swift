@@ -11,12 +11,18 @@ package struct CensusQuery: Hashable, Sendable {
     package let approved: Instant?
     /// For this many microseconds, a device with an unknown interval may just be between two reports.
     package let newcomerPause: Int64
+    /// After this many microseconds a device is late, however long its usual interval is.
+    private let lateAfterMax: Int64
 
     package static let silentIntervals: Int64 = 3
     /// A device is late after this many usual intervals without a reading. It may be cut off or just slow.
     package static let lateIntervals: Int64 = 2
 
-    package init(through: Instant, crowdAfter: Int64, old: Instant, approved: Instant?, newcomerPause: Int64 = 0) {
+    package init(
+        through: Instant, crowdAfter: Int64, old: Instant, approved: Instant?, newcomerPause: Int64 = 0,
+        lateAfterMax: Int64 = .max
+    ) {
+        self.lateAfterMax = lateAfterMax
         self.newcomerPause = newcomerPause
         self.through = through
         self.crowdAfter = crowdAfter
@@ -36,7 +42,8 @@ package struct CensusQuery: Hashable, Sendable {
         let interval = min(max(0, usualInterval), .max / Self.silentIntervals)
         let limit = max(crowdAfter, Self.silentIntervals * interval)
         let silence = through.microseconds(since: heard)
-        if silence < limit { return silence < max(crowdAfter, Self.lateIntervals * interval) ? .heard : .late }
+        let lateAfter = max(crowdAfter, min(Self.lateIntervals * interval, lateAfterMax))
+        if silence < limit { return silence < lateAfter ? .heard : .late }
         // In a mixed fleet, fast devices are missed first. Keep counting them until slow ones are missed too.
         let window = Self.silentIntervals * min(limit, .max / Self.silentIntervals)
         guard heard > old.advanced(byMicroseconds: crowdAfter - window) else { return .gone }

@@ -79,6 +79,14 @@ package struct PruneRules: Hashable, Sendable {
     /// 25 hours, enough for a device that reports daily.
     private static let newcomerPauseMax: Int64 = 90_000_000_000
 
+    /// A device that is halfway to its removal counts as late. Otherwise a fleet whose intervals are long, or seem so after
+    /// a clock step, could be removed while it still counts as heard.
+    package func census(through: Instant, old: Instant, approved: Instant?) -> CensusQuery {
+        CensusQuery(
+            through: through, crowdAfter: crowdAfter, old: old, approved: approved, newcomerPause: newcomerPause,
+            lateAfterMax: removeAfter / 2)
+    }
+
     /// The longest a network outage can have lasted when a run first detects it, not counting the devices' own pauses.
     package var unseenCut: Int64 { crowdAfter + period }
 

@@ -177,9 +177,7 @@ package struct Pruner: Sendable {
         let old = try await store.tick(atMost: totals.old)?.through ?? .distantPast
         // Ignore an approval dated in the future: the clock has been set back since.
         let known = approved?.heardThrough.flatMap { $0 <= through ? $0 : nil }
-        return CensusQuery(
-            through: through, crowdAfter: rules.crowdAfter, old: old, approved: known,
-            newcomerPause: rules.newcomerPause)
+        return rules.census(through: through, old: old, approved: known)
     }
 
     // MARK: Acting
