@@ -64,18 +64,7 @@ extension SQLStore {
     }
 
     package func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm] {
-        try await read("reading what is acknowledged") { connection in
-            let isHandled = "(seen_at IS NOT NULL OR shelved_until IS NOT NULL)"
-            let handled = connection.dialect.any(
-                of: [
-                    ("alerts_open", "ended IS NULL AND \(isHandled)"),
-                    ("alerts_by_end", "ended >= $1 AND \(isHandled)"),
-                ],
-                in: "alerts")
-            return try connection.select(
-                "SELECT \(AlarmTable.columns) FROM alerts WHERE \(handled) ORDER BY priority DESC, id LIMIT $2",
-                [.time(time), .limit(limit)], AlarmTable.row)
-        }
+        try await read("reading what is acknowledged") { try $0.handledAlarms(endedSince: time, limit: limit) }
     }
 
     package func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving] {
@@ -91,6 +80,22 @@ extension SQLStore {
                     remark: AlarmTable.remark(row, at: 1, by: 3))
             }
         }
+    }
+}
+
+extension SQLConnection {
+    func handledAlarms(endedSince time: Instant, limit: Int) throws(Fault) -> [Alarm] {
+        let isHandled = "(seen_at IS NOT NULL OR shelved_until IS NOT NULL)"
+        let handled = dialect.any(
+            of: [
+                ("alerts_open", "ended IS NULL AND \(isHandled)"),
+                ("alerts_by_end", "ended >= $1 AND \(isHandled)"),
+            ],
+            in: "alerts")
+        return try select(
+            "SELECT \(AlarmTable.columns) FROM alerts WHERE \(handled) ORDER BY priority DESC, id LIMIT $2",
+            [.time(time), .limit(limit)]
+        ) { AlarmTable.row($0) }
     }
 }
 

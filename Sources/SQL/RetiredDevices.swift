@@ -14,14 +14,14 @@ package enum RetiredDevices {
         "(devices.retired IS NOT NULL AND devices.hidden AND devices.retired >= \(dialect.heard))"
     }
 
-    /// Retires up to $2 devices that have not reported after $1.
+    /// Retires up to $3 devices that have not reported after $1. The seen alarms are $2.
     fileprivate static func retiringDueOnes(_ dialect: SQLDialect) -> String {
         """
         UPDATE devices SET retired = \(dialect.heard) WHERE id IN (
             SELECT id FROM devices WHERE hidden AND \(dialect.heard) <= $1
             AND NOT \(isRetired(dialect)) AND \(KeptDevices.notKept)
-            AND \(SparedDevices.mayBeRetired(dialect))
-            ORDER BY id LIMIT $2 \(dialect.forUpdate))
+            AND \(SparedDevices.mayBeRetired(seen: "$2", dialect))
+            ORDER BY id LIMIT $3 \(dialect.forUpdate))
         RETURNING name
         """
     }
@@ -46,7 +46,8 @@ extension SQLStore {
             let dialect = connection.dialect
             if dialect.locksRows { try connection.run(SQLDialect.keepDeletionsOut, []) }
             let sql = RetiredDevices.retiringDueOnes(dialect)
-            let names = try connection.select(sql, [.time(time), .limit(limit)]) { DeviceID(unchecked: $0.text(0)) }
+            let values: [SQLValue] = [.time(time), .text(try SparedDevices.seenAlarms(connection)), .limit(limit)]
+            let names = try connection.select(sql, values) { DeviceID(unchecked: $0.text(0)) }
             for device in names.sorted() {
                 try connection.endSilences(of: device)
                 try connection.audit(.retire, of: device, reason, token)

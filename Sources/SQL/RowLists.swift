@@ -5,7 +5,7 @@ extension SQLValue {
     /// Any number of rows of text as one argument, for `SQLDialect.rows`. It is JSON, which both databases read.
     static func rows(_ rows: [[String]]) -> SQLValue { .text(json(rows)) }
 
-    fileprivate static func json(_ rows: [[String]]) -> String {
+    static func json(_ rows: [[String]]) -> String {
         var json = JSONWriter()
         json.array(rows) { json, row in json.array(row) { $0.value($1) } }
         return String(decoding: json.bytes, as: UTF8.self)

@@ -2,9 +2,11 @@ package import Ports
 package import Telemetry
 
 /// The alarms that keep a device from the pruner, as conditions on `devices`. The present is the start of the pruner's last run.
+///
+/// Each `seen` is the placeholder of the argument from `seenAlarms`.
 package enum SparedDevices {
     /// Every silent device has a silence of at least low priority, so that one cannot count.
-    package static func mayBeDeleted(_ dialect: SQLDialect) -> String {
+    package static func mayBeDeleted(seen: String, _ dialect: SQLDialect) -> String {
         let isListed = "coalesce(alerts.ended > jobs.last_run - \(dialect.span(microseconds: Alarm.unseenFor)), TRUE)"
         let isOpenAnomaly = "alerts.ended IS NULL AND alerts.kind = 'anomaly'"
         // Whoever has confirmed that these devices are gone knows of their common silence.
@@ -12,26 +14,45 @@ package enum SparedDevices {
             alerts.kind = 'fleet' AND alerts.cause = 'silence'
             AND coalesce(jobs.approved_heard_through >= devices.last_heard, FALSE)
             """
-        return hasNoAlarm("(alerts.priority > 0 AND \(isListed) OR \(isOpenAnomaly)) AND NOT (\(isApproved))", dialect)
+        return hasNoAlarm(
+            "(alerts.priority > 0 AND \(isListed) OR \(isOpenAnomaly)) AND NOT (\(isApproved))", seen: seen, dialect)
     }
 
-    static func mayBeRetired(_ dialect: SQLDialect) -> String {
-        hasNoAlarm("alerts.priority > 0 AND alerts.ended IS NULL", dialect)
+    static func mayBeRetired(seen: String, _ dialect: SQLDialect) -> String {
+        hasNoAlarm("alerts.priority > 0 AND alerts.ended IS NULL", seen: seen, dialect)
     }
 
-    /// Nobody has acknowledged the alarm, or it has risen or come back since (`Alarm.acknowledgement(at:)`).
-    private static let isUnseen = """
-        (alerts.priority > coalesce(alerts.seen_priority, -1) OR alerts.accepted_through <> alerts.through
-            OR alerts.ended IS NULL AND alerts.times > 1 AND alerts.seen_at < alerts.through
-            AND alerts.through <= jobs.last_run
-            AND (alerts.priority = \(AlarmPriority.high.rawValue) OR alerts.limit_since IS NOT NULL))
-        """
+    /// The IDs of the alarms whose acknowledgement holds, as one argument. `Alarm` decides that, so the pruner agrees with
+    /// the page. An alarm beyond `SQLLimits.answerRowsMax` counts as unseen.
+    package static func seenAlarms<Connection: SQLConnection>(_ connection: Connection) throws(Connection.Fault)
+        -> String
+    {
+        let runs = try connection.select("SELECT last_run FROM jobs WHERE job = $1", [.text(JobTable.job)]) {
+            $0.timeIfAny(0)
+        }
+        guard let now = runs.first else { return SQLValue.json([]) }
+        let handled = try connection.handledAlarms(
+            endedSince: now.advanced(byMicroseconds: -Alarm.unseenFor), limit: .max)
+        return SQLValue.json(handled.filter { $0.acknowledgement(at: now) != nil }.map { [$0.id.text] })
+    }
+
+    /// Those of the devices that no alarm keeps from deletion.
+    package static func deletable<Connection: SQLConnection>(
+        among devices: [DeviceID], _ connection: Connection
+    ) throws(Connection.Fault) -> Set<DeviceID> {
+        let dialect = connection.dialect
+        let sql =
+            "SELECT name FROM devices WHERE name IN (\(dialect.rows("$1", 1))) AND \(mayBeDeleted(seen: "$2", dialect))"
+        let values: [SQLValue] = [.rows(devices.map { [$0.text] }), .text(try seenAlarms(connection))]
+        return Set(try connection.select(sql, values) { DeviceID(unchecked: $0.text(0)) })
+    }
 
     /// Whether no alarm is shelved, or is unseen and matches the condition, and no fault is about to become an alarm.
     ///
     /// An incident's row names no devices. One of silences counts for those that were last heard at its time, and one of
     /// anomalies for those that have its metric and still reported then.
-    private static func hasNoAlarm(_ condition: String, _ dialect: SQLDialect) -> String {
+    private static func hasNoAlarm(_ condition: String, seen: String, _ dialect: SQLDialect) -> String {
+        let isUnseen = "alerts.id NOT IN (\(dialect.rows(seen, 1)))"
         let margin = dialect.span(microseconds: Alert.aheadMax)
         let own = "alerts.device = devices.name AND \(AlertTable.isOfDevice)"
         let incident = """
@@ -56,8 +77,8 @@ package enum SparedDevices {
         let spared = try connection.select(
             """
             SELECT name, \(dialect.heard) FROM devices WHERE \(dialect.heard) <= $1 AND \(KeptDevices.notKept)
-            AND NOT (\(mayBeDeleted(dialect))) ORDER BY name LIMIT $2
-            """, [.time(time), .limit(limit)]
+            AND NOT (\(mayBeDeleted(seen: "$2", dialect))) ORDER BY name LIMIT $3
+            """, [.time(time), .text(try seenAlarms(connection)), .limit(limit)]
         ) { (name: $0.text(0), heard: $0.time(1)) }
         guard !spared.isEmpty else { return 0 }
         let rows = try connection.select(

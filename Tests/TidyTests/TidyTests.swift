@@ -85,7 +85,7 @@ import Testing
             "MembershipCore": 820,
             "Node": 2_421,
             "OracleWorld": 877,
-            "SQLStore": 954,
+            "SQLStore": 944,
             "Scoring": 1_082,
             "SeriesState": 997,
             "SlotCore": 931,

@@ -49,11 +49,13 @@ enum SilentDevices {
     ) throws(StoreError) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
-        let wanted = isHidden.map { " AND hidden = \($0 ? 1 : 0)" } ?? " AND \(SparedDevices.mayBeDeleted(.sqlite))"
+        let wanted =
+            isHidden.map { " AND hidden = \($0 ? 1 : 0)" } ?? " AND \(SparedDevices.mayBeDeleted(seen: "?3", .sqlite))"
         let isDue = GraceSQL.isOver(grace, heard: heard)
-        let page = try connection.prepare(select("\(heard) <= ?\(wanted) AND \(isDue) ORDER BY heard, name LIMIT ?"))
+        let page = try connection.prepare(select("\(heard) <= ?1\(wanted) AND \(isDue) ORDER BY heard, name LIMIT ?2"))
         try page.bind(time.microseconds, 1)
         try page.bind(Int64(limit), 2)
+        if isHidden == nil { try page.bind(SparedDevices.seenAlarms(connection), 3) }
         let count = try Counting(connection)
         var found: [SilentDevice] = []
         while try page.step() { found.append(try count.device(page).device) }
@@ -66,7 +68,7 @@ enum SilentDevices {
         private let count: Counting
 
         init(_ connection: SQLiteConnection) throws(StoreError) {
-            page = try connection.prepare(SilentDevices.select("name = ? AND \(SparedDevices.mayBeDeleted(.sqlite))"))
+            page = try connection.prepare(SilentDevices.select("name = ?"))
             count = try Counting(connection)
         }
 

@@ -37,7 +37,9 @@ extension Writer {
             let now = clock()
             let look = try SilentDevices.Look(connection)
             var gone: [Tombstone] = []
-            for asked in devices.prefix(SQLiteLimits.deletedAtOnceMax) {
+            let devices = devices.prefix(SQLiteLimits.deletedAtOnceMax)
+            let deletable = try SparedDevices.deletable(among: devices.map(\.device), connection)
+            for asked in devices where deletable.contains(asked.device) {
                 guard let found = try look.at(asked.device), found.device.lastHeard == asked.lastHeard,
                     found.device.readings == asked.readings
                 else { continue }

@@ -10,6 +10,7 @@ extension ConformanceCase {
         .init("a tombstone gets no older", tombstoneStays),
         .init("a device with a shelved or unseen alarm is not deleted", sparedForAlarms),
         .init("an incident, an alarm that is back and a new fault spare a device", sparedForNews),
+        .init("an acknowledgement that no longer holds spares a device", sparedAgain),
     ]
 
     private static func all(_ store: any Store) async throws -> [SilentDevice] {
@@ -25,8 +26,8 @@ extension ConformanceCase {
             ("shelved", .low, nil, .shelve(until: time(1))), ("unseen", .medium, time(-6), nil),
             ("open", .high, nil, nil), ("seen", .high, time(-1), .acknowledge), ("low", .low, time(-1), nil),
             ("old", .high, time(-8), nil), ("was-shelved", .low, time(-1), .shelve(until: time(-1))),
-            ("open-low", .low, nil, nil), ("open-seen", .high, nil, .acknowledge), ("silent-low", .low, nil, nil),
-            ("silent-high", .high, nil, nil),
+            ("open-low", .low, nil, nil), ("open-seen", .medium, nil, .acknowledge), ("silent-low", .low, nil, nil),
+            ("silent-high", .high, nil, nil), ("expired", .high, nil, .acknowledge),
         ]
         let series = alarms.map { Make.series($0.device) }
         try await store.append(series.map { Make.reading($0, 0) })
@@ -88,6 +89,41 @@ extension ConformanceCase {
         #expect(try await due() == ["plain"], "an approval covers only the common silence")
         for id in [back.id, "member"] { _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: heard), on: id) }
         #expect(try await due() == ["back", "member", "plain"])
+    }
+
+    private static func sparedAgain(_ store: any Store) async throws {
+        let token = try await store.elect("n0")
+        _ = try await store.beginRun(token, every: 0)
+        let now = try #require(try await store.job()?.lastRun)
+        func ago(_ hours: Int64) -> Instant { now.advanced(byMicroseconds: -hours * 3_600_000_000) }
+        let alarms: [(device: String, AlarmPriority, seenHoursAgo: Int64, laterValue: Double)] = [
+            ("high", .high, 23, 9), ("high-expired", .high, 24, 9), ("medium", .medium, 167, 9),
+            ("medium-expired", .medium, 168, 9), ("low", .low, 900, 9), ("steady", .high, 1, 9.5),
+            ("worse", .high, 1, 40),
+        ]
+        try await store.append(alarms.map { Make.reading(Make.series($0.device), 0) })
+        let listed = try await all(store)
+        for (device, priority, hours, later) in alarms {
+            func alert(_ value: Double) -> Alert {
+                let episode = AnomalyEpisode(
+                    id: "\(device)", kind: .anomaly, series: Make.series(device), start: ago(999), peak: ago(999),
+                    end: nil, score: value / 40, value: value,
+                    reason: "outside everything seen so far: 9, never above 2 before; usually 1 to 2", model: .none)
+                return Alert(episode, cause: .anomaly, through: ago(999), devices: 1, fate: .told, priority: priority)
+            }
+            _ = try await store.record(AlertChange(alerts: [alert(9)]))
+            _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: ago(hours)), on: alert(9).id)
+            _ = try await store.record(AlertChange(alerts: [alert(later)]))
+        }
+        let due = ["high", "low", "medium", "steady"]
+        #expect(try await all(store).map(\.device.text).sorted() == due)
+        _ = try await store.hide(heardThrough: .distantFuture, grace: nil, limit: 99, reason: "r", token)
+        #expect(try await store.retire(heardThrough: .distantFuture, limit: 99, reason: "r", token).map(\.text) == due)
+        #expect(try await store.delete(listed, reason: "r", token).map(\.device.text).sorted() == due)
+        for id: AlertID in ["high-expired", "worse"] {
+            _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: now), on: id)
+        }
+        #expect(try await all(store).map(\.device.text).sorted() == ["high-expired", "worse"])
     }
 
     private static func notDeleted(_ store: any Store) async throws {

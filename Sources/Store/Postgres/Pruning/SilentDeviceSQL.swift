@@ -42,13 +42,16 @@ enum SilentDeviceSQL {
     ) throws(Failure) -> [SilentDevice] {
         let limit = min(limit, SQLLimits.answerRowsMax)
         guard limit > 0 else { return [] }
-        let wanted = isHidden.map { " AND hidden = \($0)" } ?? " AND \(SparedDevices.mayBeDeleted(.postgres))"
+        let wanted =
+            isHidden.map { " AND hidden = \($0)" } ?? " AND \(SparedDevices.mayBeDeleted(seen: "$3", .postgres))"
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices WHERE \(heard) <= $1\(wanted)
             AND \(GraceSQL.isOver(grace, heard: heardMicroseconds))
             AND \(KeptDevices.notKept) ORDER BY heard, name LIMIT $2
             """
-        let rows = try counted(page, [.time(time), .int64(Int64(limit))], link)
+        var parameters: [Parameter] = [.time(time), .int64(Int64(limit))]
+        if isHidden == nil { parameters.append(.text(try SparedDevices.seenAlarms(link))) }
+        let rows = try counted(page, parameters, link)
         return rows.indices.map { device(rows, $0) }
     }
 
@@ -60,9 +63,9 @@ enum SilentDeviceSQL {
         for one in devices { asked[one.device] = one }
         let page = """
             SELECT id, name, hidden, \(heard) AS heard FROM devices
-            WHERE name = ANY ($1) AND \(KeptDevices.notKept) AND \(SparedDevices.mayBeDeleted(.postgres))
+            WHERE name = ANY ($1) AND \(KeptDevices.notKept) AND \(SparedDevices.mayBeDeleted(seen: "$2", .postgres))
             """
-        let rows = try counted(page, [.texts(asked.keys.map(\.text))], link)
+        let rows = try counted(page, [.texts(asked.keys.map(\.text)), .text(SparedDevices.seenAlarms(link))], link)
         return rows.indices.compactMap { row in
             let found = device(rows, row)
             guard let asked = asked[found.device], asked.lastHeard == found.lastHeard,
