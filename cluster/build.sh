@@ -22,7 +22,9 @@ ensure_swift() {
     command -v swift >/dev/null ||
         die "no 'swift' in PATH. Install Swift 6.3 or newer (https://www.swift.org/install/linux), then run this again"
     local version
-    version=$(swift --version 2>/dev/null | sed -nE 's/.*Swift version ([0-9]+)\.([0-9]+).*/\1 \2/p' | head -n 1)
+    version=$(swift --version 2>&1) ||
+        die "'swift' does not run. Install what it needs (https://www.swift.org/install/linux). It says: $version"
+    version=$(sed -nE 's/.*Swift version ([0-9]+)\.([0-9]+).*/\1 \2/p' <<<"$version" | head -n 1)
     read -r major minor <<<"${version:-0 0}"
     ((major > 6 || (major == 6 && minor >= 3))) ||
         die "Swift ${major}.${minor} in PATH is too old; 6.3 or newer is needed (https://www.swift.org/install/linux)"

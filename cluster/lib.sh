@@ -7,6 +7,10 @@ shopt -s inherit_errexit
 
 # STARLING_ONLY hides targets from SwiftPM, and these scripts need the whole package.
 unset STARLING_ONLY
+# With CDPATH, `cd` prints the folder, and may choose another one.
+unset CDPATH
+# Sources and logs are UTF-8, whatever the user's locale is.
+export PYTHONUTF8=1
 
 ROOT=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd -P)
 RUN_DIR=${STARLING_RUN_DIR:-$ROOT/cluster/.run}
@@ -68,12 +72,17 @@ BUILD_PACKAGES=(
 # Minimum library versions. Debian 12 meets them.
 OLDEST_LIBRARIES=(libsimdjson-dev=1.0 libpq-dev=14 libssl-dev=3.0 libcurl4-openssl-dev=7.80)
 
+# Prints a field of a package. A library may be installed for other architectures too. Usage: package_field PACKAGE FIELD
+package_field() {
+    dpkg-query -W -f="\${$2}" "$1:$(dpkg --print-architecture)" || dpkg-query -W -f="\${$2}" "$1:all"
+} 2>/dev/null
+
 # Reports an outdated library before it causes obscure compiler errors.
 check_libraries() {
     local library package version
     for library in "${OLDEST_LIBRARIES[@]}"; do
         package=${library%=*}
-        version=$(dpkg-query -W -f='${Version}' "$package" 2>/dev/null) || continue
+        version=$(package_field "$package" Version) || continue
         dpkg --compare-versions "$version" ge "${library#*=}" ||
             die "$package is $version here, and ${library#*=} or newer is needed. Use Debian 12 or a newer" \
                 "release, or run the image: docker build -f cluster/Dockerfile -t starling ."
@@ -84,7 +93,7 @@ check_libraries() {
 missing_packages() {
     local package
     for package in "$@"; do
-        [[ $(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null || true) == installed ]] || echo "$package"
+        [[ $(package_field "$package" db:Status-Status || true) == installed ]] || echo "$package"
     done
 }
 
@@ -177,11 +186,15 @@ install_packages() {
     as_root "${install[@]}" --no-install-recommends install "$@" </dev/null
 }
 
+# Makes a Python environment, unless a working one is there. A moved clone or a new Python breaks it. Usage: ensure_venv FOLDER
+ensure_venv() { "$1/bin/pip" --version &>/dev/null || python3 -m venv --clear "$1"; }
+
 # --- an installed program ---------------------------------------------------------------------------------------------
 
-# Prints the file SOURCE of a package, which says from what its program was built.
+# Prints the file SOURCE of a package, which says from what its program was built. Outside a clone it is empty.
 describe_source() {
     local paths=(Package.swift Sources) sources=changed
+    [[ -e $ROOT/.git ]] || return 0
     [[ -n $(git -C "$ROOT" status --porcelain -- "${paths[@]}") ]] ||
         sources=$(git -C "$ROOT" ls-tree HEAD -- "${paths[@]}" | git hash-object --stdin)
     git -C "$ROOT" log -1 --format="commit=%H%ntime=%ct%nsources=$sources" -- "${paths[@]}"

@@ -56,8 +56,8 @@ idly() {
 skipped() {
     {
         cat "$LOGS/skipped.tsv" 2>/dev/null || true
-        { grep -HE '^➜ .* skipped' "$SUITES"/*.log 2>/dev/null || true; } |
-            sed -E 's|^.*/([^/]*)\.log:➜ .* skipped[:.] ?"?(SKIPPED: )?(.*)$|\3\t\1|; s|"\t|\t|'
+        { grep -aHE '^➜ .* skipped' "$SUITES"/*.log 2>/dev/null || true; } |
+            sed -E 's|^.*/([^/]*)\.log:➜ .* skipped[:.] ?"?(SKIPPED: )?(.*)$|\3\t\1|; s|"\t|\t|; s|^\t|no reason given\t|'
     } | sort -u | awk -F '\t' '$1 != reason { reason = $1; print reason ":" } { print "    " $2 }'
 }
 
