@@ -11,6 +11,9 @@ final class SeriesBook: Sendable {
 
     private let state = Mutex((announcements: Announcements(), comparedAt: AdmissionControl.now))
     private let changes = AsyncStream<Void>.makeStream(bufferingPolicy: .bufferingNewest(1))
+    private let limits: @Sendable () -> LimitIndex
+
+    init(limits: @escaping @Sendable () -> LimitIndex) { self.limits = limits }
 
     func place(_ sample: Sample, _ names: NameCatalogue, exists: (Series) -> Bool) -> (Placement, [NameEntry]) {
         let now = AdmissionControl.now
@@ -19,7 +22,7 @@ final class SeriesBook: Sendable {
                 state.announcements.compareAgain()
                 state.comparedAt = now
             }
-            return state.announcements.place(sample, names, exists: exists)
+            return state.announcements.place(sample, names, exists: exists, limits: limits)
         }
     }
 

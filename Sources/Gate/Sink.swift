@@ -42,7 +42,7 @@ package final class Sink: Service, CustomStringConvertible {
 
     package let admission: AdmissionControl
     let node: any NodeService
-    let book = SeriesBook()
+    let book: SeriesBook
     private let reporting = Atomic(0)
 
     package var description: String { "sink" }
@@ -50,6 +50,7 @@ package final class Sink: Service, CustomStringConvertible {
     package init(node: any NodeService, admission: AdmissionControl) {
         self.node = node
         self.admission = admission
+        book = SeriesBook { node.valueLimits }
     }
 
     package func run() async throws {

@@ -47,6 +47,8 @@ extension FakeNode {
         return answer
     }
 
+    var valueLimits: LimitIndex { LimitIndex(now.limits) }
+
     func limits() async throws(StoreError) -> [AlarmLimit] {
         if let error = now.storeError { throw error }
         return now.limits

@@ -51,6 +51,10 @@ import Testing
         let states = (0..<40).map { #"{"type":"m","state":"s\#($0)"}"# }.joined(separator: ",")
         let answer = try await ask(.post, "/data", #"{"device_id":"d","metrics":[\#(states)]}"#).object
         #expect(answer["accepted"] as? Int == StateWord.countMax - 3 && answer["rejected"] as? Int == 11)
+        let limit = AlarmLimit(id: "l", metric: Metric(unchecked: "m"), low: nil, high: nil, states: ["Over-heat"])
+        #expect(try await node.put(limit, by: ""))
+        try await ask(.post, "/ingest/json?device=d", #"[{"m":"over heat"},{"m":"idle"}]"#)
+        #expect(stored.last == "d m=over heat" && listed(.unread).last?.sample == "idle")
     }
 
     @Test(arguments: ["error", "offline", "open"])

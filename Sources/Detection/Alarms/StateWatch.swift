@@ -65,7 +65,13 @@ package struct StateWatch: Hashable, Sendable {
 
     /// - Returns: Whether the state is rare.
     private mutating func enter(_ value: Double, at time: Instant) -> Bool {
-        if !states.contains(where: { $0.value == value }), states.count < StateWord.countMax {
+        if !states.contains(where: { $0.value == value }) {
+            // A map or a limit can name more states than fit. The briefest gives way, so that a usual one can be learned.
+            if states.count >= StateWord.countMax,
+                let briefest = states.indices.min(by: { states[$0].lasted < states[$1].lasted })
+            {
+                states.remove(at: briefest)
+            }
             states.append(State(value: value))
         }
         let age = time.microseconds(since: since)

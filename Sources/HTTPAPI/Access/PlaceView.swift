@@ -202,6 +202,8 @@ final class PlaceView: NodeService {
 
     // MARK: Limits and names
 
+    var valueLimits: LimitIndex { node.valueLimits }
+
     func limits() async throws(StoreError) -> [AlarmLimit] {
         let own = names.places
         return try await node.limits().filter { limit in

@@ -24,7 +24,7 @@ extension Node {
         var unsaved = 0
     }
 
-    var valueLimits: LimitIndex { watching.withLock { $0.limits.index } }
+    package var valueLimits: LimitIndex { watching.withLock { $0.limits.index } }
 
     package func limits() async throws(StoreError) -> [AlarmLimit] { try await store.limits() }
 

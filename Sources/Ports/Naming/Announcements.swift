@@ -13,13 +13,16 @@ package struct Announcements: Sendable {
     package init() {}
 
     /// Decides the series and the number of a sample (docs/develop/decisions/0045).
-    /// - Parameter exists: Whether the flock has readings of a series.
+    /// - Parameters:
+    ///   - exists: Whether the flock has readings of a series.
+    ///   - limits: Asked only for a series that is full of states. It still takes a state that breaks a limit.
     /// - Returns: Also the entries to `announce` if the sample is stored.
-    package func place(_ sample: Sample, _ catalogue: NameCatalogue, exists: (Series) -> Bool) -> (
-        Placement, [NameEntry]
-    ) {
+    package func place(
+        _ sample: Sample, _ catalogue: NameCatalogue, exists: (Series) -> Bool,
+        limits: () -> LimitIndex = { LimitIndex() }
+    ) -> (Placement, [NameEntry]) {
         var placing = SamplePlacing(sample, catalogue: catalogue, told: told)
-        placing.run(exists: exists)
+        placing.run(exists: exists, limits: limits)
         return (placing.placement, placing.entries)
     }
 

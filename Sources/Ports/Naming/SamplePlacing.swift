@@ -19,7 +19,7 @@ struct SamplePlacing {
     private var device: DeviceID { placement.series.device }
     private var metric: Metric { placement.series.metric }
 
-    mutating func run(exists: (Series) -> Bool) {
+    mutating func run(exists: (Series) -> Bool, limits: () -> LimitIndex) {
         if let former = sample.former, former != sample.series { keep(former, exists) }
         if let probe = sample.probe { follow(probe) }
         if let rule = sample.droppedBy, !exists(placement.series),
@@ -28,7 +28,7 @@ struct SamplePlacing {
             return note(.dropped, rule)
         }
         if let word = sample.word {
-            take(word, exists)
+            take(word, exists, limits)
         } else {
             takeNumber(exists)
         }
@@ -102,7 +102,7 @@ struct SamplePlacing {
         announce(.unit(other), unit)
     }
 
-    private mutating func take(_ word: String, _ exists: (Series) -> Bool) {
+    private mutating func take(_ word: String, _ exists: (Series) -> Bool, _ limits: () -> LimitIndex) {
         if isAmongNumbers(word, exists) {
             guard let other = StateWord.sibling(of: metric) else {
                 return note(.unread, "is a word, but the series has numbers: send it under another name")
@@ -118,7 +118,10 @@ struct SamplePlacing {
             if rival.hasPrefix(key) || key.hasPrefix(rival) { return }
             placement.value = StateWord.code(of: word)
         }
-        guard known.count < StateWord.countMax else {
+        guard
+            known.count < StateWord.countMax || sample.isListedState || key == StateWord.measuring
+                || limits().limits(of: placement.series).contains(where: { !$0.holds(placement.value) })
+        else {
             return note(
                 .unread, "has more than \(StateWord.countMax) states: send fewer words, or set its role to dropped")
         }

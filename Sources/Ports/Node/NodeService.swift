@@ -95,6 +95,9 @@ package protocol NodeService: ModelService, OperatorService, NameService, CareSe
     /// The limits that operators have set, ordered by id.
     func limits() async throws(StoreError) -> [AlarmLimit]
 
+    /// This node's copy of the limits, which needs no store.
+    var valueLimits: LimitIndex { get }
+
     /// Adds a limit, or replaces the one with the same id. It reaches all nodes within seconds.
     /// - Returns: false if there are too many limits.
     func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool

@@ -43,6 +43,8 @@ package struct Sample: Hashable, Sendable {
     package var word: String?
     /// Whether the sender has called `word` a state, so that it belongs into `series` even if that has numbers.
     package var isDeclaredState = false
+    /// Whether a person has listed `word` for the series, as in a register map. The series then always has room for it.
+    package var isListedState = false
     /// Nil stands for the time of receipt.
     package var time: Instant?
     package var labels = Labels()

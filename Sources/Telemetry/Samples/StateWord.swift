@@ -2,7 +2,7 @@
 ///
 /// The word alone decides its number, so all nodes agree without the store. Readings bear these numbers: never change them.
 package enum StateWord {
-    /// Maximum number of states of one series.
+    /// Maximum number of states of one series, beside those that a register map or a limit names.
     package static let countMax = 32
     package static let bytesMax = 32
     /// What `isValid` demands, worded to follow the name of a field.

@@ -41,6 +41,12 @@ import Testing
         #expect(alarms("eco", "cool", "eco") == [false, false, false])
     }
 
+    @Test mutating func aUsualStateIsLearnedAfterManyOthers() {
+        let words = (0..<StateWord.countMax).map { "code \($0)" } + [String](repeating: "cool", count: 300)
+        _ = send(words.map(StateWord.number))
+        #expect(alarms("fault", "cool") == [true, false])
+    }
+
     @Test mutating func theFirstWordAfterDaysOfNormalIsRare() {
         _ = send([Double](repeating: 0, count: 300))
         let verdicts = send([StateWord.number(of: "overheat"), 0])
