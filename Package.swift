@@ -164,7 +164,7 @@ let drivers: [Target] = [
         "HTTPAPI", ["HTTPServer", "Setup", "Reports", "CPages"],
         resources: [.copy("../Dashboard"), .copy("../../docs"), .copy("sign-in.html"), .copy("openapi.json")]),
     library("MQTT", ["MQTTCore", "Gate", nioCore, nioPosix, nioSSL, nioTLS]),
-    library("Modbus", ["Gate", "CModbus", lifecycle]),
+    library("Modbus", ["Gate", lifecycle]),
     program(
         "starling",
         [
@@ -185,7 +185,6 @@ let systemLibraries: [Target] = [
     .systemLibrary(
         name: "CPages", path: "Sources/C/CPages",
         providers: [.apt(["libmd4c-dev", "libmd4c-html0-dev", "libqrencode-dev"])]),
-    .systemLibrary(name: "CModbus", path: "Sources/C/CModbus", providers: [.apt(["libmodbus-dev"])]),
     .systemLibrary(name: "CSnappy", path: "Sources/C/CSnappy", providers: [.apt(["libsnappy-dev"])]),
     .systemLibrary(
         name: "CDatabases", path: "Sources/C/CDatabases", pkgConfig: "libpq",
@@ -227,7 +226,7 @@ let quickTests: [Target] = [
     tests("HTTPAPITests", ["APIKit"]),
     tests("MQTTCoreTests", ["Simulation", "Depth"]),
     tests("MQTTTests", ["MQTT"]),
-    tests("ModbusTests", ["Modbus"]),
+    tests("ModbusTests", ["Modbus", "Depth"]),
     tests("CommandTests", ["starling"]),
     tests("CorpusTests", ["starling", nioEmbedded]),
     tests("ProgramTests", ["ProgramKit", "Platform"]),

@@ -17,7 +17,7 @@ RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         binutils g++ git libcurl4-openssl-dev libhiredis-dev libpq-dev libsimdjson-dev libsnappy-dev libsqlite3-dev \
         libexpat1-dev libmd4c-dev libmd4c-html0-dev libminizip-dev libqrencode-dev libssl-dev libzstd-dev \
-        libmodbus-dev pkg-config zlib1g-dev \
+        pkg-config zlib1g-dev \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY Package.swift ./
@@ -39,7 +39,7 @@ FROM ${RUNTIME_IMAGE} AS runtime
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
         ca-certificates libcurl4 libhiredis0.14 libjs-chart.js libpq5 libsimdjson14 libsnappy1v5 libsqlite3-0 libssl3 \
-        libexpat1 libmd4c-html0 libminizip1 libmodbus5 libqrencode4 libstdc++6 libzstd1 zlib1g \
+        libexpat1 libmd4c-html0 libminizip1 libqrencode4 libstdc++6 libzstd1 zlib1g \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/log/apt /var/log/dpkg.log /usr/share/doc/* /usr/share/man/* \
     # A new volume inherits the owner of its mount point.
     && install -d -o 10001 -g 10001 -m 750 /data

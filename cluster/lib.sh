@@ -66,7 +66,6 @@ ensure_home() {
 BUILD_PACKAGES=(
     git pkg-config g++ libsimdjson-dev zlib1g-dev libsnappy-dev libssl-dev libcurl4-openssl-dev libsqlite3-dev libpq-dev
     libhiredis-dev libminizip-dev libexpat1-dev libzstd-dev libmd4c-dev libmd4c-html0-dev libqrencode-dev libjs-chart.js
-    libmodbus-dev
 )
 
 # Minimum library versions. Debian 12 meets them.

@@ -11,7 +11,6 @@ actor Supervisor {
     /// A link's place on this node, which outlasts its threads.
     struct Berth {
         var link: Link
-        var descriptor = Descriptor()
         var thread: LinkThread?
         /// For a link that is only being tried out: when it closes.
         var trialEnd: Moment?
@@ -69,12 +68,8 @@ actor Supervisor {
             let isWanted = !berth.isRemoved && owns(berth.link)
             if !isWanted || berth.thread?.link != berth.link { berth.thread?.stop() }
             if berth.thread?.hasEnded == true { berth.thread = nil }
-            if berth.descriptor == nil, case let found? = Descriptor() {
-                berth.descriptor = found
-                berth.thread?.stop()
-            }
             if isWanted, berth.thread == nil {
-                berth.thread = LinkThread(berth.link, on: berth.descriptor, deliver: queue.add)
+                berth.thread = LinkThread(berth.link, deliver: queue.add)
             }
             berths[id] = berth.isRemoved && berth.thread == nil ? nil : berth
         }
@@ -133,7 +128,7 @@ actor Supervisor {
 }
 
 /// The values of all links on their way to the log.
-private final class ReadingQueue: Sendable {
+final class ReadingQueue: Sendable {
     /// Further readings are counted as refused, while the log takes none.
     private static let samplesMax = 500_000
     /// Maximum number of readings in one offer.

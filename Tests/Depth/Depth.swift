@@ -8,9 +8,16 @@ package enum Depth {
     /// A suite that calls this needs the tag `.seeded`, or the deep run leaves it out.
     package static func choose<Value>(quick: Value, deep: Value) -> Value { isDeep ? deep : quick }
 
-    /// The seeds from 1 to one of the two counts.
+    /// The seeds from 1 to one of the two counts, unless `STARLING_SEEDS=A..B` chooses others.
     package static func seeds(quick: UInt64, deep: UInt64) -> ClosedRange<UInt64> {
-        1...choose(quick: quick, deep: deep)
+        guard let text = ProcessInfo.processInfo.environment["STARLING_SEEDS"] else {
+            return 1...choose(quick: quick, deep: deep)
+        }
+        let ends = text.components(separatedBy: "..").map { UInt64($0) }
+        guard ends.count == 2, let first = ends[0], let last = ends[1], first <= last else {
+            fatalError("STARLING_SEEDS is \"\(text)\". Give the first and the last seed, such as 1001..2000.")
+        }
+        return first...last
     }
 }
 

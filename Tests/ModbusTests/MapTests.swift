@@ -58,6 +58,26 @@ struct MapTests {
         #expect(try meaning(#""format":"f32""#, of: 0x7FC0, 0) == .blank)
     }
 
+    @Test func aScaleHidesNoUsualCode() throws {
+        #expect(try meaning(#""format":"i32","scale":0.1"#, of: 0x8000, 0) == .blank)
+        #expect(try meaning(#""format":"i32","order":"CDAB","offset":-40"#, of: 0xFFFF, 0x7FFF) == .blank)
+        #expect(try meaning(#""format":"u32","scale":0.01"#, of: 0xFFFF, 0xFFFF) == .blank)
+        #expect(try meaning(#""format":"u64""#, of: 0xFFFF, 0xFFFF, 0xFFFF, 0xFFFF) == .blank)
+        #expect(try meaning(#""format":"i32","scale":0.1"#, of: 0xFFFF, 0xFFFF) == .number(-0.1, unit: nil))
+        #expect(try meaning(#""format":"u32","bit":3"#, of: 0xFFFF, 0xFFFF) == .number(1, unit: nil))
+    }
+
+    @Test(
+        arguments: [(#""scale":0.001"#, [0, 2, 3]), (#""scale":0.1"#, []), (#""scale":2,"no_value":1"#, [])]
+            as [(String, [Int])])
+    func theEndOfSixteenBitsIsACodeAfterALeap(members: String, blanks: [Int]) throws {
+        let unit = try links(map(#""register":40001,\#(members)"#))[0].units[0]
+        var sieve = CodeSieve()
+        let words: [UInt16] = [65_535, 400, 65_535, 65_535, 65_000, 65_535, 65_535]
+        let found = words.indices.filter { sieve.blanks(in: Round(unit: 0, words: [0: [words[$0]]]), of: unit) == [0] }
+        #expect(found == blanks)
+    }
+
     @Test func aCodeWithoutAWordStillShows() throws {
         #expect(try meaning(#""states":{"0":"off","2":"defrost"}"#, of: 2) == .word("defrost"))
         #expect(try meaning(#""states":"0=off; 2=defrost""#, of: 7) == .word("code 7"))

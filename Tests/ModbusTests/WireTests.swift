@@ -5,35 +5,38 @@ import Testing
 
 /// A serial line whose far end the test plays. `ModbusServerTests` has real servers.
 struct WireTests {
-    private static func frame(_ word: UInt8) -> [UInt8] {
-        let body: [UInt8] = [1, 3, 2, 0, word]
-        let sum = body.reduce(UInt16.max) { sum, byte in
-            (0..<8).reduce(sum ^ UInt16(byte)) { sum, _ in sum >> 1 ^ (sum & 1) * 0xA001 }
-        }
-        return body + [UInt8(sum & 255), UInt8(sum >> 8)]
-    }
+    private static func frame(_ word: UInt8) -> [UInt8] { sealed([1, 3, 2, 0, word]) }
 
-    /// - Parameter answers: The words that the device sends after each request.
-    @Test(arguments: [([[1], [2]], true), ([[1], [1, 2]], false), ([[1, 1], [2]], false)] as [([[UInt8]], Bool)])
+    /// - Parameters:
+    ///   - answers: The words that the device sends after each request. Its registers hold 1 and 2.
+    ///   - isSound: Whether the round counts. A frame that is only repeated at once shifts nothing.
+    @Test(
+        arguments: [
+            ([[1], [2]], true), ([[1], [1, 2]], false), ([[1], [7, 2]], false), ([[1, 7], [2]], false),
+            ([[1, 1], [2]], true),
+        ] as [([[UInt8]], Bool)])
     func anAnswerTooManyVoidsTheRound(answers: [[UInt8]], isSound: Bool) throws {
         let far = open("/dev/ptmx", O_RDWR | O_NOCTTY | O_CLOEXEC)
         defer { close(far) }
         var (locked, number): (Int32, Int32) = (0, 0)
         // TIOCSPTLCK and TIOCGPTN.
         try #require(ioctl(far, 0x4004_5431, &locked) == 0 && ioctl(far, 0x8004_5430, &number) == 0)
-        let wire = Wire(
-            Link(address: try LinkAddress("rtu:///dev/pts/\(number)"), timeout: 10_000_000), on: Descriptor()
-        ) { _ in true }
+        let link = Link(address: try LinkAddress("rtu:///dev/pts/\(number)"), timeout: 10_000_000)
+        let wire = Wire(link, through: SystemChannel(link) { _ in true })
+        let device = dup(far)
+        // The thread ends when the wire closes the line.
         Thread.detachNewThread {
-            for words in answers {
-                var request = [UInt8](repeating: 0, count: 8)
-                guard read(far, &request, request.count) == request.count else { return }
-                let bytes = words.flatMap(Self.frame)
-                _ = write(far, bytes, bytes.count)
+            defer { close(device) }
+            var (request, answers) = ([UInt8](repeating: 0, count: 8), answers[...])
+            while read(device, &request, request.count) == request.count {
+                let bytes =
+                    request[1] == 3
+                    ? (answers.popFirst() ?? [2]).flatMap(Self.frame) : sealed([1, request[1] | 128, 1])
+                _ = write(device, bytes, bytes.count)
             }
         }
         let words = [0, 9].map { wire.ask(Request(unit: 1, table: .holding, span: $0..<$0 + 1)) }
-        #expect(words == answers.map { .words([UInt16($0[0])]) })
+        #expect(!isSound || words == [.words([1]), .words([2])])
         #expect(wire.endRound() == isSound)
     }
 }

@@ -31,11 +31,11 @@ final class LinkThread: Sendable {
     private let wake = DispatchSemaphore(value: 0)
     private let clock = SystemClock()
 
-    init(_ link: Link, on descriptor: Descriptor?, deliver: @escaping @Sendable (PayloadValues) -> Void) {
+    init(_ link: Link, deliver: @escaping @Sendable (PayloadValues) -> Void) {
         self.link = link
         state = Mutex(State(health: LinkHealth(link)))
         let thread = Thread { [self] in
-            run(Wire(link, on: descriptor, sleep: sleep), deliver)
+            run(Wire(link, through: SystemChannel(link, sleep: sleep)), deliver)
             state.withLock { $0.hasEnded = true }
         }
         thread.name = "modbus"

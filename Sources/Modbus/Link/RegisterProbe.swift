@@ -14,11 +14,12 @@ package enum RegisterProbe {
         at register: Register, of unit: Int, behind address: LinkAddress, timeout: Int64, connectPause: Int64
     ) throws(MapError) -> (words: [UInt16], shortage: String?) {
         let link = Link(address: address, timeout: timeout, pause: pause, connectPause: connectPause)
-        let wire = Wire(link, on: Descriptor()) { until in
+        let channel = SystemChannel(link) { until in
             let now = SystemClock().moment
             if now < until { Thread.sleep(forTimeInterval: Double(until.microseconds(since: now)) / 1e6) }
             return true
         }
+        let wire = Wire(link, through: channel)
         var (longest, reason): ([UInt16]?, String?)
         // Some devices refuse half of a value, and some ignore a request that reaches beyond their last register.
         search: for count in register.table.holdsBits ? [1] : [1, 2, 4]
@@ -29,7 +30,7 @@ package enum RegisterProbe {
             case .words(let words): (longest, reason) = (words, nil)
             case .refused(let why):
                 reason = reason ?? "\(register)\(count > 1 ? " with the next \(count - 1)" : "") \(why)"
-            case .failed(let why):
+            case .failed(let why), .postponed(let why, _, _):
                 reason = reason ?? why
                 break search
             case .unconnected(let fault): throw MapError(fault.reason)

@@ -1,128 +1,170 @@
-import CModbus
-import Glibc
-import Platform
 import Telemetry
 
-/// One connection or serial line through libmodbus. All calls block, and belong to one thread.
-///
-/// This file has all calls of the library that send, and they are the four functions that read.
+/// Performs the steps of each unit's `Dialogue` on one connection or serial line. All calls block, and belong to one thread.
 final class Wire {
-    /// A slow network needs longer for a connection than a device for its answer, in microseconds.
-    private static let connectTimeoutMin: Int64 = 2_000_000
-    /// How long the line must be quiet after a broken answer, in microseconds.
-    private static let brokenAnswerEnd: Int64 = 100_000
-    /// Fewer bytes are the noise of a line.
-    private static let answerBytesMin = 5
-    /// `EMBBADCRC`, a macro that Swift cannot import.
-    private static let badChecksum = MODBUS_ENOBASE + 12
-    /// Start bit, data, parity and stop bit.
-    private static let characterBits: Int64 = 11
+    private enum Heard {
+        case reply(Reply, following: ArraySlice<Framing.Frame>)
+        case nothing
+        case closed
+    }
 
-    private let link: Link
-    private let descriptor: Descriptor?
-    /// Waits until then, and returns false if the link is stopped meanwhile.
-    private let sleep: (Moment) -> Bool
-    private let clock = SystemClock()
-    private var context: OpaquePointer?
-    private var readyAt = Moment(microseconds: .min)
-    /// For RTU, the units that may still owe an answer, and until when they are left alone.
-    private var owing: [Int: Moment] = [:]
-    private var pass = Pass()
-
-    /// The requests since the last `endRound`.
+    /// The requests since the last `endRound`, which are for one unit.
     private struct Pass {
-        var shapes: Set<[Int]> = []
+        var unit = 0
+        var shapes: Set<Shape> = []
         /// Whether the answer to one would pass for that to another.
         var hasLookalikes = false
         var hasSurplus = false
-        /// The longest time until an answer, in microseconds.
-        var slowest: Int64 = 0
     }
 
-    init(_ link: Link, on descriptor: Descriptor?, sleep: @escaping (Moment) -> Bool) {
-        (self.link, self.descriptor, self.sleep) = (link, descriptor, sleep)
-        // libmodbus sends RTU frames with `write`, which would end the process if a gateway has hung up.
-        signal(SIGPIPE, SIG_IGN)
+    /// Start bit, data, parity and stop bit.
+    private static let characterBits: Int64 = 11
+    /// A peer that sends more than this during one wait loses its connection.
+    private static let heardBytesMax = 65_536
+    /// Over TCP, these unit ids mean the device that has the connection.
+    private static let directIDs = [0, 255]
+
+    private let link: Link
+    private let channel: any Channel
+    private let start: Moment
+    private var framing: Framing
+    private var dialogues: [Int: Dialogue] = [:]
+    private var pass = Pass()
+    private var habit = IdleHabit()
+    private var isOpen = false
+    /// Whether nothing has come since a timeout. A gateway that has lost its power never says so.
+    private var mayBeDead = false
+    /// When the last exchange on this connection has ended.
+    private var usedAt: Moment?
+    private var readyAt = Moment(microseconds: .min)
+    /// The unit id of the last frame that did not fit the present request.
+    private var stranger: Int?
+
+    init(_ link: Link, through channel: any Channel, transaction: UInt16 = .random(in: 0...UInt16.max)) {
+        (self.link, self.channel, start) = (link, channel, channel.now)
+        framing = Framing(isRTU: link.address.isRTU, transaction: transaction)
     }
 
-    deinit { close() }
-
-    private func close() {
-        guard let context = context.take() else { return }
-        modbus_free(context)
-        descriptor?.hangUp()
+    private var dialogue: Dialogue {
+        get { dialogues[pass.unit] ?? Dialogue(unit: pass.unit, on: link, start: start) }
+        set { dialogues[pass.unit] = newValue }
     }
 
-    /// An RTU answer does not name its request. So after a failure, the unit's first answer is thrown away, with all that
-    /// follows it.
     func ask(_ request: Request) -> Answer {
-        if let until = owing[request.unit] {
-            guard until <= clock.moment else { return .failed(Self.silence(of: request, link)) }
-            let first = askOnAnyConnection(request)
-            switch first {
-            case .words, .refused: owing[request.unit] = nil
-            case .failed, .unconnected: return first
+        pass.unit = request.unit
+        dialogue.begin()
+        listen(until: channel.now)
+        // The dialogue limits the number of steps.
+        while true {
+            switch dialogue.next(for: request, channel.now) {
+            case .end(let answer): return answer
+            case .send(let sent, let shape, let gap):
+                if let answer = prepare(gap: gap) ?? exchange(sent, shape, for: request) { return answer }
             }
-            if descriptor?.drain(quiet: link.lateAnswerTime) == nil { close() }
         }
-        let answer = askOnAnyConnection(request)
-        if case .words = answer, !pass.shapes.insert([request.table.rawValue, request.span.count]).inserted {
-            pass.hasLookalikes = true
-        }
-        return answer
     }
 
-    /// One answer too many shifts all later ones of an RTU round. The last is then still to come, so this listens for it.
+    /// An answer that nobody here has asked for shifts all later ones. The last is then still to come, so this listens for it.
     /// - Returns: Whether the answers since the last call belong to their requests.
     func endRound() -> Bool {
-        let ended = pass
-        pass = Pass()
-        guard link.address.isRTU, ended.hasLookalikes else { return true }
-        guard !ended.hasSurplus, context != nil else { return !ended.hasSurplus }
-        return descriptor?.drain(quiet: min(link.timeout, 2 * ended.slowest)) ?? 0 < Self.answerBytesMin
+        defer { pass = Pass() }
+        if !pass.shapes.isEmpty, dialogue.hasSlipped || link.address.isRTU && pass.hasLookalikes {
+            listen(until: channel.now.advanced(byMicroseconds: min(link.timeout, 2 * dialogue.slowest)))
+        }
+        return !pass.hasSurplus
     }
 
-    /// Many devices close a connection that is idle, some without a word.
-    private func askOnAnyConnection(_ request: Request) -> Answer {
-        let wasOpen = context != nil
-        var (answer, isClosed) = exchange(request)
-        if isClosed, wasOpen { (answer, isClosed) = exchange(request) }
-        return answer
+    /// Waits for the link's pauses, and connects.
+    /// - Returns: nil if a request can be sent.
+    private func prepare(gap: Int64) -> Answer? {
+        let stopped = Answer.failed("the link has stopped")
+        guard channel.sleep(until: max(readyAt, channel.now.advanced(byMicroseconds: gap))) else { return stopped }
+        listen(until: channel.now)
+        let isIdle =
+            usedAt.map { habit.wouldClose(afterIdle: channel.now.microseconds(since: $0), channel.now) } ?? false
+        if link.address.line == nil, mayBeDead || isIdle || !link.address.isRTU && framing.isBroken { close() }
+        guard !isOpen else { return nil }
+        do { try channel.connect() } catch { return .unconnected(error) }
+        isOpen = true
+        guard channel.sleep(until: channel.now.advanced(byMicroseconds: link.connectPause)) else { return stopped }
+        listen(until: channel.now)
+        return nil
     }
 
-    private func exchange(_ request: Request) -> (Answer, isClosed: Bool) {
-        if context == nil {
-            do { try open() } catch { return (.unconnected(error), false) }
-            readyAt = clock.moment.advanced(byMicroseconds: link.connectPause)
-        }
-        guard sleep(readyAt), let context, let descriptor else { return (.failed("the link has stopped"), false) }
-        guard let stray = descriptor.drain(quiet: 0) else { return lose(request, code: ECONNRESET) }
-        if stray >= Self.answerBytesMin, !pass.shapes.isEmpty { pass.hasSurplus = true }
-        let (sentAt, timeout) = (
-            clock.moment,
-            link.timeout
-                + lineTime(ofBytes: 13 + (request.table.holdsBits ? request.span.count / 8 : 2 * request.span.count))
-        )
-        defer {
-            pass.slowest = max(pass.slowest, clock.moment.microseconds(since: sentAt))
-            readyAt = clock.moment.advanced(byMicroseconds: max(link.pause, frameGap))
-        }
-        modbus_set_response_timeout(context, UInt32(timeout / 1_000_000), UInt32(timeout % 1_000_000))
-        let (start, count) = (Int32(request.span.lowerBound), Int32(request.span.count))
-        var (words, bits) = ([UInt16](repeating: 0, count: Int(count)), [UInt8](repeating: 0, count: Int(count)))
-        guard modbus_set_slave(context, Int32(request.unit)) == 0 else {
-            return (.failed("the unit id is not valid"), false)
-        }
-        let result =
-            switch request.table {
-            case .coil: modbus_read_bits(context, start, count, &bits)
-            case .discrete: modbus_read_input_bits(context, start, count, &bits)
-            case .holding: modbus_read_registers(context, start, count, &words)
-            case .input: modbus_read_input_registers(context, start, count, &words)
+    /// - Returns: nil if the dialogue goes on.
+    private func exchange(_ sent: Request, _ shape: Shape, for request: Request) -> Answer? {
+        let idle = usedAt.map(channel.now.microseconds(since:))
+        let deadline = channel.now.advanced(byMicroseconds: link.timeout + lineTime(ofBytes: 13 + sent.bytesCount))
+        dialogue.noteSent(shape, channel.now)
+        stranger = nil
+        let heard = channel.send(framing.bytes(of: sent)) ? listen(until: deadline, for: shape) : .closed
+        let now = channel.now
+        (usedAt, readyAt) = (now, now.advanced(byMicroseconds: max(link.pause, frameGap)))
+        switch heard {
+        case .reply(let reply, let following):
+            defer { for frame in following { overhear(frame) } }
+            if let idle { habit.noteAnswer(afterIdle: idle) }
+            if reply.isFromGateway, case .failed(let reason) = reply.answer(to: sent) {
+                return dialogue.miss(reason, now)
             }
-        let code = errno
-        if result == count { return (.words(request.table.holdsBits ? bits.map(UInt16.init) : words), false) }
-        return Self.answer(exception: code - MODBUS_ENOBASE, request).map { ($0, false) } ?? lose(request, code: code)
+            let answer = dialogue.take(reply, for: request, now)
+            if case .words? = answer, !pass.shapes.insert(shape).inserted { pass.hasLookalikes = true }
+            return answer
+        case .nothing:
+            mayBeDead = true
+            return dialogue.miss(whyUnanswered, now)
+        case .closed:
+            close()
+            let advice =
+                link.address.line == nil ? "check that no other program holds the only one" : "check the adapter"
+            let answer = dialogue.miss("the connection was closed: \(advice)", now)
+            guard let idle else { return answer }
+            habit.noteClosing(afterIdle: idle, now)
+            return nil
+        }
+    }
+
+    /// Passes all frames to their units' dialogues, until one from the present unit has the shape.
+    @discardableResult
+    private func listen(until deadline: Moment, for shape: Shape? = nil) -> Heard {
+        var count = 0
+        while isOpen, count < Self.heardBytesMax, let bytes = channel.receive(until: deadline) {
+            if bytes.isEmpty, deadline <= channel.now { return .nothing }
+            count += bytes.count
+            // After the node has stood still, an answer is of unknown age.
+            let isFresh = channel.now.microseconds(since: deadline) <= link.timeout
+            var frames = framing.frames(adding: bytes)[...]
+            while let frame = frames.popFirst() {
+                mayBeDead = false
+                if let shape, isFresh, !frame.isOld, sender(of: frame) == pass.unit, frame.reply.fits(shape) {
+                    return .reply(frame.reply, following: frames)
+                }
+                overhear(frame)
+            }
+        }
+        close()
+        return .closed
+    }
+
+    private func overhear(_ frame: Framing.Frame) {
+        let unit = sender(of: frame)
+        stranger = unit
+        guard !frame.reply.isFromGateway, dialogues[unit]?.overhear(frame.reply, channel.now) == false else { return }
+        if unit == pass.unit, !pass.shapes.isEmpty { pass.hasSurplus = true }
+    }
+
+    /// Some TCP devices do not repeat the unit id. That is harmless only where the link has no other unit.
+    private func sender(of frame: Framing.Frame) -> Int {
+        guard frame.unit != pass.unit, Self.directIDs.contains(frame.unit) || Self.directIDs.contains(pass.unit),
+            link.units.allSatisfy({ $0.id == pass.unit }), dialogues[frame.unit] == nil
+        else { return frame.unit }
+        return pass.unit
+    }
+
+    private func close() {
+        channel.hangUp()
+        framing.clear()
+        (isOpen, mayBeDead, usedAt) = (false, false, nil)
     }
 
     /// The silence that ends a frame on a serial line: 3.5 characters of 11 bits, and at least 1.75 ms.
@@ -132,101 +174,14 @@ final class Wire {
         link.address.line.map { Int64(count) * Self.characterBits * 1_000_000 / Int64($0.baud) } ?? 0
     }
 
-    private static func answer(exception code: Int32, _ request: Request) -> Answer? {
-        switch code {
-        case 1:
-            .refused(
-                "is refused, because the device has no such table (exception 1): try the other of input and holding")
-        case 2:
-            .refused(
-                "is refused as an illegal address (exception 2): check the table, and whether the manual counts from 1")
-        case 3: .refused("is refused as an illegal request (exception 3): check the format's length")
-        case 4:
-            .refused(
-                "is refused, because the device failed to read it (exception 4): check the unit id and the register")
-        case 5...9:
-            .failed("unit \(request.unit) is busy or faulty (exception \(code)): try a longer pause between requests")
-        case 10, 11:
-            .failed(
-                "the gateway cannot reach unit \(request.unit) (exception \(code)): check the unit id and its wiring")
-        default: nil
+    private var whyUnanswered: String {
+        let line = link.address.isRTU ? "the wiring, the baud rate and parity" : nil
+        if framing.isBroken || stranger == pass.unit {
+            let advice = line ?? "whether the gateway needs rtu+tcp://"
+            return "the answer for unit \(pass.unit) is broken or late: check \(advice), and the timeout"
         }
-    }
-
-    private static func silence(of request: Request, _ link: Link) -> String {
-        let line = link.address.isRTU ? "the wiring, the baud rate and parity" : "that it is on"
+        let other = stranger.map { ", but unit \($0) does" } ?? ""
         return
-            "unit \(request.unit) does not answer within \(link.timeout / 1_000) ms: check its id, \(line), and the timeout"
-    }
-
-    /// Makes sure that a late answer is not taken for that of the next request.
-    private func lose(_ request: Request, code: Int32) -> (Answer, isClosed: Bool) {
-        guard code == ETIMEDOUT || code > MODBUS_ENOBASE else {
-            close()
-            let advice =
-                link.address.line == nil ? "check that no other program holds the only one" : "check the adapter"
-            return (.failed("the connection was closed: \(advice)"), true)
-        }
-        // A whole frame that does not fit is the answer to another request.
-        if code != ETIMEDOUT, code != Self.badChecksum { pass.hasSurplus = true }
-        if link.address.isRTU { owing[request.unit] = clock.moment.advanced(byMicroseconds: link.lateAnswerTime) }
-        // A gateway that has lost its power never says so. Only a new connection finds it again.
-        if link.address.line == nil || code != ETIMEDOUT && descriptor?.drain(quiet: Self.brokenAnswerEnd) == nil {
-            close()
-        }
-        guard code != ETIMEDOUT else { return (.failed(Self.silence(of: request, link)), false) }
-        let advice =
-            link.address.isRTU ? "the wiring, the baud rate and parity" : "whether the gateway needs rtu+tcp://"
-        return (
-            .failed("the answer for unit \(request.unit) is broken or late: check \(advice), and the timeout"), false
-        )
-    }
-
-    private func open() throws(LinkFault) {
-        guard let descriptor else {
-            throw LinkFault(reason: "the node has too many connections open for a new link: restart it", isOwn: true)
-        }
-        let line = link.address.line ?? LinkAddress.Line(path: "/dev/null")
-        let made =
-            link.address.isRTU
-            ? modbus_new_rtu(
-                line.path, Int32(line.baud), CChar(truncatingIfNeeded: line.parity), 8, Int32(line.stopBits))
-            : modbus_new_tcp("127.0.0.1", 502)
-        guard let made else { throw LinkFault(reason: "libmodbus cannot begin a connection", isOwn: true) }
-        context = made
-        do throws(LinkFault) {
-            let opened: Int32
-            if case .network(let host, let port) = link.address.way {
-                opened = try Descriptor.connect(to: host, port: port, within: max(link.timeout, Self.connectTimeoutMin))
-            } else {
-                opened = try Self.open(line, made)
-            }
-            guard descriptor.become(opened) else {
-                throw LinkFault(reason: "the connection cannot be kept", isOwn: true)
-            }
-        } catch {
-            close()
-            throw error
-        }
-        modbus_set_socket(made, descriptor.number)
-        // The timeout then covers the whole answer, and does not begin anew with each byte.
-        modbus_set_byte_timeout(made, 0, 0)
-    }
-
-    private static func open(_ line: LinkAddress.Line, _ context: OpaquePointer) throws(LinkFault) -> Int32 {
-        // libmodbus sets the line up as it opens it, which must not hit a line that another process is using.
-        let held = Glibc.open(line.path, O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC)
-        if held >= 0, flock(held, LOCK_EX | LOCK_NB) != 0 {
-            Glibc.close(held)
-            throw LinkFault(reason: "another program uses the serial line: stop that one", isOwn: true)
-        }
-        guard held >= 0, isatty(held) == 1, modbus_connect(context) == 0 else {
-            let why = String(cString: strerror(errno)).lowercased()
-            if held >= 0 { Glibc.close(held) }
-            let advice = "check its path, and that the node may use serial lines"
-            throw LinkFault(reason: "the serial line cannot be opened (\(why)): \(advice)", isOwn: true)
-        }
-        Glibc.close(modbus_get_socket(context))
-        return held
+            "unit \(pass.unit) does not answer within \(link.timeout / 1_000) ms\(other): check its id, \(line ?? "that it is on"), and the timeout"
     }
 }

@@ -16,10 +16,12 @@ package struct LinkAddress: Hashable, Sendable, CustomStringConvertible {
     }
 
     static let bytesMax = 160
-    /// For any other rate, libmodbus silently takes 9,600.
-    private static let bauds = [
-        300, 600, 1_200, 2_400, 4_800, 9_600, 19_200, 38_400, 57_600, 115_200, 230_400, 460_800, 921_600,
+    /// The baud rates, with the system's names for them.
+    static let speeds = [
+        300: B300, 600: B600, 1_200: B1200, 2_400: B2400, 4_800: B4800, 9_600: B9600, 19_200: B19200, 38_400: B38400,
+        57_600: B57600, 115_200: B115200, 230_400: B230400, 460_800: B460800, 921_600: B921600,
     ]
+    private static let bauds = speeds.keys.sorted()
     private static let examples =
         "must be like tcp://host:502, rtu+tcp://host:502 or rtu:///dev/ttyUSB0?baud=9600&parity=N"
 

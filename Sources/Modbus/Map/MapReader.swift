@@ -151,7 +151,7 @@ enum MapReader {
 }
 
 extension LinkAddress {
-    /// On a serial line, 0 is the broadcast, which nobody answers. libmodbus refuses the reserved ids.
+    /// On a serial line, 0 is the broadcast, which nobody answers. The ids from 248 on are reserved.
     package func reaches(_ unit: Int) -> Bool { (1...247).contains(unit) || !isRTU && (unit == 0 || unit == 255) }
 
     package var unitRule: String { isRTU ? "must be from 1 to 247" : "must be from 0 to 247, or 255" }

@@ -64,12 +64,23 @@ struct MappedValue: Hashable, Sendable {
         // 231 / 10 is 23.1, but 231 * 0.1 is 23.100000000000001.
         let (number, divisor) = (format.number(of: bits), (1 / scale).rounded())
         let value = 1 / divisor == scale ? (number + offset * divisor) / divisor : number * scale + offset
-        return value.isFinite ? .number(value, unit: unit) : .blank
+        // No measurement reaches the end of 32 bits. `CodeSieve` decides on that of 16.
+        let isBlank = !value.isFinite || format.wordsCount > 1 && hidesCode(all, as: value)
+        return isBlank ? .blank : .number(value, unit: unit)
     }
+
+    /// Whether the bits are a usual code for "no value", which the detectors would not know in the reading `value`.
+    func hidesCode(_ bits: UInt64, as value: Double) -> Bool {
+        bit == nil && format.isUsualBlank(bits)
+            && (value.magnitude < Self.knownCodeMin || !ErrorCode.all.contains(value))
+    }
+
+    /// The end of 16 bits in hundredths. The detectors take some smaller codes for measurements.
+    private static let knownCodeMin = 327.0
 }
 
 package enum MapLimits {
-    /// Each link has a thread, and a file descriptor below 1,024.
+    /// Each link has a thread.
     static let linksMax = 256
     static let unitsMax = 2_000
     static let valuesMax = 50_000

@@ -31,6 +31,19 @@ package enum ValueFormat: String, CaseIterable, Sendable {
         }
     }
 
+    /// Whether many makers send these bits for "no value": the ends of the format's range, and a row of nines.
+    func isUsualBlank(_ bits: UInt64) -> Bool {
+        let highest = UInt64.max >> (64 - bitsCount)
+        let isSignedEnd = (highest / 2...highest / 2 + 2).contains(bits)
+        return switch self {
+        case .u16, .u32, .u64: bits == highest
+        case .i16: isSignedEnd || number(of: bits) == -9_999
+        case .i32, .i64: isSignedEnd
+        case .f32: Float(bitPattern: UInt32(truncatingIfNeeded: bits)).magnitude == .greatestFiniteMagnitude
+        case .f64: Double(bitPattern: bits).magnitude == .greatestFiniteMagnitude
+        }
+    }
+
     /// The bits of `-1`, `65535` or `0xFFFF`; nil if the format has no such value.
     func bits(of text: String) -> UInt64? {
         let mask = UInt64.max >> (64 - bitsCount)

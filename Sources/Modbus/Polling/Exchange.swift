@@ -15,6 +15,8 @@ enum Answer: Hashable, Sendable {
     case refused(String)
     /// The unit is silent or busy, its gateway cannot reach it, or its answer makes no sense.
     case failed(String)
+    /// An answer could be that to another request until then. That is routine after a start.
+    case postponed(String, until: Moment, isRoutine: Bool)
     case unconnected(LinkFault)
 }
 
@@ -28,18 +30,24 @@ struct LinkFault: Error, Hashable, Sendable {
 struct Round: Hashable, Sendable {
     /// The unit's index in its link.
     let unit: Int
-    /// When the first answer came.
+    /// The time that the next values get: that of the first answer, unless the pass takes long.
     var time: Instant?
     /// By the index of the value.
     var words: [Int: [UInt16]] = [:]
+    var times: [Int: Instant] = [:]
+    /// The values whose words `CodeSieve` takes for "no value".
+    var blanks: Set<Int> = []
     var refusals: [Int: String] = [:]
     /// Why the pass ended early, and how many values it has left out.
     var failure: String?
     var unreadCount = 0
+    /// Whether those values only wait for the checks after a start.
+    var isRoutine = false
 
     /// Drops the words, because they may be the answers to other requests.
     mutating func void() {
         unreadCount += exchange(&words, with: [:]).count
+        isRoutine = false
         failure =
             "more answers came than were asked for: check that no other program asks on this line, and the timeout"
     }

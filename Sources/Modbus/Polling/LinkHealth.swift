@@ -120,12 +120,13 @@ extension Round {
         for (index, value) in unit.values.enumerated() {
             let series = Series(device: unit.device, metric: value.metric)
             if let words = words[index] {
-                let meaning = value.meaning(of: words)
+                let meaning = blanks.contains(index) ? .blank : value.meaning(of: words)
                 if let left = meaning.rejection(of: series, sample: nil) { values.unstored.add(left) }
-                guard var sample = meaning.sample(of: series, at: time) else { continue }
+                guard var sample = meaning.sample(of: series, at: times[index]) else { continue }
                 (sample.isDeclaredState, sample.labels.device, sample.labels.place) = (
                     sample.word != nil, unit.name, unit.place
                 )
+                sample.isListedState = sample.word.map(value.states.values.contains) ?? false
                 // Whoever corrects the unit in a map does not ask for a conversion.
                 sample.labels.isUnitImplied = true
                 values.add(sample)
@@ -135,7 +136,7 @@ extension Round {
                         .unread, of: unit.device, field: value.metric.text, reason: "at \(value.register) \(reason)"))
             }
         }
-        if let failure, unreadCount > 0 {
+        if let failure, unreadCount > 0, !isRoutine {
             values.unstored.add(
                 Rejection(.unread, unreadCount, of: unit.device, field: "Modbus", reason: "was not read: \(failure)"))
         }

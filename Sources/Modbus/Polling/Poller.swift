@@ -17,6 +17,7 @@ struct Poller: Sendable {
         var plannedAt: Moment
         var dueAt: Moment
         var failuresCount = 0
+        var sieve = CodeSieve()
     }
 
     /// The pauses before a failing unit, and a link that does not connect, are tried again. In microseconds.
@@ -24,6 +25,8 @@ struct Poller: Sendable {
     private static let linkPause: Int64 = 1_000_000
     /// After a timeout, the units that answer have the link to themselves for this many timeouts.
     private static let timeoutsKeptFree: Int64 = 4
+    /// The values of a round share a time while the wall clock stays this near to it, in microseconds.
+    private static let sharedTimeMax: Int64 = 10_000_000
 
     private let link: Link
     private var units: [Polled]
@@ -56,6 +59,7 @@ struct Poller: Sendable {
             return .ask(request)
         }
         if current.failure == nil { units[index].dueAt = units[index].plannedAt }
+        current.blanks = units[index].sieve.blanks(in: current, of: link.units[index])
         return .finished(current)
     }
 
@@ -72,7 +76,9 @@ struct Poller: Sendable {
         guard var current = round.take() else { return }
         defer { round = current }
         let index = current.unit
-        current.time = current.time ?? time
+        if current.time.map({ time.microseconds(since: $0).magnitude > Self.sharedTimeMax }) ?? true {
+            current.time = time
+        }
         units[index].plan.take(answer, &current, now)
         if case .unconnected(let found) = answer {
             (fault, connectAt) = (found, now.advanced(byMicroseconds: Self.linkPause))
@@ -80,11 +86,16 @@ struct Poller: Sendable {
             return
         }
         fault = nil
+        let freeUntil = now.advanced(byMicroseconds: Self.timeoutsKeptFree * link.timeout)
+        if case .postponed(_, let until, _) = answer {
+            if units[index].failuresCount > 0 { failingMayAskAt = freeUntil }
+            return units[index].dueAt = until
+        }
         guard current.failure != nil else { return units[index].failuresCount = 0 }
         let pause = min(link.lateAnswerTime << min(units[index].failuresCount, 8), Self.unitPauseMax)
         units[index].dueAt = now.advanced(byMicroseconds: max(pause, link.lateAnswerTime))
         units[index].failuresCount += 1
-        failingMayAskAt = now.advanced(byMicroseconds: Self.timeoutsKeptFree * link.timeout)
+        failingMayAskAt = freeUntil
     }
 
     /// Drops the words of a finished round, and asks for them again soon.

@@ -98,6 +98,7 @@ struct ReadPlan: Sendable {
                 let span = unit.values[index].span
                 round.words[index] = Array(
                     words.dropFirst(span.lowerBound - block.request.span.lowerBound).prefix(span.count))
+                round.times[index] = round.time
             }
             (block.refusal, block.failuresCount, block.misses) = (nil, 0, (0, 0))
             answersCount += 1
@@ -110,6 +111,8 @@ struct ReadPlan: Sendable {
         case .failed(let reason):
             waiting += missed(block, reason, now).reversed()
             round.failure = reason
+        case .postponed(let reason, _, let isRoutine):
+            (waiting, round.failure, round.isRoutine) = (waiting + [block], reason, isRoutine)
         case .unconnected(let fault): (waiting, round.failure) = (waiting + [block], fault.reason)
         }
     }

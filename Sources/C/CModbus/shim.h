@@ -1,2 +1,0 @@
-#include <modbus/modbus.h>
-#include <sys/file.h>

@@ -1,0 +1,75 @@
+import Telemetry
+
+/// The answers that may still come from one unit (docs/develop/decisions/0058).
+///
+/// An answer may be late by any time. Only once the unit has answered a later request does the debt run out.
+struct Debts: Sendable {
+    private struct Debt {
+        let shape: Shape
+        /// Until when the answer may come although later ones have overtaken it.
+        var until: Moment
+    }
+
+    /// How late an answer may be that others overtake, in microseconds. After a timeout it gets twice as long.
+    static let overtakenMax: Int64 = 5_000_000
+    private static let countMax = 64
+
+    /// In the order of their requests.
+    private var owed: [Debt] = []
+    private var overtaken: [Debt] = []
+    /// Whether `owed` lists all debts. It lacks those to the link's former reader.
+    private var isComplete = true
+    private var unknownUntil = Moment(microseconds: .min)
+
+    /// Whether the unit has answered, or passed over, every request.
+    var isInStep: Bool { isComplete && owed.isEmpty }
+    var isSingle: Bool { isComplete && owed.count == 1 }
+
+    /// Notes that the unit may owe answers to requests which somebody else has sent until then.
+    mutating func loseTrack(_ time: Moment) {
+        (isComplete, unknownUntil) = (false, time.advanced(byMicroseconds: Self.overtakenMax))
+    }
+
+    mutating func add(_ shape: Shape, _ now: Moment) {
+        let debt = Debt(shape: shape, until: now.advanced(byMicroseconds: Self.overtakenMax))
+        // One more stands for the unknown debts, so that only an answer of another shape settles them.
+        owed += !isComplete && owed.isEmpty ? [debt, debt] : [debt]
+        if owed.count > Self.countMax { (owed, isComplete) = (owed.suffix(Self.countMax), false) }
+    }
+
+    mutating func noteTimeout(_ now: Moment) {
+        if let last = owed.indices.last { owed[last].until = now.advanced(byMicroseconds: 2 * Self.overtakenMax) }
+    }
+
+    /// Books a reply on the oldest request that it fits, which assumes the least.
+    mutating func pay(with reply: Reply, _ now: Moment) {
+        guard let index = owed.firstIndex(where: { reply.fits($0.shape) }) else { return }
+        owed.remove(at: index)
+        pass(over: index, now)
+    }
+
+    /// Books a reply for which no request was waiting, if it is certain whose it is.
+    /// - Returns: false if no debt explains it.
+    mutating func payLate(with reply: Reply, _ now: Moment) -> Bool {
+        let isOwed = owed.contains { reply.fits($0.shape) }
+        let isOvertaken = overtaken.contains { now < $0.until && reply.fits($0.shape) }
+        if isComplete, !isOvertaken, unknownUntil <= now { pay(with: reply, now) }
+        return isOwed || isOvertaken
+    }
+
+    mutating func passOverAll(_ now: Moment) { pass(over: owed.count, now) }
+
+    private mutating func pass(over count: Int, _ now: Moment) {
+        overtaken = (overtaken + owed.prefix(count)).filter { now < $0.until }.suffix(Self.countMax)
+        owed.removeFirst(count)
+        if owed.isEmpty { isComplete = true }
+    }
+
+    /// How many debts an answer of this shape would pass over.
+    func reach(of shape: Shape) -> Int { owed.firstIndex { $0.shape == shape } ?? owed.count }
+
+    /// For each overtaken answer of such a shape that may come after `time`, until when it may.
+    func doubts(after time: Moment, where fits: (Shape) -> Bool) -> [Moment] {
+        ([unknownUntil] + overtaken.filter { fits($0.shape) }.map(\.until)).filter { time < $0 }
+    }
+}

@@ -1,0 +1,187 @@
+import Telemetry
+
+/// Decides what to send to one unit, and which reply to believe (docs/develop/decisions/0058). Times are in microseconds.
+///
+///     begin ─▶ next ─▶ noteSent ─▶ take or miss ─▶ next … ─▶ an answer
+///
+/// While the unit owes answers, it gets markers. While an overtaken or repeated answer could pass for the wanted one,
+/// more replies must agree than can be false.
+struct Dialogue: Sendable {
+    enum Step: Hashable, Sendable {
+        /// Listen for `gap`, send the request, and wait for a reply of the shape.
+        case send(Request, Shape, gap: Int64)
+        case end(Answer)
+    }
+
+    /// The work on one wanted request.
+    private struct Turn {
+        var sentCount = 0
+        var marker: Markers.Marker?
+        var wasInStep = false
+        /// Whether another request's data has come since the last was sent. A marker was then not simply ignored.
+        var hasStrayData = false
+        /// The reply that waits for more of its like, and the times until which false ones may come.
+        var claim: (reply: Reply, count: Int, doubts: [Moment])?
+    }
+
+    /// How a unit that ignores markers shows that it is in step: it answers twice, and then sends nothing for a while.
+    private struct Trial {
+        var ignoredCount = 0
+        var answersCount = 0
+    }
+
+    private static let sentMax = 8
+    /// With more answers in doubt, the unit waits until they have run out.
+    private static let doubtsMax = 3
+    private static let recentMax = 16
+    private static let trialAnswersMin = 2
+    /// A repeated frame gets the unit's own answer time to arrive, within these bounds.
+    private static let gaps: ClosedRange<Int64> = 1_000...50_000
+    /// The link waits for the shortest rest, and serves other units during a longer one.
+    private static let rests: ClosedRange<Int64> = 250_000...8_000_000
+
+    private let lateAnswerTime: Int64
+    private var debts = Debts()
+    private var markers: Markers
+    private var turn = Turn()
+    private var trial = Trial()
+    private var recent: [(request: Request, reply: Reply, until: Moment)] = []
+    /// The last reply, and whether a request has followed it.
+    private var previous: (reply: Reply, isFollowed: Bool)?
+    private var isAnswering = false
+    private var sentAt = Moment(microseconds: .min)
+    private var answeredAt = Moment(microseconds: .min)
+    /// The pause for a unit that has failed on requests in quick succession.
+    private var rest: Int64 = 0
+    private var isRoutine = true
+    /// The longest recent time until a reply.
+    private(set) var slowest: Int64 = 0
+    /// Whether an answer has ever been missing, or one too many.
+    private(set) var hasSlipped = false
+
+    /// - Parameter start: Until then, another reader may have asked the units of the map.
+    init(unit: Int, on link: Link, start: Moment) {
+        let values = link.units.filter { $0.id == unit }.flatMap(\.values)
+        (lateAnswerTime, markers) = (link.lateAnswerTime, Markers(unit: unit, values: values))
+        if !values.isEmpty { debts.loseTrack(start) }
+    }
+
+    mutating func begin() {
+        dropClaim()
+        turn = Turn()
+    }
+
+    mutating func next(for request: Request, _ now: Moment) -> Step {
+        var readyAt = turn.sentCount < Self.sentMax ? now : now.advanced(byMicroseconds: lateAnswerTime)
+        if trial.answersCount >= Self.trialAnswersMin {
+            readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: max(Debts.overtakenMax, lateAnswerTime)))
+            if readyAt <= now { debts.passOverAll(now) }
+        }
+        let isResting = rest > Self.rests.lowerBound
+        if isResting { readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: rest)) }
+        turn.marker = nil
+        if debts.isInStep {
+            trial = Trial()
+            let doubts = debts.doubts(after: now) { $0 == request.shape || isResting }
+            if isResting || doubts.count > Self.doubtsMax {
+                readyAt = (doubts + recent.map(\.until)).reduce(readyAt, max)
+            }
+        } else if isAnswering || debts.isSingle, !markers.areIgnored(after: trial.ignoredCount, before: request) {
+            // A unit that stays silent gets no markers, or it would soon owe an answer of every shape.
+            turn.marker = markers.best(before: request, debts)
+        }
+        guard readyAt <= now else { return .end(postponed(request, until: readyAt)) }
+        let gap = max(min(slowest, Self.gaps.upperBound), Self.gaps.lowerBound, min(rest, Self.rests.lowerBound))
+        let isAgain =
+            turn.sentCount > 0 || recent.last?.request == request && now < answeredAt.advanced(byMicroseconds: gap)
+        return .send(
+            turn.marker?.request ?? request, turn.marker?.shape ?? request.shape, gap: isAgain ? gap : 0)
+    }
+
+    mutating func noteSent(_ shape: Shape, _ now: Moment) {
+        (turn.sentCount, turn.wasInStep, sentAt) = (turn.sentCount + 1, debts.isInStep, now)
+        turn.hasStrayData = false
+        previous?.isFollowed = true
+        debts.add(shape, now)
+    }
+
+    /// Takes a reply that has come in time and in the expected shape.
+    /// - Returns: nil if it takes further steps.
+    mutating func take(_ reply: Reply, for request: Request, _ now: Moment) -> Answer? {
+        let isTrusted = turn.wasInStep && turn.marker == nil && debts.isSingle
+        (previous, isAnswering, answeredAt) = ((reply, false), true, now)
+        slowest = max(slowest - slowest / 8, now.microseconds(since: sentAt))
+        debts.pay(with: reply, now)
+        if let marker = turn.marker {
+            markers.note(marker, hasWorked: debts.isInStep)
+        } else if markers.areIgnored(after: trial.ignoredCount, before: request) {
+            trial.answersCount += 1
+        }
+        guard isTrusted else {
+            dropClaim()
+            return nil
+        }
+        let twin = recent.last { $0.reply == reply && $0.request != request && sentAt < $0.until }
+        let claim =
+            turn.claim ?? (reply, 0, debts.doubts(after: sentAt, where: reply.fits) + [twin?.until].compactMap(\.self))
+        let (answer, until) = (reply.answer(to: request), now.advanced(byMicroseconds: Debts.overtakenMax))
+        if case .failed = answer { slowDown() }
+        guard claim.reply == reply else {
+            turn.claim = nil
+            debts.add(request.shape, now)
+            return postponed(request, until: claim.doubts.reduce(until, max))
+        }
+        turn.claim = (reply, claim.count + 1, claim.doubts)
+        guard claim.count >= claim.doubts.count else { return nil }
+        turn.claim = nil
+        recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
+        if case .failed = answer { return answer }
+        (rest, isRoutine) = (0, isRoutine && !claim.doubts.isEmpty)
+        return answer
+    }
+
+    /// Notes that the unit has not replied to what was sent.
+    mutating func miss(_ reason: String, _ now: Moment) -> Answer {
+        debts.noteTimeout(now)
+        dropClaim()
+        slowDown()
+        (isAnswering, hasSlipped) = (false, true)
+        guard let marker = turn.marker else {
+            (trial, isRoutine) = (Trial(), false)
+            return .failed(reason)
+        }
+        markers.note(marker, hasWorked: false)
+        if !turn.hasStrayData { trial.ignoredCount += 1 }
+        return .postponed(reason, until: now.advanced(byMicroseconds: lateAnswerTime), isRoutine: isRoutine)
+    }
+
+    /// Takes a reply for which nothing waits.
+    /// - Returns: false if it is one too many, so that earlier replies may have been shifted.
+    mutating func overhear(_ reply: Reply, _ now: Moment) -> Bool {
+        let before = exchange(&previous, with: (reply, false))
+        if before?.reply == reply, before?.isFollowed == false {
+            previous = nil
+            return true
+        }
+        if reply.hasData { (trial, turn.hasStrayData) = (Trial(), true) }
+        hasSlipped = true
+        guard !debts.payLate(with: reply, now), before?.reply != reply else { return true }
+        debts.loseTrack(now)
+        isRoutine = false
+        return false
+    }
+
+    /// If the claim's reply was a false one, the true one is still to come.
+    private mutating func dropClaim() { if turn.claim.take() != nil { debts.loseTrack(sentAt) } }
+
+    private mutating func slowDown() {
+        guard turn.sentCount > 1 || rest > Self.rests.lowerBound && isAnswering else { return }
+        rest = min(max(4 * rest, Self.rests.lowerBound), Self.rests.upperBound)
+    }
+
+    private func postponed(_ request: Request, until: Moment) -> Answer {
+        let reason =
+            "unit \(request.unit) may still send an earlier answer, so Starling waits a few seconds: if this lasts, try a longer timeout and pause"
+        return .postponed(reason, until: until, isRoutine: isRoutine)
+    }
+}

@@ -1,0 +1,93 @@
+import Formats
+import Telemetry
+import Testing
+
+@testable import Modbus
+
+/// Single faults and odd devices on a simulated line. Register N of unit U holds 100 × U + N.
+struct MatchingTests {
+    /// Reads two registers of each unit every second for two minutes, and expects no wrong value.
+    /// - Returns: The number of readings of each register.
+    private func counts(_ line: SimulatedLine, units: [Int] = [1], addresses: [Int] = [1, 9]) throws -> [Int] {
+        let rows = units.flatMap { unit in
+            addresses.map { "\(line.way.address),1s,d\(unit),\(unit),v\(100 * unit + $0),holding:\($0)" }
+        }
+        let link = try links((["address,every,device_id,unit_id,type,register"] + rows).joined(separator: "\n"))[0]
+        var (reader, samples) = (SimulatedReader(link, on: line), [Sample]())
+        while line.time < 120_000_000 {
+            if let round = reader.step(wallClock: { .epoch }) {
+                samples += round.values(of: link.units[round.unit]).samples
+            }
+        }
+        #expect(samples.allSatisfy { $0.series.metric.text == "v\(Int($0.value))" })
+        return link.units.flatMap(\.values).map { value in samples.count { $0.series.metric == value.metric } }
+    }
+
+    @Test(arguments: [1_300_000, 3_300_000, 4_500_000, 9_100_000] as [Int64], [false, true])
+    func aSlowAnswerPassesForNoOther(delay: Int64, isWholeUnit: Bool) throws {
+        let line = SimulatedLine(.converter)
+        line.answerTime = 400_000
+        line.fate = { [unowned line] in
+            line.time > 10_000_000 && $0.unit == 1 && (isWholeUnit || $0.span.contains(1))
+                ? .overtaken(delay) : .answered
+        }
+        let counts = try counts(line, units: [1, 2])
+        #expect(counts.dropFirst(isWholeUnit ? 2 : 1).allSatisfy { $0 >= 10 }, "\(counts)")
+    }
+
+    @Test(arguments: SimulatedLine.Way.allCases) func echoesRepeatsAndStrayBytesCostLittle(way: SimulatedLine.Way)
+        throws
+    {
+        let line = SimulatedLine(way)
+        (line.echoes, line.hasStrayBytes, line.pieceMax) = (true, true, 1)
+        line.fate = { _ in .repeated }
+        #expect(try counts(line, addresses: [1])[0] >= 110)
+    }
+
+    @Test func anEchoIsNoAnswerAboutCoils() {
+        var framing = Framing(isRTU: true, transaction: 0)
+        let echo = framing.bytes(of: Request(unit: 1, table: .coil, span: 768..<792))
+        let frames = framing.frames(adding: echo + sealed([1, 1, 3, 7, 8, 9]))
+        #expect(frames.map(\.reply.content) == [.data([7, 8, 9])])
+    }
+
+    @Test func aHealthyUnitGetsOneRequestForEachValue() throws {
+        let line = SimulatedLine(.tcp)
+        #expect(try counts(line) == [120, 120] && line.requestsCount < 270)
+    }
+
+    @Test func aUnitThatIgnoresMarkersIsRead() throws {
+        let line = SimulatedLine(.serial)
+        line.fate = { $0.table == .holding ? .answered : .lost }
+        #expect(try counts(line).allSatisfy { $0 >= 110 })
+    }
+
+    @Test func aUnitThatNeedsAPauseIsRead() throws {
+        let line = SimulatedLine(.tcp)
+        var last: Int64 = -1_000_000
+        line.fate = { [unowned line] _ in line.time - exchange(&last, with: line.time) < 400_000 ? .lost : .answered }
+        #expect(try counts(line, addresses: [1])[0] >= 80)
+    }
+
+    @Test func aUnitThatTakesOneRequestOnAConnectionIsRead() throws {
+        let line = SimulatedLine(.tcp)
+        line.fate = { [unowned line] _ in line.requestsCount > 1 ? .hungUp : .answered }
+        #expect(try counts(line).allSatisfy { $0 >= 100 })
+    }
+
+    @Test(arguments: [[1], [1, 2]]) func onlyALoneUnitMayAnswerAsUnitZero(units: [Int]) throws {
+        let line = SimulatedLine(.tcp)
+        line.unitInAnswers = 0
+        #expect(try counts(line, units: units)[0] == (units.count == 1 ? 120 : 0))
+    }
+
+    @Test(arguments: [false, true]) func anyBytesAreSafe(isRTU: Bool) {
+        var (random, framing) = (SeededGenerator(seed: 1), Framing(isRTU: isRTU, transaction: 0))
+        for index in 0..<500 {
+            let request = Request(unit: 1, table: Register.Table.allCases[index % 4], span: 0..<9)
+            _ = framing.bytes(of: request)
+            let bytes = (0..<index % 30).map { _ in [0, 0, 0, 1, 3, 4, 131][random.draw(below: 7)] as UInt8 }
+            for frame in framing.frames(adding: bytes) { _ = frame.reply.answer(to: request) }
+        }
+    }
+}
