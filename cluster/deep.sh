@@ -44,7 +44,7 @@ run_browser() { program_part browser BrowserTests,PageTests; }
 run_campaigns() { program_part campaigns CampaignsTests,CClockStep,starling-campaign "${NAMESPACE_PACKAGES[@]}"; }
 run_crashes() { program_part crashes CrashesTests,CClockStep; }
 run_flocks() { program_part flocks FlocksTests dnsmasq-base "${NAMESPACE_PACKAGES[@]}"; }
-run_outages() { program_part outages OutagesTests "${NAMESPACE_PACKAGES[@]}"; }
+run_outages() { program_part outages OutagesTests pgbouncer "${NAMESPACE_PACKAGES[@]}"; }
 run_plant() { program_part plant PlantTests; }
 # The benchmarks have no tests of their own, but must compile.
 run_loads() { program_part loads LoadsTests,starling-bench wrk; }

@@ -118,7 +118,7 @@ extension AlertCore {
     /// A trouble may also be unreported because nobody who knows of it can speak.
     private func isShownOver(_ alarm: SystemAlarm, _ health: FlockHealth) -> Bool {
         let observer = alarm.observer
-        guard alarm.alert.subject != Trouble.loss, !health.missing.contains(observer),
+        guard !alarm.alert.isLoss, !health.missing.contains(observer),
             health.reports.first(where: { $0.node == observer })?.hasLookedAround != false
         else { return false }
         guard alarm.alert.part == .member, let member = alarm.alert.subject, !member.hasSuffix(" peers") else {

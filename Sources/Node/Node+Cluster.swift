@@ -13,7 +13,7 @@ extension Node {
         let ring = ring.withLock { $0 }
         var ledger = await ownLedger()
         let gone = await ledgerOfDepartedNodes().ledger
-        (ledger.orphaned, ledger.lost) = (gone.orphaned, gone.lost)
+        ledger.count(departed: gone, rolledBack: storeGuard?.lost ?? 0)
         // A locked store still serves reads, so check that it accepts writes too.
         let takesWrites = await ingest.isStoreReachable
         return ClusterView(
@@ -53,7 +53,7 @@ extension Node {
         let missing = await askStatuses()
         var sum = await ownLedger()
         let gone = await ledgerOfDepartedNodes().ledger
-        (sum.orphaned, sum.lost) = (gone.orphaned, gone.lost)
+        sum.count(departed: gone, rolledBack: storeGuard?.lost ?? 0)
         let (silent, neighbours) = (Set(missing), await keeper.neighbours)
         for owner in peers.owners where !silent.contains(owner) {
             if let status = statuses.withLock({ $0[owner] }) { sum = sum + status.ledger }

@@ -1,3 +1,4 @@
+import Pipeline
 import Platform
 package import Ports
 import Telemetry
@@ -15,7 +16,7 @@ extension Node {
         var entry = JournalEntry(.deletion, Alarm.Remark(by: name, at: clock.instant, note: ""))
         (entry.device, entry.metric, entry.span) = (series.device, series.metric, choice.range)
         _ = try await add(entry)
-        let count = try await store.delete(choice)
+        let count = try await Eraser(store, storeGuard).delete(choice, at: receiptTime())
         await store.sweep(for: Self.sweepOnDelete)
         return count
     }

@@ -83,10 +83,7 @@ extension Node {
             "The store of node \(settings.name) is empty or another one than before, so the earlier history is missing. "
                 + "Unless you meant this, stop the nodes and run 'starling restore' with a backup")
         guard !names.entries.isEmpty, try await store.nameStamp().revision == 0 else { return }
-        let values = Dictionary(grouping: names.entries, by: \.device).mapValues { entries in
-            Dictionary(entries.map { ($0.field, $0.value) }) { first, _ in first }
-        }
-        _ = try await store.rename(NameChange(by: .person(copyAuthor), values))
+        _ = try await store.rename(NameChange(restoring: names, by: copyAuthor))
     }
 
     private func remember(_ flock: FlockID) {
@@ -208,4 +205,13 @@ extension Node {
     }
 
     static let handOverLook = Duration.milliseconds(20)
+}
+
+extension NameChange {
+    fileprivate init(restoring names: NameCatalogue, by author: String) {
+        let values = Dictionary(grouping: names.entries, by: \.device).mapValues { entries in
+            Dictionary(entries.map { ($0.field, $0.value) }) { first, _ in first }
+        }
+        self.init(by: .person(author), values)
+    }
 }

@@ -76,7 +76,7 @@ extension Node: NodeService {
     /// Deletes a device from the store, then from every owner, since several may hold it during a hand-over.
     package func delete(_ device: DeviceID) async throws(StoreError) -> Bool {
         let isKnown = await isKnown(device)
-        guard let time = try await store.delete(device, isKnown: isKnown) else { return false }
+        guard let time = try await Eraser(store, storeGuard).delete(device, isKnown: isKnown) else { return false }
         await forget([Tombstone(device: device, time: time)])
         await forgetRejected(device)
         try? await takeNames()

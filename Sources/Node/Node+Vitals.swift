@@ -8,7 +8,7 @@ import Transport
 extension Node {
     package func vitals() async -> NodeVitals {
         NodeVitals(
-            logBytes: log.sizeBytes, logLimitBytes: log.limitBytes, pendingFor: await pendingFor(),
+            logBytes: log.neededBytes, logLimitBytes: log.limitBytes, pendingFor: await pendingFor(),
             refusedDatagrams: neighbourhood.map { refusals($0.transport.counts) } ?? [:])
     }
 

@@ -108,6 +108,7 @@ package final class Node: Service {
     let startedAt: Instant
     let ingest: Ingest
     let keeper: Keeper
+    let storeGuard: StoreGuard?
     let scoring: Scoring
     let overview: Overview
     let peers: Peers
@@ -171,10 +172,11 @@ package final class Node: Service {
                 inactiveAfter: settings.inactiveAfter,
                 listens: settings.listens, logger: logger, actorSystem: system)
         }
+        storeGuard = settings.storeGuard(store, log, logger)
         let ingest = Ingest(
             log: log, store: store, node: settings.name, limits: settings.limits, clock: clock, logger: logger,
             reserveFile: settings.reserveFile, copying: Ingest.Copying(settings.copies, among: peers),
-            scoring: peers.scoring)
+            storeGuard: storeGuard, scoring: peers.scoring)
         (self.settings, self.store, self.scheduling, self.telling) = (settings, store, scheduling, telling)
         (self.log, self.clock, self.logger) = (log, clock, logger)
         (self.peers, self.flock, self.neighbourhood) = (peers, flock, neighbourhood)
@@ -190,13 +192,14 @@ package final class Node: Service {
         (flockIDs, flockIDsInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(1))
         let rejected = Rejected(clock: clock)
         self.rejected = rejected
-        let schedulers = SchedulerHolder()
-        self.schedulers = schedulers
-        let farewells = LeaveNotices()
-        self.farewells = farewells
+        let (schedulers, farewells) = (SchedulerHolder(), LeaveNotices())
+        (self.schedulers, self.farewells) = (schedulers, farewells)
         care = CareBoard(node: settings.name)
-        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper] in
-            Overview(actorSystem: system, rejected: rejected, sources: sourceBoard, care: care, keeper: keeper) {
+        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper, storeGuard] in
+            Overview(
+                actorSystem: system, rejected: rejected, sources: sourceBoard, care: care, keeper: keeper,
+                storeGuard: storeGuard
+            ) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count
                 return NodeStatus(

@@ -20,20 +20,7 @@ extension SQLStore {
     ) async throws(StoreError) -> Checkpoint {
         let doing = "registering log \(log)"
         let row = try await changeCheckpoint(of: log, doing) { _ in
-            let insert: SQLStatement = (
-                """
-                INSERT INTO checkpoints (\(CheckpointTable.columns))
-                VALUES ($1, $2, 0, 0, 0, 0, 0, 0, $3) ON CONFLICT (log) DO NOTHING
-                """, [.log(log), .text(node), .bits(writer.number)]
-            )
-            guard let replaced else { return [insert] }
-            let close: SQLStatement = (
-                """
-                UPDATE checkpoints SET accepted = position, writer = CASE WHEN writer = $1 THEN $2 ELSE writer END
-                WHERE log = $3
-                """, [.bits(writer.number), .bits(WriterID.retired.number), .log(replaced)]
-            )
-            return [insert, close]
+            CheckpointTable.register(log, node: node, by: writer, replacing: replaced)
         }
         guard let row else {
             note(isReachable: false)
@@ -66,6 +53,24 @@ package enum CheckpointTable {
             log: try row.log(0), node: row.text(1), writer: WriterID(row.bits(8)), position: LogPosition(row.bits(2)),
             accepted: LogPosition(row.bits(3)), stored: row.bits(4), duplicates: row.bits(5), discarded: row.bits(6),
             damaged: row.bits(7))
+    }
+
+    static func register(_ log: LogID, node: String, by writer: WriterID, replacing replaced: LogID?) -> [SQLStatement]
+    {
+        let insert: SQLStatement = (
+            """
+            INSERT INTO checkpoints (\(CheckpointTable.columns))
+            VALUES ($1, $2, 0, 0, 0, 0, 0, 0, $3) ON CONFLICT (log) DO NOTHING
+            """, [.log(log), .text(node), .bits(writer.number)]
+        )
+        guard let replaced else { return [insert] }
+        let close: SQLStatement = (
+            """
+            UPDATE checkpoints SET accepted = position, writer = CASE WHEN writer = $1 THEN $2 ELSE writer END
+            WHERE log = $3
+            """, [.bits(writer.number), .bits(WriterID.retired.number), .log(replaced)]
+        )
+        return [insert, close]
     }
 
     /// Updates the columns that a commit changes, which exclude the writer.

@@ -9,6 +9,8 @@ package import Telemetry
 package protocol SQLStore: Sendable {
     associatedtype Connection: SQLConnection & SendableMetatype
 
+    var proof: StoreProof { get }
+
     /// Runs statements that change nothing. Only a single statement is sure to see one snapshot.
     func read<T: Sendable>(
         _ doing: String, on lane: ReadLane, _ body: @escaping @Sendable (Connection) throws -> T
@@ -47,6 +49,7 @@ package enum ReadLane {
 
 /// Selects a transaction's fencing, and on PostgreSQL also its connection, timeouts and retries.
 package enum WriteKind {
+    /// Also advances the node's mark.
     case plain
     /// Fails with `.fenced` unless the token is the newest.
     case fenced(FencingToken)
@@ -70,6 +73,7 @@ extension SQLStore {
     /// Notes whether the call reached the store.
     package func reaching<T>(_ call: () async throws(StoreError) -> T) async throws(StoreError) -> T {
         do throws(StoreError) {
+            try proof.admit()
             let result = try await call()
             note(isReachable: true)
             return result

@@ -101,7 +101,7 @@ import Testing
                 "pruner":{"leader":null,"fencing_token":null,"last_run":null,"last_result":null},\#
                 "store":{"kind":"sqlite","timescaledb":"none","reachable":true},\#
                 "ledger":{"accepted":10,"stored":7,"pending":3,"duplicates":0,"discarded":0,"damaged":0,\#
-                "orphaned":0,"rejected":0,"lost":0,"single_copy":0}}
+                "orphaned":0,"rejected":0,"lost":0,"rolled_back":0,"single_copy":0}}
                 """#)
         let all = try await answer(node, .get, "/cluster?scope=all").object
         #expect((all["ledger_all"] as? [String: Any])?["accepted"] as? Int == 10)

@@ -35,6 +35,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
 
     let content = Mutex(Content())
     let kind = StoreKind(name: "memory", timescale: .none)
+    let continuity: (any ContinuityStore)? = nil
     var isReachable: Bool { content.withLock { !$0.isAway } }
 
     func access<Answer: Sendable>(

@@ -14,6 +14,7 @@ struct Need: Sendable {
     static let mosquitto = programs("mosquitto", "mosquitto_pub", of: "mosquitto and mosquitto-clients")
     static let nginx = programs("nginx", of: "nginx-light")
     static let openssl = programs("openssl", of: "openssl")
+    static let pgbouncer = programs("pgbouncer", of: "pgbouncer")
     static let postgres = Need(PostgresPrograms.found != nil, "install postgresql, or set STARLING_POSTGRES_BIN")
     static let python = programs("python3", of: "python3")
     static let redis = programs("redis-server", of: "redis-server")

@@ -137,8 +137,12 @@ struct VirtualStore {
             .sorted { $0.device < $1.device }
     }
 
-    mutating func delete(_ device: DeviceID, at time: Instant, numbers: [Int]) {
+    mutating func remove(_ numbers: [Int]) {
         for number in numbers where rows.removeValue(forKey: number) != nil { deletedCount += 1 }
+    }
+
+    mutating func delete(_ device: DeviceID, at time: Instant, numbers: [Int]) {
+        remove(numbers)
         latest = latest.filter { $0.key.device != device }
         series = series.filter { $0.device != device }
         tombstones[device] = time

@@ -81,7 +81,7 @@ import Testing
         exceptions: [
             "AlertCore": 1_934,
             "Handlers": 3_080,
-            "IngestCore": 1_403,
+            "IngestCore": 1_402,
             "MembershipCore": 820,
             "Node": 2_421,
             "OracleWorld": 877,

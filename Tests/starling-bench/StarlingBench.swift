@@ -51,7 +51,7 @@ struct StarlingBench: AsyncParsableCommand {
         subcommands: [
             Simulate.self, AlarmsCommand.self, OracleCommand.self, TroublesCommand.self, CopiesCommand.self,
             FlockCommand.self, LeaseCommand.self, PruningCommand.self, BrokerCommand.self, DeliveryCommand.self,
-            ClusterCommand.self,
+            FailoverCommand.self, ClusterCommand.self,
         ])
 
     @Option(

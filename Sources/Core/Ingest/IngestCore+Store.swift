@@ -174,7 +174,7 @@ extension IngestCore {
             guard row.writer == writer else { return .claimedByAnother }
             return row.position < stored ? .rowMovedBack : nil
         }
-        guard let seen = checkpoint else {
+        guard checkpoint != nil else {
             // A peer has reached the store first, and has recorded this run's own readings in its name.
             if row.writer == writer, copying.shipmentsCount > 0, row.accepted <= end { return nil }
             // Compare with the log's end at opening: positions assigned since then refer to different readings.
@@ -184,9 +184,8 @@ extension IngestCore {
             let hasGivenSince = end > openedEnd || append.map { !$0.readings.isEmpty } ?? false
             return row.accepted > openedEnd && hasGivenSince ? .rowBeyondLog : nil
         }
-        if row.writer != writer { return .claimedByAnother }
-        // Only this process run and the takeovers of its log move the checkpoint, and only forward.
-        return row.position < seen.position ? .rowMovedBack : nil
+        // In a store that has stepped back, this run's positions still mean the same readings. Storing resumes there.
+        return row.writer == writer ? nil : .claimedByAnother
     }
 
     /// Drops entries before the checkpoint, such as those stored by a commit whose response was lost.

@@ -56,7 +56,7 @@ package import Telemetry
 /// 6. **A commit without a response has an unknown outcome.** The core decides nothing until it has reread the
 ///    checkpoint, which is at either the start or the end of the transaction.
 /// 7. **Store before trimming.** `trim` follows only a checkpoint that was just committed, or read and validated.
-/// 8. **A contradiction retires the log ID.** If the checkpoint has another writer, moved back, is past the log's end
+/// 8. **A contradiction retires the log ID.** If the checkpoint has another writer, is past the log's end
 ///    or is missing, the log's contents are stored under a new ID. Readings are identified by content, so those already
 ///    stored count as duplicates. Pending calls finish and their verdicts are appended first.
 /// 9. **Memory is a bounded window.** Entries whose verdicts are in the log may be evicted and read back for storing

@@ -120,7 +120,7 @@ extension IngestCore {
     package enum RetireReason: String, Hashable, Sendable {
         /// The store does not know the log, though parts of it were stored: it was emptied, or restored from a backup.
         case rowMissing
-        /// The checkpoint is behind one seen earlier: the store was restored from a backup.
+        /// The store has stepped back to before the part of a log that a takeover holds.
         case rowMovedBack
         /// The checkpoint is past the end of the log: the disk lost records or was restored.
         case rowBeyondLog

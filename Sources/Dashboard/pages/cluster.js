@@ -32,7 +32,7 @@ const LEDGER = [
   ["discarded", t("of deleted devices, or refused by the database")],
   ["damaged", t("lost")],
   ["orphaned", t("known to wait on a stopped node's disk")],
-  ["lost", t("of those, on a disk that is not expected back")],
+  ["lost", t("on a disk that is not expected back, or gone when the database went back")],
   ["single_copy", t("confirmed while no other node kept a copy")],
   ["rejected", t("refused, the sender was told")],
 ];

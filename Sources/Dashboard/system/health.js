@@ -64,12 +64,15 @@ export function withTroubles(health, troubles) {
  * @param {number} absent the number of nodes that cannot be asked
  * @param {boolean} isStoreAway
  */
-function fate({ damaged = 0, lost = 0, orphaned, pending, discarded }, absent, isStoreAway) {
+function fate({ damaged = 0, lost: allLost = 0, rolled_back = 0, orphaned, pending, discarded }, absent, isStoreAway) {
+  // A log counts what the store has rolled back as damaged too.
+  const lost = allLost - rolled_back;
+  const gone = lost + Math.max(damaged, rolled_back);
   const waiting = [];
   if (orphaned > lost) waiting.push(t`at least ${counted(orphaned - lost, "reading still waits", "readings still wait")} on the disk of a stopped node`);
   else if (absent > 0) waiting.push(absent === 1 ? t("the last readings that node accepted may still wait on its disk") : t("the last readings those nodes accepted may still wait on their disks"));
   if (isStoreAway && pending > 0) waiting.push(t`${counted(pending, "reading waits", "readings wait")} on disk for the database`);
-  if (damaged + lost > 0) return [t`${counted(damaged + lost, "reading was", "readings were")} lost`, ...waiting].join(t(", and "));
+  if (gone > 0) return [t`${counted(gone, "reading was", "readings were")} lost`, ...waiting].join(t(", and "));
   if (waiting.length > 0) return t`no loss is known, but ${waiting.join(t(", and "))}`;
   return discarded > 0 ? t`${counted(discarded, "reading was", "readings were")} discarded, and no other accepted reading was lost` : t("no accepted reading was lost");
 }
@@ -78,7 +81,7 @@ function fate({ damaged = 0, lost = 0, orphaned, pending, discarded }, absent, i
 function adviceOn(ledger, hasDead, isStoreAway) {
   const advice = [];
   if (hasDead) advice.push(t("The running nodes have taken over. Devices that send only to a node that is down cannot deliver, and those readings are counted nowhere."));
-  if (hasDead || (ledger?.orphaned ?? 0) > (ledger?.lost ?? 0)) advice.push(t("Start each stopped node again with its data folder, or run “starling drain” on that folder. Waiting readings are lost only if the disk is."));
+  if (hasDead || (ledger?.orphaned ?? 0) > (ledger?.lost ?? 0) - (ledger?.rolled_back ?? 0)) advice.push(t("Start each stopped node again with its data folder, or run “starling drain” on that folder. Waiting readings are lost only if the disk is."));
   if (isStoreAway) advice.push(t("Check the database and its disk. Nodes keep accepting readings until their logs are full, and store them when it is back."));
   if (ledger?.damaged) advice.push(t("A node's log was unreadable, or the database went back to an earlier state. The count covers all time; the nodes' log output says when and where."));
   if (ledger?.discarded) advice.push(t("Discarded readings belonged to deleted devices, or the database refused them: see its table “quarantine”."));

@@ -132,6 +132,8 @@ extension JSONWriter {
             json.value(ledger.rejected)
             json.key("lost")
             json.value(ledger.lost)
+            json.key("rolled_back")
+            json.value(ledger.rolledBack)
             json.key("single_copy")
             json.value(ledger.singleCopy)
         }

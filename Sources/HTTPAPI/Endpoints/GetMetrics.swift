@@ -50,7 +50,7 @@ extension PrometheusText {
             "starling_readings_orphaned", .gauge, help: "Unstored readings that no live node has.",
             Double(ledger.orphaned))
         single(
-            "starling_readings_lost", .gauge, help: "Orphaned readings whose data folder is not expected back.",
+            "starling_readings_lost", .gauge, help: "Orphaned readings whose data folder is not expected back, and readings lost in a step back of the store.",
             Double(ledger.lost))
     }
 
@@ -95,7 +95,9 @@ extension PrometheusText {
     }
 
     fileprivate mutating func write(_ vitals: NodeVitals) {
-        single("starling_ingest_log_bytes", .gauge, help: "Size of the ingest log on disk.", Double(vitals.logBytes))
+        single(
+            "starling_ingest_log_bytes", .gauge, help: "Size of the ingest log on disk, without its stored segments.",
+            Double(vitals.logBytes))
         single(
             "starling_ingest_log_limit_bytes", .gauge,
             help: "The size of the ingest log beyond which readings are answered with 503.",

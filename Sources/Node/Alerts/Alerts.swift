@@ -7,6 +7,7 @@ import Pipeline
 import Platform
 import Ports
 import Telemetry
+import Upkeep
 
 /// The alerting role: on one node at a time, detects alerts and notifies the targets.
 ///
@@ -35,6 +36,7 @@ actor Alerts {
         /// The address that acknowledges the alarm of a message, if the node can make one.
         var link: @Sendable (AlertDelivery) -> String?
         var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
+        var storeGuard: StoreGuard?
     }
 
     private enum Order: Sendable {
@@ -65,6 +67,7 @@ actor Alerts {
     private var deletionsKnown: Int64?
     private var listener: AlertListener?
     private var log: AlertLog
+    private var recent = RecentAlerts()
     private var isStoreStuck = false
     /// The cluster's number of active devices at the last count.
     private var activeDevices = 0
@@ -90,6 +93,7 @@ actor Alerts {
             group.addTask { await self.examineAlways() }
             group.addTask { await self.askOwnersAlways() }
             group.addTask { await self.composeAlways() }
+            group.addTask { await self.storeAgainAfterSteps() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -141,6 +145,16 @@ actor Alerts {
                 composedAt[one] = now
                 step(.composed(deliveries))
             }
+        }
+    }
+
+    private func storeAgainAfterSteps() async {
+        var known = node.storeGuard?.era
+        while (try? await Task.sleep(for: Self.examinePeriod)) != nil {
+            recent.note([], now: node.clock.moment)
+            guard let era = node.storeGuard?.era, era != known, case let alerts = recent.all else { continue }
+            if !alerts.isEmpty, (try? await node.store.record(AlertChange(alerts: alerts))) == nil { continue }
+            known = era
         }
     }
 
@@ -214,6 +228,7 @@ actor Alerts {
                 step(.lookFailed(activeDevices: activeDevices))
             }
         case .record(let number, let change):
+            recent.note(change.alerts, now: node.clock.moment)
             do throws(StoreError) {
                 let fresh = try await node.store.record(change)
                 note(nil)

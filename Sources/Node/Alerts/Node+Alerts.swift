@@ -44,7 +44,7 @@ extension Node {
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) },
-                    audience: telling.audience),
+                    audience: telling.audience, storeGuard: storeGuard),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return

@@ -1,4 +1,6 @@
 import Foundation
+import Logging
+import Pipeline
 import Platform
 import Ports
 import Telemetry
@@ -34,17 +36,19 @@ actor Disks {
     var slowPaces: [[DiskWatch.Pace]] { watches.map(\.slowPaces) }
 
     /// - Parameter refusing: whether the log, and whether the embedded store, has failed a write for lack of room.
-    func look(logBytes: UInt64, refusing: (log: Bool, store: Bool), clock: SystemClock) -> Look {
+    func look(log: IngestLog, refusing: (log: Bool, store: Bool), clock: SystemClock) -> Look {
         let elapsed = exchange(&lookedAt, with: clock.moment).map { clock.moment.microseconds(since: $0) } ?? 0
         var look = Look()
         for (index, folder) in folders.enumerated() {
             guard let disk = FileSystem(of: folder) else { continue }
             let (hasLog, hasStore) = (index == 0, index == folders.count - 1)
-            watches[index].look(size: disk.size, free: disk.free, after: elapsed)
+            // Stored segments give way before the disk is full, so their growth must not predict that.
+            let free = disk.free + (hasLog ? Int64(clamping: log.keptBytes) : 0)
+            watches[index].look(size: disk.size, free: free, after: elapsed)
             look.disks.append(
                 NodeReport.Disk(folder: folder, size: disk.size, free: disk.free, fullIn: watches[index].fullIn))
             if hasLog { look.hasRoomForLog = watches[index].hasRoom }
-            var uses: DiskWatch.Uses = hasLog ? [("the ingest log", Int64(clamping: logBytes))] : []
+            var uses: DiskWatch.Uses = hasLog ? [("the ingest log", Int64(clamping: log.neededBytes))] : []
             if hasStore, let file = settings.storeFile, let reserve = settings.reserveFile {
                 uses.insert(
                     ("the store", [file, file + "-wal", reserve].reduce(0) { $0 + FileSystem.bytes(of: $1) }), at: 0)
@@ -61,4 +65,9 @@ actor Disks {
 
 extension Node.Settings {
     var reserveFile: String? { storeFile.map(ReserveFile.path) }
+
+    /// A process that only drains a log has no mark.
+    func storeGuard(_ store: any Store, _ log: IngestLog, _ logger: Logger) -> StoreGuard? {
+        listens ? StoreGuard(node: name, store: store, log: log, clock: wallClock, logger: logger) : nil
+    }
 }

@@ -71,6 +71,7 @@ extension Node {
             group.addTask { await self.warnOfDeletions() }
             group.addTask { await self.judgeUnlogged() }
             group.addTask { await self.watchLosses() }
+            group.addTask { await self.storeGuard?.run(among: self.peers) }
             group.addTask { await self.beat() }
         }
     }
@@ -91,7 +92,7 @@ extension Node {
         let refusing = (
             log: ingest.isDiskFull, store: condition.isStoreLocal && condition.storeFailure?.cause == .diskFull
         )
-        let room = await disks.look(logBytes: log.sizeBytes, refusing: refusing, clock: clock)
+        let room = await disks.look(log: log, refusing: refusing, clock: clock)
         if room.hasRoomForLog { ingest.noteRoom() }
         condition.isDiskRefusing = refusing.store
         condition.storeTroubles = store.troubles
@@ -106,7 +107,7 @@ extension Node {
             state.disks = room.disks
             state.losses.removeAll { now.microseconds(since: $0.at) > Self.lossReportedFor }
             var all = condition.troubles + room.troubles + others + state.deletions + state.losses.map(\.trouble)
-            all += state.comparisons
+            all += state.comparisons + (storeGuard?.troubles(at: time) ?? [])
             if state.lostReadings > 0 { all.append(NodeCondition.trouble(ofLosing: state.lostReadings)) }
             let wrongClock = state.clock.look(
                 node: settings.name, isSynchronised: isSynchronised, now: clock.continuousMoment, at: time)

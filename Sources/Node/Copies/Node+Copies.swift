@@ -62,9 +62,8 @@ extension Node {
     }
 
     private func noteDepartures() async {
-        for notice in await keeper.takeFarewells() where notice.stored < notice.end {
-            farewells.hear(LeaveNotice(notice))
-        }
+        // A stored log counts too, because the database's primary may have died with the node.
+        for notice in await keeper.takeFarewells() where .start < notice.end { farewells.hear(LeaveNotice(notice)) }
         guard case let words = farewells.words, !words.isEmpty else { return }
         let replaced = await keeper.neighbours.replacedLogs.union(ownNews().logs.compactMap(\.source.replaces))
         for word in words where replaced.contains(word.log) { farewells.forget(word) }

@@ -57,6 +57,7 @@ extension Overview: WireActor {
                 try await $0.take(CopyNews(from: Owner(name: "", incarnation: 0), site: Site(machine: "")))
             },
             WireCall(11, "consult") { _ = try await $0.consult(SourceCall(source: "", text: "")) },
+            WireCall(12, "objects") { _ = try await $0.objects(MarkCall(node: "", count: 0, since: .epoch)) },
         ]
     }
 }

@@ -13,6 +13,7 @@ package distributed actor Overview {
     private let sources: SourceBoard
     private let care: CareBoard
     private let keeper: Keeper
+    private let storeGuard: StoreGuard?
     private let hear: @Sendable (LeaveNotice) -> Void
 
     /// - Parameters:
@@ -20,7 +21,7 @@ package distributed actor Overview {
     ///   - hear: records a leaving node's notice.
     package init(
         actorSystem: ClusterActorSystem, rejected: Rejected, sources: SourceBoard, care: CareBoard, keeper: Keeper,
-        answer: @escaping @Sendable () async -> NodeStatus,
+        storeGuard: StoreGuard? = nil, answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
         self.actorSystem = actorSystem
@@ -30,6 +31,7 @@ package distributed actor Overview {
         self.sources = sources
         self.care = care
         self.keeper = keeper
+        self.storeGuard = storeGuard
         self.hear = hear
     }
 
@@ -56,6 +58,11 @@ package distributed actor Overview {
     }
 
     package distributed func take(_ news: CopyNews) async throws { await keeper.hear(news) }
+
+    /// Whether the caller uses a copy of this node's store, and must stop doing so.
+    package distributed func objects(_ call: MarkCall) async throws -> Flag {
+        Flag(try await storeGuard?.objects(to: call) ?? false)
+    }
 
     /// Records the notice of a node that is leaving with unstored readings in its log.
     package distributed func remember(_ word: LeaveNotice) async throws -> Flag {

@@ -6,6 +6,7 @@ import Ports
 import Synchronization
 import Telemetry
 import Transport
+import Upkeep
 
 /// Performs the core's I/O effects outside the actor and reports each result as an event.
 extension Ingest {
@@ -21,7 +22,8 @@ extension Ingest {
         case .register(let log, let writer, let replaced): await register(log, writer, replacing: replaced)
         case .readCheckpoint(let log): await readCheckpoint(log)
         case .readLog(let purpose, let id, let start): await read(purpose, id, start)
-        case .trim(let id, let position): await log.trim(before: position, of: id)
+        case .trim(let id, let position):
+            await log.trim(before: position, of: id, after: watch == nil ? 0 : KeptSegments.keptFor)
         case .retire(let old, let reason): await retire(old, reason)
         case .acknowledge, .refuse: return  // answered in `step`
         }
@@ -159,7 +161,10 @@ extension Ingest {
 
     private nonisolated func report(_ row: () async throws(StoreError) -> Checkpoint?) async {
         do throws(StoreError) {
-            await step(.checkpoint(try await row()))
+            let row = try await row()
+            log.hold(from: row?.position ?? .start, of: log.id)
+            try await watch?.prepareToStore()
+            await step(.checkpoint(row))
             await rowWasRead()
         } catch {
             await storeAnswered(error)

@@ -1,6 +1,7 @@
 import Core
 import Logging
 import Telemetry
+import Upkeep
 
 /// Retires a log's id and logs the reason.
 extension Ingest {
@@ -8,7 +9,9 @@ extension Ingest {
         var random = SystemRandomNumberGenerator()
         let new = LogID(using: &random)
         do throws(LogError) {
-            try await log.retire(newID: new, from: await core.retainsFrom)
+            let start = await core.retainsFrom
+            await watch?.willRetire(from: start)
+            try await log.retire(newID: new, from: start)
             let own = "\(reason.finding) This node stores its log's readings under a new log id"
             let copied =
                 "The checkpoint does not fit the copy of a peer's log, so this node stores it under a new log id"
@@ -69,6 +72,7 @@ extension IngestCore.RetireReason {
             """
         case .claimedByAnother:
             """
+            After a step back of the store this is harmless. \
             Was the data folder copied, or does a second machine use it? Each node needs a folder of its own: stop \
             one of the two, or let both continue under different names.
             """

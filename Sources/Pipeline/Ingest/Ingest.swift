@@ -5,6 +5,7 @@ package import Platform
 package import Ports
 import Synchronization
 package import Telemetry
+import Upkeep
 
 /// The ingest role: drives `IngestCore` with this node's log, the owners and the store.
 ///
@@ -20,6 +21,8 @@ package actor Ingest {
     /// Resolves an owner's actor; throws if it is unreachable.
     let scoring: @Sendable (Owner) throws -> Scoring
     let copying: Copying
+    /// Nil for the copy of a peer's log.
+    let watch: StoreWatch?
     private var requests: [IngestCore.RequestID: (batch: ReadingBatch, answer: @Sendable (AcceptError?) -> Void)] = [:]
     private var requestsCount: UInt64 = 0
     /// Bounded by the core, which has at most one append, read and commit in flight, and one call per owner.
@@ -72,7 +75,7 @@ package actor Ingest {
 
     package init(
         log: IngestLog, store: any ReadingStore, node: String, limits: IngestLimits, clock: SystemClock,
-        logger: Logger, reserveFile: String? = nil, copying: Copying = Copying(),
+        logger: Logger, reserveFile: String? = nil, copying: Copying = Copying(), storeGuard: StoreGuard? = nil,
         scoring: @escaping @Sendable (Owner) throws -> Scoring
     ) {
         self.log = log
@@ -83,7 +86,7 @@ package actor Ingest {
         self.reserveFile = reserveFile
         self.scoring = scoring
         busyRetryAfterSeconds = limits.busyRetryAfterSeconds
-        self.copying = copying
+        (self.copying, watch) = (copying, storeGuard?.watch)
         // A copy can be taken over several times, and owners expect the calls of one writer to be numbered in order.
         var random = SystemRandomNumberGenerator()
         core = IngestCore(
@@ -255,6 +258,9 @@ package actor Ingest {
             switch effect {
             case .acknowledge(let accepted): answer(accepted, nil)
             case .refuse(let refused, let error): answer(refused, error)
+            case .trim(let id, let position):
+                watch?.saw(id, at: position)
+                ordersInput.yield(effect)
             default: ordersInput.yield(effect)
             }
         }

@@ -32,10 +32,13 @@ extension Alert {
     /// The least time that devices get to come back after a trouble, in microseconds.
     private static let returnTime: Int64 = 120_000_000
 
+    /// Whether the alarm tells of data that is gone.
+    package var isLoss: Bool { subject?.split(separator: " ").first == Trouble.loss[...] }
+
     /// Whether this trouble keeps readings out, and came between a device's last reading and the noticing of its silence.
     /// It no longer explains the silence once the device has had time to come back.
     package func explains(_ silence: AnomalyEpisode, at time: Instant) -> Bool {
-        guard silence.what == .silence, priority == .high, subject != Trouble.loss,
+        guard silence.what == .silence, priority == .high, !isLoss,
             part == .broker || part == .disk || part == .clock || (part == .copies && subject != nil)
                 || (part == .store && subject == nil),
             silence.start.microseconds(since: episode.peak) <= Self.causeMargin,

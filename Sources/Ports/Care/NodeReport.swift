@@ -55,6 +55,9 @@ package protocol CareService: Sendable {
 
 /// What a node asks its store in order to look after itself.
 package protocol CareStore: Sendable {
+    /// Nil for a store that cannot step back.
+    var continuity: (any ContinuityStore)? { get }
+
     func clocks() async throws(StoreError) -> StoreClocks
 
     /// The ids among these that the audit shows an operator to have removed.

@@ -21,7 +21,7 @@ package struct Trouble: Hashable, Sendable {
     /// Whether it has outlasted its patience. Until then it keeps an alarm open, but raises none.
     package var isConfirmed = false
 
-    /// The subject of data that is gone. No observation shows such a trouble to be over, so a person must see it.
+    /// The first word in the subject of data that is gone. No observation shows such a trouble to be over, so a person must see it.
     package static let loss = "loss"
     package static let wordsBytesMax = 900
     private static let subjectBytesMax = 100

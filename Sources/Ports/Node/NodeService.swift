@@ -240,13 +240,20 @@ package struct Ledger: Hashable, Sendable {
     package var damaged: UInt64 = 0
     /// Readings in logs without a live node, of which no live node has a copy.
     package var orphaned: UInt64 = 0
-    /// The orphaned readings whose data folder is not expected back.
+    /// The orphaned readings whose data folder is not expected back, and `rolledBack`.
     package var lost: UInt64 = 0
+    /// The flock's readings that the store has lost by stepping back, and that no log held any more.
+    package var rolledBack: UInt64 = 0
     package var rejected: UInt64 = 0
     /// Readings acknowledged with one copy where two were wanted, since the node started.
     package var singleCopy: UInt64 = 0
 
     package init() {}
+
+    /// Takes the counts that concern the whole flock.
+    package mutating func count(departed: Ledger, rolledBack: UInt64) {
+        (orphaned, lost, self.rolledBack) = (departed.orphaned, departed.lost &+ rolledBack, rolledBack)
+    }
 
     /// Sums two nodes' ledgers. `orphaned` and `lost` are not summed: every node reads them from the shared store, at
     /// slightly different times.
@@ -262,6 +269,7 @@ package struct Ledger: Hashable, Sendable {
         sum.singleCopy &+= rhs.singleCopy
         sum.orphaned = max(lhs.orphaned, rhs.orphaned)
         sum.lost = max(lhs.lost, rhs.lost)
+        sum.rolledBack = max(lhs.rolledBack, rhs.rolledBack)
         return sum
     }
 }

@@ -13,7 +13,7 @@ package struct Checkpoint: Hashable, Sendable {
     package var accepted: LogPosition
     package var stored: UInt64
     package var duplicates: UInt64
-    /// Readings that were received before their device was deleted, or were quarantined.
+    /// Readings that were received before they or their device were deleted, or were quarantined.
     package var discarded: UInt64
     package var damaged: UInt64
 

@@ -13,6 +13,8 @@ package struct ReadingChoice: Hashable, Sendable {
     package var range: Range<Instant>
     /// Nil chooses every reading in the range.
     package let keys: Set<Key>?
+    /// The erasure that this deletion repeats. Nothing more is deleted once that is finished.
+    package var erasure: Erasure.ID?
 
     package init(_ series: Series, in range: Range<Instant>) { (self.series, self.range, keys) = (series, range, nil) }
 

@@ -23,7 +23,9 @@ extension PostgresStore: SQLStore {
         let body = Self.typed(body)
         switch kind {
         case .plain:
-            return try await use(upkeep, doing) { link throws(Failure) in try link.transaction(body) }
+            return try await use(upkeep, doing) { link throws(Failure) in
+                try link.transaction(proving: self.proof, body)
+            }
         case .fenced(let token):
             return try await use(pruner, doing) { link throws(Failure) in try Fence.transaction(token, link, body) }
         case .election:

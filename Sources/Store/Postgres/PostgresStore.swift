@@ -31,6 +31,9 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
     private let state = Mutex(State())
     let outlines = Mutex(OutlineQueue())
     let chunks = ChunkManager()
+    let proof = StoreProof()
+    /// How often the node has noticed a step back.
+    let stepsCount = Atomic(0)
     /// Whether `StoreMove` uses this store.
     let isMoveTarget = Atomic(false)
     let damage = Mutex<StoreTrouble?>(nil)
@@ -78,6 +81,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
                 }
                 state.opened = opened
             }
+            self.proof.opened(opened.flock)
             self.chunks.server = opened.timescale
             self.chunks.forget()
             return opened
@@ -93,7 +97,7 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
         do throws(StoreError) {
             return try await body()
         } catch {
-            throw error.code == .refused ? StoreError(.unavailable, error.message) : error
+            throw error.code == .refused ? StoreError(.unavailable, error.message, cause: error.cause) : error
         }
     }
 
@@ -278,7 +282,10 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitSt
             return opened.flock
         }
         return try await reaching { () async throws(StoreError) in
-            try await session.use(doing, of: flock, isRead: isRead, body)
+            try await session.use(doing, of: flock, isRead: isRead) { link throws(Failure) in
+                link.names.align(stepsCount: self.stepsCount.load(ordering: .relaxed))
+                return try body(link)
+            }
         }
     }
 

@@ -16,7 +16,14 @@ extension SQLiteStore: SQLStore {
     func write<T: Sendable>(
         _ doing: String, as kind: WriteKind, _ body: @escaping @Sendable (SQLiteConnection) throws -> T
     ) async throws(StoreError) -> T {
-        try await reaching { () async throws(StoreError) in try await writer.write(doing, as: kind, body) }
+        let mark: SQLStatement? = if case .plain = kind { proof.statement(at: writer.clock()) } else { nil }
+        let (count, result) = try await reaching { () async throws(StoreError) -> (Int64?, T) in
+            try await writer.write(doing, as: kind) { @Sendable connection in
+                (try mark.flatMap { try connection.int64($0.sql, $0.values) }, try body(connection))
+            }
+        }
+        proof.committed(count)
+        return result
     }
 
     func changeCheckpoint(

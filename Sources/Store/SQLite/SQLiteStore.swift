@@ -22,6 +22,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
     let path: String
     let log: Logger
     let writer: Writer
+    let proof = StoreProof()
     let conversionWait = Mutex(ConversionWait())
     private let state = Mutex(State())
 
@@ -71,6 +72,7 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStor
                 return opened.flock
             }
         }
+        proof.opened(flock)
         await sweep(for: SQLiteLimits.sweepOnPrepareMicroseconds)
         return flock
     }

@@ -1,6 +1,7 @@
 import Blocks
 import CDatabases
 import Logging
+import Platform
 import Ports
 import SQL
 import Telemetry
@@ -83,7 +84,10 @@ private struct SQLiteCommitStep {
 
     private var connection: SQLiteConnection { tables.connection }
 
-    mutating func store(_ transaction: StoreTransaction) throws(StoreError) {
+    mutating func store(_ whole: StoreTransaction) throws(StoreError) {
+        let newest = try connection.int64(ErasureTable.newest).map(Instant.init(microseconds:))
+        let transaction = try ErasureTable.sift(whole, newest: newest, now: SystemClock().instant, connection)
+        discarded = UInt64(whole.readingsCount - transaction.readingsCount)
         guard let oldest = transaction.batches.map(\.readings.receivedAt).min() else { return }
         let tombstones = try Tombstones(connection, since: oldest)
         let directory = SeriesDirectory(session: session, connection: connection)

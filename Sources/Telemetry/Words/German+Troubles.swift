@@ -2,6 +2,23 @@ extension Language {
     /// The sentences of system alarms, as a language model has translated them. The first that fits is used.
     static let germanTroubles: KeyValuePairs<String, String> = [
         "Node {} accepts no readings: {}": "Knoten {} nimmt keine Messwerte an: {}",
+        "The store has gone back to an earlier state, as after a failover or a restored backup":
+            "Die Datenbank ist auf einen früheren Stand zurückgefallen, etwa nach einem Failover oder einer Wiederherstellung",
+        "Names, notes, changes of limits and other settings, and seen marks on alarms may be gone if they were made between {} and {}: check them and enter them again":
+            "Namen, Notizen, Änderungen an Grenzwerten und anderen Einstellungen sowie Gesehen-Vermerke an Alarmen können fehlen, wenn sie zwischen {} und {} entstanden sind: Prüfen Sie sie und geben Sie sie erneut ein",
+        "the time of that state": "dem Zeitpunkt jenes Standes",
+        "The nodes repeat deletions and store the readings in their logs again; a stopped node does so when it starts":
+            "Die Knoten wiederholen Löschungen und speichern die Messwerte ihrer Protokolle erneut; ein gestoppter Knoten tut das beim Start",
+        "The ingest log no longer holds {} readings that node {} stored between {} and {}, and the store has lost them":
+            "Das Eingangsprotokoll enthält {} Messwerte nicht mehr, die Knoten {} zwischen {} und {} gespeichert hat, und die Datenbank hat sie verloren",
+        "Import them again if their source still has them":
+            "Importieren Sie sie erneut, falls ihre Quelle sie noch hat",
+        "Node {} uses a copy of the store of node {}, so each would hold a part of the history":
+            "Knoten {} nutzt eine Kopie der Datenbank von Knoten {}, sodass jede nur einen Teil des Verlaufs enthielte",
+        "It shows no history, and its readings wait on its disk":
+            "Er zeigt keinen Verlauf, und seine Messwerte warten auf seinem Datenträger",
+        "Restart it with the same --store as the others; several machines need PostgreSQL":
+            "Starten Sie ihn mit demselben --store wie die anderen neu; mehrere Rechner brauchen PostgreSQL",
         "The store is damaged: {}": "Die Datenbank ist beschädigt: {}",
         "The ingest log of node {} is full, so it refuses readings":
             "Das Eingangsprotokoll von Knoten {} ist voll, daher lehnt er Messwerte ab",

@@ -10,7 +10,8 @@ struct RestoreCommand: AsyncParsableCommand {
         abstract: "Puts a backup into a store of the same kind.",
         discussion: """
             No node may use the store meanwhile. A PostgreSQL database must be empty, and needs pg_restore and psql. \
-            The command never deletes data.
+            The command never deletes data. At their start, nodes repeat the deletions that people made after the \
+            backup. To get that data back, first remove the folder 'deletions' from every data folder.
 
             Examples:
               sudo systemctl stop starling && sudo starling restore starling.backup --replace
@@ -47,5 +48,8 @@ struct RestoreCommand: AsyncParsableCommand {
         default: throw Failure("\(file) is not a backup; name a file that 'starling backup' wrote")
         }
         StandardOutput.put("\(file) is restored. Start the nodes.")
+        StandardOutput.put(
+            "They repeat the deletions made since the backup, unless you first remove 'deletions' from their data folders."
+        )
     }
 }

@@ -103,6 +103,21 @@ struct IngestRowTests {
         #expect(driver.orders == [.register(driver.logID, by: driver.core.writer, replacing: replaced)])
     }
 
+    @Test func aRowThatMovedBackIsFollowedUnderTheSameID() {
+        var driver = Self.running()
+        driver.offer(driver.fresh(4))
+        driver.settle()
+        driver.tick(0)
+        driver.performAll()
+        driver.row?.position = LogPosition(2)
+        let old = driver.logID
+        driver.tick(driver.core.limits.checkpointPollInterval)
+        driver.offer(driver.fresh(3))
+        driver.settle()
+        #expect(driver.logID == old && driver.row?.position == LogPosition(7) && driver.row?.damaged == 0)
+        #expect(driver.stored.count == 7 && driver.acknowledged.count == 2)
+    }
+
     /// A change to the checkpoint and the retirement reason that it must cause.
     struct Contradiction: Sendable, CustomTestStringConvertible {
         let reason: IngestCore.RetireReason
@@ -113,7 +128,6 @@ struct IngestRowTests {
 
     @Test(arguments: [
         Contradiction(reason: .claimedByAnother) { $0?.writer = WriterID(99) },
-        Contradiction(reason: .rowMovedBack) { $0?.position = LogPosition(2) },
         Contradiction(reason: .rowMissing) { $0 = nil },
     ])
     func anExternallyChangedRowRetiresTheLogID(_ case: Contradiction) {

@@ -68,25 +68,25 @@ extension Serial {
 
         @Test(arguments: NodeEnd.allCases)
         func anOldFolderOnAnEmptyStoreStoresWhatATrimmedLogStillHolds(_ end: NodeEnd) throws {
-            let traffic = longTraffic(batches: 130)
+            let traffic = longTraffic(batches: 330)
             let folder = try TemporaryFolder()
             let place = try trimmedPlace(in: folder)
             let first = try NodeProcess.ready(at: place)
-            try Nodes.post(traffic, 0..<110, to: first)
+            try Nodes.post(traffic, 0..<310, to: first)
             try Nodes.settled(first)
-            try Nodes.postUnstored(traffic, 110..<120, to: first, then: end)
+            try Nodes.postUnstored(traffic, 310..<320, to: first, then: end)
             let held = Set(try LogFile.readings(in: place.dataFolder).map(traffic.number))
-            #expect(held.count < 60_000 && held.isSuperset(of: 110 * 500..<120 * 500), "\(held.count) in the log")
+            #expect(held.count < 160_000 && held.isSuperset(of: 310 * 500..<320 * 500), "\(held.count) in the log")
             try StoreFiles(database: place.database).remove()
 
             let node = try NodeProcess.ready(at: place)
-            try Nodes.post(traffic, 120..<130, to: node)
+            try Nodes.post(traffic, 320..<330, to: node)
             let ledger = try Nodes.settled(node)
             #expect(ledger.stored == held.count + 5_000)
             #expect(ledger.duplicates == 0 && ledger.damaged == 0)
             #expect(node.log.contains("The store does not know this node's log"))
             try Nodes.stop(node)
-            let expected = traffic.keys(ofReadings: held) + traffic.keys(of: 120..<130)
+            let expected = traffic.keys(ofReadings: held) + traffic.keys(of: 320..<330)
             #expect(try Database(place.database).keys() == expected)
         }
 
@@ -155,7 +155,7 @@ extension Serial {
         func aStoreOfYesterdayGetsBackWhatTheLogStillHolds(_ end: NodeEnd, isTrimmed: Bool) throws {
             let folder = try TemporaryFolder()
             let place = isTrimmed ? try trimmedPlace(in: folder) : try Nodes.place(in: folder)
-            let batches = isTrimmed ? 120 : 30
+            let batches = isTrimmed ? 320 : 30
             let traffic = isTrimmed ? longTraffic(batches: batches + 10) : Traffic(batches: batches + 10, of: 100)
             let store = StoreFiles(database: place.database)
             let backup = StoreFiles(database: folder.file("backup.db"))
@@ -178,6 +178,7 @@ extension Serial {
             let ledger = try Nodes.settled(node)
             #expect(ledger.orphaned == 0)
             #expect(isTrimmed == (ledger.damaged > 0), "what the log forgot is gone, and said to be")
+            _ = try node.waitForLedger { $0.lost == ledger.damaged }
             try Nodes.stop(node)
             let kept = held.union((0..<10).flatMap(traffic.readings))
             let expected = traffic.keys(ofReadings: kept) + traffic.keys(of: batches..<batches + 10)

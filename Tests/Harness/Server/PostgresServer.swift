@@ -15,7 +15,7 @@ package final class PostgresServer: @unchecked Sendable {
     private let folder: TemporaryFolder
     private var settings: [String: String]
     private let network: NetworkPlace
-    /// Guards `child`, `port` and `settings`, which only `start` changes.
+    /// Guards `child`, `port` and `settings`, which only `start` and `takeOver` change.
     private let lock = NSLock()
     private var child: ChildProcess?
 
@@ -35,6 +35,28 @@ package final class PostgresServer: @unchecked Sendable {
         ]
         self.settings = quick.merging(settings) { $1 }
         try makeData()
+        try start()
+    }
+
+    /// Creates and starts an asynchronous replica.
+    /// - Parameter port: a proxy in front of the primary, which can hold the stream back.
+    package init(following primary: PostgresServer, through port: UInt16) throws {
+        (programs, network, settings) = (primary.programs, primary.network, primary.settings)
+        folder = try TemporaryFolder("starling-pg", in: "/tmp")
+        settings["unix_socket_directories"] = folder.path
+        Self.handOver([folder.path])
+        let command = try programs.unprivileged(
+            "pg_basebackup", ["-D", data, "-d", primary.address("postgres", port: port), "-R", "-N", "-c", "fast"])
+        let result = try ChildProcess.run(command[0], Array(command.dropFirst()))
+        guard result.exit == .code(0) else { throw HarnessError("pg_basebackup: \(result.errors)") }
+        try start()
+    }
+
+    /// Promotes this replica, and gives it the port of its dead primary.
+    package func takeOver(from primary: PostgresServer) throws {
+        try run("SELECT pg_promote()")
+        stop()
+        lock.withLock { port = primary.port }
         try start()
     }
 

@@ -56,7 +56,7 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
 
     static let all =
         identity + keepers + commits + aside + writers + ledgers + deletions + latestRows + histories + anomalies
-        + devices
+        + devices + continuity
         + models + naming
         + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + reach + mutes
         + names

@@ -266,6 +266,7 @@ interface Ledger {
   orphaned: number;
   rejected: number;
   lost: number;
+  rolled_back: number;
   single_copy: number;
 }
 

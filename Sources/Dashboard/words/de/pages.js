@@ -29,7 +29,7 @@ export const pages = {
   "of deleted devices, or refused by the database": "von gelöschten Geräten oder von der Datenbank abgelehnt",
   "lost": "verloren",
   "known to wait on a stopped node's disk": "warten auf dem Datenträger eines gestoppten Knotens",
-  "of those, on a disk that is not expected back": "davon auf einem Datenträger, der nicht zurückerwartet wird",
+  "on a disk that is not expected back, or gone when the database went back": "auf einem Datenträger, der nicht zurückerwartet wird, oder beim Zurückfallen der Datenbank verloren",
   "confirmed while no other node kept a copy": "bestätigt, während kein anderer Knoten eine Kopie hielt",
   "refused, the sender was told": "abgelehnt, der Sender weiß davon",
   "running": "läuft",

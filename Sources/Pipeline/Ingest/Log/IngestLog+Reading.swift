@@ -90,33 +90,4 @@ extension IngestLog {
             state.segments[index].isDamaged = true
         }
     }
-
-    /// Deletes the segments whose readings all precede `position`, except the last segment. Damaged ones move to
-    /// `damaged/`, which keeps `DataFolder.damagedCountMax` of them.
-    ///
-    /// Does nothing if the log's id is no longer `id`, since the position would refer to other readings.
-    package func trim(before position: LogPosition, of id: LogID) async {
-        await reading.run { self.trimNow(before: position, of: id) }
-    }
-
-    private func trimNow(before position: LogPosition, of id: LogID) {
-        let trimmed = state.withLock { state -> [Segment] in
-            if state.id != id || state.failure?.code == .closed { return [] }
-            let kept = state.segments.indices.dropFirst().last { state.segments[$0].base <= position } ?? 0
-            let trimmed = Array(state.segments[..<kept])
-            state.segments.removeFirst(kept)
-            return trimmed
-        }
-        guard !trimmed.isEmpty else { return }
-        reader.withLock { $0.forget() }
-        // Delete the oldest first, so that a crash leaves no gap in the log.
-        for segment in trimmed {
-            let path = folder.log + "/" + segment.name
-            if segment.isDamaged {
-                folder.setAside(path, log: id, base: segment.base)
-            } else {
-                _ = folder.calls.unlink(path)
-            }
-        }
-    }
 }

@@ -3,6 +3,7 @@ import Glibc
 import Platform
 import Synchronization
 package import Telemetry
+import Upkeep
 
 extension IngestLog {
     /// Copies every valid record into a log with a new id and switches to it. Used when the store's checkpoint is
@@ -46,7 +47,7 @@ extension IngestLog {
             state.withLock { state in
                 state.id = newID
                 state.replaces = id
-                state.lives = []
+                (state.lives, state.kept) = ([], KeptSegments())
                 state.segments = copy.segments + [copy.current]
                 state.end = newEnd
             }

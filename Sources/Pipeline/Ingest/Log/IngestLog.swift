@@ -2,6 +2,7 @@ package import Core
 import Platform
 import Synchronization
 package import Telemetry
+import Upkeep
 
 /// A node's ingest log, which makes readings durable before they are acknowledged.
 ///
@@ -26,7 +27,9 @@ package final class IngestLog: Sendable {
         /// The error that stopped the log from accepting appends, if any.
         var failure: LogError?
         var callsWaiting = 0
+        var kept = KeptSegments()
 
+        var keptBytes: UInt64 { segments.prefix(kept.count).reduce(0) { $0 + $1.allocatedBytes } }
         var sizeBytes: UInt64 { segments.reduce(0) { $0 + $1.allocatedBytes } }
     }
 
@@ -92,7 +95,11 @@ package final class IngestLog: Sendable {
     package var sizeBytes: UInt64 { state.withLock { $0.sizeBytes } }
     package var limitBytes: UInt64 { settings.limitBytes }
     /// The log's current state, as the core needs it.
-    var found: IngestCore.OpenLog { IngestCore.OpenLog(id: id, base: base, end: end, replaces: replaces, lives: lives) }
+    var found: IngestCore.OpenLog {
+        state.withLock {
+            .init(id: $0.id, base: $0.segments[0].base, end: $0.end, replaces: $0.replaces, lives: $0.lives)
+        }
+    }
 
     // MARK: Appending
 
@@ -110,7 +117,12 @@ package final class IngestLog: Sendable {
         try beginCall()
         let result = await writing.run { () -> Result<Void, LogError> in
             self.endCall()
-            return self.appendNow(records, sync: sync)
+            while true {
+                let result = self.appendNow(records, sync: sync)
+                guard case .failure(let error) = result, error.code == .full || error.code == .diskFull,
+                    self.keptBytes > 0, self.reading.runBlocking({ self.release(1) })
+                else { return result }
+            }
         }
         try result.get()
     }

@@ -47,6 +47,11 @@ final class ChunkManager: Sendable {
         state.withLock { $0.map = nil }
     }
 
+    /// Also forgets the progress of sweeps, which a step back of the store undoes.
+    func forgetAll() {
+        state.withLock { ($0.map, $0.swept) = (nil, [:]) }
+    }
+
     func sweptPlace(of series: Int64) -> SweepSQL.Place {
         state.withLock { $0.swept[series] } ?? .readings(from: .distantPast)
     }

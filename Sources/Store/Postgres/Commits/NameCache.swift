@@ -1,8 +1,8 @@
 import SQL
 import Telemetry
 
-/// Caches one connection's recently used IDs. IDs are never reused, so an entry is valid until its device is deleted.
-/// All series are evicted when the store's deletion counter changes.
+/// Caches one connection's recently used IDs. Each transaction that uses them first proves with `stamp` that they still
+/// hold: a store that has stepped back gives IDs again, and a pooler hides that from the connection.
 final class NameCache {
     struct IDs {
         let series: Int64
@@ -11,12 +11,15 @@ final class NameCache {
 
     private var series: [Series: IDs] = [:]
     private var models: [ModelID: Int32] = [:]
-    private var deletions: Int64 = -1
+    private var stamp = ""
+    private var stepsCount = 0
 
-    func align(deletions: Int64) {
-        if deletions != self.deletions { series.removeAll(keepingCapacity: true) }
-        self.deletions = deletions
-    }
+    /// A text from the table `flock`. It changes with a deletion, another server or run of it, and a restored dump.
+    static let stamp = "concat_ws(' ', deletions, extract(epoch FROM pg_postmaster_start_time()), tableoid, xmin)"
+
+    func align(stamp: String) { if exchange(&self.stamp, with: stamp) != stamp { forget() } }
+
+    func align(stepsCount: Int) { if exchange(&self.stepsCount, with: stepsCount) != stepsCount { forget() } }
 
     subscript(one: Series) -> IDs? { series[one] }
     subscript(model: ModelID) -> Int32? { models[model] }
@@ -32,10 +35,9 @@ final class NameCache {
         models[model] = number
     }
 
-    /// Clears the cache after a rollback, which may have undone cached inserts.
+    /// Also call this after a rollback, which may have undone cached inserts.
     func forget() {
         series.removeAll()
         models.removeAll()
-        deletions = -1
     }
 }

@@ -1,3 +1,4 @@
+import Platform
 import Ports
 import SQL
 import Telemetry
@@ -5,7 +6,7 @@ import Telemetry
 /// Atomically stores readings and advances a log's checkpoint; see `ReadingStore.commit`.
 struct PostgresCommitStep {
     private let link: Link
-    private let transaction: StoreTransaction
+    private var transaction: StoreTransaction
     private let cutsScores: Bool
     private var stored: UInt64 = 0
     private var duplicates: UInt64 = 0
@@ -78,14 +79,18 @@ struct PostgresCommitStep {
     }
 
     private static let readFlock = Link.Statement(
-        "SELECT deletions, (SELECT max(time) FROM tombstones), now() FROM flock")
+        "SELECT \(NameCache.stamp), (SELECT max(time) FROM tombstones), now(), (\(ErasureTable.newest)) FROM flock")
 
     /// Stores the readings, given what `readFlock` found.
     private mutating func open(_ flock: Rows) throws(Failure) {
         guard flock.count == 1 else {
             throw .store(StoreError(.unusable, "the flock row is gone: restore a backup"))
         }
-        link.names.align(deletions: flock.int64(0, 0))
+        link.names.align(stamp: flock.text(0, 0))
+        let count = transaction.readingsCount
+        transaction = try ErasureTable.sift(
+            transaction, newest: flock.timeIfAny(0, 3), now: SystemClock().instant, link)
+        discarded = UInt64(count - transaction.readingsCount)
         try store(newestTombstone: flock.isNull(0, 1) ? nil : flock.time(0, 1))
     }
 

@@ -80,7 +80,8 @@ actor PostgresSession {
             throw .store(
                 StoreError(
                     reason.code,
-                    "\(connector.url) could not be reached; retrying in \(wait / 1_000) ms (\(reason.message))"))
+                    "\(connector.url) could not be reached; retrying in \(wait / 1_000) ms (\(reason.message))",
+                    cause: reason.cause))
         }
         do throws(Failure) {
             let fresh = try connector.connect(purpose, toWrite: toWrite)
@@ -105,7 +106,7 @@ actor PostgresSession {
     }
 
     private func redacted(_ error: StoreError) -> StoreError {
-        StoreError(error.code, connector.url.redact(error.message))
+        StoreError(error.code, connector.url.redact(error.message), cause: error.cause)
     }
 }
 
@@ -137,6 +138,20 @@ extension Link {
             try query("BEGIN")
             let result = try body(self)
             try commit()
+            return result
+        } catch {
+            throw rolledBack(after: error)
+        }
+    }
+
+    /// The same with the node's proof, which shares the round trip of `BEGIN`.
+    func transaction<T>(proving proof: StoreProof, _ body: (Link) throws(Failure) -> T) throws(Failure) -> T {
+        guard let statement = proof.statement(at: SystemClock().instant) else { return try transaction(body) }
+        do throws(Failure) {
+            let mark = try pipeline([.init("BEGIN"), .init(shared: statement)])[1]
+            let result = try body(self)
+            try commit()
+            proof.committed(mark.count > 0 ? mark.int64(0, 0) : nil)
             return result
         } catch {
             throw rolledBack(after: error)

@@ -15,9 +15,9 @@ enum PostgresLatest {
         let heard = Set(rows.filter(\.isHeard).map(\.series))
         return try link.transaction { link throws(Failure) in
             let opening = try link.pipeline([
-                DeletionLock.keepOut, .init("SELECT max(deletions) FROM flock"), genericPlans,
+                DeletionLock.keepOut, .init("SELECT max(\(NameCache.stamp)) FROM flock"), genericPlans,
             ])
-            link.names.align(deletions: opening[1].int64(0, 0))
+            link.names.align(stamp: opening[1].text(0, 0))
             let directory = NameDirectory(link: link)
             let ids = try directory.known(storable.map(\.series))
             let numbers = try directory.numbers(of: Set(good.map(\.verdict.model)))

@@ -53,6 +53,17 @@ import Testing
         await again.close()
     }
 
+    @Test mutating func keptSegmentsGiveWayOnlyToNewReadings() async throws {
+        let (log, _) = try open(folder.sub())
+        _ = try await fillUp(log)
+        let stored = LogPosition(log.end.readings / 2)
+        await log.trim(before: stored, of: log.id, after: .max)
+        #expect(log.base == .start && log.keptBytes > 0)
+        #expect(try await fillUp(log).code == .full)
+        #expect(log.base > .start && log.base <= stored && log.keptBytes == 0)
+        await log.close()
+    }
+
     @Test mutating func verdictsMayOvershootABit() async throws {
         let (log, _) = try open(folder.sub())
         #expect(try await fillUp(log).code == .full)

@@ -1,0 +1,64 @@
+import Core
+import Foundation
+import Logging
+import Platform
+import Ports
+import Telemetry
+import Transport
+import Upkeep
+
+extension StoreMemory: WireValue {}
+extension Erasure: WireValue {}
+
+/// Keeps the memory of a `StoreWatch` in the data folder: the file `mark`, and a file in `deletions` for each erasure.
+struct WatchFolder: StoreWatchHome {
+    let ingestLog: IngestLog
+    let logger: Logger
+    private let queue = DispatchQueue(label: "starling.mark")
+
+    init(beside log: IngestLog, logger: Logger) { (ingestLog, self.logger) = (log, logger) }
+
+    var moment: Moment { SystemClock().moment }
+    var time: Instant { SystemClock().instant }
+    var log: IngestCore.OpenLog { ingestLog.found }
+
+    private var mark: ValueFile<StoreMemory> { ValueFile(path: ingestLog.folder.path + "/mark") }
+    private var deletions: String { ingestLog.folder.path + "/deletions" }
+    private func file(_ id: Erasure.ID) -> ValueFile<Erasure> { ValueFile(path: "\(deletions)/\(id)") }
+
+    /// Blocks while it reads what the last run has left.
+    func open() -> (memory: StoreMemory?, erasures: Set<Erasure.ID>) {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: deletions)) ?? []
+        return (mark.read(), Set(names.compactMap { Erasure.ID($0) }))
+    }
+
+    func save(_ memory: StoreMemory) {
+        // A failure is repeated every few seconds, and the disk has an alarm of its own.
+        write(.debug) { try mark.write(memory) }
+    }
+
+    func save(_ erasure: Erasure?, as id: Erasure.ID) {
+        write(.warning) {
+            guard let erasure else { return _ = unlink(file(id).path) }
+            try DataFolder.make(deletions)
+            try file(id).write(erasure)
+        }
+    }
+
+    func erasure(_ id: Erasure.ID) async -> Erasure? {
+        await withCheckedContinuation { done in queue.async { done.resume(returning: file(id).read()) } }
+    }
+
+    func sync() async { await withCheckedContinuation { done in queue.async { done.resume() } } }
+
+    private func write(_ level: Logger.Level, _ body: @escaping @Sendable () throws -> Void) {
+        queue.async {
+            do { try body() } catch {
+                logger.log(
+                    level: level,
+                    "cannot save what this node needs if the store steps back; check the data folder's disk",
+                    metadata: ["reason": "\(error)"])
+            }
+        }
+    }
+}

@@ -1,0 +1,148 @@
+import Foundation
+import Harness
+import Telemetry
+import Testing
+
+@testable import ProgramKit
+
+extension Serial {
+    /// The store steps back: a replica that lags takes over, or a backup is restored.
+    @Suite(.tags(.waits), .timeLimit(.minutes(8))) struct FailoverTests {
+        private func ask(_ node: NodeProcess, _ method: String, _ path: String, _ body: String = "") throws {
+            let answer = try HTTPConnection(port: node.port).ask(
+                method, path, headers: [("Content-Type", "application/json")], body: Array(body.utf8))
+            try #require((200..<300).contains(answer.status), "\(path): \(answer.text)")
+        }
+
+        private func post(_ device: String, _ value: Int, to node: NodeProcess) throws {
+            try ask(
+                node, "POST", "/data", #"{"device_id":"\#(device)","metrics":[{"type":"level","value":\#(value)}]}"#)
+            try Nodes.settled(node)
+        }
+
+        private func history(_ device: String) -> String {
+            "/history?device_id=\(device)&type=level&from=2000-01-01T00:00:00Z&to=2200-01-01T00:00:00Z"
+        }
+
+        private func values(of device: String, at node: NodeProcess) throws -> [Int] {
+            let answer = try JSONSerialization.jsonObject(with: Data(node.get(history(device)).body)) as? [String: Any]
+            return (answer?["points"] as? [[String: Any]] ?? []).compactMap { $0["value"] as? Int }
+        }
+
+        private func wait(_ what: String, _ flock: FlockProcess, _ isDone: () throws -> Bool) throws {
+            _ = try flock.wait(what, within: .seconds(120)) { _ in (try? isDone()) == true }
+        }
+
+        private func wait(for words: String, in path: String = "/alarms", _ flock: FlockProcess) throws {
+            try wait(words, flock) { try flock.running[0].get(path).text.contains(words) }
+        }
+
+        /// The last node accepts readings and stops. Then a person deletes them, and one device reports again.
+        private func deleteBehindTheLastNode(of flock: FlockProcess) throws {
+            let (first, last) = (flock.running[0], flock.nodes.count - 1)
+            for device in ["tank", "scrap"] { try post(device, 2, to: flock.running[last]) }
+            _ = try flock.stop(last)
+            try ask(first, "DELETE", history("tank"))
+            try ask(first, "DELETE", "/devices/scrap")
+            try post("tank", 3, to: first)
+        }
+
+        private func expectDeletions(in flock: FlockProcess) throws {
+            try wait(for: "seen marks on alarms may be gone if they were made between 2", flock)
+            #expect(try flock.settledLedgers().allSatisfy { $0.isClosed && $0.damaged == 0 && $0.lost == 0 })
+            #expect(try values(of: "tank", at: flock.running[0]) == [3])
+            #expect(try flock.running[0].get("/devices/scrap").status == 404)
+        }
+
+        @Test(.needs(.postgres), .needs(.pgbouncer)) func aLaggingReplicaTakesOverBehindAPoolerUnderLoad() throws {
+            let timescale = PostgresPrograms.withTimescale
+            if timescale == nil { print(PostgresPrograms.timescaleAdvice) }
+            let primary = try PostgresServer(
+                try #require(timescale ?? PostgresPrograms.found),
+                settings: timescale == nil
+                    ? [:] : ["shared_preload_libraries": "timescaledb", "timescaledb.telemetry_level": "off"])
+            let (database, pooler) = try (primary.database(), PoolerServer(to: primary, .transaction))
+            let stream = try FaultyProxy(to: primary.port) { nil }
+            defer { withExtendedLifetime(pooler) { stream.end() } }
+            let replica = try PostgresServer(following: primary, through: stream.port)
+            let flock = try FlockProcess(3, folder: TemporaryFolder(), moreArguments: ["--log-limit", "16MiB"])
+            flock.useAddress(primary.address(database, port: pooler.port))
+            try flock.startAll()
+            let first = flock.running[0]
+            #expect(try first.get("/cluster").text.contains(#""timescaledb":"none""#) == (timescale == nil))
+            // Long names make the logs begin new files. The valves get the ids that the meters had.
+            var loads = ["room", "meter", "valve"].map {
+                Load(Traffic(batches: 400, of: 500, devices: 500, named: String(repeating: $0 + "-", count: 20)))
+            }
+            try loads[0].send(12, to: flock)
+            for device in ["tank", "scrap"] { try post(device, 1, to: first) }
+            try ask(first, "PUT", "/limits/full", #"{"type":"level","high":50,"for":"0s"}"#)
+            let written = try primary.run("SELECT pg_current_wal_flush_lsn()")
+            try wait("the replica", flock) { try replica.run("SELECT pg_last_wal_replay_lsn() >= '\(written)'") == "t" }
+            stream.hold()
+
+            try loads[1].send(120, to: flock)
+            try deleteBehindTheLastNode(of: flock)
+            try post("sump", 99, to: first)
+            try wait(for: "sump", flock)
+            try loads[1].send(12, to: flock)
+            #expect(try replica.run("SELECT count(*) FROM devices WHERE name LIKE 'meter%'", in: database) == "0")
+            primary.kill()
+            try loads[2].send(12, to: flock)
+            try replica.takeOver(from: primary)
+            for _ in 0..<8 { for index in loads.indices.reversed() { try loads[index].send(2, to: flock) } }
+            try wait(for: "has gone back", flock)
+            try wait(for: "sump", flock)
+            try flock.start([2])
+            for index in loads.indices { try loads[index].sendRest(to: flock) }
+
+            try expectDeletions(in: flock)
+            for device in ["tank", "sump"] { try ask(first, "DELETE", "/devices/" + device) }
+            #expect(
+                try replica.keys(in: database)
+                    == loads.reduce(KeySum()) { $0 + $1.traffic.keys(of: Array(0..<$1.next)) })
+        }
+
+        /// The node that knows nothing of the deletions starts first.
+        @Test func aRestoredFileGetsItsReadingsAndDeletionsBack() throws {
+            let flock = try FlockProcess(2, folder: TemporaryFolder())
+            let backup = try backUp(flock)
+            try flock.startAll()
+            try deleteBehindTheLastNode(of: flock)
+            _ = try flock.stop(0)
+            try backup.copy(to: StoreFiles(database: flock.places[0].database))
+            try flock.start([1])
+            _ = try flock.settledLedgers()
+            try flock.start([0])
+            try expectDeletions(in: flock)
+        }
+
+        @Test func aNodeOnACopyShowsNoHistoryAndLosesNothing() throws {
+            let flock = try FlockProcess(2, folder: TemporaryFolder())
+            flock.useStore(try backUp(flock).database, at: 1)
+            try flock.startAll()
+            try post("tank", 2, to: flock.running[0])
+            try ask(flock.running[1], "POST", "/data", #"{"device_id":"tank","metrics":[{"type":"level","value":3}]}"#)
+            try wait(for: "Node n1 uses a copy of the store of node n0", in: "/system", flock)
+            #expect(try flock.running.map { try $0.get(history("tank")).status } == [200, 503])
+            _ = try flock.stop(1)
+            flock.useStore(flock.places[0].database, at: 1)
+            try flock.start([1])
+            try wait("one history", flock) {
+                try flock.running.allSatisfy { try values(of: "tank", at: $0) == [1, 2, 3] }
+            }
+        }
+
+        /// Lets the nodes start in turn, and copies the store with their first readings.
+        private func backUp(_ flock: FlockProcess) throws -> StoreFiles {
+            for (index, device) in ["tank", "scrap"].enumerated() {
+                try flock.start([index])
+                try post(device, 1, to: flock.running[index])
+            }
+            for index in flock.nodes.indices { _ = try flock.stop(index) }
+            let backup = StoreFiles(database: flock.folder.file("backup.db"))
+            try StoreFiles(database: flock.places[0].database).copy(to: backup)
+            return backup
+        }
+    }
+}
