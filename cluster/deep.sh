@@ -11,7 +11,7 @@ crashes      one node with full disks, damaged files and stepping clocks
 databases    TimescaleDB, poolers, Redis clusters, backups and Grafana's queries
 flocks       nodes that join, leave, freeze and lose their network
 interfaces   generated requests to every route; planted faults in the deployment files
-loads        large fleets on the page, over Modbus and during changes of the flock
+loads        large fleets on the page, over Modbus and during changes of the flock; an import on a busy machine
 outages      a flock that loses PostgreSQL, Redis or a disk
 plant        alarms, commands and people, on running nodes
 sanitizers   the fuzzers, with AddressSanitizer

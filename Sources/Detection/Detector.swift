@@ -24,6 +24,11 @@ package struct Detector: Hashable, Sendable {
         self.readingsCount = readingsCount
     }
 
+    /// Applies the rules to a metric that has no model.
+    package static let untrained = Detector(
+        id: ModelID(name: "untrained", version: 1), world: MetricBaseline(values: [], steps: []), familiarity: nil,
+        readingsCount: 0)
+
     /// A score and, above the alarm threshold, its reason.
     package struct Assessment: Hashable, Sendable {
         /// From 0 to 1, with the alarm threshold at 0.5. Higher is more anomalous.
@@ -97,9 +102,17 @@ package struct Detector: Hashable, Sendable {
         if evidence.cause == .early, evidence.ratio < NewSeriesLeap.sureFrom, !state.recurrence.includes(time) {
             alarm.holdBack()
         }
+        if doubts(evidence, isRepeated: false, state.picture) { alarm.holdBack() }
         state.alarm = alarm
         guard alarm.isTold else { return Self.usual }
         return Assessment(score: alarm.score, reason: state.counter.stands ? .standing : evidence.reason)
+    }
+
+    /// Whether too little is known of both the series and its metric to tell this leap.
+    private func doubts(_ evidence: Evidence, isRepeated: Bool, _ picture: borrowing SeriesPicture) -> Bool {
+        guard evidence.cause == .early, id == Self.untrained.id, picture.readings <= DetectorTrainer.readingsCount
+        else { return false }
+        return !NewSeriesLeap.isBeyondDoubt(evidence, isRepeated: isRepeated, picture)
     }
 
     /// Scores a reading during an alarm. The rules go on looking, and a graver fault takes the alarm over.
@@ -109,7 +122,9 @@ package struct Detector: Hashable, Sendable {
         if state.picture.isNew || state.alarm == nil { _ = forecastError(of: state.picture.value, at: time, &state) }
         guard var alarm = state.alarm else { return Self.usual }
         let evidence = state.counter.stands ? nil : Rules.check(seen, state.picture)
-        if let evidence, alarm.yields(to: evidence, state.picture) {
+        if let evidence, alarm.yields(to: evidence, state.picture),
+            !doubts(evidence, isRepeated: true, state.picture)
+        {
             alarm.turn(to: evidence, state.picture)
             state.alarm = alarm
             return Assessment(score: alarm.score, reason: evidence.reason)

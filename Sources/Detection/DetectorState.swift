@@ -87,7 +87,7 @@ package struct DetectorState: Hashable, Sendable {
         return picture.follow(value, at: time, offset: offset)
     }
 
-    /// Learns from a reading whose metric has no model yet, so that the series is warm when the model arrives.
+    /// Learns from a reading that no detector judges, so that the series is warm when one does.
     /// - Returns: The assessment if the reading is a sensor's error, which needs no model.
     @discardableResult
     package mutating func learn(_ value: Double, at time: Instant, isInvalid: Bool = false) -> Detector.Assessment? {
@@ -109,6 +109,23 @@ package struct DetectorState: Hashable, Sendable {
         alarm = OpenAlarm(leap, seen, picture)
         alarm?.holdBack()
     }
+
+    /// Judges a new reading of a metric that has no model. It is `learning` unless it is part of an alarm or ends one.
+    /// - Returns: Also the value for the first model. A sensor's error must neither spoil nor delay that.
+    package mutating func judgeUntrained(_ value: Double, at time: Instant, isInvalid: Bool, isHistory: Bool) -> (
+        verdict: Verdict, sample: Double?
+    ) {
+        let learning = Verdict(result: .learning, score: 0, model: .none, isLate: isHistory)
+        guard value.isFinite, !hasSeen(time) else { return (learning, value) }
+        let wasTold = hasAlarm && alarm?.isTold == true
+        let found = Detector.untrained.assess(value, at: time, isInvalid: isInvalid, state: &self)
+        let sample = found.isError ? (found.reason == nil ? measurement : nil) : value
+        guard found.reason != nil || wasTold else { return (learning, sample) }
+        return (Model.detector(.untrained).verdict(found, isLate: isHistory), sample)
+    }
+
+    /// Whether this state has finished learning while the other has not.
+    package func knowsMore(than other: DetectorState) -> Bool { !picture.isNew && other.picture.isNew }
 
     /// Updates only the single-reading forecast, which is all that training needs.
     mutating func update(with value: Double, at time: Instant, world: MetricBaseline) {
@@ -137,7 +154,7 @@ package struct DetectorState: Hashable, Sendable {
     /// Whether this state, learned from a series' history, should replace `today`, learned from its live readings. It
     /// does if only `today` is still new, neither has an alarm, and history explains the values seen today.
     package func supersedes(_ today: DetectorState) -> Bool {
-        guard alarm == nil, today.alarm == nil, today.acceptance == nil, !picture.isNew, today.picture.isNew
+        guard alarm == nil, today.alarm == nil, today.acceptance == nil, knowsMore(than: today)
         else { return false }
         // A counter's range is that of its rate, which a new series does not know yet.
         if counter.isKnown || today.counter.isKnown { return counter.isKnown }

@@ -132,8 +132,6 @@ package final class Node: Service {
     /// Each peer's last reported status.
     let statuses = Mutex<[Owner: NodeStatus]>([:])
     let registrar: Registrar
-    /// The registry revision of the models loaded on this node.
-    let modelsRevision = Mutex<UInt64?>(nil)
     /// The pruner job's state, as last read from the store.
     let lastJob = Mutex<JobRow?>(nil)
     /// The cluster id, once known.

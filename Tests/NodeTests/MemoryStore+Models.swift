@@ -1,4 +1,5 @@
 import Ports
+import Synchronization
 import Telemetry
 
 extension MemoryStore {
@@ -24,7 +25,8 @@ extension MemoryStore {
     }
 
     func insertOrLoad(first model: ModelRow) async throws(StoreError) -> ModelRow? {
-        try access { content in
+        try? await until { !self.content.withLock { $0.modelsHang } }
+        return try access { content in
             if let row = content.models[model.metric]?.first(where: { $0.version.role == .active }) { return row }
             guard content.models[model.metric] == nil else { return nil }
             var row = model

@@ -28,6 +28,8 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         /// Makes `latest` hang until the test releases it.
         var latestHangs = false
         var hanging: [CheckedContinuation<Void, Never>] = []
+        /// Makes the registration of a first model wait.
+        var modelsHang = false
         var commits = 0
         var alerting = AlertTables()
         var pruning = VirtualPruneStore(now: Instant(microseconds: 1_800_000_000_000_000))

@@ -115,9 +115,11 @@ struct SlotReferenceModel {
         if let model {
             verdict = model.verdict(
                 model.assess(reading.value, at: reading.time, state: &detector), isLate: isLate)
+        } else if isLate {
+            verdict = Verdict(result: .learning, score: 0, model: .none, isLate: true)
         } else {
-            detector.learn(reading.value, at: reading.time)
-            verdict = Verdict(result: .learning, score: 0, model: .none, isLate: isLate)
+            verdict =
+                detector.judgeUntrained(reading.value, at: reading.time, isInvalid: false, isHistory: false).verdict
         }
         guard !isLate else { return verdict }
         expected.time = reading.time

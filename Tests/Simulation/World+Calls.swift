@@ -41,8 +41,8 @@ extension World {
     mutating func send(_ call: ScoreCall, to owner: Owner, from address: Address) {
         checkCall(call, to: owner, from: address)
         guard let there = self.address(of: owner), isAlive(there) else {
-            // Usually the connection is refused. Otherwise the call gets no reply.
-            if random.draw(below: 3) > 0 {
+            // Usually the connection is refused. Otherwise a call to another node gets no reply.
+            if random.draw(below: 3) > 0 || owner.name == nodes[address.node].name {
                 send(.event(.callFailed(call.number, .ownerLost)), to: address, after: delay(100, 50_000))
             }
             return
@@ -65,7 +65,12 @@ extension World {
     // MARK: The owner
 
     mutating func take(_ call: ScoreCall, from origin: Address, at address: Address) {
-        guard let life = nodes[address.node].life, nodes[address.node].swallowsUntil <= now else { return }
+        guard let life = nodes[address.node].life else { return }
+        guard nodes[address.node].swallowsUntil <= now else {
+            // A call within one process is not lost. It waits until the owner works again.
+            if origin.node == address.node { send(.call(call, from: origin), to: address, after: 100_000) }
+            return
+        }
         life.ticketsCount += 1
         let ticket = SlotCore.Ticket(life.ticketsCount)
         let known = faults.isDisjoint(with: [.retryScoredTwice, .movesForgotten]) ? call : forgetful(call)
@@ -79,17 +84,7 @@ extension World {
 
     /// Copies a call without its redirect counts and, for `retryScoredTwice`, under a new log id.
     private mutating func forgetful(_ call: ScoreCall) -> ScoreCall {
-        let origin = faults.contains(.retryScoredTwice) ? LogID(using: &random) : call.origin
-        var copy = ScoreCall(origin: origin, writer: call.writer, number: call.number)
-        _ = copy.add(series: call.series)
-        for part in call.parts {
-            for index in part.readings {
-                copy.append(
-                    slot: part.slot, series: call.seriesIndices[index], time: call.times[index],
-                    value: call.values[index], receivedAt: call.receivedAt[index], position: call.positions[index])
-            }
-        }
-        return copy
+        call.copy(from: faults.contains(.retryScoredTwice) ? LogID(using: &random) : call.origin)
     }
 
     /// - Parameter other: the reference model for the state that the event carries.
@@ -234,5 +229,20 @@ extension World {
 
     mutating func tellAgain(_ rows: [LatestRow], at address: Address) {
         for row in rows { nodes[address.node].life?.slots[Slot(of: row.series.device)]?.markChanged([row]) }
+    }
+}
+
+extension ScoreCall {
+    fileprivate func copy(from origin: LogID) -> ScoreCall {
+        var copy = ScoreCall(origin: origin, writer: writer, number: number)
+        _ = copy.add(series: series)
+        for part in parts {
+            for index in part.readings {
+                copy.append(
+                    slot: part.slot, series: seriesIndices[index], time: times[index],
+                    value: values[index], receivedAt: receivedAt[index], position: positions[index])
+            }
+        }
+        return copy
     }
 }

@@ -81,15 +81,15 @@ import Testing
         exceptions: [
             "AlertCore": 1_934,
             "Handlers": 3_080,
-            "IngestCore": 1_402,
+            "IngestCore": 1_398,
             "MembershipCore": 820,
-            "Node": 2_421,
+            "Node": 2_406,
             "OracleWorld": 877,
             "SQLStore": 944,
-            "Scoring": 1_082,
+            "Scoring": 1_068,
             "SeriesState": 997,
-            "SlotCore": 931,
-            "World": 1_517,
+            "SlotCore": 930,
+            "World": 1_512,
         ])
 
     /// Suites and their kits are exempt, because they grow with every case.

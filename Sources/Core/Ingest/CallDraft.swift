@@ -6,7 +6,7 @@ struct CallDraft {
     private struct Row {
         let slot: Slot
         let series: UInt32
-        let ref: IngestCore.Ref
+        let ref: ReadingPlace
         let time: Instant
         let value: Double
         let receivedAt: Instant
@@ -41,14 +41,14 @@ struct CallDraft {
             rows.append(
                 Row(
                     slot: slots[Int(numbers[own])], series: numbers[own],
-                    ref: IngestCore.Ref(position: position, reading: reading), time: batch.times[index],
+                    ref: ReadingPlace(position: position, reading: reading), time: batch.times[index],
                     value: batch.values[index], receivedAt: batch.receivedAt,
                     isHistory: batch.holdsHistory && batch.isHistory(index)))
         }
     }
 
     /// - Returns: The place in the log of each of the call's readings.
-    mutating func fill(_ call: inout ScoreCall) -> [IngestCore.Ref] {
+    mutating func fill(_ call: inout ScoreCall) -> [ReadingPlace] {
         if !isInLogOrder { rows.sort { $0.position < $1.position } }
         // Loops that only gather let the processor wait for many places in memory at once.
         let sorted = orderBySlot().map { rows[Int($0)] }

@@ -9,12 +9,17 @@ extension IngestCore {
         if copying.policy == .two, lacksCopy(now: now) {
             return effects.append(.refuse([offer.request], .noCopy(retryAfterSeconds: limits.busyRetryAfterSeconds)))
         }
-        // An empty queue accepts any batch, so that one larger than the limit is not refused forever.
-        guard waiting.isEmpty || (waitingReadings + offer.batch.count <= limits.waitingReadingsMax && !isBusy(now))
-        else {
-            let busy = AcceptError.overloaded(retryAfterSeconds: limits.busyRetryAfterSeconds)
-            return effects.append(.refuse([offer.request], busy))
+        if HistoryLine.paces(offer) {
+            if history.hold(offer, limits) { return }
+        } else if waiting.isEmpty || (waitingReadings + offer.batch.count <= limits.waitingReadingsMax && !isBusy(now))
+        {
+            // An empty queue accepts any batch, so that one larger than the limit is not refused forever.
+            return enqueue(offer, now)
         }
+        effects.append(.refuse([offer.request], .overloaded(retryAfterSeconds: limits.busyRetryAfterSeconds)))
+    }
+
+    private mutating func enqueue(_ offer: Offer, _ now: Moment) {
         waiting.append(offer)
         waitingSince.append(now)
         waitingReadings += offer.batch.count
@@ -37,6 +42,7 @@ extension IngestCore {
     mutating func appendNext(_ now: Moment, _ effects: inout [Effect]) {
         if isBusy(now) { overloadedAt = now }
         guard append == nil, failure == nil, !phase.isRetired else { return }
+        for offer in history.admit(behind: waiting, limits) { enqueue(offer, now) }
         let offers = verdictsAlone ? [] : takeOffers()
         standingSince = phase == .running ? waitingSince.first : nil
         guard !offers.isEmpty || (!verdictRecords.isEmpty && now >= verdictsHeldUntil) else { return }
@@ -126,7 +132,7 @@ extension IngestCore {
     }
 
     mutating func refuseWaiting(_ error: AcceptError, _ effects: inout [Effect]) {
-        refuse(waiting.map(\.request), error, &effects)
+        refuse((waiting + history.takeOffers()).map(\.request), error, &effects)
         waiting.removeAll()
         waitingSince.removeAll()
         waitingReadings = 0

@@ -12,30 +12,15 @@ extension IngestCore {
         case held
     }
 
-    /// A redirect issued by a slot's owner on the ring. It lasts until the ring changes.
-    struct SlotRedirect: Hashable, Sendable {
-        /// The redirect target, or nil to call the owner on the ring again.
-        var owner: Owner?
-        /// Number of redirects since the slot last returned verdicts.
-        var moves: UInt8
-    }
-
-    /// Why a slot's readings are held back.
-    enum Hold: Hashable, Sendable {
-        /// A call for this slot is still in flight to its previous owner.
-        case call(CallNumber)
-        /// The slot moved to a node that is not in the ring yet, or was redirected too often.
-        case until(Moment)
-    }
-
     mutating func enter(_ entry: IngestEntry, _ now: Moment) {
         window.append(entry)
         unscoredReadings += entry.unscoredCount
-        let all = Chunk(position: entry.position, readings: Array(0..<UInt32(entry.readings.count)), trouble: Trouble())
-        for (place, chunk) in divide(all, entry, now) { wait(chunk, at: place) }
+        guard let live = history.enter(entry) else { return }
+        for (place, chunk) in divide(live, entry, now) { wait(chunk, at: place) }
     }
 
     private mutating func wait(_ chunk: Chunk, at place: Place) {
+        guard !chunk.isHistory else { return history.putBack(chunk) }
         switch place {
         case .owner(let owner): queues[owner, default: CallQueue()].chunks.append(chunk)
         case .vacant: ownerless.append(chunk)
@@ -50,7 +35,7 @@ extension IngestCore {
     }
 
     /// Splits a chunk by destination queue.
-    private func divide(_ chunk: Chunk, _ entry: IngestEntry, _ now: Moment) -> [(place: Place, chunk: Chunk)] {
+    func divide(_ chunk: Chunk, _ entry: IngestEntry, _ now: Moment) -> [(place: Place, chunk: Chunk)] {
         if ring.owners.count == 1, holds.isEmpty, detours.isEmpty, !entry.readings.isEmpty {
             return [(.owner(ring.owners[0]), chunk)]
         }
@@ -75,7 +60,7 @@ extension IngestCore {
     private func placed(_ chunk: Chunk, _ readings: [UInt32], _ place: Place, _ now: Moment) -> Chunk {
         var trouble = chunk.trouble
         if place == .vacant, hasRing { trouble.since = trouble.since ?? now }
-        return Chunk(position: chunk.position, readings: readings, trouble: trouble)
+        return Chunk(position: chunk.position, readings: readings, trouble: trouble, isHistory: chunk.isHistory)
     }
 
     /// Routes chunks to their current queues, keeping each queue in log order.
@@ -119,7 +104,7 @@ extension IngestCore {
             kept[owner] = queue
         }
         (detours, holds, held, ownerless) = ([:], [:], [], [])
-        for (number, call) in calls {
+        for (number, call) in calls where !call.isHistory {
             if ring.owners.contains(call.owner) { kept[call.owner, default: CallQueue()].outstanding = number }
             for part in call.parts where ring.owner(of: part.slot) != call.owner { holds[part.slot] = .call(number) }
         }
@@ -127,7 +112,7 @@ extension IngestCore {
         place(waiting, now)
     }
 
-    mutating func settle(_ number: CallNumber) -> Call? {
+    mutating func settle(_ number: CallNumber) -> OpenCall? {
         guard let call = calls.removeValue(forKey: number) else { return nil }
         if queues[call.owner]?.outstanding == number { queues[call.owner]?.outstanding = nil }
         return call
@@ -142,7 +127,7 @@ extension IngestCore {
         endHolds(now) { if case .until(let moment) = $0 { moment <= now } else { false } }
     }
 
-    private mutating func endHolds(_ now: Moment, _ isOver: (Hold) -> Bool) {
+    private mutating func endHolds(_ now: Moment, _ isOver: (SlotHold) -> Bool) {
         guard !holds.isEmpty else { return }
         let left = holds.filter { !isOver($0.value) }
         guard left.count < holds.count else { return }
@@ -156,7 +141,7 @@ extension IngestCore {
 
     /// Follows redirects to the slots' new owners. Pauses first if the new owner is not in the ring yet or the slot was
     /// redirected too often.
-    mutating func follow(_ moved: [Slot: Owner], _ call: Call, _ now: Moment) {
+    mutating func follow(_ moved: [Slot: Owner], _ call: OpenCall, _ now: Moment) {
         var wanderers: Set<Slot> = []
         for (slot, owner) in moved {
             let moves = min(detours[slot]?.moves ?? 0, .max - 1) + 1
@@ -181,8 +166,8 @@ extension IngestCore {
                 guard !mine.isEmpty else { continue }
                 var trouble = chunk.trouble
                 if isWandering { trouble.since = trouble.since ?? now }
-                let isLost = isWandering && trouble.isOver(limits, now)
-                let part = Chunk(position: chunk.position, readings: mine, trouble: trouble)
+                let isLost = isWandering && isOver(trouble.since, now)
+                let part = Chunk(position: chunk.position, readings: mine, trouble: trouble, isHistory: chunk.isHistory)
                 if isLost { lost.append(part) } else { again.append(part) }
             }
         }
@@ -205,16 +190,10 @@ extension IngestCore {
 
     /// Falls back to the owner on the ring for slots whose redirect target did not respond.
     /// - Returns: Whether any slot was affected.
-    mutating func leaveDetours(to owner: Owner, _ call: Call) -> Bool {
+    mutating func leaveDetours(to owner: Owner, _ call: OpenCall) -> Bool {
         guard !detours.isEmpty else { return false }
         let left = call.parts.map(\.slot).filter { detours[$0]?.owner == owner }
         for slot in left { detours[slot]?.owner = nil }
         return !left.isEmpty
-    }
-}
-
-extension IngestCore.Trouble {
-    func isOver(_ limits: IngestLimits, _ now: Moment) -> Bool {
-        since.map { $0.advanced(byMicroseconds: limits.unscoredAfter) <= now } ?? false
     }
 }

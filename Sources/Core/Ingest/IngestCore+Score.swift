@@ -1,65 +1,55 @@
 import Ports
-import Telemetry
+package import Telemetry
 
 /// Sends readings to their owners in log order and writes the returned verdicts into the window.
 ///
 /// If an owner dies, its readings are safe in the origin's log. `callFailed` retries them after `callRetry` (100 ms),
 /// and the next ring reroutes them (`adopt`). They are stored as `unscored` after `ownersLostMax` (2) lost owners, or
 /// when a call fails `unscoredAfter` (5 s) or more after their first failure. An unanswered call fails after
-/// `callDeadline` (4 s).
+/// `callDeadline` (4 s). Neither time applies to a node's calls to itself, and history gets longer ones.
 extension IngestCore {
-    /// The readings of one entry that wait in the same queue.
-    struct Chunk: Hashable, Sendable {
-        let position: LogPosition
-        /// Indices into the entry, in ascending order.
-        let readings: [UInt32]
-        var trouble: Trouble
-    }
-
-    /// The failure history of a chunk. It is kept when the chunk moves to another owner.
-    struct Trouble: Hashable, Sendable {
-        /// When a call with these readings first failed, or they first had no owner.
-        var since: Moment?
-        /// How many owners were lost during calls with these readings, and the last one, so that retries count once.
-        var ownersLost = 0
-        var lastLost: Owner?
-    }
-
-    /// The chunks queued for one owner, in log order.
-    struct CallQueue: Hashable, Sendable {
-        var chunks: [Chunk] = []
-        var outstanding: CallNumber?
-        /// Earliest time for a retry after a failed call.
-        var heldUntil = Moment(microseconds: .min)
-        /// Start of the current run of failed calls, or nil if the last call succeeded.
-        var failingSince: Moment?
-    }
-
-    /// A call in flight. `refs[i]` locates the call's reading `i` in the window.
-    struct Call: Hashable, Sendable {
-        let owner: Owner
-        let chunks: [Chunk]
-        let refs: [Ref]
-        let parts: [ScoreCall.Part]
-        let deadline: Moment
-    }
-
-    struct Ref: Hashable, Sendable {
-        let position: LogPosition
-        let reading: UInt32
-    }
-
     mutating func callOwners(_ now: Moment, _ effects: inout [Effect]) {
         // Start no calls while the log is retiring, so that pending ones finish and their verdicts reach the log.
         guard !phase.isRetiring else { return }
         endPauses(now)
+        callForHistory(now, &effects)
         for owner in ring.owners {
             guard let queue = queues[owner], queue.outstanding == nil, !queue.chunks.isEmpty, queue.heldUntil <= now
             else { continue }
             if awaitsMore(queue, now) { continue }
-            let chunks = takeChunks(of: owner)
+            // Entries that the checkpoint has passed are no longer in memory and need no verdict.
+            let taken = queues[owner]?.take(isOwn: owner.name == node, limits) ?? []
+            let chunks = taken.filter { window.index(at: $0.position) != nil }
             if !chunks.isEmpty { effects.append(.call(owner, makeCall(to: owner, with: chunks, now))) }
         }
+    }
+
+    /// Sends one owner's share of the next record of history, once all readings before it have their verdicts.
+    private mutating func callForHistory(_ now: Moment, _ effects: inout [Effect]) {
+        guard !history.isIdle, !calls.values.contains(where: \.isHistory) else { return }
+        place(history.advance(in: window), now)
+        let others = queues.values.map(\.chunks) + calls.values.map(\.chunks) + [held, ownerless]
+        guard let first = history.first, let index = window.index(at: first.position),
+            others.allSatisfy({ $0.first?.position ?? first.position >= first.position }),
+            case let parts = divide(first, window[index], now), case .owner(let owner)? = parts.first?.place,
+            queues[owner]?.heldUntil ?? now <= now
+        else { return }
+        history.replaceFirst(with: parts.dropFirst().map(\.chunk))
+        var chunk = parts[0].chunk
+        // An owner that stays deaf must not keep all later readings from the store.
+        chunk.isHistory = now.microseconds(since: queues[owner]?.failingSince ?? now) < limits.historyPatience
+        guard chunk.isHistory else { return place([chunk], now) }
+        effects.append(.call(owner, makeCall(to: owner, with: [chunk], now)))
+    }
+
+    /// Whether this node has owed itself verdicts for too long.
+    package func isScoringStalled(now: Moment) -> Bool {
+        calls.values.contains { $0.owner.name == node && $0.overdueAt <= now }
+    }
+
+    /// Whether readings that have been failing since then are given up.
+    func isOver(_ since: Moment?, _ now: Moment) -> Bool {
+        since.map { max($0, wokeAt).advanced(byMicroseconds: limits.unscoredAfter) <= now } ?? false
     }
 
     /// Whether the call is put off until the end of the append in flight, which brings further readings.
@@ -73,39 +63,25 @@ extension IngestCore {
     private mutating func makeCall(to owner: Owner, with chunks: [Chunk], _ now: Moment) -> ScoreCall {
         callsCount += 1
         let number = CallNumber(callsCount)
-        queues[owner]?.outstanding = number
+        let isHistory = chunks.contains(where: \.isHistory)
+        if !isHistory { queues[owner]?.outstanding = number }
+        var since = now
         var draft = CallDraft(capacity: chunks.reduce(0) { $0 + $1.readings.count })
         for chunk in chunks {
             guard let index = window.index(at: chunk.position) else { continue }
+            if !isHistory { since = min(since, window[index].since) }
             draft.add(chunk.readings, of: window[index].readings, at: chunk.position)
         }
-        var call = ScoreCall(origin: log, writer: caller, number: number)
+        var call = ScoreCall(origin: isHistory ? HistoryLine.origin(of: log) : log, writer: caller, number: number)
         let refs = draft.fill(&call)
         if !detours.isEmpty {
             for part in call.parts { call.note(moves: detours[part.slot]?.moves ?? 0, of: part.slot) }
         }
-        calls[number] = Call(
-            owner: owner, chunks: chunks, refs: refs, parts: call.parts,
-            deadline: now.advanced(byMicroseconds: limits.callDeadline))
+        let deadline = now.advanced(byMicroseconds: isHistory ? limits.historyDeadline : limits.callDeadline)
+        calls[number] = OpenCall(
+            owner: owner, chunks: chunks, refs: refs, parts: call.parts, deadline: owner.name == node ? nil : deadline,
+            overdueAt: since.advanced(byMicroseconds: isHistory ? limits.historyPatience : limits.stalledAfter))
         return call
-    }
-
-    /// Dequeues whole chunks up to the call size limit, and at least one (a record never exceeds the limit).
-    private mutating func takeChunks(of owner: Owner) -> [Chunk] {
-        guard let waiting = queues[owner]?.chunks else { return [] }
-        // Once appends wait for scoring, each client waits for a whole call.
-        let isCrowded = waiting.count >= limits.crowdedChunksMin
-        let most = owner.name == node && !isCrowded ? limits.ownCallReadingsMax : limits.callReadingsMax
-        var count = 0
-        var readings = 0
-        while count < waiting.count, count == 0 || readings + waiting[count].readings.count <= most {
-            readings += waiting[count].readings.count
-            count += 1
-        }
-        // Entries that the checkpoint has passed are no longer in memory and need no verdict.
-        let taken = waiting[..<count].filter { window.index(at: $0.position) != nil }
-        queues[owner]?.chunks = Array(waiting[count...])
-        return taken
     }
 
     mutating func scored(_ number: CallNumber, _ answer: ScoreAnswer, _ now: Moment) {
@@ -131,7 +107,7 @@ extension IngestCore {
     }
 
     /// - Parameter index: The entry index of the previous verdict, used as a lookup hint.
-    private mutating func enter(_ verdict: Verdict, at ref: Ref, _ index: inout Int) {
+    private mutating func enter(_ verdict: Verdict, at ref: ReadingPlace, _ index: inout Int) {
         if index >= window.count || window[index].position != ref.position {
             guard let found = window.index(at: ref.position) else { return }
             index = found
@@ -148,17 +124,12 @@ extension IngestCore {
         guard let call = settle(number) else { return }
         var again: [Chunk] = []
         var lost: [Chunk] = []
-        for chunk in call.chunks {
-            var chunk = chunk
-            let since = chunk.trouble.since ?? now
-            chunk.trouble.since = since
-            if failure == .ownerLost, chunk.trouble.lastLost != call.owner {
-                chunk.trouble.ownersLost += 1
-                chunk.trouble.lastLost = call.owner
-            }
+        let isOwn = call.owner.name == node
+        for var chunk in call.chunks {
+            chunk.trouble.note(failure, of: call.owner, now)
             let isLost =
                 chunk.trouble.ownersLost >= limits.ownersLostMax
-                || since.advanced(byMicroseconds: limits.unscoredAfter) <= now
+                || (!isOwn && !chunk.isHistory && isOver(chunk.trouble.since, now))
             if isLost { lost.append(chunk) } else { again.append(chunk) }
         }
         giveUp(lost)
@@ -166,7 +137,7 @@ extension IngestCore {
         release(number, now)
         guard ring.owners.contains(call.owner) else { return }
         queues[call.owner, default: CallQueue()].heldUntil = now.advanced(byMicroseconds: limits.callRetry)
-        giveUpOnQueue(of: call.owner, now)
+        if !isOwn { giveUpOnQueue(of: call.owner, now) }
     }
 
     /// Abandons all overdue chunks of an unresponsive owner at once, rather than one failed call at a time.
@@ -175,7 +146,7 @@ extension IngestCore {
         let since = queue.failingSince ?? now
         queue.failingSince = since
         var lost: [Chunk] = []
-        if since.advanced(byMicroseconds: limits.unscoredAfter) <= now {
+        if isOver(since, now) {
             let isOld = { (chunk: Chunk) in
                 guard let index = window.index(at: chunk.position) else { return true }
                 return window[index].since.advanced(byMicroseconds: limits.unscoredAfter) <= now
@@ -189,7 +160,8 @@ extension IngestCore {
 
     /// Fails calls that are past their deadline. Late responses to them are ignored.
     mutating func expireCalls(_ now: Moment) {
-        for number in calls.filter({ $0.value.deadline <= now }).keys.sorted() { callFailed(number, .noAnswer, now) }
+        let expired = calls.filter { $0.value.deadline.map { $0 <= now } ?? false }
+        for number in expired.keys.sorted() { callFailed(number, .noAnswer, now) }
     }
 
     /// The chunks' readings stay `unscored`.
@@ -206,30 +178,36 @@ extension IngestCore {
     /// only with an empty ring; `callFailed` handles unresponsive owners.
     mutating func giveUpOnOwners(_ now: Moment) {
         guard hasRing, !ownerless.isEmpty else { return }
-        let isLost = { (chunk: Chunk) in
-            chunk.trouble.since.map { $0.advanced(byMicroseconds: limits.unscoredAfter) <= now } ?? false
-        }
-        let lost = ownerless.filter(isLost)
+        let lost = ownerless.filter { isOver($0.trouble.since, now) }
         guard !lost.isEmpty else { return }
-        ownerless.removeAll(where: isLost)
+        ownerless = ownerless.filter { !isOver($0.trouble.since, now) }
         giveUp(lost)
     }
 
-    /// Queues verdict records for the entries that are now fully scored. Adjacent entries share a record.
+    /// Queues verdict records for the entries that are now fully scored.
     private mutating func recordVerdicts(of positions: [LogPosition]) {
+        verdictRecords += window.verdictRecords(at: positions, readingsMax: limits.recordReadingsMax)
+    }
+}
+
+extension EntryWindow {
+    /// The records of those entries that are fully scored. Adjacent entries share one.
+    fileprivate func verdictRecords(at positions: [LogPosition], readingsMax: Int) -> [LogRecord] {
+        var records: [LogRecord] = []
         var run: (start: LogPosition, verdicts: VerdictBatch)?
         for position in positions {
-            guard let index = window.index(at: position), window[index].isComplete else { continue }
-            let verdicts = window[index].verdicts
+            guard let index = index(at: position), self[index].isComplete else { continue }
+            let verdicts = self[index].verdicts
             if let open = run, open.start + open.verdicts.count == position,
-                open.verdicts.count + verdicts.count <= limits.recordReadingsMax
+                open.verdicts.count + verdicts.count <= readingsMax
             {
                 run?.verdicts.append(0..<verdicts.count, of: verdicts)
             } else {
-                if let open = run { verdictRecords.append(.verdicts(open.start, open.verdicts)) }
+                if let open = run { records.append(.verdicts(open.start, open.verdicts)) }
                 run = (position, verdicts)
             }
         }
-        if let open = run { verdictRecords.append(.verdicts(open.start, open.verdicts)) }
+        if let open = run { records.append(.verdicts(open.start, open.verdicts)) }
+        return records
     }
 }

@@ -41,10 +41,11 @@ extension IngestCore {
     package struct Offer: Hashable, Sendable {
         package let request: RequestID
         package let batch: ReadingBatch
+        /// Whether history waits for room in the `HistoryLine`.
+        let isPaced: Bool
 
-        package init(request: RequestID, batch: ReadingBatch) {
-            self.request = request
-            self.batch = batch
+        package init(request: RequestID, batch: ReadingBatch, isPaced: Bool = true) {
+            (self.request, self.batch, self.isPaced) = (request, batch, isPaced)
         }
     }
 
@@ -91,7 +92,7 @@ extension IngestCore {
 
     /// Whether every accepted reading is stored and no request awaits a response.
     package var isDrained: Bool {
-        waiting.isEmpty && append == nil && !phase.isRetiring
+        waiting.isEmpty && !history.hasOffers && append == nil && !phase.isRetiring
             && (checkpoint.map { end <= $0.position } ?? (end == .start))
     }
 

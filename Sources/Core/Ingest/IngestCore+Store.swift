@@ -243,6 +243,7 @@ extension IngestCore {
         ownerless = []
         calls = [:]
         (detours, holds, held) = ([:], [:], [])
+        history.forgetChunks()
         committing = []
         backfill = nil
         replay = Replay()

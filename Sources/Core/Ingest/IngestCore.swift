@@ -45,7 +45,8 @@ package import Telemetry
 /// 2. **Call in order.** One call is in flight per owner and per slot, with readings in log order. After a ring change,
 ///    only slots with a call in flight to their former owner wait. Owners deduplicate retries. A redirect is followed
 ///    immediately and is not a failure. Readings are stored as `unscored` after losing two owners, or after failing or
-///    waiting on an unresponsive owner for `unscoredAfter` (plus up to one call deadline).
+///    waiting on an unresponsive owner for `unscoredAfter` (plus up to one call deadline). The `HistoryLine` has one
+///    further call in flight. The driver must complete each call to this node itself, because that has no deadline.
 /// 3. **Score once.** Verdicts are appended, without a sync, before they may be evicted from memory. Startup reads the
 ///    log once (`replay`) and scores only the readings that have no verdict in it.
 /// 4. **Store without gaps.** A transaction starts at the checkpoint (the log's row in the store), covers every
@@ -118,13 +119,16 @@ package struct IngestCore: Hashable, Sendable {
     /// Chunks whose slots have no owner on the ring.
     var ownerless: [Chunk] = []
     var queues: [Owner: CallQueue] = [:]
-    var calls: [CallNumber: Call] = [:]
+    var calls: [CallNumber: OpenCall] = [:]
     var callsCount: UInt64 = 0
     /// Slots that their owner on the ring has redirected.
     var detours: [Slot: SlotRedirect] = [:]
     /// The slots that are held back, and their chunks.
-    var holds: [Slot: Hold] = [:]
+    var holds: [Slot: SlotHold] = [:]
     var held: [Chunk] = []
+    var history = HistoryLine()
+    /// When this process last ran again after a stall. The driver sets it, and earlier failures of calls do not count.
+    package var wokeAt = Moment(microseconds: .min)
 
     // Store state.
     package internal(set) var phase = Phase.starting

@@ -57,6 +57,14 @@ package struct IngestLimits: Hashable, Sendable {
     package var commitDelay: Int64 = 200_000
     /// Call timeout in microseconds. It exceeds the slowest healthy call, one to a slot that is warming up.
     package var callDeadline: Int64 = 4_000_000
+    /// The timeout of a call with history, which may wait for many first models. Owners cache verdicts for longer.
+    package var historyDeadline: Int64 = 20_000_000
+    /// For how long an owner may answer nothing until its history is treated like live readings, in microseconds.
+    package var historyPatience: Int64 = 60_000_000
+    /// Senders of history wait while the log would have more than this many of its readings without a verdict.
+    package var historyReadingsMax = 32_768
+    /// Scoring has stalled if a live reading has waited for this node's own verdict for this many microseconds.
+    package var stalledAfter: Int64 = 10_000_000
     /// Delay before calling an owner again after a failed call, in microseconds.
     package var callRetry: Int64 = 100_000
     /// Retry delay for a slot that moved to a node not yet in the ring, in microseconds. A new ring ends the wait and

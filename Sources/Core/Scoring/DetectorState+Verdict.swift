@@ -2,7 +2,7 @@ import Detection
 import Telemetry
 
 extension DetectorState {
-    /// Scores a reading with its metric's model, or adds it to the training set of the first one.
+    /// Scores a reading with its metric's model. Without one, the rules judge it and it joins the first training set.
     /// - Parameter isLate: The reading is not newer than this state, and so teaches nothing.
     mutating func verdict(
         on reading: SeriesState.Arrival, of series: Series, isLate: Bool, _ models: inout ModelRegistry
@@ -13,17 +13,11 @@ extension DetectorState {
             return Verdict(result: .normal, score: 0, model: Detector.errorModel, isLate: true)
         }
         guard let model = models.rememberedModel(for: series.metric) else {
-            let error = isLate ? nil : learn(reading.value, at: reading.time, isInvalid: isInvalid)
-            if let error, let reason = error.text {
-                return Verdict(
-                    result: .anomaly, score: error.score, model: Detector.errorModel, isLate: reading.isHistory,
-                    reason: reason)
-            }
-            // An error must not spoil the first model, nor delay it.
-            if !isLate, let value = error == nil ? reading.value : measurement {
-                _ = models.observe(value, at: reading.time, series: series)
-            }
-            return Verdict(result: .learning, score: 0, model: .none, isLate: isLate || reading.isHistory)
+            if isLate { return Verdict(result: .learning, score: 0, model: .none, isLate: true) }
+            let (verdict, sample) = judgeUntrained(
+                reading.value, at: reading.time, isInvalid: isInvalid, isHistory: reading.isHistory)
+            if let sample { _ = models.observe(sample, at: reading.time, series: series) }
+            return verdict
         }
         if isLate { return model.verdict(model.assess(reading.value, at: reading.time, frozen: self), isLate: true) }
         // Passing the state copies it.

@@ -79,6 +79,10 @@ extension SeriesState {
             rhythm.unheardFor = unheardFor
         }
         guard let time, let other = stored.time else { return }
+        if other < time, stored.detector.knowsMore(than: detector) {
+            detector = stored.detector
+            unsaved.noteNews()
+        }
         // Old readings that are newer than a live series' latest are no history.
         let isLive = verdict.isLate && other < time && stored.isLive(at: lastHeard)
         if isLive {

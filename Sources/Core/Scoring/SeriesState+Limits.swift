@@ -38,6 +38,13 @@ struct Vigil: Hashable, Sendable {
     var isFound = false
     /// The spans that wait to be compared with the store, the present one last.
     var rechecks: [Recheck] = []
+
+    /// The time from a reading's arrival until its `for` runs out.
+    /// - Parameter left: What was left of the `for` at the time of the reading.
+    fileprivate static func wait(_ left: Int64, heldFor: Int64) -> Int64 {
+        let left = min(max(0, left), AlarmLimit.patienceMax)
+        return max(left - heldFor, min(left, SeriesState.backlogGrace))
+    }
 }
 
 /// Checks readings against the limits of their series, and runs each limit's `for` (docs/develop/decisions/0042).
@@ -90,6 +97,7 @@ extension SeriesState {
     func modelToEnd(of series: Series, _ index: LimitIndex) -> ModelID? {
         if verdict.model == Detector.errorModel { return ModelID.none }
         if AlarmLimit.priority(of: verdict.model) != nil { return verdict.model }
+        if verdict.result == .anomaly, verdict.model == Detector.untrained.id { return verdict.model }
         return isAwaited ? index.limits(of: series).first?.model : nil
     }
 
@@ -123,7 +131,7 @@ extension SeriesState {
         guard let due = limits.nextDue(known) else { return broken }
         let heldFor = age(of: reading)
         if heldFor > 0 { keepVigil { $0.heldFor = heldFor } }
-        watched.due = now.advanced(byMicroseconds: Self.wait(due.microseconds(since: reading.time), heldFor: heldFor))
+        watched.due = now.advanced(byMicroseconds: Vigil.wait(due.microseconds(since: reading.time), heldFor: heldFor))
         return broken
     }
 
@@ -152,13 +160,6 @@ extension SeriesState {
         let step = reading.time.microseconds(since: time)
         let pause = reading.receivedAt.microseconds(since: lastHeard)
         return max(0, step / 2 > pause ? reading.lag : min(reading.lag, max(0, pause) - step))
-    }
-
-    /// The time from a reading's arrival until its `for` runs out.
-    /// - Parameter left: What was left of the `for` at the time of the reading.
-    private static func wait(_ left: Int64, heldFor: Int64) -> Int64 {
-        let left = min(max(0, left), AlarmLimit.patienceMax)
-        return max(left - heldFor, min(left, backlogGrace))
     }
 
     /// Checks a reading that is older than the newest. History counts only if it fills a recent gap of a live series.
@@ -213,7 +214,7 @@ extension SeriesState {
         }
         if limits != before { unsaved.noteNews() }
         watched.due = limits.nextDue(known).map {
-            heardAt.advanced(byMicroseconds: Self.wait($0.microseconds(since: time), heldFor: heldFor))
+            heardAt.advanced(byMicroseconds: Vigil.wait($0.microseconds(since: time), heldFor: heldFor))
         }
         return watched
     }

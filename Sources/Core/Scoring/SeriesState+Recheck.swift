@@ -43,7 +43,9 @@ extension SeriesState {
         let isOnPace = step < Self.hidingStepMin || (rhythm.isRegular && step < rhythm.interval / 2 * 3)
         guard isAwaited || !isOnPace else { return }
         guard !verdict.isLate else {
-            return suspect(from: time.advanced(byMicroseconds: 1), LimitWatch(), through: reading.time, isMissed: false)
+            // What the store has from longer ago is history too, even if it is unscored.
+            let from = max(time, reading.time.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax))
+            return suspect(from: from.advanced(byMicroseconds: 1), LimitWatch(), through: reading.time, isMissed: false)
         }
         suspect(from: time, limits, through: reading.time, isMissed: isAwaited)
     }

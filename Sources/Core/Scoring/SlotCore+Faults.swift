@@ -59,10 +59,8 @@ extension SlotCore {
     /// Call this on every tick, after `takeSilences`. It is usually free.
     /// - Parameter limits: nil on a node to which no device sends. It runs no timers.
     package mutating func takeFaults(_ now: Moment, noticed: Instant, limits: LimitIndex?) -> FaultNews {
-        // After a start or a stall, the readings that would stop a timer may still be on their way.
-        let listens = now.microseconds(since: watch.since) >= SeriesState.backlogGrace
-        if holder == .me, faults.dueAt <= now, listens, let limits, var open = takeOpen() {
-            let sinceRound = faults.roundAt.map { now.microseconds(since: max($0, watch.since)) }
+        if holder == .me, faults.dueAt <= now, watch.caughtUpAt <= now, let limits, var open = takeOpen() {
+            let sinceRound = faults.roundAt.map { watch.listened(from: $0, until: now) }
             let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
             if round { (faults.roundAt, faults.forecasts) = (now, []) }
             faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)

@@ -5,13 +5,17 @@ package import Telemetry
 /// Scores readings in an open slot and caches the verdicts for retries.
 extension SlotCore {
     /// The short way of the event `score` for an open slot, which saves a fleet an allocation or two per reading.
+    /// - Parameter awaitsModels: Stops before the first row that needs a model which is about to be stored.
     /// - Returns: The silences that ended; nil if the slot is not open, and then nothing was done.
     package mutating func scoreIfOpen(
-        _ call: ScoreCall, _ part: ScoreCall.Part, now: Moment, models: inout ModelRegistry, reply: (Verdict) -> Void
+        _ call: ScoreCall, _ part: ScoreCall.Part, now: Moment, models: inout ModelRegistry,
+        awaitsModels: Bool = false, reply: (Verdict) -> Void
     ) -> [SilenceEnd]? {
         guard var open = takeOpen() else { return nil }
         open.quietSince = nil
-        let ended = judge(call, part, &open, now, &models, reply)
+        let ended = judge(call, part, &open, now, &models, awaitsModels, reply)
+        // A tick would start the panels at a point of the history that depends on the machine's speed.
+        if !call.history.isEmpty { open.beginWaitingPanels(now) }
         state = .open(open)
         return ended
     }
@@ -30,7 +34,7 @@ extension SlotCore {
 
     private mutating func judge(
         _ call: ScoreCall, _ part: ScoreCall.Part, _ open: inout Open, _ now: Moment, _ models: inout ModelRegistry,
-        _ reply: (Verdict) -> Void
+        _ awaitsModels: Bool, _ reply: (Verdict) -> Void
     ) -> [SilenceEnd] {
         let replies = open.replies.index(forKey: call.origin)
         var given = replies.map { exchange(&open.replies.values[$0].verdicts, with: []) } ?? []
@@ -46,22 +50,19 @@ extension SlotCore {
         open.fetchStates(of: call, part)
         var row = ContextRow()
         for index in part.readings {
+            let position = call.positions[index]
+            while next < knownCount, given[next].position < position { next += 1 }
+            if awaitsModels, !models.awaited.isEmpty, next == knownCount || given[next].position != position,
+                call.beginsAwaitedRow(at: index, models)
+            {
+                break
+            }
             if index >= row.end, !open.seats.isEmpty {
                 row = open.row(from: index, of: call, before: part.readings.upperBound, &models)
             }
-            let position = call.positions[index]
             let reading = Reading(
                 series: call.series[Int(call.seriesIndices[index])], time: call.times[index], value: call.values[index])
-            while next < knownCount, given[next].position < position { next += 1 }
-            // Prefer the verdict sent to this process run of the origin over one sent to another run.
-            var told: Int?
-            var same = next
-            while same < knownCount, given[same].position == position {
-                let isOwn = given[same].asker.writer == call.writer
-                if given[same].reading == reading, told == nil || isOwn { told = same }
-                same += 1
-            }
-            if let told {
+            if next < knownCount, let told = given[next..<knownCount].index(of: reading, at: position, call.writer) {
                 reply(given[told].verdict)
                 given[told].asker = given[told].asker.following(asker)
                 continue
@@ -174,4 +175,13 @@ extension SlotCore.Open {
     }
 
     @_optimize(none) private static func keep(_ sum: UInt8) {}
+}
+
+extension ArraySlice<SlotCore.CachedVerdict> {
+    /// Searches the leading verdicts. One that this process run of the origin got is preferred to that of another run.
+    fileprivate func index(of reading: Reading, at position: LogPosition, _ writer: WriterID) -> Int? {
+        let same = prefix { $0.position == position }
+        return same.lastIndex { $0.reading == reading && $0.asker.writer == writer }
+            ?? same.firstIndex { $0.reading == reading }
+    }
 }

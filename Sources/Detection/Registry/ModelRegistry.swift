@@ -6,7 +6,7 @@ package import Telemetry
 /// model, lets the store decide which node's version 1 wins, and activates that one.
 package struct ModelRegistry: Hashable, Sendable {
     /// Maximum number of metrics, needed because devices choose the names. It is far more than a fleet uses and keeps
-    /// training data below 20 MB. Readings of further metrics stay `learning`.
+    /// training data below 20 MB. Further metrics get no model.
     package static let metricsCountMax = 1_000
 
     private enum Entry: Hashable, Sendable {
@@ -24,6 +24,8 @@ package struct ModelRegistry: Hashable, Sendable {
     private static let instancesMax = 50_000
     private var shadows: [Metric: Model] = [:]
     private var shadowScores: [ShadowScore] = []
+    /// The metrics whose training set is complete, and whose further readings wait for the first model.
+    package private(set) var awaited: Set<Metric> = []
 
     /// Maximum buffered shadow scores. Newer ones are dropped when the buffer is full.
     package static let shadowScoresMax = 100_000
@@ -117,18 +119,8 @@ package struct ModelRegistry: Hashable, Sendable {
         return trainer
     }
 
-    /// True if a reading of this metric would begin its learning.
-    package func isNew(_ metric: Metric) -> Bool {
-        entries.count < Self.metricsCountMax && entries[metric] == nil
-    }
-
-    /// The number of readings that each learning metric still needs. Usually empty.
-    package var readingsMissing: [Metric: Int] {
-        entries.compactMapValues { entry in
-            guard case .learning(let trainer) = entry, !trainer.isReady else { return nil }
-            return DetectorTrainer.readingsCount - trainer.count
-        }
-    }
+    /// Lets a metric's readings go on without its first model, because the store has not taken that.
+    package mutating func stopAwaiting(_ metric: Metric) { awaited.remove(metric) }
 
     /// Metrics whose training set is complete and whose first model is still to come, sorted.
     package var metricsToTrain: [(metric: Metric, trainer: DetectorTrainer)] {
@@ -155,6 +147,7 @@ package struct ModelRegistry: Hashable, Sendable {
             entries[name] = nil  // avoids copy-on-write of the trainer's arrays
             trainer.append(value, at: time, series: series)
             entries[name] = .learning(trainer)
+            if trainer.isReady { awaited.insert(name) }
             return trainer.isReady
         case nil:
             guard entries.count < Self.metricsCountMax else { return false }
@@ -174,6 +167,7 @@ package struct ModelRegistry: Hashable, Sendable {
         guard entries[metric] != nil || entries.count < Self.metricsCountMax else { return false }
         names[Self.hash(metric.text.utf8)] = metric
         entries[metric] = .active(model)
+        awaited.remove(metric)
         instances = [:]
         return true
     }

@@ -6,6 +6,22 @@ enum NewSeriesLeap: Rule {
     private static let widths = 2.0
     /// Below this multiple of that distance, one reading may be a peak of the series' own. It takes a second to alarm.
     static let sureFrom = 2.5
+    /// The multiples of that distance that leave no doubt in a series' first hour, and in the rest of its first day.
+    private static let beyondDoubtFrom = (firstHour: 10.0, later: 5.0)
+    /// A machine that works takes at least this many times as much as at rest.
+    private static let workTimes = 10.0
+
+    /// The stricter test for a metric without a model. On its first day, a series may just show a new part of its routine.
+    /// - Parameter isRepeated: The reading before has leapt too.
+    static func isBeyondDoubt(_ leap: Evidence, isRepeated: Bool, _ picture: borrowing SeriesPicture) -> Bool {
+        let (usual, value, age) = (picture.usual, picture.value, picture.memory.age)
+        // It may be one step of a sensor that counts in whole numbers.
+        if value == value.rounded(), abs(leap.direction) < SeriesPicture.stepsMin { return false }
+        guard age < .day else { return true }
+        let hasSwitched = value > workTimes * max(usual.high, -usual.low) || usual.low > workTimes * abs(value)
+        let least = age < .hour ? beyondDoubtFrom.firstHour : beyondDoubtFrom.later
+        return isRepeated && !hasSwitched && leap.ratio >= least
+    }
 
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {
         // After a gap the series may be anywhere in its day.

@@ -72,6 +72,7 @@ actor Alerts {
     /// The cluster's number of active devices at the last count.
     private var activeDevices = 0
     private var countedAt: Moment?
+    private let counts = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
     init(settings: AlertSettings, poster: any AlertPoster, node: Surroundings, seed: UInt64, logger: Logger) {
         self.node = node
@@ -94,6 +95,7 @@ actor Alerts {
             group.addTask { await self.askOwnersAlways() }
             group.addTask { await self.composeAlways() }
             group.addTask { await self.storeAgainAfterSteps() }
+            group.addTask { await self.countDevicesAlways() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
             }
@@ -217,9 +219,9 @@ actor Alerts {
     private func perform(_ order: Order) async {
         switch order {
         case .look(let request):
+            if request.isFull { counts.continuation.yield() }
             let (read, failure) = await look(request)
             note(failure)
-            if request.isFull { await countDevices() }
             if var read {
                 read.activeDevices = activeDevices
                 if request.isFull { (read.deleted, read.retired) = await removals() }
@@ -247,11 +249,14 @@ actor Alerts {
     }
 
     /// Counts active devices. Rate-limited because it queries every node and failed polls repeat often.
-    private func countDevices() async {
-        let now = node.clock.moment
-        if let countedAt, now < countedAt.advanced(byMicroseconds: core.limits.lookEvery) { return }
-        countedAt = now
-        activeDevices = await node.activeDevices()
+    /// Counts in its own task, because the alarm about stalled scoring must not wait for the scoring role.
+    private func countDevicesAlways() async {
+        for await _ in counts.stream {
+            let now = node.clock.moment
+            if let countedAt, now < countedAt.advanced(byMicroseconds: core.limits.lookEvery) { continue }
+            countedAt = now
+            activeDevices = await node.activeDevices()
+        }
     }
 
     private nonisolated func look(_ request: AlertPoll.Request) async -> (AlertPoll?, StoreError?) {

@@ -61,20 +61,7 @@ extension Node: ModelService {
     }
 
     /// Loads the store's serving models if the registry has changed since the last poll.
-    func takeModels() async {
-        guard store.isReachable, let revision = try? await store.modelsRevision(),
-            modelsRevision.withLock({ $0 }) != revision, let versions = try? await store.servingVersions(),
-            let missing = await scoring.whenLocal({ $0.missing(of: versions) })
-        else { return }
-        var rows: [ModelRow] = []
-        for version in missing {
-            guard let row = try? await store.model(of: version.metric, version: version.model.version) else { return }
-            rows.append(ModelRow(version, document: row.document))
-        }
-        let found = rows
-        await scoring.whenLocal { $0.load(found, serving: versions) }
-        modelsRevision.withLock { $0 = revision }
-    }
+    func takeModels() async { await scoring.whenLocal { await $0.takeModels() } }
 
     /// Runs scheduled training. The leader calls this after each pruner run.
     func trainWhatIsDue() async {

@@ -40,6 +40,7 @@ extension Ingest {
             owners.contains($0.key) && now.microseconds(since: $0.value) < Self.failedCallKept
         }
         condition.unansweringOwners = unanswering.keys.map(\.name)
+        condition.isScoringStalled = core.isScoringStalled(now: now)
         return condition
     }
 

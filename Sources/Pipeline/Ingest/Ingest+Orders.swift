@@ -78,9 +78,14 @@ extension Ingest {
         }
     }
 
+    private static let historyDeadline = Duration.microseconds(IngestLimits().historyDeadline)
+
     private nonisolated func call(_ owner: Owner, _ call: ScoreCall) async {
         do {
-            let reply = try await scoring(owner).score(call)
+            let deadline = call.history.isEmpty ? ClusterActorSystem.deadline : Self.historyDeadline
+            let reply = try await ClusterActorSystem.$deadline.withValue(deadline) {
+                try await scoring(owner).score(call)
+            }
             await called(owner, .scored(call.number, reply.answer))
         } catch {
             if !Task.isCancelled {

@@ -61,6 +61,7 @@ package actor Ingest {
     var isRetirementStuck = false
     private var backlogAge = BacklogAge()
     private var refusedAt: Moment?
+    private var steppedAt: Moment?
     private var isStarted = false
     private var isStopped = false
     /// Whether `drain` should return without waiting.
@@ -68,6 +69,8 @@ package actor Ingest {
 
     /// How often the core's deadlines are checked.
     package static let tickPeriod = Duration.milliseconds(50)
+    /// A longer gap between two events, in microseconds, means that the process stood still.
+    private static let pauseMax: Int64 = 2_000_000
     /// Maximum size of one log read, in bytes.
     package static let readBytesMax = 1 << 20
     /// Maximum number of refused batches that wait to be judged. Older ones give way.
@@ -122,22 +125,23 @@ package actor Ingest {
         }
     }
 
-    /// Returns when the batch is synced to this node's disk, and to a peer's if `--copies` asks for that.
+    /// Returns when the batch is synced to this node's disk, and to a peer's if `--copies` asks for that. The node's own
+    /// readings come this way, and their history does not wait for room: what they are derived from has waited.
     package func accept(_ batch: ReadingBatch) async throws(AcceptError) {
         guard !isStopped else { throw .draining }
         let refusal = await withCheckedContinuation { continuation in
-            step(.offered([enter(batch) { continuation.resume(returning: $0) }]))
+            step(.offered([enter(batch, isPaced: false) { continuation.resume(returning: $0) }]))
         }
         if let refusal { throw refusal }
     }
 
     private func enter(
-        _ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void
+        _ batch: ReadingBatch, isPaced: Bool = true, answer: @escaping @Sendable (AcceptError?) -> Void
     ) -> IngestCore.Offer {
         requestsCount += 1
         let request = IngestCore.RequestID(requestsCount)
         requests[request] = (batch, answer)
-        return IngestCore.Offer(request: request, batch: batch)
+        return IngestCore.Offer(request: request, batch: batch, isPaced: isPaced)
     }
 
     /// Batches queued for this actor, so that one wake-up handles them all.
@@ -254,7 +258,9 @@ package actor Ingest {
 
     package func step(_ event: IngestCore.Event) {
         if !exchange(&isStarted, with: true) { step(.started(log.found)) }
-        for effect in core.handle(event, now: clock.moment) {
+        let now = clock.moment
+        if now.microseconds(since: exchange(&steppedAt, with: now) ?? now) > Self.pauseMax { core.wokeAt = now }
+        for effect in core.handle(event, now: now) {
             switch effect {
             case .acknowledge(let accepted): answer(accepted, nil)
             case .refuse(let refused, let error): answer(refused, error)

@@ -11,8 +11,9 @@ struct LiveFeed {
     static let keptMax = 20_000
     /// Maximum number of rows in one reply.
     static let answerMax = 5_000
-    /// How long buffering continues after the last poll, in microseconds.
-    static let watchedFor: Int64 = 3_000_000
+    /// How long buffering continues after the last poll, in microseconds. It outlasts a stall of the alert sender, which
+    /// hears of faults in late uploads only from here.
+    static let watchedFor: Int64 = 600_000_000
 
     private struct Entry {
         let reading: LiveReading

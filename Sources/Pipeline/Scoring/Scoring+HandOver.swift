@@ -126,7 +126,8 @@ extension Scoring {
     private func loadModels(for states: some Sequence<SlotState>) async {
         let isLacking = states.contains { state in
             state.series.contains {
-                ![.none, SeriesRole.storedModel, StateWatch.model].contains($0.value.verdict.model)
+                ![.none, SeriesRole.storedModel, StateWatch.model, Detector.untrained.id]
+                    .contains($0.value.verdict.model)
                     && models.model(for: $0.key.metric) == nil
             }
         }

@@ -1,6 +1,7 @@
 import Core
 import CoreMetrics
 import Detection
+import Distributed
 import Formats
 import Logging
 import Platform
@@ -13,7 +14,7 @@ extension Scoring {
     static let trainRetry: Int64 = 5_000_000
 
     /// The store's serving versions that are not loaded on this node.
-    package func missing(of versions: [ModelVersion]) -> [ModelVersion] {
+    private func missing(of versions: [ModelVersion]) -> [ModelVersion] {
         versions.filter { version in
             switch version.role {
             case .active: models.model(for: version.metric)?.id != version.model
@@ -45,26 +46,40 @@ extension Scoring {
         for metric in models.shadowed where !shadowed.contains(metric) { models.put(shadow: nil, for: metric) }
     }
 
-    /// How often a call that waits for a metric's first model looks for it.
-    static let trainLook = Duration.milliseconds(2)
-
-    /// Briefly waits for the first models of metrics whose training set is complete, once per metric.
-    func pauseForTraining() async {
-        let waited = Set(models.metricsToTrain.map(\.metric)).subtracting(pausedFor)
-        guard !waited.isEmpty, clock.moment >= trainAgainAt else { return }
-        pausedFor.formUnion(waited)
-        trainingWakes.yield()
-        let begin = clock.moment
-        let end = trainingPatience.deadline(begin)
-        defer { trainingPatience.noteWait(since: begin, clock.moment) }
-        while waited.contains(where: { models.model(for: $0) == nil }), clock.moment < min(end, trainAgainAtOr(end)) {
-            guard (try? await Task.sleep(for: Self.trainLook)) != nil else { return }
+    /// Loads the store's serving models if the registry has changed since the last poll.
+    package func takeModels() async {
+        guard store.isReachable, let revision = try? await store.modelsRevision(), modelsRevision != revision,
+            let versions = try? await store.servingVersions()
+        else { return }
+        var rows: [ModelRow] = []
+        for version in missing(of: versions) {
+            guard let row = try? await store.model(of: version.metric, version: version.model.version) else { return }
+            rows.append(ModelRow(version, document: row.document))
         }
+        load(rows, serving: versions)
+        modelsRevision = revision
     }
 
-    /// Ends the wait early if training failed, since the retry comes much later.
-    private func trainAgainAtOr(_ end: Moment) -> Moment {
-        trainAgainAt > clock.moment ? clock.moment : end
+    /// Waits for the stored states and for other owners' first models, unless the store fails.
+    func prepare(forHistory call: ScoreCall) async throws(ScoringError) {
+        for part in call.parts {
+            while !isWarmStuck, slots[Int(part.slot.number)].status().awaitsRows { try await pause() }
+        }
+        guard handOver.ring?.owners.count != 1, call.series.contains(where: { models.model(for: $0.metric) == nil })
+        else { return }
+        await takeModels()
+    }
+
+    func waitForModels(of call: ScoreCall) async throws(ScoringError) {
+        guard !models.awaited.isEmpty else { return }
+        trainingWakes.yield()
+        let names = Set(call.series.map { models.modelName(of: $0.metric) })
+        while waits.mayWait(call), !models.awaited.isDisjoint(with: names) { try await pause() }
+    }
+
+    private func pause() async throws(ScoringError) {
+        guard !isStopped, !Task.isCancelled else { throw .stopped }
+        await withCheckedContinuation { waits.add($0) }
     }
 
     /// Trains and registers metrics whose training set is complete. No lease is needed: the first node to insert
@@ -73,28 +88,15 @@ extension Scoring {
     package func trainReady() async {
         for (metric, trainer) in models.metricsToTrain {
             // After one failure, the remaining metrics would only wait for the same store.
-            guard clock.moment >= trainAgainAt else { return }
-            guard inTraining.insert(metric).inserted else { continue }
-            await train(metric, trainer)
-            inTraining.remove(metric)
+            if clock.moment >= trainAgainAt, models.trainer(for: metric) != nil { await train(metric, trainer) }
+            models.stopAwaiting(metric)
+            waits.wake()
         }
     }
 
     private func train(_ metric: Metric, _ trainer: DetectorTrainer) async {
-        let detector = trainer.trainFirst(of: metric)
         do {
-            let row = ModelRow(
-                ModelVersion(
-                    metric: metric, model: detector.id, role: .active, trainedAt: clock.instant,
-                    readings: UInt64(DetectorTrainer.readingsCount)),
-                document: try ModelDocument.encode(.detector(detector)))
-            let active: Model
-            if let winner = try await store.insertOrLoad(first: row) {
-                active =
-                    winner.document == row.document ? .detector(detector) : try ModelDocument.decode(winner.document)
-            } else {
-                active = try await addBehindOthers(.detector(detector), for: metric)
-            }
+            let active = try await FirstTraining(store: store, clock: clock).register(trainer, for: metric)
             activate(active, for: metric)
             NodeMetrics.modelsTrained.increment()
             logger.notice("a metric has its first model", metadata: ["model": "\(active.id)"])
@@ -107,52 +109,5 @@ extension Scoring {
                 "a model could not be registered; retrying",
                 metadata: ["metric": "\(metric)", "reason": "\(error)"])
         }
-    }
-
-    /// Adds the model as the next version and activates it, for a metric that has only inactive versions.
-    private func addBehindOthers(_ model: Model, for metric: Metric) async throws -> Model {
-        let newest = try await store.modelVersions(of: metric, limit: 1).first?.model.version ?? 0
-        let next = model.renamed(ModelID(name: metric.text, version: newest &+ 1))
-        let version = ModelVersion(
-            metric: metric, model: next.id, role: .active, trainedAt: clock.instant,
-            readings: UInt64(next.readingsCount))
-        let isAdded = try await store.add(ModelRow(version, document: try ModelDocument.encode(next)))
-        guard isAdded else { throw StoreError(.conflict(nil), "another node took version \(next.id.version)") }
-        return next
-    }
-}
-
-/// Scans a call for the reading that completes a metric's training set.
-///
-/// Late readings do not count for training, so the scan may stop too early, but never too late.
-struct TrainingWatch {
-    private var missing: [Metric: Int]
-    /// The last metric that needs no training, which saves its next reading the look-ups.
-    private var settled: Metric?
-    /// Whether a training set may have been completed since the scan began.
-    private(set) var mayBeComplete = false
-
-    init(_ models: ModelRegistry) {
-        missing = models.readingsMissing
-    }
-
-    /// Splits a part after the reading that completes a training set.
-    mutating func split(
-        _ part: ScoreCall.Part, of call: ScoreCall, _ models: ModelRegistry
-    ) -> (ScoreCall.Part, ScoreCall.Part?) {
-        for (count, index) in part.readings.enumerated() {
-            let own = call.series[Int(call.seriesIndices[index])].metric
-            if own == settled { continue }
-            let metric = models.modelName(of: own)
-            guard let left = missing[metric] ?? (models.isNew(metric) ? DetectorTrainer.readingsCount : nil) else {
-                settled = own
-                continue
-            }
-            missing[metric] = left - 1
-            guard left <= 1 else { continue }
-            mayBeComplete = true
-            return count + 1 < part.readings.count ? part.split(after: count + 1) : (part, nil)
-        }
-        return (part, nil)
     }
 }

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Distributed
 import Logging
 import Platform
@@ -7,23 +8,18 @@ import Telemetry
 
 /// Slots that warm up, and the calls that wait for them.
 extension Scoring {
-    /// How long a call waits for its slots, in microseconds: the origin's timeout. As long as ticks run, slots open
-    /// much sooner, with or without the store's rows.
-    static let answerPatience = IngestLimits().callDeadline
     /// Maximum number of tombstones per read: the capacity of 64 slots. Most slots have none.
     static let warmTombstonesMax = SlotCore.tombstonesMax * 64
 
-    /// A call waiting for slots that are still warming up.
+    /// A call waiting for slots that are still warming up. They open within `SlotCore.warmUpTimeout`.
     struct PendingCall {
         var answer: ReplyAssembly
-        let deadline: Moment
         /// The call's result. Final once set.
         var result: Result<ScoreAnswer, ScoringError>?
         /// Set once the call has been passed to all its slots.
         var continuation: CheckedContinuation<Result<ScoreAnswer, ScoringError>, Never>?
 
-        init(_ call: ScoreCall, _ judged: [ScoreCall.Part], _ verdicts: VerdictBatch, since now: Moment) {
-            deadline = now.advanced(byMicroseconds: Scoring.answerPatience)
+        init(_ call: ScoreCall, _ judged: [ScoreCall.Part], _ verdicts: VerdictBatch) {
             answer = ReplyAssembly(readingsCount: call.count)
             for part in judged { answer.add(part, part.readings.map { verdicts[$0] }) }
         }
@@ -109,7 +105,7 @@ extension Scoring {
     /// While no slot is warming up, each slot is ticked once per this many ticks.
     private static let ticksPerSlot = 5
 
-    /// Checks the deadlines of slots and waiting calls, and detects silences. Visits every slot while any is warming
+    /// Checks the deadlines of slots, and detects silences. Visits every slot while any is warming
     /// up, because calls are waiting then; otherwise a fifth of them in rotation.
     package func tick() {
         let count = isWarming ? slots.count : (slots.count + Self.ticksPerSlot - 1) / Self.ticksPerSlot
@@ -122,7 +118,7 @@ extension Scoring {
             tickFrom = (tickFrom + 1) % slots.count
         }
         forgetUnaskedRows()
-        for ticket in pending.filter({ $0.value.deadline <= clock.moment }).keys { settle(ticket, .failure(.late)) }
+        waits.tick(isTraining: !models.awaited.isEmpty)
         resumeOpenWaiters()
         resumeGiftWaiters()
     }
@@ -137,6 +133,7 @@ extension Scoring {
     package func stop() {
         isStopped = true
         for ticket in pending.keys { settle(ticket, .failure(.stopped)) }
+        waits.wake()
         resumeOpenWaiters()
         resumeGiftWaiters()
     }

@@ -20,12 +20,10 @@ package distributed actor Scoring {
     let store: any ReadingStore & SilenceStore & FaultStore & ModelStore
     let clock: SystemClock
     let logger: Logger
-    /// Metrics whose first model is being trained or stored.
-    var inTraining: Set<Metric> = []
     var trainAgainAt = Moment(microseconds: .min)
-    /// Metrics for whose model a call has paused already.
-    var pausedFor: Set<Metric> = []
-    var trainingPatience = TrainingPatience()
+    var waits = CallWaits()
+    /// The revision of the store's models that are loaded here.
+    var modelsRevision: UInt64?
     /// Signals the node to run `trainReady`. Repeated signals are coalesced.
     package let trainingOrders: AsyncStream<Void>
     package let trainingWakes: AsyncStream<Void>.Continuation
@@ -107,9 +105,9 @@ package distributed actor Scoring {
 
     /// Scores a call's readings, each only once even if the call is retried.
     ///
-    /// When a reading completes a metric's training set, the call pauses for the first model, so that the following
-    /// readings are scored by it however fast they arrive.
+    /// A reading after its metric's training set waits for the first model, while other calls go on.
     package distributed func score(_ call: ScoreCall) async throws -> ScoreReply {
+        if !call.history.isEmpty { try await prepare(forHistory: call) }
         var call = call
         call.arrivedAt = clock.instant
         ticketsCount &+= 1
@@ -119,18 +117,18 @@ package distributed actor Scoring {
         var judged: [ScoreCall.Part] = []
         var isPending = false
         var parts = ArraySlice(call.parts)
-        var training = TrainingWatch(models)
         let derivation = names.formulas.isEmpty ? nil : derivation(of: call)
-        while let part = parts.popFirst() {
-            let (next, rest) = training.split(part, of: call, models)
-            if let rest { parts = [rest] + parts }
-            var effects: [SlotCore.Effect] = []
+        var rest: ScoreCall.Part?
+        while let next = rest.take() ?? parts.popFirst() {
             if !isPending, scoreIfOpen(call, next, into: &verdicts) {
-                judged.append(next)
-            } else {
-                effects = handle(.score(ticket, call, next), in: next.slot)
+                let (done, left) = next.split(after: verdicts.count - next.readings.lowerBound)
+                if !done.readings.isEmpty { judged.append(done) }
+                guard !left.readings.isEmpty else { continue }
+                rest = left
+                try await waitForModels(of: call)
+                continue
             }
-            for effect in effects {
+            for effect in handle(.score(ticket, call, next), in: next.slot) {
                 switch effect {
                 // A cold slot can open at once.
                 case .reply(ticket, _, let given) where !isPending:
@@ -140,7 +138,7 @@ package distributed actor Scoring {
                 case .refuse(ticket, _): throw ScoringError.overloaded(next.slot)
                 case .moved(ticket, _, _) where !isPending:
                     isPending = true
-                    pending[ticket] = PendingCall(call, judged, verdicts, since: clock.moment)
+                    pending[ticket] = PendingCall(call, judged, verdicts)
                     perform(effect)
                 default: perform(effect)
                 }
@@ -148,17 +146,16 @@ package distributed actor Scoring {
             // Slow path for slots that are warming up: assemble the reply part by part from here on.
             if !isPending, verdicts.count < next.readings.upperBound {
                 isPending = true
-                pending[ticket] = PendingCall(call, judged, verdicts, since: clock.moment)
-            }
-            if training.mayBeComplete {
-                await pauseForTraining()
-                training = TrainingWatch(models)
+                pending[ticket] = PendingCall(call, judged, verdicts)
             }
         }
         let answer = isPending ? try await answer(to: ticket) : ScoreAnswer(verdicts: verdicts)
         count(answer.verdicts)
         if let derivation { pass(derivation) }
         if feed.isWatched(clock.moment), answer.moved.isEmpty { feed.note(call, answer.verdicts) }
+        if !models.awaited.isEmpty { trainingWakes.yield() }
+        // The next call of an import may go to another owner, which must find this one's models in the store.
+        if !call.history.isEmpty { try await waitForModels(of: call) }
         return ScoreReply(answer)
     }
 
@@ -166,7 +163,8 @@ package distributed actor Scoring {
         let index = Int(part.slot.number)
         guard
             let ended = slots[index].scoreIfOpen(
-                call, part, now: clock.moment, models: &models, reply: { verdicts.append($0) })
+                call, part, now: clock.moment, models: &models, awaitsModels: waits.mayWait(call),
+                reply: { verdicts.append($0) })
         else { return false }
         noteChange(in: index)
         for end in ended { hearAgain(end) }
@@ -247,7 +245,5 @@ package distributed actor Scoring {
 
 package enum ScoringError: Error, Hashable, Sendable {
     case overloaded(Slot)
-    /// The call's slots were not ready within the origin's timeout.
-    case late
     case stopped
 }

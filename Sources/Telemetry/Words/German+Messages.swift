@@ -70,6 +70,7 @@ extension Language {
         "receiver": "Empfänger",
         "clock": "Uhr",
         "series": "Messreihen",
+        "scoring": "Bewertung",
         "certificate": "Zertifikat",
         "backup": "Sicherung",
         "copies": "Kopien",

@@ -12,6 +12,8 @@ package struct NodeCondition: Sendable {
     package var storeFailure: StoreError?
     /// Whether readings have waited for the store for seconds, and none was stored.
     package var isStalled = false
+    /// Whether readings have waited for this node's own verdicts for too long.
+    package var isScoringStalled = false
     package var storeTroubles: [StoreTrouble] = []
     /// Whether the store is a file on a disk that the node watches, and whether such a disk has refused a write.
     package var isStoreLocal = false
@@ -29,6 +31,7 @@ package struct NodeCondition: Sendable {
     package static let memberPatience: Int64 = 60_000_000
     /// For readings that are on one disk or on none. It outlasts a takeover.
     private static let copiesPatience: Int64 = 10_000_000
+    private static let scoringPatience: Int64 = 20_000_000
 
     package init(node: String) {
         self.node = node
@@ -40,7 +43,15 @@ package struct NodeCondition: Sendable {
                 .disk, of: node + " log", .high, haltsWork: true,
                 "Node \(node) accepts no readings: \($0.withoutFullStop)")
         }
-        return [log, store, copies].compactMap(\.self) + members
+        return [log, scoring, store, copies].compactMap(\.self) + members
+    }
+
+    private var scoring: Trouble? {
+        guard isScoringStalled else { return nil }
+        return Trouble(
+            .scoring, of: node, .high, after: Self.scoringPatience, haltsWork: true,
+            "Node \(node) does not keep up with judging its readings, so alarms come late. "
+                + "Check the load and the memory of its machine, and restart the node if this lasts")
     }
 
     private var store: Trouble? {
@@ -49,7 +60,10 @@ package struct NodeCondition: Sendable {
         {
             return Trouble(.store, of: "damage", .high, haltsWork: true, "The store is damaged: \(damage)")
         }
-        guard storeFailure != nil || isStalled, !(isStoreLocal && isDiskRefusing) else { return nil }
+        // Readings without a verdict do not reach the store, however well it works.
+        guard storeFailure != nil || (isStalled && !isScoringStalled), !(isStoreLocal && isDiskRefusing) else {
+            return nil
+        }
         let effect =
             isLogFull
             ? "The ingest log of node \(node) is full, so it refuses readings"

@@ -29,7 +29,7 @@ struct SilenceWatchTests {
         #expect(silentAt == Self.moment(silent))
     }
 
-    @Test func aStandstillBeginsAnew() {
+    @Test func aStandstillDoesNotCount() {
         for (pause, isStandstill) in [(2.9, false), (3, false), (3.1, true), (600, true)] {
             var watch = SilenceWatch()
             watch.begin(Self.moment(0))
@@ -37,7 +37,7 @@ struct SilenceWatchTests {
             let woken = Self.moment(59 + pause)
             let isDue = watch.look(woken)
             let silentAt = watch.silentAt(heardAt: Self.moment(0), silentAfter: 10_000_000)
-            #expect(silentAt == (isStandstill ? woken.advanced(byMicroseconds: 70_000_000) : Self.moment(70)))
+            #expect(silentAt == (isStandstill ? woken.advanced(byMicroseconds: 11_000_000) : Self.moment(70)))
             #expect(isDue == (pause < 3.1 && pause > 1), "after \(pause) s")
         }
     }

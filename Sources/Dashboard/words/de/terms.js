@@ -37,6 +37,7 @@ export const terms = {
   "broker": "Broker",
   "receiver": "Empfänger",
   "clock": "Uhr",
+  "scoring": "Bewertung",
   "certificate": "Zertifikat",
   "backup": "Sicherung",
   "copies": "Kopien",

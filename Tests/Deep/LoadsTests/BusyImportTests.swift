@@ -1,0 +1,90 @@
+import Foundation
+import Harness
+import Testing
+
+@testable import ProgramKit
+
+extension Serial {
+    /// Imports a wide controller and a fleet of chillers on an idle machine and on a busy one, while freezers thaw.
+    @Suite(.tags(.alone), .timeLimit(.minutes(10))) struct BusyImportTests {
+        private struct Outcome {
+            /// The exported history of each series.
+            var verdicts: [String: String] = [:]
+            var episodes: [String] = []
+            var alarms: [String] = []
+        }
+
+        private static let devices =
+            [("controller", (0..<251).map { "m\($0)" })] + (0..<40).map { ("chiller-\($0)", ["air", "power"]) }
+        private static let (rowsCount, rowsPerRequest, step) = (600, 150, 600)
+
+        @Test func loadChangesNoVerdictAndNoAlarm() async throws {
+            let start = Int(Date().timeIntervalSince1970) - 7 * Plant.day
+            let idle = try await outcome(from: start, busyLoops: 0)
+            let busy = try await outcome(from: start, busyLoops: 8)
+            let differing = idle.verdicts.keys.filter { idle.verdicts[$0] != busy.verdicts[$0] }.sorted()
+            #expect(differing == [])
+            #expect(!idle.episodes.isEmpty && idle.episodes == busy.episodes)
+            #expect(idle.alarms == (0..<4).map { "freezer-\($0) medium" } && idle.alarms == busy.alarms)
+        }
+
+        private func outcome(from start: Int, busyLoops: Int) async throws -> Outcome {
+            let plant = try await Plant(isLive: true)
+            try #require(try plant.ask("PUT", "/limits/frozen", #"{"type":"frozen","high":-15,"for":"0s"}"#) < 300)
+            try #require(try plant.ask("PUT", "/limits/chilled", #"{"type":"air","high":7,"for":"30m"}"#) < 300)
+            let bodies = stride(from: 0, to: Self.rowsCount, by: Self.rowsPerRequest).map { first in
+                let rows = (first..<first + Self.rowsPerRequest).flatMap { messages(of: $0, from: start, plant) }
+                return "[" + rows.joined(separator: ",") + "]"
+            }
+            let slowest = try send(bodies, to: plant, busyLoops: busyLoops)
+            print("beside \(busyLoops) busy loops, a broken limit was told within \(slowest)")
+            var outcome = Outcome()
+            for (device, types) in Self.devices {
+                for type in types {
+                    let text = try plant.node.get("/history?device_id=\(device)&type=\(type)&format=csv&from=0").text
+                    let rows = text.split(whereSeparator: \.isNewline).dropFirst()
+                    let isJudged = !text.contains("unscored") && !rows.dropFirst(256).joined().contains("learning")
+                    #expect(rows.count == Self.rowsCount && isJudged, "\(device) \(type)")
+                    outcome.verdicts["\(device) \(type)"] = text
+                }
+                outcome.episodes += try plant.episodes(of: device).map {
+                    "\(device) \($0.start) \($0.end ?? "") \($0.model) \($0.reason)"
+                }.sorted()
+            }
+            try plant.wait("the stored alarms") { try plant.alarms().count >= bodies.count }
+            outcome.alarms = try plant.alarms().map { "\($0.deviceId) \($0.priority)" }.sorted()
+            await plant.receiver.close()
+            return outcome
+        }
+
+        /// Every seventh series has a fault near the end.
+        private func messages(of row: Int, from start: Int, _ plant: Plant) -> [String] {
+            Self.devices.enumerated().map { number, device in
+                let metrics = device.1.enumerated().map { column, type in
+                    let fault = (500..<510).contains(row) && (number + column) % 7 == 0 ? 12.0 : 0
+                    return #"{"type":"\#(type)","value":\#(((4 + fault + plant.noise()) * 100).rounded() / 100)}"#
+                }.joined(separator: ",")
+                return #"{"device_id":"\#(device.0)","timestamp":\#(start + row * Self.step),"metrics":[\#(metrics)]}"#
+            }
+        }
+
+        /// Breaks a limit right after each request.
+        /// - Returns: The longest time until the receiver heard of that.
+        private func send(_ bodies: [String], to plant: Plant, busyLoops: Int) throws -> Duration {
+            let loops = try (0..<busyLoops).map { _ in
+                try ChildProcess("/bin/sh", ["-c", "while kill -0 $PPID; do :; done"], output: "/dev/null")
+            }
+            defer { for loop in loops { loop.kill() } }
+            let times = try bodies.enumerated().map { number, body in
+                try #require(try plant.ask("POST", "/data?history=true", body) == 202)
+                let thaw = #"{"device_id":"freezer-\#(number)","metrics":[{"type":"frozen","value":-4}]}"#
+                let begin = ContinuousClock.now
+                try #require(try plant.ask("POST", "/data", thaw) == 202)
+                try plant.wait("the thaw") { !plant.messages(of: "freezer-\(number)").isEmpty }
+                return ContinuousClock.now - begin
+            }
+            _ = try plant.node.waitForLedger(within: .seconds(240)) { $0.pending == 0 }
+            return times.max() ?? .zero
+        }
+    }
+}
