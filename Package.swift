@@ -225,7 +225,7 @@ let quickTests: [Target] = [
     tests("StoreTests", ["StoreKit", nioEmbedded]),
     tests("HTTPAPITests", ["APIKit"]),
     tests("MQTTCoreTests", ["Simulation", "Depth"]),
-    tests("MQTTTests", ["MQTT"]),
+    tests("MQTTTests", ["MQTT", "Depth"]),
     tests("ModbusTests", ["Modbus", "Depth"]),
     tests("CommandTests", ["starling"]),
     tests("CorpusTests", ["starling", nioEmbedded]),

@@ -41,6 +41,7 @@ package final class Sink: Service, CustomStringConvertible {
     private static let droppedByRole = "has the role dropped"
 
     package let admission: AdmissionControl
+    package let namesakes = NamesakeWatch()
     let node: any NodeService
     let book: SeriesBook
     private let reporting = Atomic(0)

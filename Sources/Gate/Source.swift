@@ -49,8 +49,10 @@ package struct SourceHost: Sendable {
 
     /// Offers the values to the log, and lists those that are not stored.
     /// - Parameter sender: The address or protocol that `GET /rejected` shows.
+    /// - Parameter isOrigin: Whether `sender` is also the origin of the devices' names.
     /// - Returns: The number of readings that are now durable; nil if the node has no room. Then try again later.
-    package func deliver(_ values: PayloadValues, from sender: String) async -> Int? {
+    package func deliver(_ values: PayloadValues, from sender: String, isOrigin: Bool = true) async -> Int? {
+        if isOrigin { sink.namesakes.note(values.samples.lazy.map { $0.series.device }, from: sender) }
         let gate = sink.gate(of: .anonymous, rating: .eachMessage)
         defer { gate.release() }
         var writer = SampleWriter(receivedAt: node.receiptTime(), through: gate, stamp: node.receiptTime)

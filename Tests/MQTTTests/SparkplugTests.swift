@@ -10,10 +10,10 @@ struct SparkplugTests {
     private static func varint(_ number: UInt64) -> [UInt8] {
         number < 128 ? [UInt8(number)] : [UInt8(number & 127 | 128)] + varint(number >> 7)
     }
-    private static func field(_ number: UInt64, _ value: UInt64?) -> [UInt8] {
+    static func field(_ number: UInt64, _ value: UInt64?) -> [UInt8] {
         value.map { varint(number << 3) + varint($0) } ?? []
     }
-    private static func field(_ number: UInt64, bytes: [UInt8]?) -> [UInt8] {
+    static func field(_ number: UInt64, bytes: [UInt8]?) -> [UInt8] {
         bytes.map { varint(number << 3 | 2) + varint(UInt64($0.count)) + $0 } ?? []
     }
 
@@ -40,7 +40,7 @@ struct SparkplugTests {
 
         init() throws {
             reader = try Interpreter()
-            reader.sparkplug.resume(hasSession: true, at: time, now)
+            reader.sparkplug.resume(hasSession: false, at: time, now)
         }
 
         var time: Instant { Interpreter.receivedAt.advanced(byMicroseconds: seconds * 1_000_000) }
@@ -70,11 +70,11 @@ struct SparkplugTests {
             return repeated
         }
 
-        mutating func changeReader(after pause: Int64) throws {
-            let records = reader.sparkplug.takeRecords().filter { !$0.value.isEmpty }
+        mutating func changeReader(after pause: Int64, hasSession: Bool = true) throws {
+            let records = reader.sparkplug.takeRecords(isFinal: true, now)
             (reader, seconds) = (try Interpreter(), seconds + pause)
-            reader.sparkplug.adopt(records, now)
-            reader.sparkplug.resume(hasSession: true, at: time, now)
+            reader.sparkplug.adopt(records)
+            reader.sparkplug.resume(hasSession: hasSession, at: time, now)
         }
     }
 
@@ -108,7 +108,7 @@ struct SparkplugTests {
         #expect(bench.send("NDEATH", metric("bdSeq", 6)).availability == [:])
         #expect(bench.wait(30) == ["t=5.0", Self.alive])
         #expect(bench.send("NDEATH", metric("bdSeq", 7)).availability == [DeviceID(unchecked: "g/e/d"): false])
-        #expect(bench.wait(300) == [] && bench.reader.sparkplug.takeRecords()["g/e/d"] == "")
+        #expect(bench.wait(300) == [] && bench.reader.sparkplug.takeRecords(bench.now).births["g/e/d"] == "")
         #expect(bench.send("DDATA", metric(nil, alias: 1, 9)).samples == [], "the alias may mean another metric now")
     }
 
@@ -139,12 +139,36 @@ struct SparkplugTests {
         #expect(bench.silent == ["g/e/d"])
     }
 
-    @Test func aValueThatWasOvertakenIsNotRepeated() throws {
+    @Test(arguments: [1_797_628_800_000, 1_797_628_800_900] as [UInt64], [false, true])
+    func aValueThatWasOvertakenIsNotRepeated(time: UInt64, changesReader: Bool) throws {
         var bench = try born()
-        for (value, time) in [(99, 1_797_628_800_500), (2, 1_797_628_800_000)] as [(UInt64, UInt64)] {
-            #expect(bench.send("DDATA", metric(nil, alias: 1, value, Self.field(3, time))).samples.count == 1)
-        }
+        bench.seq = 3
+        bench.send("DDATA", metric(nil, alias: 1, 99, Self.field(3, 1_797_628_800_500)))
+        if changesReader { try bench.changeReader(after: 1) }
+        bench.seq = 2
+        let samples = bench.send("DDATA", metric(nil, alias: 1, 2, Self.field(3, time))).samples
+        let times = samples.compactMap(\.time)
+        #expect(samples.map(\.value) == [2, 99] && times[0] < times[1])
         #expect(bench.wait(60) == ["t=99.0", Self.alive])
+    }
+
+    @Test(arguments: [(0, true), (1, true), (0, false)] as [(UInt64, Bool)])
+    func valuesAndAliasesOutlastAReaderOnlyIfNothingIsLost(lost: UInt64, hasSession: Bool) throws {
+        var bench = try born()
+        try bench.changeReader(after: 600, hasSession: hasSession)
+        bench.seq += lost
+        bench.send("NDATA")
+        let isWhole = lost == 0 && hasSession
+        #expect(bench.wait(60).contains("t=5.0") == isWhole)
+        #expect(bench.send("DDATA", metric(nil, alias: 1, 6)).samples.isEmpty != isWhole)
+        #expect(bench.reader.sparkplug.troubles.isEmpty == isWhole)
+    }
+
+    @Test func aFullQueueMayHaveLostTheLastChange() throws {
+        var bench = try born()
+        bench.seconds += 60
+        for _ in 0..<1_000 { _ = bench.reader.meaning(of: MQTTMessage("x", []), receivedAt: bench.time, bench.now) }
+        #expect(bench.wait(60) == [Self.alive])
     }
 
     @Test func aCompressedPayloadIsRead() throws {
@@ -189,6 +213,13 @@ struct SparkplugTests {
             bench.send("NDATA", metric(nil, alias: 4, nil, template(metric("rpm", 0xFFFF)))).lines == [
                 "g/e M1/rpm=-1.0"
             ])
+        let stale = property("Quality", Self.field(3, 500))
+        let good = template(metric("rpm", 1, property("Quality", Self.field(3, 192))))
+        for end in [stale, stale + template([]), stale + good, Self.field(7, 1)] {
+            #expect(bench.send("NDATA", metric(nil, alias: 4, nil, good)).samples.count == 1)
+            #expect(
+                bench.send("NDATA", metric(nil, alias: 4, nil, end)).samples == [] && bench.wait(60) == [Self.alive])
+        }
     }
 
     @Test(arguments: [(5, true), (600, false)] as [(Int64, Bool)]) func theNextReaderKnowsTheBirth(

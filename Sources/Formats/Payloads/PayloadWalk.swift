@@ -12,9 +12,16 @@ struct PayloadWalk {
         var serial: String?
         /// The unit that stands beside a `value`.
         var unit: String?
+        /// Within an entry of a list: the paths of `Sample.Probe`.
+        var identity: [String]?
+        var usualPaths: [[String]] = []
+        var isLabelled = true
 
         func inside(_ key: String) -> Spot {
-            Spot(path: path + [key], formerPath: formerPath.map { $0 + [key] }, time: time)
+            Spot(
+                path: path + [key], formerPath: formerPath.map { $0 + [key] }, time: time,
+                identity: identity.map { $0 + [key] }, usualPaths: usualPaths.map { $0 + [key] }, isLabelled: isLabelled
+            )
         }
     }
 
@@ -22,8 +29,6 @@ struct PayloadWalk {
     private static let pathBytesMax = 1_024
     /// The names of lists that say only that their entries are past readings.
     private static let logKeys = Set("history data datalog log logs records readings measurements samples values".words)
-    /// The keys by which the entries of a list tell sensors apart.
-    private static let sensorKeys = ["id", "sensor_id", "sensor", "name", "channel", "type"]
     private static let noMeasurement = "is no measurement"
 
     private let payload: JSONTree
@@ -80,30 +85,40 @@ struct PayloadWalk {
         case .array([]) where spot.path.last.map(KeyWords.isFault) == true && sender.name(at: spot.path) != nil:
             // The first fault of the list would else hold for ever.
             take(.text("none"), at: spot.inside("0"))
-        case .array(let items):
-            let names = Self.sensors(of: items)
-            for (index, item) in items.enumerated() {
-                var inner = spot.inside("\(index)")
-                if let names {
-                    (inner.path, inner.formerPath) = (spot.path + [names[index]], inner.formerPath ?? inner.path)
-                }
-                visit(item, at: inner)
-            }
+        case .array(let items): visit(list: items, at: spot)
         default: take(node, at: spot)
         }
     }
 
-    /// The names of a list's entries, if each has its own. Their order may change from one message to the next.
-    private static func sensors(of items: [JSONTree]) -> [String]? {
-        let names = items.compactMap(sensor)
-        return Set(names).count == items.count ? names : nil
+    /// The order of the entries may change from one message to the next, and others may come between them.
+    private mutating func visit(list items: [JSONTree], at spot: Spot) {
+        var entries = ListEntries(items)
+        let nested = items.flatMap { item -> [JSONTree] in if case .array(let inner) = item { inner } else { [] } }
+        let isOnlyGrouped = nested.allSatisfy { !$0.members.isEmpty } && ListEntries(nested).areDistinct
+        for (index, item) in items.enumerated() {
+            var entry = spot.inside("\(index)")
+            if let names = entries.names {
+                (entry.path, entry.formerPath) = (spot.path + [names[index]], entry.formerPath ?? entry.path)
+            }
+            if case .array = item, isOnlyGrouped { entry.identity = spot.identity ?? spot.path }
+            if item.members.isEmpty { visit(item, at: entry) }
+            let (sensor, unit) = (ListEntries.sensor(of: item), item["unit"]?.text)
+            for member in item.members {
+                let (identity, isLabelled) = entries.identify(member.key, at: index)
+                var inner = entry.inside(member.key)
+                inner.identity = (spot.identity ?? spot.path) + [identity, member.key]
+                inner.isLabelled = spot.isLabelled && isLabelled
+                let usual = (identity == sensor ? [identity] : []) + ["\(entries.ranks[index])"]
+                inner.usualPaths = entries.names == nil && isLabelled ? usual.map { spot.path + [$0, member.key] } : []
+                if member.key == "value" { inner.unit = unit }
+                visit(member.value, at: inner)
+            }
+        }
     }
 
     private static func timeKey(of entry: JSONTree) -> String? {
         entry.members.first { Sender.timeKeys.contains($0.key.lowercased()) }?.key
     }
-
-    private static func sensor(of entry: JSONTree) -> String? { sensorKeys.lazy.compactMap { entry[$0]?.shown }.first }
 
     /// Whether the list holds readings with times of their own. Nameless entries of one time are several sensors.
     private func isLog(_ items: [JSONTree], at spot: Spot) -> Bool {
@@ -112,7 +127,7 @@ struct PayloadWalk {
         }
         let times = items.compactMap { item in Self.timeKey(of: item).flatMap { item[$0] } }
         return times.count == items.count
-            && (items.count == 1 || Set(times).count > 1 || Self.sensor(of: items[0]) != nil)
+            && (items.count == 1 || Set(times).count > 1 || ListEntries.sensor(of: items[0]) != nil)
     }
 
     private mutating func visit(entry: JSONTree, _ index: Int, at list: Spot) {
@@ -125,14 +140,17 @@ struct PayloadWalk {
         }
         let isNamed = !(list.path.last.map { Self.logKeys.contains($0.lowercased()) } ?? true)
         var spot = Spot(path: isNamed ? list.path : list.path.dropLast(), time: time)
-        if let sensor = Self.sensor(of: entry) {
+        if let sensor = ListEntries.sensor(of: entry) {
             (spot.path, spot.formerPath) = (spot.path + [sensor], list.path + ["\(index)"])
         }
-        let isNamedByType = Self.sensorKeys.first { entry[$0]?.shown != nil } == "type"
+        if let label = ListEntries.label(of: entry, isNameShared: false), label != ListEntries.sensor(of: entry) {
+            spot.identity = (list.identity ?? list.path) + [label]
+        }
+        let isNamedByType = ListEntries.sensorKeys.first { entry[$0]?.shown != nil } == "type"
         for member in entry.members {
             var inner = spot.inside(member.key)
             // Beside a sensor's name, `type` says what happened.
-            let isName = Self.sensorKeys.contains(member.key) && (member.key != "type" || isNamedByType)
+            let isName = ListEntries.sensorKeys.contains(member.key) && (member.key != "type" || isNamedByType)
             let isKey = member.key == timeKey || spot.formerPath != nil && isName
             if member.key == "value", isNamed || spot.formerPath != nil { inner.path = spot.path }
             if isKey {
@@ -165,6 +183,11 @@ struct PayloadWalk {
         let former = spot.formerPath.flatMap(sender.metric) ?? sender.formerMetric(at: spot.path)
         sample.former = former.map { Series(device: device, metric: $0) }
         sample.probe = spot.serial.flatMap { probe($0, name.family, at: spot.path[0]) }
+        if let own = spot.identity.flatMap(sender.metric) {
+            sample.probe = Sample.Probe(
+                metric: own, kind: spot.isLabelled ? .labelled : .nameless,
+                usual: spot.usualPaths.compactMap(sender.metric))
+        }
         values.add(sample)
     }
 
@@ -172,7 +195,7 @@ struct PayloadWalk {
     private func probe(_ serial: String, _ family: String, at sensor: String) -> Sample.Probe? {
         let kind = sensor.prefix { $0 != "-" && $0 != "_" }
         return Sender.metric([family], in: "\(kind)-\(serial)").map {
-            Sample.Probe(metric: $0, isAlone: kind == sensor)
+            Sample.Probe(metric: $0, kind: kind == sensor ? .alone : .labelled)
         }
     }
 

@@ -3,6 +3,7 @@ package import Telemetry
 /// Collects the samples of a source that has parsed its messages itself.
 package struct SampleWriter {
     private var collector: ReadingCollector
+    private var origins: [String: [DeviceID]] = [:]
 
     /// The parameters are those of `ReadingParser.parse`.
     package init(receivedAt: Instant, through gate: any ReadingGate, stamp: @escaping () -> Instant) {
@@ -27,6 +28,7 @@ package struct SampleWriter {
                 collector.reject(index, "device_id", reason: reason, readings: own.count, of: device)
                 continue
             }
+            if let origin = values.origin { origins[origin, default: []].append(device) }
             var time: Instant??
             for sample in own {
                 guard let (series, placement) = collector.place(sample, index: index, field: "type") else { continue }
@@ -52,5 +54,10 @@ package struct SampleWriter {
         collector.reject(index, field, reason: reason, readings: readings, of: device)
     }
 
-    package consuming func finish() -> ParsedReadings { collector.finish() }
+    package consuming func finish() -> ParsedReadings {
+        let origins = origins
+        var parsed = collector.finish()
+        parsed.origins = origins
+        return parsed
+    }
 }

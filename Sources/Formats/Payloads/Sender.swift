@@ -135,6 +135,33 @@ package struct Sender: Hashable, Sendable {
         }
     }
 
+    /// The system within which the device's name is unique, as a person reads it.
+    /// - Parameter topic: The levels of the MQTT topic; none for a webhook.
+    package func origin(of payload: JSONTree, topic: [Substring] = []) -> String {
+        func below(_ system: String, without others: [Substring]) -> String {
+            let first = device.prefix { $0 != "/" }
+            let levels = topic.prefix { $0 != first }.filter { !others.contains($0) }
+            return levels.isEmpty ? system : "\(system) below \(levels.joined(separator: "/"))"
+        }
+        switch form {
+        case .plain: return topic.isEmpty ? "/ingest/json" : below("MQTT", without: type.split(separator: "."))
+        case .tasmota: return below("Tasmota", without: ["tele"])
+        case .ttn:
+            let application =
+                payload[path: ["end_device_ids", "application_ids", "application_id"]]?.text
+                ?? topic.dropFirst().first.map { String($0.prefix { $0 != "@" }) }
+            return application.map { "TTN application \($0)" } ?? "TTN"
+        case .starling: return "MQTT below starling"
+        case .shellyStatus, .shellyEvent, .shellyFirst: return "Shelly"
+        case .esphome: return "ESPHome"
+        case .zigbee2mqtt: return "Zigbee2MQTT"
+        case .chirpstack: return "ChirpStack"
+        case .statestream: return "Home Assistant"
+        case .collectd: return "collectd"
+        case .ecowitt: return "Ecowitt"
+        }
+    }
+
     func deviceName(in payload: JSONTree) -> String? {
         form == .chirpstack ? payload[path: ["deviceInfo", "deviceName"]]?.text : nil
     }

@@ -70,7 +70,9 @@ package struct WebhookParser: Sendable {
             case .ecowitt: .ecowitt
             case .json: .plain
             }
-        var values = PayloadValues(payload, from: Sender(form, device: name), receivedAt: receivedAt)
+        let sender = Sender(form, device: name)
+        var values = PayloadValues(payload, from: sender, receivedAt: receivedAt)
+        values.origin = sender.origin(of: payload)
         // A station's clock may be unset until it has reached its time server, and it reads no answer.
         if values.hasWrongTime, kind != .ecowitt, !values.samples.isEmpty {
             let reason = "must be RFC 3339 or an epoch, after 2000 and at most 5 minutes ahead: set the sender's clock"

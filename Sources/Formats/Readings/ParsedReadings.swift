@@ -56,6 +56,8 @@ package struct ParsedReadings: Hashable, Sendable {
     package var dropped = 0
     /// The devices that the sender could not reach.
     package internal(set) var offline: [DeviceID] = []
+    /// The devices by `PayloadValues.origin`, where the messages have one.
+    package internal(set) var origins: [String: [DeviceID]] = [:]
 
     package init(
         batch: ReadingBatch, rejected: Int, errors: [ItemError], rejections: [Rejection] = [], retry: RetryPoint? = nil

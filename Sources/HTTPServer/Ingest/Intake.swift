@@ -51,6 +51,10 @@ package final class Intake: Sendable {
             note(error.rejections, from: channel)
             return finish(format.dialect.answer(error.problem))
         }
+        for (origin, devices) in parsed.origins { sink.namesakes.note(devices, from: origin, by: caller) }
+        if let origin = format.origin {
+            sink.namesakes.note(parsed.batch.series.lazy.map { $0.device }, from: origin, by: caller)
+        }
         let loop = channel.eventLoop
         sink.deliver(
             parsed, through: gate, from: { channel.remoteAddress?.ipAddress ?? "" }, mark: format.marked,

@@ -6,6 +6,9 @@ import Telemetry
 protocol WriteFormat: Sendable {
     var dialect: Dialect { get }
 
+    /// The way in that a warning of equal device names shows; nil for history, and if each message has its own.
+    var origin: String? { get }
+
     /// Marks the old readings of a body as history, unless they are a late upload (docs/send/history.md).
     func marked(_ batch: ReadingBatch) -> ReadingBatch
 
@@ -22,6 +25,15 @@ protocol WriteFormat: Sendable {
 }
 
 extension WriteFormat {
+    var origin: String? {
+        switch dialect {
+        case .starling: "/data"
+        case .influx: "line protocol"
+        case .prometheus: "remote write"
+        case .otlp: "OTLP"
+        }
+    }
+
     func marked(_ batch: ReadingBatch) -> ReadingBatch { batch.markedUnlessBuffered() }
     func isGzipped(_ headers: RequestHeaders) throws(Problem) -> Bool { try GzipBody.isPacked(headers) }
 }

@@ -10,6 +10,7 @@ struct PostData: WriteFormat {
     private let isHistory: Bool
 
     var dialect: Dialect { .starling }
+    var origin: String? { isHistory ? nil : "/data" }
 
     init(_ request: Request, parser: ReadingParser) throws(Problem) {
         guard let type = request.headers.contentType else {

@@ -7,6 +7,7 @@ struct PostWebhook: WriteFormat {
     private let parser: WebhookParser
 
     var dialect: Dialect { .starling }
+    var origin: String? { nil }
 
     init(_ request: Request) throws(Problem) {
         let name = request.route?.template.split(separator: "/").last ?? ""

@@ -34,35 +34,41 @@ extension Reader {
 
     func keepRecords() async {
         await every(Self.tickPeriod) {
-            records.note(sleepers: exchange(&sleepers.changes, with: [:]))
-            records.note(interpreter.sparkplug.takeRecords(), in: Sparkplug.recordScope)
-            while case let written = records.nextWrite, !written.isEmpty {
-                try await host.store.put(sourceRecords: written)
-                records.noteWritten(written)
-            }
+            try await writeRecords()
             let now = clock.moment
-            guard records.loadedAt < ownerSince ?? now.advanced(byMicroseconds: -Self.refreshPeriod) else { return }
+            let wanted = sparkplugTurn.since ?? ownerSince ?? now.advanced(byMicroseconds: -Self.refreshPeriod)
+            guard records.loadedAt < wanted else { return }
             adopt(try await host.store.sourceRecords())
             records.loadedAt = now
         }
     }
 
+    private func writeRecords() async throws {
+        records.note(sleepers: exchange(&sleepers.changes, with: [:]))
+        let isFinal = ownerSince == nil && session.isIdle && sparkplugTurn.end()
+        // The broker sends the next reader again what waits for the log.
+        if isFinal || session.pauseReason == nil {
+            let stored = interpreter.sparkplug.takeRecords(isFinal: isFinal, clock.moment)
+            records.note(stored.births, in: Sparkplug.recordScope)
+            records.note(stored.states, in: Sparkplug.stateScope)
+        }
+        while case let written = records.nextWrite, !written.isEmpty {
+            try await host.store.put(sourceRecords: written)
+            records.noteWritten(written)
+        }
+    }
+
     private func adopt(_ stored: [SourceRecord.Key: String]) {
-        var (configs, births, filters): ([String: String], [String: String], Set<String>) = ([:], [:], [])
+        var (configs, sparkplug, filters) = ([String: String](), Sparkplug.Stored(), Set<String>())
         for (key, value) in stored {
             if key.scope == Records.configScope { configs[key.topic] = value }
-            if key.scope == Sparkplug.recordScope { births[key.topic] = value }
+            if key.scope == Sparkplug.recordScope { sparkplug.births[key.topic] = value }
+            if key.scope == Sparkplug.stateScope { sparkplug.states[key.topic] = value }
             if key.scope == clientID, key.topic.utf8.count <= MQTTLimits.stringBytesMax { filters.insert(key.topic) }
         }
         interpreter.discovery.adopt(configs, keeping: Set(records.unsaved.keys.map(\.topic)))
         if interpreter.rules.hasSparkplug {
-            // A reader that has taken over knows more than the store.
-            let isAhead = ownerSince.map { records.loadedAt >= $0 } ?? false
-            if isAhead {
-                interpreter.sparkplug.correct(births)
-            } else {
-                interpreter.sparkplug.adopt(births, clock.moment)
-            }
+            interpreter.sparkplug.adopt(sparkplug)
         }
         records.note(stored: filters)
         sleepers.adopt(stored.keys.filter { $0.scope == Records.sleeperScope }.compactMap { DeviceID($0.topic) })
@@ -74,21 +80,28 @@ extension Reader {
         await every(Self.chorePeriod) { if await !takeRepeats() { try await Task.sleep(for: Self.failurePause) } }
     }
 
-    /// A repetition that finds no room is left out, because the next one says the same.
     func tendSparkplug() async {
         await every(Self.sparkplugPeriod) {
-            guard session.phase == .connected, session.pauseReason == nil else { return }
+            guard session.phase == .connected, session.pauseReason == nil,
+                sparkplugTurn.isReading(loadedAt: records.loadedAt, clock.moment)
+            else { return }
             let (time, now) = (host.node.receiptTime(), clock.moment)
             let chores = interpreter.sparkplug.chores(mayCommand: interpreter.rules.mayAskForRebirth, at: time, now)
             sparkplugTroubles = interpreter.sparkplug.troubles
+            for sample in chores.values.samples { presence.hear(sample.series, expiry: nil, receivedAt: time, now) }
             for device in chores.silent { presence.note(device, isOnline: false, at: time) }
             for command in chores.commands {
                 logger.notice("asking a Sparkplug edge node for a rebirth", metadata: ["topic": "\(command.topic)"])
                 handle(.command(command))
             }
             guard !chores.values.samples.isEmpty || !chores.values.unstored.entries.isEmpty else { return }
-            for sample in chores.values.samples { presence.hear(sample.series, expiry: nil, receivedAt: time, now) }
-            tally.add(await host.deliver(chores.values, from: "mqtt") ?? 0, to: .readings)
+            // Changes that have waited for their turn are among the values.
+            while true {
+                if let count = await host.deliver(chores.values, from: "mqtt", isOrigin: false) {
+                    return tally.add(count, to: .readings)
+                }
+                try await Task.sleep(for: Self.sparkplugPeriod)
+            }
         }
     }
 

@@ -15,6 +15,7 @@ extension Reader {
 
     func ingest(_ messages: [MQTTMessage]) {
         let (node, now) = (host.node, clock.moment)
+        guard !sparkplugTurn.holdsBack(messages, loadedAt: records.loadedAt, now) else { return }
         let receivedAt = node.receiptTime()
         // A device above its rate loses its own messages, so that those of the others need not wait behind them.
         let gate = host.sink.gate(of: .anonymous, rating: .eachMessage)
@@ -43,6 +44,7 @@ extension Reader {
             }
         }
         let parsed = writer.finish()
+        for (origin, devices) in parsed.origins { host.sink.namesakes.note(devices, from: origin) }
         tally.add(parsed.rejected, to: .rejected)
         host.sink.deliver(
             parsed, through: gate, from: { "mqtt" }, execute: Self.execute, done: follow(through: gate))
@@ -77,6 +79,7 @@ extension Reader {
 
     private func finish(_ outcome: IngestOutcome, _ gate: AdmissionGate) {
         gate.release()
+        sparkplugTurn.endBatch()
         post(.ingested(outcome))
     }
 
@@ -85,7 +88,8 @@ extension Reader {
     func takeRepeats() async -> Bool {
         let count = repeats.count
         guard count > 0 else { return true }
-        guard let values = await host.sink.news(among: repeats), let readings = await host.deliver(values, from: "mqtt")
+        guard let values = await host.sink.news(among: repeats),
+            let readings = await host.deliver(values, from: "mqtt", isOrigin: false)
         else { return false }
         tally.add(readings, to: .readings)
         repeats.removeFirst(count)

@@ -43,6 +43,7 @@ actor Reader {
     var log = TroubleLog()
     var isListening = false
     var sparkplugTroubles: [Trouble] = []
+    var sparkplugTurn = SparkplugTurn()
 
     init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost) {
         let (address, flock) = (settings.address, String("\(host.flock)".prefix(8)))
@@ -104,9 +105,11 @@ actor Reader {
                 records.loadedAt >= $0 || $0.advanced(byMicroseconds: Self.recordsPatience) <= now
             }
             takeDiscoveries()
+            if let messages = sparkplugTurn.takeHeldBack() { ingest(messages) }
             handle(.tick(isReader: isReader ?? false))
             showStatus()
-            if let stopAt, session.isIdle || stopAt <= now { return }
+            let isSaved = sparkplugTurn.since == nil && records.unsaved.isEmpty
+            if let stopAt, session.isIdle && isSaved || stopAt <= now { return }
         } while (try? await Task.sleep(for: Self.tickPeriod)) != nil
     }
 
@@ -144,6 +147,7 @@ actor Reader {
     private func noteBeginning(_ version: MQTTVersion, hasSession: Bool) {
         problems.publishAllAgain()
         presence.restartExpiries(clock.moment)
+        if interpreter.rules.hasSparkplug { sparkplugTurn.begin(clock.moment) }
         interpreter.sparkplug.resume(hasSession: hasSession, at: clock.instant, clock.moment)
         logger.notice("connected to the MQTT broker", metadata: ["protocol": "\(version)"])
         if !hasSession, !records.filters.isEmpty {

@@ -5,15 +5,6 @@ import Telemetry
 
 /// What the reader does for Sparkplug between messages, and what it leaves to the next reader.
 extension Sparkplug {
-    /// When a reader of the flock last listened.
-    struct Listening: Sendable {
-        /// When this connection began; nil if the broker had forgotten the session.
-        var resumedAt: Instant?
-        var before = Instant.distantPast
-        var last = Instant.distantPast
-        var written = Instant.distantPast
-    }
-
     struct Chores: Sendable {
         var values = PayloadValues()
         var commands: [Publication] = []
@@ -21,13 +12,12 @@ extension Sparkplug {
     }
 
     static let recordScope = "sparkplug"
+    static let stateScope = "sparkplug-state"
+    /// The pause between two writes of states, and what each metric adds to it, in microseconds.
+    private static let statePause: (least: Int64, each: Int64) = (500_000, 100)
     /// No device has this id, because theirs have a slash.
     private static let listeningKey = "listening"
     private static let listeningPeriod: Int64 = 15_000_000
-    /// After a longer time without a reader, devices no longer count as alive. In microseconds.
-    private static let interruptionMax: Int64 = 60_000_000
-    /// For how long a device counts as alive without a message, once its death may have been lost. In microseconds.
-    private static let presumptionMax: Int64 = 21_600_000_000
     /// For how long a device that is no longer repeated may stay quiet, in microseconds. The pauses of a new device would
     /// never show its silence.
     private static let missingMax: Int64 = 120_000_000
@@ -35,63 +25,47 @@ extension Sparkplug {
     /// Maximum number of requests for a rebirth in one call of `chores`.
     private static let commandsMax = 10
     private static let patience: Int64 = 60_000_000
-    private static let lost =
-        "has skipped messages, so changes are lost: add sparkplug-rebirth to the topics to catch up"
-    private static let unconfirmed =
-        "is read by an older birth, because the broker has lost the session: a rebirth shows whether it still holds"
 
     /// Call this for each new connection.
     mutating func resume(hasSession: Bool, at time: Instant, _ now: Moment) {
-        (listening.resumedAt, listening.before) = (hasSession ? time : nil, listening.last)
-        missing = missing.mapValues { _ in now }
+        listening.connect(hasSession: hasSession, at: time, now)
+        news.missing = news.missing.mapValues { _ in now }
         for name in Array(edges.keys) {
-            edges[name]?.isResumed = false
-            edges[name]?.restartOrder()
-            for id in edges[name].map({ Array($0.devices.keys) }) ?? [] {
-                edges[name]?.devices[id]?.forget(before: Moment(microseconds: .max), now)
-            }
+            edges[name]?.disconnect()
+            // The next connection will have a session again, so this cannot wait.
+            if !hasSession { edges[name]?.resume(after: nil, &news, now) }
         }
     }
 
     /// Call this about once a second while the reader hears the broker.
     mutating func chores(mayCommand: Bool, at time: Instant, _ now: Moment) -> Chores {
-        var chores = Chores()
-        let wasBrief =
-            listening.resumedAt.map { $0.microseconds(since: listening.before) <= Self.interruptionMax } ?? false
-        (listening.last, size) = (time, 0)
+        var (chores, size) = (Chores(), 0)
+        let mayHaveOverflowed = listening.tick(at: time, now)
+        let present = listening.backlog == nil ? Instant(microseconds: time.microseconds / 1_000 * 1_000) : nil
         for name in edges.keys.sorted() {
             guard var edge = edges.removeValue(forKey: name) else { continue }
-            if !exchange(&edge.isResumed, with: true), !edge.devices.isEmpty {
-                edge.wantsRebirth = true
-                // What has come on this connection is certain.
-                if !wasBrief { doubt(&edge, now) { $0.presumedSince != nil } }
-                for id in listening.resumedAt == nil ? Array(edge.devices.keys) : [] {
-                    chores.values.unstored.add(Rejection(.warning, of: id, field: "alias", reason: Self.unconfirmed))
-                }
-            }
-            let isUnanswered = edge.isUnanswered(now)
-            doubt(&edge, now) {
-                isUnanswered || $0.presumedSince.map { now.microseconds(since: $0) > Self.presumptionMax } == true
-            }
-            if edge.closeGap(now) {
-                for id in edge.devices.keys {
-                    chores.values.unstored.add(Rejection(.warning, of: id, field: "seq", reason: Self.lost))
-                }
-            }
-            if mayCommand, chores.commands.count < Self.commandsMax, edge.askForRebirth(now) {
+            edge.resume(after: listening.interruption, &news, now)
+            if mayHaveOverflowed, !edge.isFresh(at: time) { edge.suspend(&news, now) }
+            edge.chores(at: present, &news, now)
+            if mayCommand, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
                 let topic = "\(Self.namespace)/\(name.replacing("/", with: "/NCMD/"))"
                 chores.commands.append(
                     Publication(topic, SparkplugPayload.rebirth(at: UInt64(clamping: time.microseconds / 1_000))))
             }
-            for id in Array(edge.devices.keys) where chores.values.samples.count < PayloadValues.samplesMax {
-                chores.values.samples += edge.devices[id]?.repetitions(at: time, now) ?? []
-            }
             size += edge.devices.values.reduce(0) { $0 + $1.size }
-            // A dead edge node is kept for its last `bdSeq` and its pauses, unless it takes the place of a living one.
-            if !edge.devices.isEmpty || edges.count < Self.edgesMax / 2 { edges[name] = edge }
+            // A dead edge node is kept for its last `bdSeq`, its clock and its pauses, unless it takes the place of a living one.
+            if !edge.devices.isEmpty || edges.count < Self.edgesMax / 2 {
+                edges[name] = edge
+            } else {
+                news.unsaved.insert(name)
+            }
         }
-        chores.silent = missing.filter { now.microseconds(since: $0.value) >= Self.missingMax }.map(\.key)
-        for id in chores.silent { missing[id] = nil }
+        let meaning = exchange(&news.meaning, with: Meaning())
+        let overdue = news.missing.filter { now.microseconds(since: $0.value) >= Self.missingMax }
+        (chores.values, chores.silent, news.size) = (
+            meaning.values, Array(overdue.keys) + meaning.availability.keys, size
+        )
+        for id in chores.silent { news.missing[id] = nil }
         return chores
     }
 
@@ -112,53 +86,63 @@ extension Sparkplug {
         device.split(separator: "/", omittingEmptySubsequences: false).prefix(2).joined(separator: "/")
     }
 
-    private func record(of id: DeviceID) -> String {
-        guard let edge = edges[Self.edge(of: id.text)], let device = edge.devices[id], !device.birth.definitions.isEmpty
-        else { return "" }
-        let tree: JSONTree = [
-            "bdSeq": edge.session.map { .text("\($0)") }, "sure": .boolean(device.isSure), "metrics": device.birth.tree,
-        ]
-        return tree.json
+    func record(of id: DeviceID) -> String { edges[Self.edge(of: id.text)]?.record(of: id) ?? "" }
+
+    /// The births by their devices, and the states by their edge nodes. An empty text removes its record.
+    struct Stored: Sendable {
+        var births: [String: String] = [:]
+        var states: [String: String] = [:]
     }
 
-    /// The records that have changed, by their topics. An empty one is to be removed.
-    mutating func takeRecords() -> [String: String] {
-        var records = Dictionary(uniqueKeysWithValues: exchange(&changed, with: []).map { ($0.text, record(of: $0)) })
-        if size > 0, listening.last.microseconds(since: listening.written) >= Self.listeningPeriod {
-            (records[Self.listeningKey], listening.written) = ("\(listening.last.microseconds)", listening.last)
+    /// The records that have changed and are due.
+    /// - Parameter isFinal: Whether this reader has just ended its reading.
+    mutating func takeRecords(isFinal: Bool = false, _ now: Moment) -> Stored {
+        var stored = Stored()
+        var names = isFinal ? Set(edges.keys) : []
+        for id in exchange(&news.changed, with: []) {
+            stored.births[id.text] = record(of: id)
+            names.insert(Self.edge(of: id.text))
         }
-        return records
+        let pause = Self.statePause.least + Self.statePause.each * Int64(news.size)
+        if !news.unsaved.isEmpty, isFinal || written.states.map({ now.microseconds(since: $0) >= pause }) ?? true {
+            names.formUnion(news.unsaved)
+            written.states = now
+        }
+        news.unsaved.subtract(names)
+        for name in names { stored.states[name] = edges[name]?.state(isFinal: isFinal) ?? "" }
+        let unwritten = listening.last.microseconds(since: written.listening)
+        if isFinal || !names.isEmpty || news.size > 0 && unwritten >= Self.listeningPeriod {
+            written.listening = listening.last
+            stored.births[Self.listeningKey] = "\(listening.last.microseconds)"
+            stored.states[Self.listeningKey] = stored.births[Self.listeningKey]
+        }
+        return stored
     }
 
     /// Replaces what this reader knows by what another one has stored, but for the edge nodes with unsaved news.
-    mutating func adopt(_ records: [String: String], _ now: Moment) {
-        if let time = records[Self.listeningKey].flatMap({ Int64($0) }).map(Instant.init) {
-            (listening.last, listening.written) = (max(listening.last, time), max(listening.written, time))
-            if time < listening.resumedAt ?? .distantPast { listening.before = max(listening.before, time) }
+    mutating func adopt(_ stored: Stored) {
+        func listened(_ records: [String: String]) -> Instant {
+            records[Self.listeningKey].flatMap { JSONTree.text($0).instant } ?? .distantPast
         }
-        let own = Set(changed.map { Self.edge(of: $0.text) })
-        (edges, missing) = (edges.filter { own.contains($0.key) }, [:])
-        for (topic, text) in records where topic != Self.listeningKey && edges.count < Self.edgesMax {
+        listening.adopt(listened(stored.births))
+        written.listening = max(written.listening, listened(stored.births))
+        let own = news.unsaved.union(news.changed.map { Self.edge(of: $0.text) })
+        edges = edges.filter { own.contains($0.key) }
+        for (topic, text) in stored.births where topic != Self.listeningKey {
             let name = Self.edge(of: topic)
-            guard !own.contains(name), let id = DeviceID(topic), let tree = JSONTree(json: text) else { continue }
-            var (edge, device) = (
-                edges.removeValue(forKey: name) ?? SparkplugEdge(),
-                SparkplugDevice(id, birth: SparkplugBirth(tree["metrics"] ?? .null))
-            )
-            device.forget(before: now, now)
-            device.isSure = tree["sure"] == .boolean(true)
-            (edge.devices[id], edge.session, edge.isResumed) = (
-                device, tree["bdSeq"]?.text.flatMap { UInt64($0) }, false
-            )
-            edges[name] = edge
+            guard !own.contains(name), hasRoom(for: name), let id = DeviceID(topic), let tree = JSONTree(json: text)
+            else { continue }
+            edges[name, default: SparkplugEdge(name)].adopt(record: tree, of: id)
+        }
+        news.missing = news.missing.filter { [edges] in
+            edges[Self.edge(of: $0.key.text)]?.devices[$0.key]?.isSure == false
+        }
+        // Release 0.3 writes only births. If it has read since, the states are outdated.
+        guard listened(stored.states) >= listened(stored.births) else { return }
+        for (name, text) in stored.states where name != Self.listeningKey && !own.contains(name) && hasRoom(for: name) {
+            if let tree = JSONTree(json: text) { edges[name, default: SparkplugEdge(name)].adopt(state: tree) }
         }
     }
 
-    /// Marks the records for writing that the store lacks or has otherwise, as after a restore.
-    mutating func correct(_ records: [String: String]) {
-        let ids =
-            edges.values.flatMap(\.devices.keys)
-            + records.keys.filter { $0 != Self.listeningKey }.compactMap(DeviceID.init(_:))
-        changed.formUnion(ids.filter { record(of: $0) != records[$0.text] ?? "" })
-    }
+    private func hasRoom(for name: String) -> Bool { edges.count < Self.edgesMax || edges.keys.contains(name) }
 }

@@ -33,103 +33,54 @@ struct Sparkplug: Sendable {
     /// Maximum number of metrics, devices and edge nodes together, and of edge nodes alone.
     static let sizeMax = 500_000
     static let edgesMax = 10_000
+    static let full =
+        "there are more than \(edgesMax) Sparkplug edge nodes or \(sizeMax) metrics: let the broker withhold some"
 
     var edges: [String: SparkplugEdge] = [:]
-    /// The devices whose records must be written again.
-    var changed: Set<DeviceID> = []
-    /// The devices that are no longer repeated, and since when. Each falls silent unless it sends.
-    var missing: [DeviceID: Moment] = [:]
-    /// An upper bound, which `chores` corrects.
-    var size = 0
-    var listening = Listening()
+    var news = SparkplugNews()
+    var listening = SparkplugListening()
+    /// When the states were last written, and the time of listening that was.
+    var written: (states: Moment?, listening: Instant) = (nil, .distantPast)
 
-    mutating func meaning(of message: MQTTMessage, at topic: Topic, receivedAt: Instant, _ now: Moment) -> Meaning {
+    /// - Returns: Also what the messages say that have waited for this one.
+    mutating func meaning(of raw: MQTTMessage, at topic: Topic, receivedAt: Instant, _ now: Moment) -> Meaning {
         // Sparkplug forbids retained messages, and one may be of any age.
-        guard !message.isRetained else { return Meaning() }
-        guard let id = DeviceID(topic.device) else {
-            return Meaning(fault: (.unreadable, "group, edge node and device together \(PayloadValues.badDevice)"))
-        }
-        let payload: SparkplugPayload
-        do { payload = try SparkplugPayload(message.payload) } catch {
-            if topic.kind == .death, var edge = edges[topic.edge] {
-                doubt(&edge, now) { topic.device == topic.edge || $0.id == id }
-                edges[topic.edge] = edge
+        guard !raw.isRetained else { return Meaning() }
+        guard
+            var edge = edges.removeValue(forKey: topic.edge)
+                ?? (edges.count < Self.edgesMax ? SparkplugEdge(topic.edge) : nil)
+        else { return Meaning(fault: (.unreadable, Self.full)) }
+        defer { if DeviceID(topic.edge) != nil { edges[topic.edge] = edge } }
+        edge.resume(after: listening.interruption, &news, now)
+        var fault: String?
+        if let id = DeviceID(topic.device) {
+            do throws(MetricsFault) {
+                if raw.isTooLarge { throw .tooLarge }
+                let message = SparkplugMessage(
+                    raw: raw, topic: topic, device: id, payload: try SparkplugPayload(raw.payload),
+                    receivedAt: receivedAt,
+                    backlog: listening.backlog)
+                edge.take(message, &news, now)
+                if edge.isFresh(at: receivedAt) { listening.catchUp() }
+            } catch {
+                edge.takeUnreadable(topic, of: id, &news, now)
+                let large =
+                    "the payload has more than \(PayloadValues.samplesMax) metrics, or is too large or too deeply nested"
+                fault = error == .tooLarge ? large : "the payload is not Sparkplug B"
             }
-            let large =
-                "the payload has more than \(PayloadValues.samplesMax) metrics, or is too large or too deeply nested"
-            return Meaning(fault: (.unreadable, error == .tooLarge ? large : "the payload is not Sparkplug B"))
+        } else {
+            edge.passMessage()
+            fault = "group, edge node and device together \(PayloadValues.badDevice)"
         }
-        guard var edge = edges.removeValue(forKey: topic.edge) ?? (edges.count < Self.edgesMax ? SparkplugEdge() : nil)
-        else {
-            return Self.full
-        }
-        defer { edges[topic.edge] = edge }
-        let isOfEdge = topic.device == topic.edge
-        if topic.kind == .death, isOfEdge { return bury(&edge, session: Self.session(in: payload), now) }
-        if topic.kind == .birth, isOfEdge {
-            doubt(&edge, now) { _ in true }
-            changed.formUnion(edge.devices.keys)
-            edge.begin(session: Self.session(in: payload), now)
-        }
-        missing[id] = nil
-        edge.note(seq: payload.seq, now)
-        var known = edge.devices.removeValue(forKey: id)
-        if topic.kind != .data || known?.isSure == false { changed.insert(id) }
-        guard topic.kind != .death else { return Meaning(availability: [id: false]) }
-        let before = known?.size ?? 0
-        if topic.kind == .data, known == nil { edge.wantsRebirth = true }
-        if topic.kind == .birth { known = SparkplugDevice(id, birth: SparkplugBirth(payload)) }
-        var device = known.take() ?? SparkplugDevice(id)
-        guard size - before + device.size <= Self.sizeMax else { return Self.full }
-        var meaning = Meaning(values: device.read(payload, isBirth: topic.kind == .birth, at: receivedAt, now))
-        size += device.size - before
-        edge.devices[id] = device
-        if device.lacksBirth { edge.wantsRebirth = true }
-        if meaning.samples.isEmpty, let unread = meaning.values.unstored.entries.first(where: { $0.outcome == .unread })
+        var meaning = exchange(&news.meaning, with: Meaning())
+        meaning.values.origin = "Sparkplug"
+        if let fault {
+            meaning.fault = (.unreadable, fault)
+        } else if meaning.samples.isEmpty,
+            let unread = meaning.values.unstored.entries.first(where: { $0.outcome == .unread })
         {
             meaning.fault = (.unmapped, "\(unread.field) \(unread.reason)")
         }
         return meaning
-    }
-
-    private static let full = Meaning(
-        fault: (
-            .unreadable,
-            "there are more than \(edgesMax) Sparkplug edge nodes or \(sizeMax) metrics: let the broker withhold some"
-        ))
-
-    private static func session(in payload: SparkplugPayload) -> UInt64? {
-        guard
-            case .integer(let number)? = payload.items.first(where: { $0.name == SparkplugBirth.sessionMetric })?.value
-        else { return nil }
-        return number
-    }
-
-    private mutating func bury(_ edge: inout SparkplugEdge, session: UInt64?, _ now: Moment) -> Meaning {
-        switch edge.judge(death: session, now) {
-        case .stale:
-            (edge.wantsRebirth, edge.isHeard) = (true, false)
-            return Meaning()
-        case .unclear:
-            doubt(&edge, now) { _ in true }
-            return Meaning()
-        case .current:
-            // The next session may give the aliases to other metrics.
-            let dead = edge.devices.values.filter(\.hasMetrics).map(\.id)
-            changed.formUnion(edge.devices.keys)
-            edge.begin(session: nil, now)
-            return Meaning(availability: Dictionary(uniqueKeysWithValues: dead.map { ($0, false) }))
-        }
-    }
-
-    /// Ends the repetitions, so that the devices fall silent unless they send again.
-    mutating func doubt(_ edge: inout SparkplugEdge, _ now: Moment, where isMeant: (SparkplugDevice) -> Bool) {
-        for id in edge.devices.values.filter({ $0.isSure && isMeant($0) }).map(\.id) {
-            if edge.devices[id]?.isRepeated == true, missing.count < Self.sizeMax { missing[id] = now }
-            edge.devices[id]?.isSure = false
-            edge.devices[id]?.forget(before: Moment(microseconds: .max), now)
-            edge.wantsRebirth = true
-            changed.insert(id)
-        }
     }
 }

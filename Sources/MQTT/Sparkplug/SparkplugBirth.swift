@@ -13,8 +13,7 @@ struct SparkplugBirth: Hashable, Sendable {
     private static let widths = [8, 16, 32, 64]
     /// DateTime and UUID.
     private static let describingTypes: Set<UInt32> = [13, 15]
-    /// The specification has 192, and OPC's good codes, which gateways pass on, follow it.
-    private static let goodQualities: Range<UInt64> = 192..<256
+    private static let templateType: UInt32 = 19
     private static let controlPrefixes = ["Node Control/", "Device Control/"]
     private static let mistyped = "comes as an integer, but its birth gives it no such type: correct the sender"
     static let sessionMetric = "bdSeq"
@@ -23,20 +22,36 @@ struct SparkplugBirth: Hashable, Sendable {
 
     private(set) var definitions: [String: Definition] = [:]
     private var names: [UInt64: String] = [:]
+    /// A hash of the names and their aliases, in any order.
+    private(set) var digest: UInt64 = 0
 
     init() {}
 
     init(_ payload: SparkplugPayload) {
         for item in payload.items {
-            if let name = item.name { add(name, Definition(alias: item.alias, type: item.type, unit: item.unit)) }
+            let type = item.isTemplate ? Self.templateType : item.type
+            if let name = item.name { add(name, Definition(alias: item.alias, type: type, unit: item.unit)) }
         }
     }
 
     private mutating func add(_ name: String, _ definition: Definition) {
-        definitions[name] = definition
+        func hash(_ one: Definition) -> UInt64 { SeededGenerator.mixed(FNV1a.hash(name) &+ (one.alias ?? .max)) }
+        digest &+= hash(definition) &- (definitions.updateValue(definition, forKey: name).map(hash) ?? 0)
         guard let alias = definition.alias else { return }
         // Some senders give every metric the alias 0. An alias with two names stands for neither.
         names[alias] = names[alias].map { $0 == name ? name : "" } ?? name
+    }
+
+    /// - Returns: Whether there were any.
+    mutating func forgetAliases() -> Bool {
+        guard !names.isEmpty else { return false }
+        names = [:]
+        for (name, one) in definitions { add(name, Definition(type: one.type, unit: one.unit)) }
+        return true
+    }
+
+    func isTemplate(_ item: SparkplugPayload.Item, named name: String) -> Bool {
+        item.isTemplate || item.value == nil && item.type ?? definitions[name]?.type == Self.templateType
     }
 
     /// Nil if the birth does not explain the item's alias.
@@ -53,7 +68,7 @@ struct SparkplugBirth: Hashable, Sendable {
     func meaning(of item: SparkplugPayload.Item, named name: String) -> ValueText {
         let (type, unit) = (item.type ?? definitions[name]?.type, item.unit ?? definitions[name]?.unit)
         func number(_ value: Double) -> ValueText { value.isFinite ? .number(value, unit: unit) : .blank }
-        if let quality = item.quality, !Self.goodQualities.contains(quality) {
+        if item.isBad {
             return .left(.unread, "has a bad or stale quality: check the sensor, and its connection to the edge node")
         }
         if item.isTransient { return .left(.dropped, "is marked as transient") }

@@ -6,9 +6,9 @@ import Telemetry
 struct SparkplugDevice: Sendable {
     private struct Held {
         var sample: Sample
-        var heardAt: Moment
-        /// The time that its sender gave. `sample` has that of the last repetition.
-        let changedAt: Instant?
+        var heardAt: Moment?
+        /// The time of the series' newest reading.
+        var newest: Instant
     }
 
     /// How often values are repeated, in microseconds. With the half for which a fresh one is not, that is less than the
@@ -16,9 +16,14 @@ struct SparkplugDevice: Sendable {
     static let repeatPeriod: Int64 = 30_000_000
     /// The reading that says that a device lives while none of its values is known.
     static let lifeMetric = Metric(unchecked: "sparkplug_online")
+    /// How far a change may be moved to stand behind the reading before it, in microseconds.
+    private static let moveMax = 2 * SparkplugClock.tolerance
+    private static let timeless = "is historical, but has no valid time: set the edge node's clock"
+    private static let undated =
+        "has no sure time, because it came late or the clock has changed, so only its present value is stored: check the edge node's clock"
 
     let id: DeviceID
-    private(set) var birth = SparkplugBirth()
+    var birth = SparkplugBirth()
     /// Whether no death can have passed unseen since the device's last message.
     var isSure = true
     /// Since when a death may have been lost, unless the device has sent since.
@@ -27,10 +32,15 @@ struct SparkplugDevice: Sendable {
     private(set) var lacksBirth = false
     private var held: [Metric: Held] = [:]
     private var repeatAt: Moment?
-    /// How far the sender's clock is ahead, in microseconds. A repetition by another clock could overtake a change.
-    private var clockLead: Int64 = 0
+    /// The metrics that wait for a time at which they are known to hold.
+    private var due: Set<Metric> = []
+    /// The time of the device's newest reading, and what it was when a value last ceased to be held.
+    private(set) var newest: Instant
+    private var newestUnheld: Instant
 
-    init(_ id: DeviceID, birth: SparkplugBirth = SparkplugBirth()) { (self.id, self.birth) = (id, birth) }
+    init(_ id: DeviceID, birth: SparkplugBirth, newest: Instant = .distantPast) {
+        (self.id, self.birth, self.newest, newestUnheld) = (id, birth, newest, newest)
+    }
 
     /// What counts towards the limit of metrics.
     var size: Int { 1 + max(birth.definitions.count, held.count) }
@@ -41,48 +51,88 @@ struct SparkplugDevice: Sendable {
     /// Without a birth, no session is known whose death would end the repetitions.
     var isRepeated: Bool { isSure && !birth.definitions.isEmpty && hasMetrics }
 
-    mutating func read(_ payload: SparkplugPayload, isBirth: Bool, at receivedAt: Instant, _ now: Moment)
-        -> PayloadValues
-    {
-        func time(_ milliseconds: UInt64?) -> PayloadTime {
-            PayloadTime(milliseconds.map { .number(Double($0)) }, receivedAt: receivedAt)
-        }
-        var values = PayloadValues()
-        let sent = time(payload.time)
-        if isBirth || payload.items.contains(where: { !$0.isHistorical }) {
-            (isSure, presumedSince, clockLead) = (true, nil, sent.instant?.microseconds(since: receivedAt) ?? 0)
-        }
+    /// - Parameter time: When the message was sent, by the node's clock; nil if that is unknown.
+    mutating func read(
+        _ message: SparkplugMessage, at time: Instant?, by clock: SparkplugClock, into values: inout PayloadValues,
+        _ now: Moment
+    ) {
+        if message.isPresent { (isSure, presumedSince) = (true, nil) }
         repeatAt = repeatAt ?? now.advanced(byMicroseconds: Self.repeatPeriod)
-        for item in payload.items where !item.isTemplate {
+        let sent = message.sent
+        if let sent, time != sent { values.hasWrongTime = true }
+        var changes: [(series: Series, sample: Sample?, age: Int64)] = []
+        var staleTemplates: Set<String> = []
+        for item in message.payload.items {
             guard let series = series(of: item, &values) else { continue }
+            if birth.isTemplate(item, named: series.metric.text) {
+                guard item.isNull || item.isBad else { continue }
+                if !item.isHistorical { staleTemplates.insert(series.metric.text) }
+            }
             let meaning = birth.meaning(of: item, named: series.metric.text)
             if meaning == .left(.unread, SparkplugBirth.missed) { lacksBirth = true }
             if let left = meaning.rejection(of: series, sample: nil) { values.unstored.add(left) }
-            // In a birth, a metric's time is that of its last change, which may be weeks ago.
-            let own = item.time == nil || isBirth && !item.isHistorical ? sent : time(item.time)
-            guard var sample = meaning.sample(of: series, at: own.instant) else {
-                if !item.isHistorical { held[series.metric] = nil }
-                continue
+            let own = SparkplugMessage.instant(item.time) ?? sent
+            if !item.isHistorical {
+                // In a birth, a metric's time is that of its last change, which may be weeks ago.
+                let age = message.topic.kind == .birth ? nil : own.flatMap { sent?.microseconds(since: $0) }
+                changes.append((series, meaning.sample(of: series, at: nil), age ?? 0))
+            } else if let sample = meaning.sample(of: series, at: own.map(clock.corrected)) {
+                add(past: sample, receivedAt: message.receivedAt, to: &values, else: Self.timeless)
             }
-            if own == .wrong { values.hasWrongTime = true }
-            if item.isHistorical, sample.time == nil {
-                values.unstored.add(Rejection(.unread, of: id, field: series.metric.text, reason: Self.timeless))
-                continue
-            }
-            if !item.isHistorical { hold(&sample, now) }
-            values.add(sample)
         }
-        return values
+        take(changes, at: time, isStamped: sent != nil, receivedAt: message.receivedAt, &values, now)
+        if !staleTemplates.isEmpty { forget(membersOf: staleTemplates) }
     }
 
-    private static let timeless = "is historical, but has no valid time: set the edge node's clock"
+    /// A message can have several changes of one metric. The youngest is the present value.
+    private mutating func take(
+        _ changes: [(series: Series, sample: Sample?, age: Int64)], at time: Instant?, isStamped: Bool,
+        receivedAt: Instant,
+        _ values: inout PayloadValues, _ now: Moment
+    ) {
+        let youngest = Dictionary(changes.indices.map { (changes[$0].series.metric, $0) }) {
+            changes[$1].age <= changes[$0].age ? $1 : $0
+        }
+        for (index, change) in changes.enumerated() {
+            let (metric, present) = (change.series.metric, youngest[change.series.metric] ?? index)
+            guard var sample = change.sample else {
+                if index == present, let old = held.removeValue(forKey: metric) {
+                    newestUnheld = max(newestUnheld, old.newest)
+                }
+                continue
+            }
+            sample.time = time?.advanced(byMicroseconds: -change.age)
+            guard change.age == changes[present].age else {
+                add(past: sample, receivedAt: receivedAt, to: &values, else: Self.undated)
+                continue
+            }
+            // A metric may have the time of another clock, such as a controller's. It held when the message was sent.
+            if !(-SparkplugClock.tolerance...SparkplugClock.doubtMax).contains(change.age) { sample.time = time }
+            hold(&sample, sentAt: time, receivedAt: receivedAt, now)
+            if sample.time == nil {
+                values.unstored.add(Rejection(.unread, of: id, field: metric.text, reason: Self.undated))
+                continue
+            }
+            if !isStamped { sample.time = nil }
+            values.add(sample)
+        }
+    }
+
+    private func add(past sample: Sample, receivedAt: Instant, to values: inout PayloadValues, else reason: String) {
+        guard let time = sample.time, time >= ReadingParser.earliestTime,
+            time.microseconds(since: receivedAt) <= SparkplugClock.tolerance
+        else {
+            return values.unstored.add(Rejection(.unread, of: id, field: sample.series.metric.text, reason: reason))
+        }
+        values.add(sample)
+    }
 
     /// - Returns: nil for an item that is no reading, or that is now listed as not understood.
     private mutating func series(of item: SparkplugPayload.Item, _ values: inout PayloadValues) -> Series? {
         guard let name = birth.name(of: item) else {
             lacksBirth = true
             // The alias may stand for a value that is being repeated.
-            held = [:]
+            (held, newestUnheld) = ([:], newest)
             values.unstored.add(
                 Rejection(
                     .unread, of: id, field: "alias", reason: SparkplugBirth.missed, sample: item.alias.map(String.init))
@@ -98,39 +148,107 @@ struct SparkplugDevice: Sendable {
         return Series(device: id, metric: metric)
     }
 
-    private mutating func hold(_ sample: inout Sample, _ now: Moment) {
-        if let old = held[sample.series.metric], let time = sample.time, let changedAt = old.changedAt,
-            let last = old.sample.time
-        {
-            // A value that a newer one has overtaken holds no longer. After more time, the sender's clock was set back.
-            if time < changedAt, now.microseconds(since: old.heardAt) < SparkplugEdge.reorderTimeout { return }
-            // A change may have been on its way while the old value was repeated.
-            if time >= changedAt, time <= last, last > changedAt { sample.time = last.advanced(byMicroseconds: 1_000) }
+    /// By `seq` the value is the newest, so it must become the newest reading: now, or by an early repetition.
+    private mutating func hold(_ sample: inout Sample, sentAt: Instant?, receivedAt: Instant, _ now: Moment) {
+        let metric = sample.series.metric
+        let before = Self.past(held[metric]?.newest ?? newestUnheld, at: receivedAt)
+        if let own = sample.time, let sentAt, own <= before, before.microseconds(since: sentAt) <= Self.moveMax {
+            sample.time = max(sentAt, before.advanced(byMicroseconds: 1))
         }
-        held[sample.series.metric] = Held(sample: sample, heardAt: now, changedAt: sample.time)
+        let time = max(before, sample.time ?? before)
+        if time == before { due.insert(metric) } else { due.remove(metric) }
+        (held[metric], newest) = (
+            Held(sample: sample, heardAt: now, newest: time), max(Self.past(newest, at: receivedAt), time)
+        )
     }
 
-    /// A message may have been lost, so what was heard before `moment` may have changed.
-    mutating func forget(before moment: Moment, _ now: Moment) {
-        held = held.filter { $0.value.heardAt >= moment }
-        if held.isEmpty { presumedSince = presumedSince ?? now }
+    /// Leaves out a time that is in the future, because the node's clock was set back.
+    private static func past(_ time: Instant, at present: Instant) -> Instant {
+        time.microseconds(since: present) > SparkplugClock.doubtMax ? .distantPast : time
     }
 
-    mutating func repetitions(at time: Instant, _ now: Moment) -> [Sample] {
-        guard repeatAt.map({ $0 <= now }) ?? true else { return [] }
-        repeatAt = now.advanced(byMicroseconds: Self.repeatPeriod)
-        guard isRepeated else { return [] }
-        let time = Instant(microseconds: time.advanced(byMicroseconds: clockLead).microseconds / 1_000 * 1_000)
-        var samples = [
-            Sample(
-                series: Series(device: id, metric: Self.lifeMetric), value: 1, time: time, labels: .init(role: .stored))
-        ]
-        for (metric, var one) in held
-        where metric != Self.lifeMetric && now.microseconds(since: one.heardAt) >= Self.repeatPeriod / 2 {
-            one.sample.time = max(time, one.sample.time ?? time)
+    private mutating func forget(membersOf templates: Set<String>) {
+        newestUnheld = newest
+        held = held.filter { metric, _ in
+            let name = metric.text
+            return !name.indices.contains { name[$0] == "/" && templates.contains(String(name[..<$0])) }
+        }
+    }
+
+    /// A message is lost, so any value may have changed.
+    mutating func forget(_ now: Moment) {
+        (held, newestUnheld) = ([:], newest)
+        presume(now)
+    }
+
+    mutating func presume(_ now: Moment) { presumedSince = presumedSince ?? now }
+
+    /// No message has been lost since the values that are held.
+    /// - Returns: Whether that ends a doubt of the device's life.
+    mutating func confirm() -> Bool {
+        guard !held.isEmpty else { return false }
+        presumedSince = nil
+        return !exchange(&isSure, with: true)
+    }
+
+    /// - Parameters:
+    ///   - proven: A time at which `seq` shows that the values held.
+    ///   - present: The time, unless messages may be on their way.
+    ///   - isConfirmed: Whether the values count as true until the next message.
+    mutating func repetitions(proven: Instant?, present: Instant?, isConfirmed: Bool, _ now: Moment) -> [Sample] {
+        if repeatAt.map({ $0 <= now }) ?? true {
+            repeatAt = now.advanced(byMicroseconds: Self.repeatPeriod)
+            let old = now.advanced(byMicroseconds: -Self.repeatPeriod / 2)
+            if isRepeated { due.formUnion(held.filter { $0.value.heardAt ?? old <= old }.keys + [Self.lifeMetric]) }
+        }
+        guard isSure, !due.isEmpty, let best = proven ?? present else { return [] }
+        var samples: [Sample] = []
+        if due.remove(Self.lifeMetric) != nil {
+            samples = [
+                Sample(
+                    series: Series(device: id, metric: Self.lifeMetric), value: 1, time: best,
+                    labels: .init(role: .stored))
+            ]
+        }
+        guard isConfirmed else { return samples }
+        for metric in exchange(&due, with: []) {
+            guard var one = held[metric] else { continue }
+            guard let time = best > one.newest ? best : present, time > Self.past(one.newest, at: time) else {
+                due.insert(metric)
+                continue
+            }
+            (one.sample.time, one.newest, newest) = (time, time, max(newest, time))
             held[metric] = one
             samples.append(one.sample)
         }
         return samples
+    }
+
+    // MARK: In the store
+
+    var valuesTree: JSONTree {
+        .array(
+            held.map { metric, one in
+                [
+                    "name": .text(metric.text),
+                    "value": one.sample.word.map(JSONTree.text) ?? .number(one.sample.value),
+                    "unit": one.sample.labels.unit.map(JSONTree.text), "time": .whole(one.newest.microseconds),
+                ]
+            })
+    }
+
+    mutating func adopt(values: JSONTree) {
+        for one in values.elements {
+            guard let metric = one["name"]?.text.flatMap({ Metric($0) }) else { continue }
+            let (series, time) = (Series(device: id, metric: metric), one["time"]?.instant ?? .distantPast)
+            switch one["value"] {
+            case .text(let word)?: held[metric] = Held(sample: Sample(series: series, word: word), newest: time)
+            case .number(let value)?:
+                held[metric] = Held(
+                    sample: Sample(series: series, value: value, labels: .init(unit: one["unit"]?.text)), newest: time)
+            default: continue
+            }
+            newest = max(newest, time)
+        }
     }
 }

@@ -1,88 +1,266 @@
+import Formats
+import MQTTCore
+import Ports
 import Telemetry
 
-/// The session of one edge node: its devices, the order of its messages, and when to ask it for a rebirth.
+/// The session of one edge node: its devices, and what is still known of them. Spans are in microseconds.
 struct SparkplugEdge: Sendable {
-    /// For how long a skipped `seq` may still come, in microseconds.
-    static let reorderTimeout: Int64 = 5_000_000
-    /// The pause between two requests for a rebirth doubles from the first to the second, in microseconds.
-    private static let rebirthPauses: ClosedRange<Int64> = 30_000_000...960_000_000
-    /// For how long the devices count as alive while a request for a rebirth has no answer, in microseconds.
-    private static let rebirthPatience: Int64 = 60_000_000
-    /// For how long after a birth the will of the connection before may still come, in microseconds.
+    /// For how long after a birth the will of the connection before may still come.
     private static let staleWillTime: Int64 = 300_000_000
+    /// After a longer time without a reader, devices no longer count as alive.
+    private static let interruptionMax: Int64 = 60_000_000
+    /// For how long a device counts as alive without a message, once its death may have been lost.
+    private static let presumptionMax: Int64 = 21_600_000_000
+    /// After this long without a message, none is taken to be on its way.
+    private static let quietMin: Int64 = 2_000_000
 
+    let name: String
     /// By their ids. The edge node is among them.
-    var devices: [DeviceID: SparkplugDevice] = [:]
+    private(set) var devices: [DeviceID: SparkplugDevice] = [:]
+    var rebirths = SparkplugRebirths()
     /// The `bdSeq` of the last birth, and that of the session before.
-    var session: UInt64?
+    private var session: UInt64?
     private var formerSession: UInt64?
     private var bornAt: Moment?
-    /// Whether the reader has checked the state since it last began to listen.
-    var isResumed = true
-    var wantsRebirth = false
-    private var nextSeq: UInt8?
-    private var skipped: Set<UInt8> = []
-    /// When the first and the last of `skipped` were found missing.
-    private var gap: (first: Moment, last: Moment)?
-    private var asked: (at: Moment, pause: Int64)?
-    private var unansweredSince: Moment?
-    /// Whether a message has shown that the edge node lives, since the last reason to doubt it.
-    var isHeard = false
+    private var order = SparkplugOrder()
+    private var clock = SparkplugClock()
+    /// When the last message was read, and its time. Nil while later ones may have been lost unseen.
+    private var confirmed: (at: Moment, time: Instant?)?
+    /// The time of the newest reading of the devices that have gone.
+    private var newest = Instant.distantPast
+    private var isResumed = true
+    /// Whether the devices lack the warning that their values pause, and whether any is in doubt.
+    private var owesWarning = false
+    private var hasDoubts = false
+    /// Whether the stored state was that of other births.
+    private var isTorn = false
 
-    mutating func begin(session new: UInt64?, _ now: Moment) {
-        bornAt = now
+    init(_ name: String) { self.name = name }
+
+    /// Whether a measured clock shows that the last message has not waited in a queue.
+    func isFresh(at time: Instant) -> Bool {
+        clock.lead != nil && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
+    }
+
+    // MARK: Messages
+
+    mutating func take(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
+        news.unsaved.insert(name)
+        if message.isOfEdge, message.topic.kind == .death { return bury(session: message.session, &news, now) }
+        rebirths.hear()
+        follow(order.take(message, last: clock.last, now), &news, now)
+    }
+
+    mutating func takeUnreadable(_ topic: Sparkplug.Topic, of id: DeviceID, _ news: inout SparkplugNews, _ now: Moment)
+    {
+        news.unsaved.insert(name)
+        if topic.kind == .death { doubt(&news, now) { topic.device == topic.edge || $0.id == id } }
+        guard topic.kind == .data else { return lose(.lostSession, aliases: true, &news, now) }
+        order.passOne()
+        devices[id]?.forget(now)
+        rebirths.isWanted = true
+        news.warn(.gap, of: [id])
+    }
+
+    /// Counts a message of a device that cannot be stored.
+    mutating func passMessage() { order.passOne() }
+
+    private mutating func follow(_ steps: [SparkplugOrder.Step], _ news: inout SparkplugNews, _ now: Moment) {
+        for step in steps {
+            switch step {
+            case .read(let message): read(message, &news, now)
+            case .again(let message, let time?):
+                // The first copy may not have reached the log.
+                var copy = devices[message.device].map { SparkplugDevice($0.id, birth: $0.birth) }
+                copy?.read(message, at: time, by: clock, into: &news.meaning.values, now)
+            case .again(let message, nil): news.leave(.dropped, message, "has come twice")
+            case .tooLate(let message):
+                news.leave(
+                    .unread, message, "has come after later ones: check the way from the edge node to the broker")
+            case .gap(let message, let mayBeRead): lose(.gap, aliases: !(mayBeRead && headsQueue(message)), &news, now)
+            }
+        }
+    }
+
+    /// Whether the broker has queued messages from the start of an absence, so that it has dropped no birth.
+    private func headsQueue(_ message: SparkplugMessage) -> Bool {
+        guard let backlog = message.backlog, clock.lead != nil, let sent = message.sent.map(clock.corrected) else {
+            return false
+        }
+        return sent.microseconds(since: backlog.start) <= Self.interruptionMax
+            && (message.raw.id != nil || sent < backlog.end)
+    }
+
+    private mutating func read(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
+        let (id, kind) = (message.device, message.topic.kind)
+        if kind == .birth, message.isOfEdge {
+            doubt(&news, now) { _ in true }
+            begin(session: message.session, &news, now)
+        }
+        if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil {
+            lose(.unconfirmed, aliases: false, &news, now)
+        }
+        let (wasSuspect, time) = (clock.isSuspect, message.isPresent ? clock.time(of: message) : nil)
+        if clock.isSuspect { news.warn(.clock, of: wasSuspect ? [id] : devices.keys + [id]) }
+        confirm(at: time, &news, now)
+        order.remember(message, at: message.isPresent ? time : message.receivedAt)
+        news.missing[id] = nil
+        var known = devices.removeValue(forKey: id)
+        let before = known?.size ?? 0
+        if kind != .data || known?.isSure == false { news.changed.insert(id) }
+        if kind != .data, let gone = known.take() { newest = max(newest, gone.newest) }
+        news.meaning.availability[id] = kind == .death ? false : nil
+        guard kind != .death else { return }
+        if kind == .data, known == nil { rebirths.isWanted = true }
+        var device =
+            known.take()
+            ?? SparkplugDevice(
+                id, birth: kind == .birth ? SparkplugBirth(message.payload) : SparkplugBirth(), newest: newest)
+        guard news.size - before + device.size <= Sparkplug.sizeMax else {
+            return news.meaning.fault = (.unreadable, Sparkplug.full)
+        }
+        device.read(message, at: time, by: clock, into: &news.meaning.values, now)
+        news.size += device.size - before
+        if device.lacksBirth { rebirths.isWanted = true }
+        devices[id] = device
+    }
+
+    /// A message in its turn shows that all values which are still held are true, and that their devices live.
+    private mutating func confirm(at time: Instant?, _ news: inout SparkplugNews, _ now: Moment) {
+        (confirmed, owesWarning) = ((now, time), false)
+        guard exchange(&hasDoubts, with: false) else { return }
+        for id in Array(devices.keys) where devices[id]?.confirm() == true {
+            news.missing[id] = nil
+            news.changed.insert(id)
+        }
+    }
+
+    private mutating func begin(session new: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
+        news.changed.formUnion(devices.keys)
+        newest = devices.values.reduce(newest) { max($0, $1.newest) }
         if new != session { formerSession = session }
-        (devices, session, isResumed, wantsRebirth) = ([:], new, true, false)
-        restartOrder()
+        (devices, session, bornAt, rebirths.isWanted) = ([:], new, now, false)
     }
-
-    mutating func restartOrder() { (nextSeq, skipped, gap, unansweredSince, isHeard) = (nil, [], nil, nil, false) }
-
-    mutating func note(seq: UInt8?, _ now: Moment) {
-        (unansweredSince, isHeard) = (nil, true)
-        guard let seq else { return }
-        guard skipped.remove(seq) == nil else { return gap = skipped.isEmpty ? nil : gap }
-        // Some senders never count, and a broker may repeat a message.
-        guard let expected = exchange(&nextSeq, with: seq &+ 1), seq != expected, seq != expected &- 1 else { return }
-        skipped.formUnion((0..<seq &- expected).map { expected &+ $0 })
-        gap = (gap?.first ?? now, now)
-    }
-
-    /// - Returns: Whether a gap has just proved to be a loss.
-    mutating func closeGap(_ now: Moment) -> Bool {
-        guard let (first, last) = gap, now.microseconds(since: first) >= Self.reorderTimeout else { return false }
-        (skipped, gap, wantsRebirth) = ([], nil, true)
-        for id in Array(devices.keys) { devices[id]?.forget(before: last, now) }
-        return true
-    }
-
-    enum Death { case current, stale, unclear }
 
     /// A broker may publish the will of an old connection soon after the birth of the new one. Any other wrong `bdSeq` is
     /// that of a birth which was missed, or of a sender that counts wrongly.
-    func judge(death: UInt64?, _ now: Moment) -> Death {
-        guard let death, let session, death != session else { return .current }
-        let isOfThePast = death == formerSession || Int8(truncatingIfNeeded: death &- session) < 0
-        return isOfThePast && bornAt.map({ now.microseconds(since: $0) < Self.staleWillTime }) == true
-            ? .stale : .unclear
+    private mutating func bury(session death: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
+        if let death, let session, death != session {
+            let isOfThePast = death == formerSession || Int8(truncatingIfNeeded: death &- session) < 0
+            if isOfThePast, bornAt.map({ now.microseconds(since: $0) < Self.staleWillTime }) == true {
+                return rebirths.wantSignOfLife()
+            }
+            follow(order.endSession(), &news, now)
+            doubt(&news, now) { _ in true }
+            return lose(.lostSession, aliases: true, &news, now)
+        }
+        follow(order.endSession(), &news, now)
+        for device in devices.values where device.hasMetrics { news.meaning.availability[device.id] = false }
+        begin(session: nil, &news, now)
     }
 
-    mutating func isUnanswered(_ now: Moment) -> Bool {
-        guard let since = unansweredSince, now.microseconds(since: since) >= Self.rebirthPatience else { return false }
-        unansweredSince = nil
-        return true
+    // MARK: Doubts
+
+    /// Messages are lost, so any value may have changed.
+    /// - Parameter aliases: Whether a birth may be among them, which can give the aliases to other metrics.
+    private mutating func lose(
+        _ warning: SparkplugNews.Warning, aliases: Bool, _ news: inout SparkplugNews, _ now: Moment
+    ) {
+        news.warn(
+            warning, of: devices.values.filter(\.hasMetrics).map(\.id),
+            sample: clock.last.map { "\(clock.corrected($0))" })
+        news.unsaved.insert(name)
+        for id in Array(devices.keys) {
+            devices[id]?.forget(now)
+            if aliases, devices[id]?.birth.forgetAliases() == true { news.changed.insert(id) }
+        }
+        rebirths.isWanted = true
     }
 
-    /// - Returns: Whether to ask for a rebirth now.
-    mutating func askForRebirth(_ now: Moment) -> Bool {
-        let waited = asked.map { now.microseconds(since: $0.at) } ?? .max
-        guard wantsRebirth, waited >= asked?.pause ?? 0 else { return false }
-        let pauses = Self.rebirthPauses
-        asked = (
-            now, waited > 2 * pauses.upperBound ? pauses.lowerBound : min(2 * (asked?.pause ?? 0), pauses.upperBound)
-        )
-        // An edge node that is heard may just not know the command.
-        if !isHeard { unansweredSince = unansweredSince ?? now }
-        return true
+    /// Ends the repetitions, so that the devices fall silent unless a message shows that they live.
+    private mutating func doubt(_ news: inout SparkplugNews, _ now: Moment, where isMeant: (SparkplugDevice) -> Bool) {
+        for id in devices.values.filter({ $0.isSure && isMeant($0) }).map(\.id) {
+            if devices[id]?.isRepeated == true, news.missing.count < Sparkplug.sizeMax { news.missing[id] = now }
+            devices[id]?.isSure = false
+            (rebirths.isWanted, hasDoubts) = (true, true)
+            news.changed.insert(id)
+        }
+    }
+
+    /// The last messages may be lost. Values pause until the next `seq` shows whether they are.
+    mutating func suspend(_ news: inout SparkplugNews, _ now: Moment) {
+        guard !devices.isEmpty else { return }
+        (confirmed, owesWarning, hasDoubts) = (nil, true, true)
+        rebirths.wantSignOfLife()
+        for id in Array(devices.keys) { devices[id]?.presume(now) }
+    }
+
+    mutating func disconnect() { isResumed = false }
+
+    /// Call this before all else. It acts once for each connection.
+    /// - Parameter interruption: Nil if the broker has forgotten the session.
+    mutating func resume(after interruption: SparkplugListening.Absence?, _ news: inout SparkplugNews, _ now: Moment) {
+        guard !exchange(&isResumed, with: true) else { return }
+        news.unsaved.insert(name)
+        guard !devices.isEmpty else { return }
+        suspend(&news, now)
+        if interruption?.length ?? .max > Self.interruptionMax { doubt(&news, now) { _ in true } }
+        if exchange(&isTorn, with: false) || interruption == nil { lose(.lostSession, aliases: true, &news, now) }
+    }
+
+    /// - Parameter time: The present; nil while the reader has a backlog.
+    mutating func chores(at time: Instant?, _ news: inout SparkplugNews, _ now: Moment) {
+        if news.meaning.samples.count < PayloadValues.samplesMax / 2 { follow(order.expire(now), &news, now) }
+        let isUnanswered = time != nil && rebirths.isUnanswered(now)
+        doubt(&news, now) {
+            isUnanswered || $0.presumedSince.map { now.microseconds(since: $0) > Self.presumptionMax } == true
+        }
+        if time != nil, exchange(&owesWarning, with: false) {
+            news.warn(.unconfirmed, of: devices.values.filter(\.hasMetrics).map(\.id))
+        }
+        let quiet = confirmed.map { now.microseconds(since: $0.at) }
+        let present = order.hasGap || quiet ?? .max < Self.quietMin ? nil : time
+        let proven = quiet ?? .max < SparkplugDevice.repeatPeriod / 2 ? confirmed?.time : nil
+        let isConfirmed = confirmed != nil
+        for id in Array(devices.keys) where news.meaning.samples.count < PayloadValues.samplesMax {
+            news.meaning.values.samples +=
+                devices[id]?.repetitions(proven: proven, present: present, isConfirmed: isConfirmed, now) ?? []
+        }
+    }
+
+    // MARK: In the store
+
+    func record(of id: DeviceID) -> String {
+        guard let device = devices[id], !device.birth.definitions.isEmpty else { return "" }
+        let tree: JSONTree = ["bdSeq": .whole(session), "sure": .boolean(device.isSure), "metrics": device.birth.tree]
+        return tree.json
+    }
+
+    mutating func adopt(record tree: JSONTree, of id: DeviceID) {
+        devices[id] = SparkplugDevice(id, birth: SparkplugBirth(tree["metrics"] ?? .null))
+        devices[id]?.isSure = tree["sure"] == .boolean(true)
+        (session, isResumed) = (tree["bdSeq"]?.bits, false)
+    }
+
+    private var birthsDigest: UInt64 {
+        devices.values.reduce(0) { $0 &+ $1.birth.digest &* (FNV1a.hash($1.id.text) | 1) }
+    }
+
+    /// The values and their `seq` are one record, because they are true only together.
+    func state(isFinal: Bool) -> String {
+        let tree: JSONTree = [
+            "order": order.tree(isFinal: isFinal), "clock": clock.tree, "births": .whole(isTorn ? nil : birthsDigest),
+            "values": .object(devices.values.map { JSONTree.Member(key: $0.id.text, value: $0.valuesTree) }),
+        ]
+        return tree.json
+    }
+
+    /// Call this after the records of the devices are adopted.
+    mutating func adopt(state tree: JSONTree) {
+        (order, clock, isResumed) = (SparkplugOrder(tree["order"]), SparkplugClock(tree["clock"]), false)
+        isTorn = !devices.isEmpty && tree["births"]?.bits != birthsDigest
+        for member in tree["values"]?.members ?? [] {
+            if let id = DeviceID(member.key) { devices[id]?.adopt(values: member.value) }
+        }
     }
 }

@@ -28,8 +28,13 @@ struct SparkplugPayload: Hashable, Sendable {
         /// For a member of a template that came by its alias alone. `name` is then the path below that template.
         var templateAlias: UInt64?
         var isTemplate = false
+        var isNull = false
+
+        var isBad: Bool { quality.map { !SparkplugPayload.goodQualities.contains($0) } ?? false }
     }
 
+    /// The specification has 192, and OPC's good codes, which gateways pass on, follow it.
+    private static let goodQualities: Range<UInt64> = 192..<256
     /// The `uuid` with which Eclipse Tahu and Ignition wrap a compressed payload.
     private static let packedMark = "SPBV1.0_COMPRESSED"
     private static let unpackedBytesMax = 8 << 20
@@ -77,7 +82,8 @@ struct SparkplugPayload: Hashable, Sendable {
         if let parent {
             item.name = item.name.map { Self.cut(([parent.name, $0].compactMap(\.self)).joined(separator: "/").utf8) }
             item.templateAlias = parent.templateAlias ?? (parent.name == nil ? parent.alias : nil)
-            (item.time, item.quality) = (item.time ?? parent.time, item.quality ?? parent.quality)
+            (item.time, item.quality) = (item.time ?? parent.time, parent.isBad ? parent.quality : item.quality)
+            if parent.isNull { (item.isNull, item.value) = (true, nil) }
             (item.isHistorical, item.isTransient) = (
                 item.isHistorical || parent.isHistorical, item.isTransient || parent.isTransient
             )
@@ -97,7 +103,7 @@ struct SparkplugPayload: Hashable, Sendable {
     private static func item(_ bytes: UnsafeRawBufferPointer) throws(MetricsFault) -> (
         Item, template: UnsafeRawBufferPointer?
     ) {
-        var (reader, item, isNull) = (ProtobufReader(bytes), Item(), false)
+        var (reader, item) = (ProtobufReader(bytes), Item())
         var template: UnsafeRawBufferPointer?
         while let field = try reader.next() {
             switch field {
@@ -107,7 +113,7 @@ struct SparkplugPayload: Hashable, Sendable {
             case (4, .varint(let type)): item.type = type == 0 ? nil : UInt32(clamping: type)
             case (5, .varint(let flag)): item.isHistorical = flag != 0
             case (6, .varint(let flag)): item.isTransient = flag != 0
-            case (7, .varint(let flag)): isNull = flag != 0
+            case (7, .varint(let flag)): item.isNull = flag != 0
             case (9, .bytes(let properties)): try read(properties, into: &item)
             case (10, .varint(let bits)), (11, .varint(let bits)): item.value = .integer(bits)
             case (12, .fixed32(let bits)): item.value = .float(Float(bitPattern: bits))
@@ -119,7 +125,7 @@ struct SparkplugPayload: Hashable, Sendable {
             default: break
             }
         }
-        if isNull { item.value = nil }
+        if item.isNull { item.value = nil }
         return (item, template)
     }
 

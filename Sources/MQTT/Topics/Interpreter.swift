@@ -30,16 +30,17 @@ struct Interpreter: Sendable {
     }
 
     mutating func meaning(of message: MQTTMessage, receivedAt: Instant, _ now: Moment) -> Meaning {
+        sparkplug.listening.count(at: receivedAt, now)
         let levels = TopicFilter.levels(of: message.topic)
         let role = rules.role(of: levels)
         let (entities, watches) = discovery.listeners(of: message.topic, levels)
         var meaning = Meaning()
         if role == .ignored, entities.isEmpty, watches.isEmpty { return meaning }
-        guard !message.isTooLarge else {
-            return Meaning(fault: (.unreadable, "the payload is larger than \(MQTTLimits.payloadBytesMax >> 20) MiB"))
-        }
         if case .sparkplug(let topic) = role {
             return sparkplug.meaning(of: message, at: topic, receivedAt: receivedAt, now)
+        }
+        guard !message.isTooLarge else {
+            return Meaning(fault: (.unreadable, "the payload is larger than \(MQTTLimits.payloadBytesMax >> 20) MiB"))
         }
         if role == .config {
             return Meaning(fault: discovery.take(message.payload, at: message.topic).map { (.unmapped, $0) })
@@ -65,6 +66,7 @@ struct Interpreter: Sendable {
         }
         for watch in watches { meaning.availability[watch.device] = watch.isOnline(payload) }
         if let sender { meaning.values = PayloadValues(payload, from: sender, receivedAt: receivedAt) }
+        meaning.values.origin = sender?.origin(of: payload, topic: levels)
         meaning.values.add(entities, from: payload, isRead: sender != nil)
         meaning.findFault(in: payload, from: sender, hasEntities: !entities.isEmpty)
         if sender?.form == .zigbee2mqtt { lastSeen.judge(&meaning, payload["last_seen"], receivedAt: receivedAt) }

@@ -24,16 +24,26 @@ package struct Sample: Hashable, Sendable {
         }
     }
 
-    /// A sensor that its device names by position, although it has a serial number.
+    /// A sensor that its device names by position, although a serial number or its entry in a list tells it apart.
     package struct Probe: Hashable, Sendable {
-        /// The metric's name with the serial number in place of the position.
-        package let metric: Metric
-        /// Whether the device has no other such sensor. One that replaces it then continues its series.
-        package let isAlone: Bool
+        package enum Kind: Hashable, Sendable {
+            case labelled
+            /// The device has no other such sensor, so one that replaces it continues its series.
+            case alone
+            /// Only its keys tell it apart, and its rank among the entries that have them.
+            case nameless
+        }
 
-        package init(metric: Metric, isAlone: Bool) {
+        /// The metric's name with what tells the sensor apart in place of the position.
+        package let metric: Metric
+        package let kind: Kind
+        /// The names that the sensor has in a list without other kinds of entries. One that has readings goes on.
+        package let usual: [Metric]
+
+        package init(metric: Metric, kind: Kind, usual: [Metric] = []) {
             self.metric = metric
-            self.isAlone = isAlone
+            self.kind = kind
+            self.usual = usual
         }
     }
 

@@ -54,7 +54,8 @@ enum NodeAssembly {
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
         let fetching = SourceService(
-            inputs.sources, node: node, store: store, sink: http.sink, setup: setup, logger: logger)
+            inputs.sources + [http.sink.namesakes], node: node, store: store, sink: http.sink, setup: setup,
+            logger: logger)
         let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching, setup]
         for part in parts.compactMap(\.self) { node.watch(part) }
         if isDamaged {

@@ -59,11 +59,12 @@ enum MQTTFuzz: FuzzCheck {
         for sample in samples {
             precondition(sample.value.isFinite && Metric(sample.series.metric.text) != nil, "\(sample)")
         }
-        let records = interpreter.sparkplug.takeRecords()
+        let records = interpreter.sparkplug.takeRecords(later)
         var next = Sparkplug()
-        next.adopt(records, later)
-        next.correct(records)
-        precondition(next.changed.isEmpty, "\(records)")
+        next.adopt(records)
+        for id in ["g/e", "g/e/d"].map(DeviceID.init(unchecked:)) {
+            precondition(next.record(of: id) == records.births[id.text] ?? "", "\(records)")
+        }
     }
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

@@ -1,0 +1,81 @@
+import Formats
+import Telemetry
+
+/// Remembers the last origin of each device, and notices when another one uses the same name.
+struct NamesakeBook: Sendable {
+    struct Claim: Hashable, Sendable {
+        let device: DeviceID
+        /// The way in, as a person reads it.
+        let origin: String
+        /// A hash of the name of the sender's key.
+        let key: UInt16
+    }
+
+    /// The book starts afresh after this many devices, which take 8 MB.
+    private static let devicesMax = 390_000
+    /// Maximum number of origins that a warning can name, and of claims and warnings that wait.
+    private static let originsMax = 10_000
+    private static let claimsMax = 20_000
+    private static let warningsMax = 1_000
+    private static let originBytesMax = 80
+
+    /// The hashes of the origin and the key, and the round in which the other nodes were told; 0 for none.
+    private var marks = KeyTable<UInt64>()
+    private var origins: [UInt64: String] = [:]
+    private var round: UInt8 = 0
+    private var claims: [Claim] = []
+    private var warnings: [DeviceID: Rejection] = [:]
+
+    private static func mark(_ origin: String, _ key: UInt16) -> UInt64 { FNV1a.hash(origin) << 24 | UInt64(key) << 8 }
+    private static func hash(_ device: DeviceID) -> SeriesKey {
+        Series(device: device, metric: Metric(unchecked: "")).key
+    }
+
+    /// Takes devices that this node has heard.
+    mutating func note(_ devices: some Sequence<DeviceID>, from origin: String, key: UInt16) {
+        let origin = origin.cut(toBytes: Self.originBytesMax)
+        let mark = Self.mark(origin, key) | UInt64(round)
+        var last: DeviceID?
+        for device in devices where exchange(&last, with: device) != device {
+            if marks.count >= Self.devicesMax { (marks, origins) = (KeyTable(), [:]) }
+            let before = marks.updateValue(mark, forKey: Self.hash(device))
+            guard before != mark else { continue }
+            let claim = Claim(device: device, origin: origin, key: key)
+            _ = warn(of: claim, after: before)
+            if origins.count < Self.originsMax { origins[mark >> 24] = origin }
+            if claims.count < Self.claimsMax {
+                claims.append(claim)
+            } else {
+                // The device's next message then counts as news again.
+                _ = marks.updateValue(mark ^ 0x80, forKey: Self.hash(device))
+            }
+        }
+    }
+
+    /// Takes what another node has heard. A device that has only moved to another origin gets one warning.
+    mutating func compare(_ claim: Claim) {
+        let hash = Self.hash(claim.device)
+        guard marks.contains(hash), let own = marks.updateValue(0, forKey: hash) else { return }
+        if !warn(of: claim, after: own) { _ = marks.updateValue(own, forKey: hash) }
+    }
+
+    private mutating func warn(of claim: Claim, after before: UInt64?) -> Bool {
+        guard let before, before != 0, before >> 8 != Self.mark(claim.origin, claim.key) >> 8 else { return false }
+        guard warnings.count < Self.warningsMax, warnings[claim.device] == nil else { return true }
+        let other = origins[before >> 24] ?? "another"
+        let both =
+            other == claim.origin ? "\(other) with two keys" : [other, claim.origin].sorted().joined(separator: "; ")
+        warnings[claim.device] = Rejection(
+            .warning, of: claim.device, field: "device_id",
+            reason:
+                "comes from two sources (\(both)), whose readings mix: if they are two devices, rename one at its sender"
+        )
+        return true
+    }
+
+    /// Makes each device's next message a claim again, for the nodes that have missed the first.
+    mutating func beginRound() { round &+= 1 }
+
+    mutating func takeClaims() -> [Claim] { exchange(&claims, with: []) }
+    mutating func takeWarnings() -> [Rejection] { Array(exchange(&warnings, with: [:]).values) }
+}

@@ -1,0 +1,144 @@
+import Formats
+import MQTTCore
+import Telemetry
+
+/// Puts the messages of one edge node into the order of their `seq`.
+struct SparkplugOrder: Sendable {
+    enum Step {
+        case read(SparkplugMessage)
+        /// The message has come before, and had this time; nil if it cannot be read again.
+        case again(SparkplugMessage, Instant?)
+        /// Later messages were already read without this one.
+        case tooLate(SparkplugMessage)
+        /// Messages are missing before this one. A reader that has crashed may have read them without saving its place.
+        case gap(before: SparkplugMessage, mayBeRead: Bool)
+    }
+
+    /// For how long a skipped `seq` may still come, in microseconds.
+    private static let timeout: Int64 = 5_000_000
+    /// By how many places a message can be early or late, and how many bytes may wait.
+    private static let reach: UInt8 = 32
+    private static let waitingBytesMax = 16 << 10
+
+    private var next: UInt8?
+    /// Some senders give all messages the same `seq`, or none.
+    private(set) var isCounting = false
+    /// Whether `next` comes from a reader that may have read further.
+    private var isRough = false
+    private var waiting: [UInt8: SparkplugMessage] = [:]
+    private var waitingSince: Moment?
+    private var recent: [(digest: UInt64, time: Instant?)] = []
+    /// The sender's time of the edge node's birth, and the `seq` that was due before it.
+    private var birth: (sent: Instant?, formerNext: UInt8?)
+
+    init() {}
+
+    var hasGap: Bool { !waiting.isEmpty }
+
+    /// - Parameter last: The sender's time of the last message that was read.
+    mutating func take(_ message: SparkplugMessage, last: Instant?, _ now: Moment) -> [Step] {
+        let (isBirth, sent) = (message.isOfEdge && message.topic.kind == .birth, message.sent)
+        if message.payload.seq != next, isBirth ? sent != nil : isCounting, case let digest = message.digest,
+            let first = recent.last(where: { $0.digest == digest })
+        {
+            return [.again(message, first.time)]
+        }
+        if isBirth {
+            let steps = giveUp()
+            birth = (sent, next)
+            (next, isRough) = (message.payload.seq.map { $0 &+ 1 }, false)
+            return steps + [.read(message)]
+        }
+        guard let seq = message.payload.seq else { return [.read(message)] }
+        guard let due = next, isCounting || seq != due &- 1 else { return read(from: message) }
+        func isJustBefore(_ time: Instant?) -> Bool {
+            guard let sent, let time else { return false }
+            return sent < time && time.microseconds(since: sent) <= Self.timeout
+        }
+        if isJustBefore(birth.sent), seq != due || seq == birth.formerNext { return [.tooLate(message)] }
+        isCounting = true
+        if seq == due { return read(from: message) }
+        if waiting[seq]?.digest == message.digest { return [.again(message, nil)] }
+        if seq &- due <= Self.reach, waiting[seq] == nil {
+            (waiting[seq], waitingSince) = (message, waitingSince ?? now)
+            return waiting.values.reduce(0) { $0 + $1.raw.payload.count } > Self.waitingBytesMax ? giveUp() : []
+        }
+        if due &- seq <= Self.reach, let sent, let last, sent < last {
+            // This may as well be a new session with another clock.
+            return [.gap(before: message, mayBeRead: false), .tooLate(message)]
+        }
+        return giveUp() + skip(to: message)
+    }
+
+    private mutating func read(from first: SparkplugMessage) -> [Step] {
+        var (steps, following): ([Step], SparkplugMessage?) = ([], first)
+        while let message = following, let seq = message.payload.seq {
+            steps.append(.read(message))
+            (next, following) = (seq &+ 1, waiting.removeValue(forKey: seq &+ 1))
+        }
+        isRough = false
+        if waiting.isEmpty { waitingSince = nil }
+        return steps
+    }
+
+    private mutating func skip(to message: SparkplugMessage) -> [Step] {
+        guard let seq = message.payload.seq, let due = next, seq != due else { return read(from: message) }
+        // An edge node's birth has the `seq` 0.
+        let gap = Step.gap(before: message, mayBeRead: isRough && due > 0 && seq > due)
+        return [gap] + read(from: message)
+    }
+
+    private mutating func giveUp() -> [Step] {
+        var steps: [Step] = []
+        while let due = next, let seq = waiting.keys.min(by: { $0 &- due < $1 &- due }),
+            let message = waiting.removeValue(forKey: seq)
+        {
+            steps += skip(to: message)
+        }
+        return steps
+    }
+
+    /// Ends the wait for skipped messages if it has lasted too long.
+    mutating func expire(_ now: Moment) -> [Step] {
+        guard hasGap else { return [] }
+        let since = waitingSince ?? now
+        waitingSince = since
+        return now.microseconds(since: since) >= Self.timeout ? giveUp() : []
+    }
+
+    mutating func endSession() -> [Step] {
+        defer { self = SparkplugOrder() }
+        return giveUp()
+    }
+
+    /// Counts a message whose `seq` cannot be read.
+    mutating func passOne() { if isCounting, !hasGap { next = next.map { $0 &+ 1 } } }
+
+    mutating func remember(_ message: SparkplugMessage, at time: Instant?) {
+        if message.topic.kind != .data { recent = recent.map { ($0.digest, nil) } }
+        if recent.count >= Self.reach { recent.removeFirst() }
+        recent.append((message.digest, time))
+    }
+
+    // MARK: In the store
+
+    /// - Parameter isFinal: Whether this reader reads no further.
+    func tree(isFinal: Bool) -> JSONTree {
+        [
+            "next": .whole(next), "counts": .boolean(isCounting), "final": .boolean(isFinal && !isRough),
+            "waiting": .array(waiting.values.map(\.tree)),
+            "recent": .array(recent.map { ["digest": .whole($0.digest), "time": .whole($0.time?.microseconds)] }),
+        ]
+    }
+
+    init(_ tree: JSONTree?) {
+        guard let tree, let due = tree["next"]?.bits.flatMap({ UInt8(exactly: $0) }) else { return }
+        (next, isCounting, isRough) = (due, tree["counts"] == .boolean(true), tree["final"] != .boolean(true))
+        for message in (tree["waiting"]?.elements ?? []).compactMap(SparkplugMessage.stored) {
+            if let seq = message.payload.seq { waiting[seq] = message }
+        }
+        for one in (tree["recent"]?.elements ?? []).suffix(Int(Self.reach)) {
+            if let digest = one["digest"]?.bits { recent.append((digest, one["time"]?.instant)) }
+        }
+    }
+}

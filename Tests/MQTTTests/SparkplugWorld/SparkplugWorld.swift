@@ -1,0 +1,135 @@
+import MQTTCore
+import Telemetry
+
+@testable import MQTT
+
+/// An edge node, its way to the broker, the broker and one reader after another, under seeded faults. A step is a second.
+struct SparkplugWorld {
+    enum Fault: CaseIterable {
+        case swap, copy, restart, stall, edgeRestart, rebirth, deviceBirth
+        case loss, delay, clockStep, crash, unqueuedRestart, lostSession
+
+        /// With only these, no value may be missing.
+        static let harmless: [Fault] = [.copy, .restart, .stall, .edgeRestart, .rebirth, .deviceBirth]
+    }
+
+    private static let faultyTime = 20..<1_200
+    private static let length = 1_700
+
+    private var random: SeededGenerator
+    private let faults: [Fault]
+    private let mayAsk: Bool
+    private let changeEvery: Int
+    private var edge: SimulatedEdge
+    private var reader: Interpreter
+    private var stored = Sparkplug.Stored()
+    private var judge = SparkplugJudge()
+    private var way: [(sent: SimulatedEdge.Sent, due: Int)] = []
+    private var queue: [SimulatedEdge.Sent] = []
+    private var (now, wayOpensAt, edgeReturnsAt) = (0, 0, 0)
+    private var absence: (fault: Fault, until: Int)?
+    /// The fault that hits the next message.
+    private var armed: Fault?
+
+    init(seed: UInt64) throws {
+        var random = SeededGenerator(seed: seed)
+        faults = seed.isMultiple(of: 4) ? Fault.harmless : Fault.allCases.filter { _ in random.draw(below: 2) == 0 }
+        (mayAsk, changeEvery) = (random.draw(below: 2) == 0, [1, 3, 10, 60][random.draw(below: 4)])
+        edge = SimulatedEdge(seed: random.next(), usesAliases: random.draw(below: 4) > 0)
+        (self.random, reader) = (random, try Interpreter())
+        if faults.contains(.clockStep) { stepClock() }
+        reader.sparkplug.resume(hasSession: false, at: time, moment)
+    }
+
+    private var moment: Moment { Moment(microseconds: Int64(now) * 1_000_000) }
+    private var time: Instant { Instant(microseconds: Int64(SimulatedEdge.start + now) * 1_000_000 + 100_000) }
+
+    mutating func run() throws -> SparkplugJudge.Verdict {
+        while now < Self.length {
+            edge.now = now
+            if Self.faultyTime.contains(now), random.draw(below: 60) == 0,
+                let fault = faults.randomElement(using: &random)
+            {
+                begin(fault)
+            }
+            if !edge.isAlive, now >= edgeReturnsAt { edge.sendBirths() }
+            if edge.isAlive, random.draw(below: changeEvery) == 0 || now == Self.length - 100, now < Self.length - 60 {
+                edge.change()
+            }
+            carry()
+            if let absence, now >= absence.until { try comeBack(from: absence.fault) }
+            if absence == nil { read() }
+            now += 1
+        }
+        return judge.verdict(
+            on: edge, isHarmless: faults.allSatisfy(Fault.harmless.contains), isClockRight: !faults.contains(.clockStep)
+        )
+    }
+
+    private mutating func span() -> Int { 1 + random.draw(below: [8, 60, 300][random.draw(below: 3)]) }
+
+    private mutating func stepClock() {
+        edge.clockLead = [0, span(), -span(), 3_600, -3_600, 1_000 - SimulatedEdge.start][random.draw(below: 6)]
+    }
+
+    private mutating func begin(_ fault: Fault) {
+        switch fault {
+        case .swap, .copy, .loss: armed = fault
+        case .delay: wayOpensAt = max(wayOpensAt, now + span())
+        case .clockStep: stepClock()
+        case .rebirth: if edge.isAlive { edge.sendBirths() }
+        case .deviceBirth: if edge.isAlive { edge.sendBirth(of: "a") }
+        case .edgeRestart:
+            if edge.isAlive { edge.die() }
+            edgeReturnsAt = now + span()
+        case .restart, .stall, .crash, .unqueuedRestart, .lostSession:
+            guard absence == nil else { return }
+            if fault != .crash, fault != .stall { save(isFinal: true) }
+            absence = (fault, now + span())
+        }
+    }
+
+    private mutating func carry() {
+        for sent in exchange(&edge.outbox, with: []) {
+            // A will comes from the broker itself, with QoS 1.
+            let (fault, due) = (sent.seq == nil ? nil : armed.take(), max(now, wayOpensAt))
+            judge.note(sent, isHidden: fault == .loss || fault == .swap || due > now)
+            if fault != .loss { way.append((sent, due + (fault == .swap ? 1 + random.draw(below: 7) : 0))) }
+            if fault == .copy { way.append((sent, due)) }
+        }
+        queue += way.filter { $0.due <= now }.map(\.sent)
+        way.removeAll { [now] in $0.due <= now }
+        if absence?.fault == .lostSession { queue = [] }
+        if absence?.fault == .unqueuedRestart { queue.removeAll { $0.seq != nil } }
+    }
+
+    private mutating func comeBack(from fault: Fault) throws {
+        absence = nil
+        guard fault != .stall else { return }
+        reader = try Interpreter()
+        reader.sparkplug.adopt(stored)
+        reader.sparkplug.resume(hasSession: fault != .lostSession, at: time, moment)
+        judge.noteReturn(fromCrash: fault == .crash, hasSession: fault != .lostSession)
+    }
+
+    private mutating func read() {
+        let chores = reader.sparkplug.chores(mayCommand: mayAsk, at: time, moment)
+        judge.note(chores.values, at: now)
+        // Not every request is answered.
+        if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 { edge.sendBirths() }
+        save(isFinal: false)
+        for sent in queue.prefix(50) {
+            judge.noteArrival(of: sent, at: now)
+            judge.note(reader.meaning(of: sent.message, receivedAt: time, moment).values, at: now)
+            // The reader writes a birth at once.
+            if sent.isBirth || sent.isOfSession { save(isFinal: false) }
+        }
+        queue = Array(queue.dropFirst(50))
+    }
+
+    private mutating func save(isFinal: Bool) {
+        let new = reader.sparkplug.takeRecords(isFinal: isFinal, moment)
+        for (key, text) in new.births { stored.births[key] = text.isEmpty ? nil : text }
+        for (key, text) in new.states { stored.states[key] = text.isEmpty ? nil : text }
+    }
+}
