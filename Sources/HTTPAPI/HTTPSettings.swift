@@ -21,6 +21,8 @@ package struct HTTPSettings: Sendable {
     package var modbus: (any ModbusControl)?
     /// Reads the files of `POST /import`. Nil if the node reads none.
     package var uploads: UploadReader?
+    /// What the undo of an import needs from the store.
+    package var imports: (readings: any ReadingStore, notes: any ImportNotes)?
     /// For how many microseconds readings are kept. Nil means for ever.
     package var retention: Int64?
     package var signOnProxy: SignOnProxy?

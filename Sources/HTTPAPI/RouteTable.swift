@@ -113,6 +113,8 @@ enum RouteTable {
             .on(.delete, .admin, Handlers.deleteModbusLink)),
         Row("/modbus/probe", .on(.post, .admin, Handlers.postModbusProbe)),
         Row("/import", as: .upload, .on(.post, .admin, Handlers.postImport)),
+        Row("/import/announce", .on(.post, .ingest) { ImportRoutes(handlers: $0).announce }),
+        Row("/import/undo", .on(.post, .admin) { ImportRoutes(handlers: $0).undo }),
         Row("/people", .on(.get, .admin, Handlers.getPeople), .on(.post, .admin, Handlers.postPerson)),
         Row("/people/{name}", .on(.patch, .admin, Handlers.patchPerson), .on(.delete, .admin, Handlers.deletePerson)),
         Row("/people/{name}/invitation", .on(.post, .admin, Handlers.postReset)),

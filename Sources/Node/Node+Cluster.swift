@@ -51,15 +51,15 @@ extension Node {
 
     package func ledgerOfFlock() async -> FlockLedger {
         let missing = await askStatuses()
-        var sum = await ownLedger()
+        var (sum, age) = (await ownLedger(), await ingest.backlog())
         let gone = await ledgerOfDepartedNodes().ledger
         sum.count(departed: gone, rolledBack: storeGuard?.lost ?? 0)
         let (silent, neighbours) = (Set(missing), await keeper.neighbours)
         for owner in peers.owners where !silent.contains(owner) {
-            if let status = statuses.withLock({ $0[owner] }) { sum = sum + status.ledger }
+            if let peer = statuses.withLock({ $0[owner] }) { (sum, age) = (sum + peer.ledger, max(age, peer.backlog)) }
             sum.singleCopy &+= neighbours.singleCopy(of: owner)
         }
-        return FlockLedger(sum: sum, missing: missing.map(\.name), gone: gone)
+        return FlockLedger(sum: sum, missing: missing.map(\.name), gone: gone, backlog: age)
     }
 
     private func ownLedger() async -> Ledger {

@@ -51,6 +51,7 @@ import Testing
         case ("/write", _), ("/api/v2/write", _), ("/api/v3/write_lp", _), ("/query", _), ("/api/v1/write", _),
             ("/v1/metrics", _):
             .ingest
+        case ("/import/announce", _): .ingest
         case ("/health", _), ("/livez", _), ("/readyz", _), ("/session", .post), ("/session", .delete): nil
         case ("/alarms/{id}/unacknowledge", _), ("/prune/refuse", .post): .operate
         case ("/data", _), ("/ingest/ttn", _), ("/ingest/chirpstack", _), ("/ingest/ecowitt", _), ("/ingest/json", _):
@@ -76,6 +77,7 @@ import Testing
             switch door.path {
             case "/api/v1/write": #expect(response.text.hasPrefix("this node requires an API key"))
             case "/v1/metrics": #expect(try response.object["code"] as? Int == 16)
+            case "/import/announce": try expectProblem(response, .unauthorized)
             case _ where door.path.hasPrefix("/ingest/"): try expectProblem(response, .unauthorized)
             case _ where door.scope == .ingest && door.path != "/data": try expectInfluxError(response, 401)
             default: try expectProblem(response, .unauthorized)

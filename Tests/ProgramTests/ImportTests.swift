@@ -23,15 +23,16 @@ extension Serial {
                     #"<r><Relationship Id="a" Target="a.xml"/><Relationship Id="b" Target="/xl/b.xml"/></r>"#,
                 "styles.xml": """
                 <s><numFmts><numFmt numFmtId="164" formatCode="0.0 &quot;days&quot;"/></numFmts>\
-                <cellXfs><xf numFmtId="164"/><xf numFmtId="22"/></cellXfs></s>
+                <cellXfs><xf numFmtId="164"/><xf numFmtId="22"/><xf numFmtId="9"/></cellXfs></s>
                 """,
                 "sharedStrings.xml":
                     "<s><si><t>Time</t></si><si><r><t>Temp</t></r><r><t> (°C)</t></r><rPh><t>x</t></rPh></si></s>",
                 "a.xml": sheet(
                     """
-                    <row r="2"><c t="s"><v>0</v></c><c t="s"><v>1</v></c><c t="inlineStr"><is><t>Level</t></is></c></row>
+                    <row r="2"><c t="s"><v>0</v></c><c t="s"><v>1</v></c><c t="inlineStr"><is><t>Level</t></is></c>\
+                    <c t="inlineStr"><is><t>Wet</t></is></c></row>
                     <row><c s="1"><v>45292.25</v></c><c><f>1+3</f><v>4.125</v></c></row>
-                    <row><c s="1"><v>45292.2506944444</v></c><c r="C4"><v>7</v></c></row>
+                    <row><c s="1"><v>45292.2506944444</v></c><c r="C4"><v>7</v></c><c s="2"><v>0.56999999999999995</v></c></row>
                     """),
                 "b.xml": sheet(#"<row><c t="s"><v>0</v></c></row>"#),
             ]
@@ -41,8 +42,8 @@ extension Serial {
             let command = #"TZ=UTC "$0" import --dry-run"#
             let read = try shell("\(command) --sheet tank tank.xlsx", in: folder)
             let expected = """
-                2 readings of tank from 2024-01-01T06:00:00.000Z to 2024-01-01T06:01:00.000Z: \
-                Level 7.0 to 7.0, Temp 4.125 to 4.125 °C
+                3 readings of tank from 2024-01-01T06:00:00.000Z to 2024-01-01T06:01:00.000Z: \
+                Level 7.0 to 7.0, Temp 4.125 to 4.125 °C, Wet 57.0 to 57.0 %
                 """
             #expect(read.output.contains(expected), "\(read.output) \(read.errors)")
             let refusals = [("tank.xlsx", "--sheet"), ("--sheet x tank.xlsx", "'Notes'"), ("cut.xlsx", "damaged")]

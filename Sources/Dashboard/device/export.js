@@ -18,7 +18,7 @@ let isRunning = false;
 
 /** @param {string} id @param {string[]} types @param {number} from @param {number} to */
 async function joined(id, types, from, to) {
-  let all = new Blob();
+  let [all, longest] = [new Blob(), new Blob()];
   for (const type of types) {
     const part = await readings(id, type, from, to).catch((error) => {
       if (error.status !== 404) throw error;
@@ -26,11 +26,13 @@ async function joined(id, types, from, to) {
     if (!part) continue;
     const start = new Uint8Array(await part.slice(0, HEADER_BYTES_MAX).arrayBuffer());
     const header = start.subarray(0, start.indexOf(LINE_FEED) + 1);
-    if (part.size > header.length) all = new Blob([all, part.slice(all.size > 0 ? header.length : 0)], { type: "text/csv" });
+    // Only a series of states has the last column.
+    if (header.length > longest.size) longest = part.slice(0, header.length);
+    all = new Blob([all, part.slice(header.length)]);
     if (all.size > BYTES_MAX) throw new Error(t("the file is too large; choose a shorter period or fewer metrics"));
   }
   if (all.size === 0) throw new Error(t("there are no readings in this period"));
-  return all;
+  return new Blob([longest, all], { type: "text/csv" });
 }
 
 /** @param {DeviceContext} context @param {string[]} types */

@@ -9,7 +9,7 @@ import { ImportOptions, inFormWords } from "./options.js";
 import { previewParts } from "./preview.js";
 import * as requests from "./requests.js";
 
-const UNDO = t("Every stored reading that has the series, time and value of one in this file is deleted, also if it was there before the import. Devices stay.");
+const UNDO = t("The readings that the import of this file added are deleted. If the node has no note of that import, as after one with Starling 0.3, equal readings of other senders go too. Devices stay.");
 
 /** The preview follows a field after this pause in typing. */
 const TYPING_MILLISECONDS = 600;
@@ -21,11 +21,12 @@ let looking = Promise.resolve();
 const holdPage = (event) => event.preventDefault();
 
 /** @param {"import" | "undo"} action @param {ImportProgress} end */
-function outcome(action, { state, readings, changed, reason }) {
+function outcome(action, { state, readings, changed, kept, reason }) {
   const isImport = action === "import";
   if (state === "stopped") return t`Stopped: ${reason}. When that is mended, run it again.`;
   if (state === "broken") return t`Interrupted after ${count(changed)} of ${counted(readings, "reading")}. Run it again to be sure that it is complete${isImport ? t(", which stores nothing twice, or undo it") : ""}.`;
   if (isImport) return t`Imported ${counted(changed, "reading")}. They raise no alarms.`;
+  if (kept) return t`Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${t` Kept ${count(kept)} that this import is not known to have added.`} If a series has learned from them, relearn it on its device's page.`;
   if (changed === 0) return t("The node has none of these readings. Use the same options as for the import.");
   return t`Deleted ${count(changed)} of the ${counted(readings, "reading")} in the file.${changed < readings ? t(" The others were repeated in it, or are not stored.") : ""} If a series has learned from them, relearn it on its device's page.`;
 }

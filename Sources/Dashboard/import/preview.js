@@ -13,13 +13,13 @@ const MARGIN_MILLISECONDS = 60000;
 const SPELLED = new Intl.DateTimeFormat(undefined, { year: "numeric", month: "short", day: "numeric", hour: "numeric", minute: "2-digit", timeZoneName: "short" });
 
 /** @param {ImportedSeries} series @param {boolean} isStored */
-function seriesItem({ device_id, type, unit = "", is_new, readings, first, last, min, max }, isStored) {
+function seriesItem({ device_id, type, unit = "", is_new, readings, first, last, min, max, states }, isStored) {
   const href = deviceAddress(device_id, { from: String(Date.parse(first) - MARGIN_MILLISECONDS), to: String(Date.parse(last) + MARGIN_MILLISECONDS) });
   const name = element("b", {}, element("bdi", { text: names.device(device_id) }), " · ", element("bdi", { text: names.metric(device_id, type) }));
   const facts = [
     isStored ? element("a", { href }, name) : name,
     isStored ? null : element("span.quiet", { text: is_new ? t("a new series") : t("adds to a known series") }),
-    element("span.setting-more", { text: t`${counted(readings, "reading")} of ${min < max ? t`${number(min)} to ` : ""}${withUnit(max, unit)}, ${SPELLED.formatRange(new Date(first), new Date(last))}` }),
+    element("span.setting-more", { text: t`${counted(readings, "reading")} of ${min < max && !states ? t`${number(min)} to ` : ""}${states?.join(" / ") ?? withUnit(max, unit)}, ${SPELLED.formatRange(new Date(first), new Date(last))}` }),
   ];
   return element("li.setting", {}, element("span.setting-facts", {}, ...facts));
 }

@@ -30,6 +30,13 @@ struct DateOrderSearch {
         return true
     }
 
+    /// Learns from a date of another table in the same row, which says nothing about the step from row to row.
+    mutating func learn(beside time: CellTime, line: Int) throws -> Bool {
+        let kept = last.take()
+        defer { last = kept }
+        return try learn(time, line: line)
+    }
+
     /// - Returns: nil while the possible orders disagree.
     @inline(__always)
     mutating func midnight(_ date: CellTime.Date) -> Int64? {

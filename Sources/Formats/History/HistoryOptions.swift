@@ -20,6 +20,8 @@ package struct HistoryOptions: Sendable {
     package var zone: FileZone?
     /// The machine's zone, unless that is UTC. Times without a zone could then be in either.
     package var machineZone: String?
+    /// Whether the zone holds although rows in the hour of a change of clocks speak against it.
+    package var skipsBadRows = false
     /// Numbers that a logger writes in place of a missing value.
     package var missingValues: [Double] = []
     /// Readings outside this span are skipped.
@@ -33,6 +35,9 @@ package struct HistoryOptions: Sendable {
     package var valueColumns: [String] = []
     package var tagColumns: [String] = []
     package var ignoredColumns: [String] = []
+
+    /// Whether the user has said which metric gets the values.
+    package var namesMetrics: Bool { metric != nil || valueColumns.contains { $0.contains("=") } }
 
     package init(for purpose: Purpose) { self.purpose = purpose }
 }

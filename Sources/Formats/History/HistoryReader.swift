@@ -9,7 +9,8 @@ package struct HistoryReader: ~Copyable {
     private let fallback: DeviceID?
     private var table: TableReader
     private var resolver: ReadingResolver
-    private var section: TableSection?
+    /// The tables below the current header, from left to right.
+    private var sections: [TableSection] = []
     /// The first rows of a section, until there are enough to tell the roles of its columns.
     private var sample: [Table.Row] = []
     private var sampleBytesCount = 0
@@ -62,7 +63,9 @@ package struct HistoryReader: ~Copyable {
     }
 
     private mutating func read(_ row: TableReader.Row) throws {
-        if try section?.read(row, into: &resolver) == true { return }
+        var isRead = !sections.isEmpty
+        for index in sections.indices where isRead { isRead = try sections[index].read(row, into: &resolver) }
+        if isRead { return }
         try endSection()
         let kept = Table.Row(row)
         sample.append(kept)
@@ -81,8 +84,12 @@ package struct HistoryReader: ~Copyable {
                 line: first.line, "another table starts here, and its header is unclear: save it as a file of its own")
         }
         let separator = table.separator ?? .comma
-        let next = try TableSection(found, options, fallback: fallback, separator: separator)
-        let time = next.roles.time
+        let tables = try SideBySide.roles(in: found, options)
+        let next = tables.enumerated().map {
+            TableSection(
+                found, $1, options, fallback: fallback, separator: separator, place: tables.count > 1 ? $0 : nil)
+        }
+        let time = tables[0].time
         if sectionsCount == 0 {
             let names: [UInt8: String] = [.comma: "commas", .semicolon: "semicolons", .tab: "tabs"]
             resolver.report.form = [
@@ -91,14 +98,14 @@ package struct HistoryReader: ~Copyable {
                     ? "lined up by blanks" : "separated by \(names[separator] ?? "'\(Unicode.Scalar(separator))'")",
                 found.header.map { "header in line \($0.line)" } ?? "no header",
             ]
-            resolver.report.columns = next.roles.description(found)
+            resolver.report.columns = tables.map { $0.description(found) }.joined(separator: "; beside it, ")
             resolver.dates = DateOrderSearch(given: options.dateOrder ?? time.order)
             resolver.decimals.assumesPoint = separator == .comma
             resolver.fallsBackToPoint = separator != .semicolon || options.purpose != .importing
             // The weather stations that line their columns up never put the year first.
             resolver.prefersYearLast = table.isAligned
             resolver.local.unclearZone = time.unclearZone
-            resolver.catalog.isPlain = next.isPlain
+            resolver.catalog.isPlain = next[0].isPlain
             if isWindowsText, found.looksGarbled {
                 resolver.report.warn(
                     "the names do not look like Windows-1252: save the file as CSV UTF-8, or convert it with iconv")
@@ -111,20 +118,29 @@ package struct HistoryReader: ~Copyable {
             resolver.local.zone = zone
         }
         resolver.decimals.widen(to: found.columns.count)
-        resolver.report.warn(next.roles.warning)
-        if let mixture = SensorSearch.mixture(in: found, next.roles) {
+        resolver.local.fit.ownZone = time.zone?.name
+        if let own = time.zone?.name, let given = options.zone?.name, own != given {
+            resolver.report.warn(
+                "the file names the zone \(own), but is read in \(given); to follow the file, leave out --time-zone")
+        }
+        for roles in tables {
+            for warning in roles.warnings { resolver.report.warn(warning) }
+            guard let mixture = SensorSearch.mixture(in: found, roles) else { continue }
             guard options.purpose != .importing else { throw mixture }
             resolver.report.warn(mixture.description)
         }
-        sectionsCount += 1
-        section = next
+        sectionsCount += next.count
+        sections = next
         for row in found.body { try row.withView { try read($0) } }
     }
 
     private mutating func endSection() throws {
-        guard let ended = section.take() else { return }
-        let mixture = ended.watch.mixture(ended.sample)
-        if let mixture, options.purpose == .importing { throw mixture }
-        resolver.report.warn(mixture?.description ?? ended.watch.warning)
+        for ended in exchange(&sections, with: []) {
+            let problem =
+                ended.sample.isOwnExport && options.purpose == .importing
+                ? nil : ended.watch.problem(ended.sample, date: ended.roles.time.columns[0])
+            if let problem, options.purpose == .importing { throw problem }
+            resolver.report.warn(problem?.description ?? ended.watch.warning)
+        }
     }
 }

@@ -7,8 +7,8 @@ package struct HistoryReport: Hashable, Sendable {
         package private(set) var count = 0
         package private(set) var named: [HistoryProblem] = []
 
-        mutating func add(line: Int, _ reason: @autoclosure () -> String) {
-            count += 1
+        mutating func add(line: Int, count more: Int = 1, _ reason: @autoclosure () -> String) {
+            count += more
             if named.count < Self.namedCountMax { named.append(HistoryProblem(line: line, reason())) }
         }
     }

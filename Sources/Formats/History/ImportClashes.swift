@@ -22,6 +22,14 @@ package enum ImportClashes {
         return "\(series.device) \(series.metric) (\(known), not \(unit))"
     }
 
+    /// Stops a column from joining a series whose heading had something else in its brackets.
+    package static func question(of series: Series, _ unit: String?, from known: String?) -> String? {
+        guard let unit, let known, UnitText.differ(unit, known) else { return nil }
+        return
+            "the node has \(series.device) \(series.metric) in \(known), and the file has it in \(unit): to keep them "
+            + "apart, name another metric with --value-column COLUMN=METRIC or --type. To join them, name the same"
+    }
+
     /// - Parameter keptFrom: The node drops older readings.
     package static func warning(ofFirst first: Instant, keptFrom: Instant?) -> String? {
         guard let keptFrom, first < keptFrom else { return nil }

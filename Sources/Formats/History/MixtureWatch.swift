@@ -25,6 +25,8 @@ struct MixtureWatch {
     private var rowsCount = 0
     private var restartsCount = 0
     private var repeatsCount = 0
+    private var hasTimeOfDay = false
+    private var repeatedTimes: (count: Int, last: Int64?) = (0, nil)
 
     init(_ sample: TableSample, free: [Int], values: [Int]) {
         func recurs(_ index: Int) -> Bool {
@@ -33,7 +35,10 @@ struct MixtureWatch {
         let names = free.filter {
             sample.columns[$0].isMostly { $0 == .text } || Headings.isCounter(sample.columns[$0].heading) && recurs($0)
         }
-        let numbers = values.filter { sample.columns[$0].cells.allSatisfy { Int($0) != nil } && recurs($0) }
+        let numbers = values.filter {
+            (sample.columns[$0].cells.allSatisfy { Int($0) != nil } || StateColumns.fills(sample.columns[$0]))
+                && recurs($0)
+        }
         let all =
             names.map { Watched(column: $0, isRestless: !recurs($0)) }
             + numbers.map { Watched(column: $0, isRestless: true) }
@@ -55,7 +60,11 @@ struct MixtureWatch {
         if before.direction == 0 { sources[source].direction = direction }
         rowsCount += 1
         if restarts { restartsCount += 1 }
-        if restarts, direction == 0 { repeatsCount += 1 }
+        if restarts, direction == 0 {
+            repeatsCount += 1
+            if repeatedTimes.last != time { repeatedTimes = (repeatedTimes.count + 1, time) }
+        }
+        if !hasTimeOfDay { hasTimeOfDay = time % CellTime.day != 0 }
         for index in 0..<watched.count {
             let hash = row[watched[index].column].reduce(UInt64(0)) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
             let last = exchange(&hashes[source * watched.count + index], with: hash)
@@ -67,7 +76,27 @@ struct MixtureWatch {
         }
     }
 
-    func mixture(_ sample: TableSample) -> HistoryProblem? {
+    /// - Parameter date: The first column of the time.
+    func problem(_ sample: TableSample, date: Int) -> HistoryProblem? {
+        let mixture = mixture(sample)
+        guard !hasTimeOfDay, repeatsCount > 0, 2 * repeatsCount >= rowsCount,
+            repeatedTimes.count > 1 || sample.columns.count > 2
+        else { return mixture }
+        let hours = sample.columns.indices.first { index in
+            let cells = Set(sample.columns[index].cells)
+            return index != date && sample.columns[index].isMostly { $0 == .clock }
+                || cells.count <= 25 && (1...23).allSatisfy(Set(cells.compactMap { Int($0) }).contains)
+        }
+        let remedy =
+            hours.map { "if \(sample.label($0)) has it, pass --time-column \(date + 1) --time-column \($0 + 1)" }
+            ?? "write it as 06:30 into a column headed Time"
+        return HistoryProblem(
+            line: sample.body.first?.line,
+            "several rows have the same date and no time of day, so all would be stored at midnight: \(remedy). If the rows are whole days, "
+                + (mixture?.reason ?? "pass the column that tells them apart as --device-column"))
+    }
+
+    private func mixture(_ sample: TableSample) -> HistoryProblem? {
         let found = watched.first {
             if $0.isRestless { return 3 * repeatsCount > rowsCount && $0.changesAtRestarts == repeatsCount }
             return $0.changes > 0 && 3 * $0.changesAtRestarts >= max($0.changes, restartsCount)

@@ -54,15 +54,9 @@ struct ReadingResolver {
     mutating func finish() throws {
         try settle()
         try decimals.check()
-        let local = local
-        local.finish { row, series, time in
-            if let time { return emit(time, row.value, series: series, line: row.line) }
-            report.bad.add(
-                line: row.line,
-                "the time occurred twice as summer time ended, and the order of the rows does not tell which is meant")
-        }
+        for (row, series, time) in try local.finish(&report) { emit(time, row.value, series: series, line: row.line) }
+        catalog.settleWords(&report)
         report.form += [decimals.description, dates.description, local.description].compactMap(\.self)
-        if let warning = local.warning { report.warnings.append(warning) }
     }
 
     /// Releases all held readings, or throws the question that the user must answer.

@@ -6,13 +6,18 @@ struct TableSection {
     let sample: TableSample
     let roles: ColumnRoles
     private(set) var watch: MixtureWatch
+    private var stack: StackWatch?
     private let options: HistoryOptions
     private let fallback: DeviceID?
     private let isCommaSeparated: Bool
     private let width: Int
     /// Home Assistant and InfluxDB export series of text beside those of numbers.
     private let hasTextSeries: Bool
+    private let place: Int?
     private let valueColumns: [Int]
+    /// The value columns that hold only words, and those in which some series may have words.
+    private let stateColumns: Set<Int>
+    private let wordColumns: Set<Int>
     /// The columns that name a row's series. Rows that agree in them have the same source.
     private let nameColumns: [Int]
     private var sources: [SourceKey: Int] = [:]
@@ -26,19 +31,35 @@ struct TableSection {
         func hash(into hasher: inout Hasher) { bytes.withUnsafeBytes { hasher.combine(bytes: $0) } }
     }
 
-    init(_ sample: TableSample, _ options: HistoryOptions, fallback: DeviceID?, separator: UInt8) throws {
+    /// - Parameter place: The table's number among several side by side, from 0.
+    init(
+        _ sample: TableSample, _ roles: ColumnRoles, _ options: HistoryOptions, fallback: DeviceID?, separator: UInt8,
+        place: Int?
+    ) {
+        self.place = place
         self.sample = sample
         self.options = options
         self.fallback = fallback
-        roles = try ColumnRoles(sample, options)
+        self.roles = roles
         watch = MixtureWatch(
             sample, free: roles.free,
             values: options.valueColumns.isEmpty && roles.values.count > 1 ? roles.values.map(\.column) : [])
         isCommaSeparated = separator == .comma
-        width = sample.columns.count
+        width = max(sample.columns.count, (roles.word ?? 0) + 1)
         let deviceKey = roles.device.map { sample.columns[$0].key }
         hasTextSeries = roles.isInflux || deviceKey == "entityid"
         valueColumns = roles.values.map(\.column)
+        let worded = options.purpose == .importing && !sample.isOwnExport ? valueColumns : []
+        let isLong = roles.isInflux || roles.device != nil || roles.metric != nil || !roles.tags.isEmpty
+        stateColumns = Set(worded.filter { StateColumns.fills(sample.columns[$0]) })
+        wordColumns = stateColumns.union(
+            worded.filter {
+                let column = sample.columns[$0]
+                // A column that is empty at first may hold a logger's remarks.
+                return isLong && worded.count == 1
+                    || (!column.cells.isEmpty || !options.valueColumns.isEmpty)
+                        && column.cells.allSatisfy { $0.first?.isLetter == true }
+            })
         nameColumns =
             [roles.device, roles.measurement, roles.metric, roles.unit, roles.tagList].compactMap(\.self) + roles.tags
     }
@@ -50,8 +71,16 @@ struct TableSection {
 
     /// - Returns: false if the row is the header of another table.
     mutating func read(_ row: TableReader.Row, into resolver: inout ReadingResolver) throws -> Bool {
-        guard let time = roles.time.time(of: row, scratch: &scratch), try resolver.dates.learn(time, line: row.line)
+        guard let time = roles.time.time(of: row, scratch: &scratch),
+            try place ?? 0 == 0
+                ? resolver.dates.learn(time, line: row.line) : resolver.dates.learn(beside: time, line: row.line)
         else {
+            // One table may end before its neighbours.
+            if place != nil,
+                (roles.time.columns + valueColumns).allSatisfy({ TableSample.Kind(row.text($0)) == .missing })
+            {
+                return true
+            }
             return readTimeless(Table.Row(row), into: &resolver.report)
         }
         if row.count > width, isShifted(row) {
@@ -63,6 +92,7 @@ struct TableSection {
         }
         guard let source = try source(of: row, &resolver) else { return true }
         let midnight = resolver.dates.midnight(time.date) ?? time.date.midnight(.dmy) ?? 0
+        try stack?.see(row)
         watch.see(row, source: source, time: midnight + time.microseconds)
         if let status = roles.status.map(row.text), PointStatus.isInvalid(status) {
             resolver.report.gaps.add(line: row.line, "the value is marked \(status.cited)")
@@ -70,10 +100,16 @@ struct TableSection {
         }
         var missingCount = 0
         for index in 0..<valueColumns.count {
-            let (column, series) = (valueColumns[index], series[source * valueColumns.count + index])
+            let column = valueColumns[index]
+            var (series, time) = (Int(series[source * valueColumns.count + index]), time)
+            time.microseconds += roles.values[index].clock ?? 0
             var number = CellNumber.plain(row[column])
-            if number == nil {
-                switch CellNumber.read(row[column]) {
+            if let word = roles.word.map({ CSVWriter.unguarded(row.text($0)) }), sample.columns[column].key == "value",
+                StateWord.isValid(word)
+            {
+                number = CellNumber(value: try resolver.catalog.code(ofState: word, in: series, line: row.line))
+            } else if number == nil {
+                switch try content(of: row, column, series: &series, &resolver) {
                 case .missing:
                     missingCount += 1
                     continue
@@ -84,7 +120,7 @@ struct TableSection {
                 case .text: break
                 case .number(let found, let unit):
                     number = found
-                    if let unit { try resolver.catalog.set(unit: unit, of: Int(series), line: row.line) }
+                    if let unit { try resolver.catalog.set(unit: unit, of: series, line: row.line) }
                 }
             }
             guard let number, resolver.decimals.learn(number, column: column) else {
@@ -92,7 +128,8 @@ struct TableSection {
                 resolver.report.bad.add(line: row.line, "\(row.text(column).cited) in \(sample.label(column)) \(fault)")
                 continue
             }
-            try resolver.add(.init(time: time, number: number, column: Int16(column), series: series, line: row.line))
+            try resolver.add(
+                .init(time: time, number: number, column: Int16(column), series: Int32(series), line: row.line))
         }
         if missingCount == valueColumns.count {
             resolver.report.gaps.add(line: row.line, "no value")
@@ -102,7 +139,32 @@ struct TableSection {
         return true
     }
 
-    private func readTimeless(_ row: Table.Row, into report: inout HistoryReport) -> Bool {
+    /// Reads a cell that is no plain number. A word changes `series` to the one in which it waits.
+    private func content(of row: TableReader.Row, _ column: Int, series: inout Int, _ resolver: inout ReadingResolver)
+        throws -> CellNumber.Content
+    {
+        let content = CellNumber.read(row[column])
+        guard row[column].first?.isDigit == false, wordColumns.contains(column),
+            case let word = row.text(column).narrowed,
+            StateWord.looksLikeState(word)
+        else { return content }
+        if case .number(let number, _) = content {
+            resolver.catalog.note(switch: word, as: number.value, in: series)
+            return content
+        }
+        // Among states, `none` is the calm one.
+        if case .missing = content, word.lowercased() != "none" || !stateColumns.contains(column) { return content }
+        let placed = try resolver.catalog.place(word, in: series, line: row.line, isTextUsual: hasTextSeries)
+        resolver.local.fit.share(clockOf: series, with: placed.series)
+        series = placed.series
+        return .number(CellNumber(value: placed.value), unit: nil)
+    }
+
+    private mutating func readTimeless(_ row: Table.Row, into report: inout HistoryReport) -> Bool {
+        if row.cells == sample.header?.cells, options.purpose == .importing {
+            stack = stack ?? StackWatch(sample, keys: roles.time.columns + nameColumns, values: valueColumns)
+            stack?.seeHeader()
+        }
         if row.cells == sample.header?.cells || row.cells == sample.units?.cells { return true }
         let text = roles.time.columns.map { row[$0] }.joined(separator: " ")
         let headings = (roles.time.columns + valueColumns).map { sample.columns[$0].heading }
@@ -184,13 +246,14 @@ struct TableSection {
                 }
             }
             numbers.append(Int32(number))
+            resolver.local.fit.share(clockOf: Int(numbers[0]), with: number)
         }
         series += numbers
         sources[SourceKey(bytes: scratch)] = sources.count
         return sources.count - 1
     }
 
-    private func family(of value: ColumnRoles.Value, _ text: (Int) -> String) -> String? {
+    private func family(of value: ValueColumn, _ text: (Int) -> String) -> String? {
         var parts = [roles.measurement, roles.metric].compactMap { $0.map(text) }
         if let name = value.name, roles.metric == nil || roles.values.count > 1 { parts.append(name) }
         if parts.count > 1, parts.last == "value" { parts.removeLast() }

@@ -50,7 +50,9 @@ extension PrometheusText {
             "starling_readings_orphaned", .gauge, help: "Unstored readings that no live node has.",
             Double(ledger.orphaned))
         single(
-            "starling_readings_lost", .gauge, help: "Orphaned readings whose data folder is not expected back, and readings lost in a step back of the store.",
+            "starling_readings_lost", .gauge,
+            help:
+                "Orphaned readings whose data folder is not expected back, and readings lost in a step back of the store.",
             Double(ledger.lost))
     }
 

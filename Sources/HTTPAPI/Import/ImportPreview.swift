@@ -7,19 +7,20 @@ import Telemetry
 /// Says how a file is understood, and what it would meet on the node.
 extension Handlers {
     func preview(of content: UploadContent) async throws(Problem) -> Answer {
-        let entries = content.entries.compactMap(\.self).sorted { $0.series < $1.series }
+        let entries = SeriesCatalog.joined(content.entries)
         let (shown, names) = (entries.prefix(HTTPLimits.previewSeriesMax), node.names)
         var known: [DeviceID: [Metric]] = [:]
         for device in Set(shown.map(\.series.device)) {
             do { known[device] = try await node.device(device)?.metrics } catch { throw problem(of: error) }
         }
+        let stopped = ImportBook.warning(await node.ledgerOfFlock())
         let tooOld = entries.map(\.extent.first).min().flatMap {
             ImportClashes.warning(ofFirst: $0, keptFrom: keptFrom)
         }
         var json = JSONWriter()
         json.object { json in
             json.key("question")
-            json.value(content.question)
+            json.value(content.question(beside: names))
             json.member("form", content.report?.form.joined(separator: ", ") ?? "")
             json.member("columns", content.report?.columns ?? "")
             json.key("readings")
@@ -27,7 +28,10 @@ extension Handlers {
             json.key("skipped")
             json.value(content.report.map { $0.bad.count + $0.gaps.count } ?? 0)
             json.key("warnings")
-            json.array([tooOld].compactMap(\.self) + content.warnings + Self.clashes(of: entries, known, names)) {
+            json.array(
+                [tooOld, stopped].compactMap(\.self) + content.warnings
+                    + UploadContent.clashes(of: entries, known, names)
+            ) {
                 $0.value($1)
             }
             json.key("series_count")
@@ -40,8 +44,10 @@ extension Handlers {
 
     /// The time before which `--retention` drops readings.
     var keptFrom: Instant? { settings.retention.map { node.receiptTime().advanced(byMicroseconds: -$0) } }
+}
 
-    private static func clashes(
+extension UploadContent {
+    fileprivate static func clashes(
         of entries: [SeriesCatalog.Entry], _ known: [DeviceID: [Metric]], _ names: NameCatalogue
     )
         -> [String]
@@ -55,9 +61,14 @@ extension Handlers {
         }
         return [ImportClashes.warning(ofLookalikes: pairs), ImportClashes.warning(ofUnits: units)].compactMap(\.self)
     }
-}
 
-extension UploadContent {
+    func question(beside names: NameCatalogue) -> String? {
+        guard question == nil, !namesMetrics else { return question }
+        return entries.compactMap(\.self).compactMap {
+            ImportClashes.question(of: $0.series, $0.unit, from: names.unit(of: $0.series))
+        }.first
+    }
+
     var readingsCount: Int { entries.reduce(0) { $0 + ($1?.extent.count ?? 0) } }
 }
 
@@ -81,6 +92,9 @@ extension JSONWriter {
             json.value(entry.extent.last)
             json.member("min", entry.extent.low)
             json.member("max", entry.extent.high)
+            guard !entry.states.isEmpty else { return }
+            json.key("states")
+            json.array(entry.states.values.sorted()) { $0.value($1) }
         }
     }
 }

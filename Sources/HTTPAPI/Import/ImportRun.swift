@@ -13,9 +13,6 @@ struct ImportRun {
     /// How long the run waits for a node that is busy, or for the store, in pauses.
     private static let pausesMax = 1_200
     private static let pause = Duration.milliseconds(500)
-    /// The readings that wait to be deleted, and the most of them in one call of the store.
-    private static let heldMax = 200_000
-    private static let deletedMax = 20_000
 
     private let content: UploadContent
     private let caller: Caller
@@ -24,6 +21,8 @@ struct ImportRun {
     private let total: Int
     /// The readings that were looked at, and those of them that were accepted or deleted.
     private var (doneCount, changedCount) = (0, 0)
+    /// The readings of the file that an undo left in the store.
+    private var keptCount = 0
 
     private var node: any NodeService { handlers.node }
 
@@ -34,7 +33,8 @@ struct ImportRun {
 
     mutating func perform(isUndo: Bool) async throws {
         do {
-            if isUndo { try await delete() } else { try await store() }
+            try await goThroughParts(isUndo: isUndo)
+            if !isUndo { try await store() }
             try await tell(state: "done")
         } catch let stop as Stop {
             try await tell(state: "stopped", stop.reason)
@@ -51,6 +51,10 @@ struct ImportRun {
                 json.key(text: name)
                 json.value(count)
             }
+            if keptCount > 0 {
+                json.key("kept")
+                json.value(keptCount)
+            }
             json.member("reason", reason)
         }
         json.endLine()
@@ -58,11 +62,11 @@ struct ImportRun {
     }
 
     /// - Returns: nil at the end.
-    private func next() async throws -> [(series: Series, reading: HistoryReading)]? {
+    private func next() async throws -> [(entry: SeriesCatalog.Entry, reading: HistoryReading)]? {
         let readings: [HistoryReading]
         do { readings = try await content.next() } catch { throw Stop(reason: "\(error)") }
         return readings.isEmpty
-            ? nil : readings.compactMap { one in content.entries[one.series].map { ($0.series, one) } }
+            ? nil : readings.compactMap { one in content.entries[one.series].map { ($0, one) } }
     }
 
     private mutating func wait(_ count: inout Int, because reason: String) async throws {
@@ -78,8 +82,10 @@ struct ImportRun {
         var refusal: String?
         while let part = try await next() {
             var values = PayloadValues()
-            values.samples = part.map { series, reading in
-                var sample = Sample(series: series, value: reading.value)
+            values.samples = part.map { entry, reading in
+                var sample =
+                    entry.states[reading.value].map { Sample(series: entry.series, state: $0) }
+                    ?? Sample(series: entry.series, value: reading.value)
                 sample.time = reading.time
                 return sample
             }
@@ -87,7 +93,7 @@ struct ImportRun {
             (refusal, doneCount) = (refusal ?? left, doneCount + part.count)
             try await tell()
         }
-        // An undo finds only what has reached the store.
+        // The charts show only what has reached the store.
         var (pauses, end) = (0, node.receiptTime())
         while case let pending = await node.vitals().pendingFor, pending > 0,
             pending >= node.receiptTime().microseconds(since: end)
@@ -137,34 +143,37 @@ struct ImportRun {
         if !change.values.isEmpty { try await handlers.rename(change) }
     }
 
-    // MARK: Deleting
+    // MARK: Announcing and undoing
 
-    private mutating func delete() async throws {
-        var (lists, heldCount): ([Series: [ReadingChoice.Key]], Int) = ([:], 0)
-        while let part = try await next() {
-            for (series, reading) in part {
-                lists[series, default: []].append(ReadingChoice.Key(time: reading.time, value: reading.value))
-            }
-            heldCount += part.count
-            guard heldCount >= Self.heldMax else { continue }
-            try await delete(exchange(&lists, with: [:]))
-            heldCount = 0
+    private mutating func goThroughParts(isUndo: Bool) async throws {
+        let (book, start) = (try ImportBook(on: handlers, for: caller), ContinuousClock.now)
+        var (pauses, waited) = (0, Int64(0))
+        while let reason = ImportBook.reasonToWait(await node.ledgerOfFlock(), waited: waited) {
+            try await wait(&pauses, because: reason)
+            waited = Int64(start.duration(to: .now) / .microseconds(1))
         }
-        try await delete(lists)
+        var next = try await nextPart()
+        while let part = next {
+            do throws(Problem) {
+                if isUndo {
+                    let done = try await book.undo(part)
+                    (changedCount, keptCount, doneCount) = (
+                        changedCount + done.deleted, keptCount + done.kept, doneCount + part.count
+                    )
+                } else {
+                    try await book.announce(part)
+                }
+            } catch {
+                guard error.kind == .storeUnavailable else { throw error }
+                try await wait(&pauses, because: "the store does not answer")
+                continue
+            }
+            (next, pauses) = (try await nextPart(), 0)
+            try await tell()
+        }
     }
 
-    private mutating func delete(_ lists: [Series: [ReadingChoice.Key]]) async throws {
-        for (series, keys) in lists {
-            for start in stride(from: 0, to: keys.count, by: Self.deletedMax) {
-                let part = keys[start...].prefix(Self.deletedMax)
-                do {
-                    changedCount += try await node.delete(ReadingChoice(series, keys: Set(part)), by: caller.name)
-                } catch {
-                    guard error.code == .unknownSeries else { throw handlers.problem(of: error) }
-                }
-                doneCount += part.count
-                try await tell()
-            }
-        }
+    private func nextPart() async throws -> ImportPart? {
+        do { return try await content.nextPart() } catch { throw Stop(reason: "\(error)") }
     }
 }

@@ -27,7 +27,8 @@ extension Handlers {
         defer { withExtendedLifetime(turn) {} }
         let content = await read(try await upload(call, query, needsReadings: action != .preview))
         guard action != .preview else { return try await preview(of: content) }
-        if let question = content.question { throw Problem(kind: .conflict, detail: question) }
+        let question = action == .undo ? content.question : content.question(beside: node.names)
+        if let question { throw Problem(kind: .conflict, detail: question) }
         var answer = Answer(
             headers: [.contentType: MediaType.ndjson, .cacheControl: "no-store", .accelBuffering: "no"],
             body: .stream { stream in

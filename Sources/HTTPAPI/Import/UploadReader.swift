@@ -30,6 +30,10 @@ package struct UploadContent: Sendable {
     package var question: String?
     /// Gives the next readings, oldest first, and none at the end.
     package var next: @Sendable () async throws -> [HistoryReading] = { [] }
+    /// Gives the same readings as parts, and nil at the end.
+    package var nextPart: @Sendable () async throws -> ImportPart? = { nil }
+    /// Whether the options say which metric gets the values.
+    package var namesMetrics = false
 
     package init() {}
 }

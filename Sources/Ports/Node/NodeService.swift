@@ -281,10 +281,10 @@ package struct FlockLedger: Hashable, Sendable {
     package let missing: [String]
     /// The combined ledger of the logs whose node left or died, which `sum` no longer includes.
     package let gone: Ledger
+    /// For how many microseconds the oldest reading in `sum.pending` has waited, at most.
+    package let backlog: Int64
 
-    package init(sum: Ledger, missing: [String], gone: Ledger = Ledger()) {
-        self.sum = sum
-        self.missing = missing
-        self.gone = gone
+    package init(sum: Ledger, missing: [String], gone: Ledger = Ledger(), backlog: Int64 = 0) {
+        (self.sum, self.missing, self.gone, self.backlog) = (sum, missing, gone, backlog)
     }
 }

@@ -6,6 +6,7 @@ import Logging
 import Node
 import Pipeline
 import Ports
+import SQL
 import ServiceLifecycle
 import Setup
 import Telemetry
@@ -22,11 +23,13 @@ enum HTTPAssembly {
     private static let filesForOthers = 700
 
     static func door(
-        _ settings: NodeSettings, setup: SetupBook? = nil, modbus: (any ModbusControl)? = nil, logger: Logger
+        _ settings: NodeSettings, setup: SetupBook? = nil, modbus: (any ModbusControl)? = nil,
+        store: (any ReadingStore)? = nil, logger: Logger
     ) throws -> Door {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
         (http.setup, http.modbus, http.publicURL) = (setup, modbus, settings.publicURL)
         http.uploads = UploadReading(folder: settings.dataDirectory).read
+        if let store, let notes = ImportTable.notes(in: store) { http.imports = (store, notes) }
         http.retention = settings.retention?.microseconds
         http.signOnProxy = SignOnProxy(addresses: settings.authProxies, header: settings.authHeader)
         http.origins = settings.cors

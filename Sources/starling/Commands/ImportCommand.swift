@@ -31,7 +31,7 @@ struct ImportCommand: AsyncParsableCommand {
     @Flag(help: "Show how the files are understood, and send nothing.")
     var dryRun = false
 
-    @Flag(help: "Delete the readings of these files from the node. Give the options of the import, and an admin key.")
+    @Flag(help: "Delete what the import of these files added. Give the options of the import, and an admin key.")
     var undo = false
 
     @Option(
@@ -44,7 +44,7 @@ struct ImportCommand: AsyncParsableCommand {
         help: .init("Name the metric (default: its column or heading), or select one of several.", valueName: "metric"))
     var type: String?
 
-    @Flag(help: "Import a file even if more than a tenth of it cannot be read.")
+    @Flag(help: "Import a file even if more than a tenth of it cannot be read, or an hour does not fit its zone.")
     var skipBadRows = false
 
     @Option(name: [.long, .customLong("server")], help: NodeClient.urlHelp)
@@ -59,7 +59,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     func run() async throws {
         var options = try file.options(for: .importing, device: try await deviceID(), type: type)
-        options.span = HistoryFiles.importableSpan
+        (options.span, options.skipsBadRows) = (HistoryFiles.importableSpan, skipBadRows)
         let zone = TimeZone.current
         if zone.secondsFromGMT() != 0 || zone.nextDaylightSavingTimeTransition != nil {
             options.machineZone = zone.identifier
@@ -72,7 +72,8 @@ struct ImportCommand: AsyncParsableCommand {
         StandardOutput.put(files.understanding)
         if !skipBadRows { try files.checkMostlyRead() }
         guard !dryRun else { return }
-        if undo { try await remove(sorter.finish(), of: files) } else { try await send(sorter.finish(), of: files) }
+        if undo { return try await remove(sorter.finish(), of: files) }
+        try await send(sorter.finish(), of: files, mayJoin: options.namesMetrics)
     }
 
     /// The id of the node's device that has exactly the name in `--device`. Any other text is an id, since an import may
@@ -87,10 +88,18 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     private func remove(_ readings: SortedReadings, of files: HistoryFiles) async throws {
-        let done = try await ImportUndo(readings, of: files, at: server().base)
-        StandardOutput.put("Deleted \(done.deletedCount) of the \(done.listedCount) readings in the files.")
-        guard done.deletedCount > 0 else {
+        var undo = ImportUndo(readings, of: files, at: try server().base)
+        let done = try await undo.perform()
+        StandardOutput.put("Deleted \(done.deleted) of the \(files.extent.count) readings in the files.")
+        if done.kept > 0 { StandardOutput.put("Kept \(done.kept) that this import is not known to have added.") }
+        guard done.deleted > 0 else {
+            if done.kept > 0 { return }
             throw Failure("the node has none of them. Give the same options as for the import, also --time-zone")
+        }
+        if !done.announced {
+            StandardError.put(
+                "The node had no note of this import, so it may have deleted equal readings of other senders. Importing the files brings them back."
+            )
         }
         StandardError.put("If a series has learned from them, relearn it on its device's page.")
     }
@@ -100,12 +109,15 @@ struct ImportCommand: AsyncParsableCommand {
         throw ValidationError("--url '\(ShownText.harmless(url))' is not a URL such as \(NodeClient.localURL)")
     }
 
-    private func send(_ readings: SortedReadings, of files: HistoryFiles) async throws {
+    private func send(_ readings: SortedReadings, of files: HistoryFiles, mayJoin: Bool) async throws {
         let server = try server()
         StandardError.bootstrapLogging(level: .info, isJSON: false)
-        let units = try await ImportedUnits.missing(of: files.entries.compactMap(\.self), at: server.base)
+        let units = try await ImportedUnits.missing(
+            of: files.entries.compactMap(\.self), at: server.base, mayJoin: mayJoin)
         await ImportWarnings.warnOfRetention(from: files.extent.first, at: server.base)
         await ImportWarnings.warnOfLookalikes(files.entries.compactMap { $0?.series }, at: server.base)
+        var undo = ImportUndo(readings, of: files, at: server.base)
+        try await undo.prepare()
         let run = SendingRun(label: "starling.import")
         let replay = try await run.replay(readings, of: files, isImport: true, to: [server])
         let counts = run.ledger.counts

@@ -25,7 +25,9 @@ struct SendingRun {
         let total = files.extent.count
         return try await HTTPReadingSender.withClient(try ClientAccess.settings()) { client in
             let replay = Replay(
-                ReplayBatches(readings, series: files.entries.map { $0?.series }, pace: pace), readingsCount: total,
+                ReplayBatches(
+                    readings, series: files.entries.map { $0?.series }, states: files.entries.map { $0?.states ?? [:] },
+                    pace: pace), readingsCount: total,
                 isImport: isImport, servers: servers, seed: seed, sender: HTTPReadingSender(client: client, key: key),
                 clock: clock, ledger: ledger)
             try await serve(replay, total: total, limit: nil)

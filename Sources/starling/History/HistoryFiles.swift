@@ -94,9 +94,12 @@ struct HistoryFiles {
         }
         let groups = Dictionary(grouping: entries.compactMap(\.self), by: \.series.metric)
         let metrics = groups.sorted { $0.key < $1.key }.map { metric, entries in
-            let extent = SeriesCatalog.Extent(of: entries.map(\.extent))
+            let words = Set(entries.flatMap(\.states.values)).sorted()
+            let extent = SeriesCatalog.Extent(of: entries.filter(\.states.isEmpty).map(\.extent))
+            let states = words.isEmpty ? "" : " (\(words.abridged))"
+            guard extent.count > 0 else { return "\(metric)\(states)" }
             let units = Set(entries.compactMap(\.unit)).sorted().joined(separator: " or ")
-            return "\(metric) \(extent.low) to \(extent.high)" + (units.isEmpty ? "" : " " + units)
+            return "\(metric) \(extent.low) to \(extent.high)" + (units.isEmpty ? "" : " " + units) + states
         }
         let extent = extent
         let emptyCount = reports.reduce(0) { $0 + $1.report.emptyCellsCount }

@@ -20,7 +20,10 @@ enum ImportedUnits {
     }
 
     /// The units that the node lacks. Warns of those that differ from the node's.
-    static func missing(of entries: [SeriesCatalog.Entry], at url: String) async throws -> [Series: String] {
+    /// - Parameter mayJoin: Whether the user has named the metrics. Otherwise a clearly different unit stops the import.
+    static func missing(of entries: [SeriesCatalog.Entry], at url: String, mayJoin: Bool) async throws -> [Series:
+        String]
+    {
         var units = Dictionary(entries.compactMap { entry in entry.unit.map { (entry.series, $0) } }) { first, _ in
             first
         }
@@ -29,6 +32,9 @@ enum ImportedUnits {
         for device in try NodeClient.decode([Device].self, body, from: url) {
             for metric in device.metrics ?? [] {
                 let series = Series(device: DeviceID(unchecked: device.id), metric: Metric(unchecked: metric.type))
+                if !mayJoin, let question = ImportClashes.question(of: series, units[series], from: metric.unit) {
+                    throw Failure(question)
+                }
                 guard let known = metric.unit,
                     let difference = ImportClashes.difference(
                         of: series, units.removeValue(forKey: series), from: known)

@@ -12,8 +12,14 @@ import Telemetry
 struct UploadReading: Sendable {
     private final class Cursor: Sendable {
         let readings: Mutex<SortedReadings>
+        let parts: Mutex<ImportParts>
 
-        init(_ readings: SortedReadings) { self.readings = Mutex(readings) }
+        init(_ readings: SortedReadings, of entries: [SeriesCatalog.Entry?]) {
+            self.readings = Mutex(readings)
+            parts = Mutex(ImportParts(readings, of: entries))
+        }
+
+        func nextPart() throws -> ImportPart? { try parts.withLock { try $0.next() } }
 
         func next() throws -> [HistoryReading] {
             try readings.withLock { readings in
@@ -68,7 +74,9 @@ struct UploadReading: Sendable {
         )
         try files.checkNotEmpty()
         if !upload.skipsBadRows { try files.checkMostlyRead() }
-        let cursor = Cursor(try sorter.finish())
+        let cursor = Cursor(try sorter.finish(), of: files.entries)
+        content.namesMetrics = options.namesMetrics
+        content.nextPart = { try await queue.run { Result(catching: cursor.nextPart) }.get() }
         content.next = { try await queue.run { Result(catching: cursor.next) }.get() }
     }
 
@@ -87,6 +95,7 @@ struct UploadReading: Sendable {
         }
         var options = try FileOptions.parse(arguments).options(for: .importing, device: own[0], type: own[1])
         (options.span, options.machineZone) = (HistoryFiles.importableSpan, upload.localZone)
+        options.skipsBadRows = upload.skipsBadRows
         return options
     }
 }

@@ -6,6 +6,35 @@ import Testing
 
 extension Serial {
     @Suite(.tags(.waits), .timeLimit(.minutes(2))) struct ImportUndoTests {
+        @Test func anUndoKeepsWhatWasThereBefore() throws {
+            let folder = try TemporaryFolder()
+            let node = try NodeProcess.ready(at: Nodes.place(in: folder))
+            func post(_ path: String, _ type: String, _ body: String) throws -> String {
+                try HTTPConnection(port: node.port).ask(
+                    "POST", path, headers: [("Content-Type", type)], body: Array(body.utf8)
+                ).text
+            }
+            let rows = (0..<600).map { (time: 1_700_000_000 + 300 * $0, word: ["off", "normal", "eco"][$0 % 3]) }
+            let live = rows.suffix(288).map {
+                #"{"device_id":"d","timestamp":\#($0.time),"metrics":[{"type":"t","value":4.5},{"type":"mode","state":"\#($0.word)"}]}"#
+            }
+            _ = try post("/data", "application/x-ndjson", live.joined(separator: "\n"))
+            let text = "time,t,mode\n" + rows.map { "\($0.time),4.5,\($0.word)\n" }.joined()
+            let command = ["import", "--url", "127.0.0.1:\(node.port)", try folder.write(text, to: "d.csv")]
+            func run(_ options: String...) throws -> String {
+                try ChildProcess.run(Programs.starling(), command + options).output
+            }
+            func page(_ action: String) throws -> String {
+                try post("/import?name=d.csv&action=" + action, "application/octet-stream", text)
+            }
+            for _ in 0..<2 { #expect(try run().contains("imported 1200")) }
+            #expect(try page("undo").contains(#""changed":624,"kept":576"#))
+            #expect(try run("--undo").contains("Deleted 0 of"))
+            #expect(try page("import").contains(#""state":"done""#))
+            #expect(try run("--undo").contains("Deleted 624 of"))
+            #expect(try node.get("/devices/d").text.contains(#""readings":576"#))
+        }
+
         @Test func aWrongImportGoesAndTheReadingsAtItsTimesStay() throws {
             let folder = try TemporaryFolder()
             let node = try NodeProcess.ready(at: Nodes.place(in: folder, ["--time-zone", "Europe/Berlin"]))

@@ -43,7 +43,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("start,end,p\n@,^,1", "--time-column"), ("a,b\n1,2", "--time-column"), ("@,1,2", "--value-column"),
+        ("sent,seen,p\n@,^,1", "--time-column"), ("a,b\n1,2", "--time-column"), ("@,1,2", "--value-column"),
         ("time,tank,p\n@,x,1\n@,y,2\n^,x,1\n^,y,2", "--device-column 2"),
         ("time,tank,p\n@,x,1\n@,y,2\n@,z,1", "--device-column 2"),
         ("time,tank,p\n@,1,1.5\n@,2,2.5\n^,1,1.6\n^,2,2.6", "--device-column 2"),
@@ -129,7 +129,10 @@ import Testing
     }
 
     @Test(arguments: [
-        ("entity_id,state,last_changed\ns.a,1,@\nsun.sun,above_horizon,@", "s.a state=1.0"),
+        (
+            "entity_id,state,last_changed\ns.a,1,@\nsun.sun,above_horizon,@",
+            "s.a state=1.0; sun.sun state=above_horizon"
+        ),
         ("Timestamp,Status,Value\n@,{ok},1\n^,\"{down,stale}\",0", "file value=1.0"),
         ("Timestamp,Value\n@,1 °C {alarm}\n^,0 °C {fault}", "file value=1.0°C"),
         ("Time,Value,Quality\n@,1,Good\n^,0,BadNotConnected", "file value=1.0"),

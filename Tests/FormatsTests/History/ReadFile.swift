@@ -36,7 +36,9 @@ struct ReadFile {
     /// Each reading as `device metric=value unit`.
     var text: String {
         readings.compactMap { reading in
-            entries[reading.series].map { "\($0.series.device) \($0.series.metric)=\(reading.value)\($0.unit ?? "")" }
+            entries[reading.series].map {
+                "\($0.series.device) \($0.series.metric)=\($0.states[reading.value] ?? "\(reading.value)")\($0.unit ?? "")"
+            }
         }.joined(separator: "; ")
     }
 }

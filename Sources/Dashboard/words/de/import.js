@@ -1,7 +1,8 @@
 // German for names and imports.
 
 export const files = {
-  "Every stored reading that has the series, time and value of one in this file is deleted, also if it was there before the import. Devices stay.": "Jeder gespeicherte Messwert, der in Messreihe, Zeit und Wert einem aus dieser Datei gleicht, wird gelöscht, auch wenn er schon vor dem Import da war. Die Geräte bleiben.",
+  "The readings that the import of this file added are deleted. If the node has no note of that import, as after one with Starling 0.3, equal readings of other senders go too. Devices stay.": "Die Messwerte, die der Import dieser Datei hinzugefügt hat, werden gelöscht. Hat der Knoten diesen Import nicht vermerkt, etwa nach einem mit Starling 0.3, trifft das auch gleiche Messwerte anderer Absender. Die Geräte bleiben.",
+  " Kept {} that this import is not known to have added.": " Behalten, weil nicht nachweislich aus diesem Import: {}.",
   "Stopped: {}. When that is mended, run it again.": "Angehalten: {}. Starten Sie erneut, wenn das behoben ist.",
   "Interrupted after {} of {}. Run it again to be sure that it is complete{}.": "Unterbrochen bei {} (insgesamt {}). Starten Sie erneut, damit sicher nichts fehlt{}.",
   "reading": "Messwert",

@@ -90,6 +90,14 @@ struct CellTime {
             return isRounded && numbers == .epoch ? nil : time(number, bytes.count, numbers)
         }
         return TimeWords.rewritten(text).withBytes(TimeScanner.time)
+            ?? (bytes.contains(where: \.isDigit) ? TimeSpan.start(of: text) : nil)
+    }
+
+    /// Reads a time of day without a date.
+    static func clock(_ text: String) -> CellTime? {
+        guard text.first?.isNumber == true else { return nil }
+        let dated = "1970-01-01 " + text.narrowed
+        return dated.withBytes(TimeScanner.time) ?? TimeSpan.start(of: dated)
     }
 
     private static func time(_ number: Double, _ length: Int, _ numbers: Numbers) -> CellTime? {

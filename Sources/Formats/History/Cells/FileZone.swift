@@ -6,10 +6,10 @@ package struct FileZone: Sendable {
     /// The UTC offsets that a local time can have, in microseconds.
     enum Offsets {
         case one(Int64)
-        /// The clocks went back, so the time occurred twice.
-        case two(first: Int64, second: Int64)
-        /// The clocks went forward over the time.
-        case skipped
+        /// The clocks went back, so the time occurred twice. A meter may also write the end of that hour twice.
+        case two(first: Int64, second: Int64, isEnd: Bool)
+        /// The clocks went forward over the time. A meter may still write the start of that hour.
+        case skipped(before: Int64, after: Int64, isStart: Bool)
     }
 
     let name: String
@@ -38,6 +38,14 @@ package struct FileZone: Sendable {
         let zones = (words + ends + text.words).compactMap { FileZone($0) }
         guard let found = zones.first(where: { $0.zone != nil }) ?? zones.first else { return nil }
         self = found
+    }
+
+    var isUTC: Bool { zone == nil && steadyOffset == 0 }
+
+    /// A fixed offset as `--time-zone` takes it.
+    static func name(ofOffset offset: Int64) -> String {
+        let minutes = abs(offset) / 60_000_000
+        return "UTC\(offset < 0 ? "-" : "+")\(minutes / 60)" + (minutes % 60 == 0 ? "" : ":\(minutes % 60)")
     }
 
     /// Its offsets in the two months before and after a time.
@@ -71,10 +79,13 @@ package struct FileZone: Sendable {
             return .one(before)
         }
         switch (offset(at: local - before) == before, offset(at: local - after) == after) {
-        case (true, true): return .two(first: before, second: after)
+        case (true, true): return .two(first: before, second: after, isEnd: false)
         case (true, false): return .one(before)
-        case (false, true): return .one(after)
-        case (false, false): return .skipped
+        case (false, true):
+            return offset(at: local - before - 1) == before
+                ? .two(first: before, second: after, isEnd: true) : .one(after)
+        case (false, false):
+            return .skipped(before: before, after: after, isStart: offset(at: local - before - 1) == before)
         }
     }
 }

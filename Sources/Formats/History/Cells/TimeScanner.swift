@@ -38,7 +38,8 @@ struct TimeScanner {
 
     /// Whether the text is a time of day without a date.
     static func isClock(_ text: String) -> Bool {
-        text.count > 3 && Double(text) == nil && ("2000-01-01 " + text.narrowed).withBytes(time) != nil
+        text.count > 3 && Double(text) == nil
+            && (("2000-01-01 " + text.narrowed).withBytes(time) ?? CellTime.clock(text)) != nil
     }
 
     /// Reads the offset at the start of a text such as `+01:00`, in microseconds.

@@ -10,10 +10,26 @@ enum UnitText {
         inh2o lx lux lm db dba dbm rpm min h hr d sec ft inch mph kph kn gal gpm lpm cfm lb lbs btu ph ntu bq volt \
         volts amps watt watts percent pct bytes kib mib gib count pcs
         """.words)
-    /// The beginnings of the words for a current, and for a meter's other quantities.
-    private static let currents = "current amp strom courant corrient corrent".words
-    private static let electric = "energ power volt factor freq thd wh kw kva var leistung spannung tension puissance"
-        .words
+    /// Units that also mark a phase, a side or a statistic.
+    private static let labels = "A B C D H L N S T a b c min".words
+    /// The beginnings of the words for a quantity, and those of `labels` that are its units.
+    private static let quantities = [
+        ("current amp strom stroom courant corrient corrent", "A a"), ("temp dew", "C c"),
+        (
+            "energ power volt factor freq thd wh kw kva var leistung spannung tension puissance humid feucht pressure druck",
+            ""
+        ),
+        ("level volum water wasser fuel", "L"), ("force kraft weight", "N T"),
+        ("mem size byte disk heap traffic", "B b"),
+        ("time uptime runtime duration zeit laufzeit dauer", "D H S min"),
+    ].map { (starts: $0.0.words, units: $0.1.words) }
+    private static let spellings = [
+        "celsius": "c", "fahrenheit": "f", "kelvin": "k", "volt": "v", "volts": "v", "amps": "a", "watt": "w",
+        "watts": "w",
+        "percent": "%", "pct": "%", "rh": "%", "lux": "lx", "mbar": "hpa", "sec": "s", "hr": "h", "kph": "km/h",
+        "bytes": "b",
+        "lbs": "lb", "lpm": "l/min", "rpm": "1/min", "degrees": "°",
+    ]
     private static let bytesCountMax = 24
 
     static func isKnown(_ text: String) -> Bool {
@@ -40,6 +56,14 @@ enum UnitText {
         return one == other || plain(one) == plain(other)
     }
 
+    /// Whether two texts surely name different units.
+    static func differ(_ one: String, _ other: String) -> Bool {
+        func plain(_ unit: String) -> String {
+            unit.first == "%" ? "%" : spellings[unit.lowercased()] ?? unit.lowercased()
+        }
+        return isKnown(one) && isKnown(other) && !areSame(one, other) && !areSame(plain(one), plain(other))
+    }
+
     /// Splits a heading such as `Temp (°C)`, `Temp [°C]`, `Temp, °C` or `Temp °C`.
     /// - Returns: Also the stem, which is the heading without its brackets whatever they hold.
     static func split(_ heading: String) -> (name: String, unit: String?, stem: String) {
@@ -56,17 +80,23 @@ enum UnitText {
         }
         guard let parts, case let name = String(parts.name).tidied, !name.isEmpty else { return (text, nil, text) }
         let unit = String(parts.unit).tidied
-        let isInstance = ["[a]", "[b]", "[c]", "[d]"].contains(where: text.hasSuffix) || isPhase(unit, of: name)
+        let isInstance = ["[a]", "[b]", "[c]", "[d]"].contains(where: text.hasSuffix) || isLabel(unit, of: name)
         return isKnown(unit) && !isInstance ? (name, unit, name) : (text, nil, name)
     }
 
-    /// Whether a letter in brackets is the phase of a meter, as in `Voltage (A)`, and no ampere or degree.
-    private static func isPhase(_ letter: String, of name: String) -> Bool {
-        guard ["A", "B", "C", "N", "S", "T"].contains(letter) else { return false }
-        let words = name.lowercased().split { !$0.isLetter }
-        func has(_ starts: [String]) -> Bool { words.contains { word in starts.contains(where: word.hasPrefix) } }
-        guard !has(["temp"]) else { return false }
-        return has(currents) ? letter != "A" : has(electric)
+    /// Whether the text in brackets tells sensors apart, as in `Voltage (A)`, because it is no unit of the quantity.
+    private static func isLabel(_ text: String, of name: String) -> Bool {
+        guard labels.contains(text) else { return false }
+        if ["U", "V", "P", "Q", "E", "PF", "I"].contains(name) {
+            return text.count == 1 && text != "L" && name + text != "IA"
+        }
+        let words = Headings.parts(name)
+        let named = quantities.filter { quantity in
+            words.contains { word in
+                quantity.starts.contains { word.hasPrefix($0) || $0.count > 4 && word.contains($0) }
+            }
+        }
+        return named.isEmpty ? ["B", "D", "a", "b"].contains(text) : !named.contains { $0.units.contains(text) }
     }
 
     /// The unit in a cell that holds nothing else, without its brackets.

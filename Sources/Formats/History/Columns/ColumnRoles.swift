@@ -2,13 +2,6 @@ import Telemetry
 
 /// What each column of a table holds.
 struct ColumnRoles {
-    struct Value {
-        let column: Int
-        /// nil if the heading names no metric, as `value` does not.
-        var name: String?
-        var unit: String?
-    }
-
     let time: TimeColumns
     /// Whether the table is an export of InfluxDB, whose tags name its series as they do in the line protocol.
     let isInflux: Bool
@@ -22,29 +15,19 @@ struct ColumnRoles {
     private(set) var tagList: Int?
     /// The column that marks a row's only value as invalid.
     private(set) var status: Int?
-    private(set) var warning: String?
+    /// The column in which Starling's own export has the word for a value.
+    private(set) var word: Int?
+    private(set) var warnings: [String] = []
     /// The columns whose cells go in brackets after the metric's name.
     private(set) var tags: [Int] = []
-    private(set) var values: [Value] = []
+    var values: [ValueColumn] = []
     /// The columns without a role that the user did not exclude.
     private(set) var free: [Int]
 
-    init(_ sample: TableSample, _ options: HistoryOptions) throws {
-        let ignored = try options.ignoredColumns.map { try sample.column($0, option: "--ignore-column") }
-        device = try options.deviceColumn.map { try sample.column($0, option: "--device-column") }
-        metric = try options.metricColumn.map { try sample.column($0, option: "--type-column") }
-        tags = try options.tagColumns.map { try sample.column($0, option: "--tag-column") }
-        let given = try options.valueColumns.map { text -> (column: Int, name: String?) in
-            guard sample.column(named: text) == nil, let sign = text.lastIndex(of: "=") else {
-                return (try sample.column(text, option: "--value-column"), nil)
-            }
-            return (
-                try sample.column(String(text[..<sign]), option: "--value-column"), String(text[sign...].dropFirst())
-            )
-        }
-        let taken = ignored + tags + given.map(\.column) + [device, metric].compactMap(\.self)
-        let open = sample.columns.indices.filter { !taken.contains($0) }
-        let time = try TimeColumns(sample, options, among: open)
+    init(_ sample: TableSample, _ options: HistoryOptions, _ given: GivenColumns) throws {
+        (device, metric, tags) = (given.device, given.metric, given.tags)
+        let open = given.open
+        let time = try TimeColumns(sample, options, given: given.times, among: open)
         self.time = time
         free = open.filter { !(time.columns + time.suffixes).contains($0) }
         plain = PlainColumns(sample, options, among: open).flatMap { time.columns == [$0.time] ? $0 : nil }
@@ -67,8 +50,9 @@ struct ColumnRoles {
             measurement = take(["name"], sample)
             tagList = take(["tags"], sample)
         }
-        if !isInflux { findNames(sample, valuesCount: given.count) }
-        let chosen = given.isEmpty ? try findValues(sample, options) : given.map(\.column)
+        if sample.isOwnExport, options.purpose == .importing { takeOwnColumns(sample) }
+        if !isInflux { findNames(sample, valuesCount: given.values.count) }
+        let chosen = given.values.isEmpty ? try findValues(sample, options) : given.values.map(\.column)
         free = Set(free).subtracting(chosen).sorted()
         if isInflux {
             let isLong = metric != nil
@@ -78,22 +62,51 @@ struct ColumnRoles {
         if plain == nil, chosen.count == 1, Headings.values.contains(sample.columns[chosen[0]].key) {
             status = take(["status", "quality"], sample, where: PointStatus.fills)
         }
-        values = Self.named(chosen, sample)
+        values = try ValueColumn.named(chosen, sample, given)
         if device == nil, options.device == nil,
             let empty = free.first(where: {
                 Headings.devices.contains(sample.columns[$0].key) && sample.columns[$0].cells.isEmpty
             })
         {
-            warning =
-                "\(sample.label(empty)) is empty, so the device is named after the file; to name it, pass --device"
+            warnings.append(
+                "\(sample.label(empty)) is empty, so the device is named after the file; to name it, pass --device")
         }
         if chosen.count == 1, let wanted = options.metric, metric == nil, measurement == nil,
+            given.values.first?.name == nil,
             sample.columns[chosen[0]].key == Headings.key(wanted.text)
         {
             values[0].name = nil
         }
-        for (index, value) in given.enumerated() where value.name != nil { values[index].name = value.name }
-        try checkNames(sample)
+        warnOfUnread(sample, options, given)
+    }
+
+    private mutating func warnOfUnread(_ sample: TableSample, _ options: HistoryOptions, _ given: GivenColumns) {
+        let among = (values.first?.column ?? 0, values.last?.column ?? 0)
+        if let end = time.end {
+            warnings.append(
+                "each value is stored at the start of its interval; for the end in \(sample.label(end)), pass --time-column \(end + 1)"
+            )
+        } else if let other = time.dated.first(where: { free.contains($0) && among.0 < $0 && $0 < among.1 }) {
+            warnings.append(
+                "the times in \(sample.label(other)) are not read; if they belong to the values after them, head them \(sample.label(time.columns[0]))"
+            )
+        }
+        let worded = free.filter { StateColumns.fills(sample.columns[$0]) && Set(sample.columns[$0].cells).count > 1 }
+        if options.purpose == .importing, given.values.isEmpty, !worded.isEmpty {
+            warnings.append(
+                "the words in \(worded.map(sample.label).abridged) are not read; if they are states, import them with --value-column"
+            )
+        }
+    }
+
+    /// The headings of Starling's export leave no doubt, whatever the names in its cells look like.
+    private mutating func takeOwnColumns(_ sample: TableSample) {
+        if device == nil { device = take(["deviceid"], sample) }
+        if metric == nil { metric = take(["type"], sample) }
+        unit = take(["unit"], sample)
+        // The page of release 0.3 joined the exports of several metrics under a header that may lack this column.
+        word = take(["state"], sample) ?? (sample.columns.last?.key == "unit" ? sample.columns.count : nil)
+        free.removeAll { Headings.ownRemarks.contains(sample.columns[$0].key) }
     }
 
     func description(_ sample: TableSample) -> String {
@@ -158,13 +171,20 @@ struct ColumnRoles {
             if sample.header != nil, column.heading.isEmpty, free.count > 1, column.numbersRows { return false }
             return column.hasNumbers && !isIndex && !Self.isNameplate(column, sample)
                 && !Headings.isCounter(column.heading)
+                && !(Headings.isClock(column.heading) && TimeSearch.isCompactClock(column))
+                && !(TimeSearch.isSerial(column) && time.dated.contains(index) && Headings.isBound(column.heading))
                 && !(column.isMostly(\.isTime) && Headings.timeRank(column.heading) > 0)
         }
     }
 
     private mutating func findValues(_ sample: TableSample, _ options: HistoryOptions) throws -> [Int] {
         let all = sample.columns
-        let numeric = numeric(sample)
+        let clocks = sample.clockHeadings
+        if !clocks.isEmpty, time.columns.count == 1 { return free.filter { clocks[$0] != nil } }
+        var numeric = numeric(sample)
+        let worded = options.purpose == .importing && !isInflux ? free.filter { StateColumns.fills(all[$0]) } : []
+        let states = worded.filter { StateColumns.isEvident(all[$0]) || numeric.isEmpty && worded.count == 1 }
+        if numeric.isEmpty { numeric = states }
         let keys = Headings.values + (device.map { all[$0].key } == "entityid" ? ["state"] : [])
         let generic = keys.compactMap { key in free.first { all[$0].key == key } }.first
         let wantsOne = options.metric != nil || options.purpose != .importing || metric != nil
@@ -174,7 +194,7 @@ struct ColumnRoles {
                 all[$0].cells.isEmpty && !all[$0].heading.isEmpty && !Headings.isCounter(all[$0].heading)
                     && !Headings.devices.contains(all[$0].key)
             }
-            let found = Set(numeric + late + [generic].compactMap(\.self)).sorted()
+            let found = Set(numeric + (generic == nil ? states : []) + late + [generic].compactMap(\.self)).sorted()
             guard !found.isEmpty else { throw Self.choice(among: [], sample) }
             return found.filter { generic == nil || !Headings.annotations.contains(all[$0].key) }
         }
@@ -196,9 +216,9 @@ struct ColumnRoles {
             // In `temp_in,temp_out` both columns fit `temperature`, so their position decides.
             let stem = String(wanted.prefix(while: \.isLetter))
             if rivals.isEmpty || Headings.resembles(all[column].heading, stem) {
-                warning =
+                warnings.append(
                     "no column is named \(wanted.cited), so \(sample.label(column)) is read; to read "
-                    + "\(others.map(sample.label).abridged), pass --value-column"
+                        + "\(others.map(sample.label).abridged), pass --value-column")
                 return [column]
             }
         }
@@ -223,41 +243,7 @@ struct ColumnRoles {
         HistoryProblem(
             line: (sample.header ?? sample.body.first)?.line,
             columns.isEmpty
-                ? "no column beside the time holds numbers: name one with --value-column, or set --separator"
+                ? "no column beside the time holds numbers or states: name one with --value-column, or set --separator"
                 : "the columns \(columns.map(sample.label).abridged) all hold numbers: choose with --value-column")
-    }
-
-    private static func named(_ columns: [Int], _ sample: TableSample) -> [Value] {
-        let headings = Dictionary(grouping: columns) { sample.columns[$0].heading }
-        let stems = Dictionary(grouping: headings.keys.map(UnitText.split), by: \.stem)
-        return columns.map { column in
-            let heading = sample.columns[column].heading
-            var (name, unit, stem) = UnitText.split(heading)
-            // The brackets tell `Current (A)` from `Current (B)`, so they stay in the name.
-            if stems[stem, default: []].count > 1 { (name, unit) = (heading, unit?.count == 1 ? nil : unit) }
-            if let equal = headings[heading], equal.count > 1, !heading.isEmpty {
-                // A merged cell above equal headings has its text in the first of its columns.
-                func group(_ column: Int) -> String? {
-                    sample.titles.last?.cells.prefix(column + 1).last { !$0.isEmpty }?.tidied
-                }
-                let isApart = Set(equal.compactMap(group)).count == equal.count
-                name += "[\((isApart ? group(column) : nil) ?? "\((equal.firstIndex(of: column) ?? 0) + 1)")]"
-            }
-            let isGeneric = name.isEmpty || Headings.values.contains(Headings.key(name))
-            return Value(
-                column: column, name: isGeneric ? nil : name,
-                unit: unit ?? sample.units.flatMap { UnitText.bare($0[column]) })
-        }
-    }
-
-    private func checkNames(_ sample: TableSample) throws {
-        var seen: [String?: Int] = [:]
-        for value in values {
-            guard let other = seen.updateValue(value.column, forKey: value.name) else { continue }
-            throw HistoryProblem(
-                line: (sample.header ?? sample.body.first)?.line,
-                "the columns \(other + 1) and \(value.column + 1) have no names that tell them apart: name each column to "
-                    + "read, as in --value-column \(other + 1)=temperature")
-        }
     }
 }

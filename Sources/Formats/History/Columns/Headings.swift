@@ -30,6 +30,34 @@ enum Headings {
     static let annotations = "score quality status label flag confidence validity exceltime timems millitm".words
     /// Columns of InfluxDB's exports that are neither tags nor fields.
     static let influxExtras = "result table start stop".words
+    /// The columns that all of Starling's exports of readings have, and those that an import does not need.
+    static let ownExport = "timestamp value score result".words
+    static let ownRemarks = "score result devicename place labels typename".words
+    private static let starts =
+        "start begin beginn beginning anfang from von ab van vanaf od début debut desde inicio início inizio fra från"
+        .words
+    private static let ends = "end ende ending eind einde stop to until till bis tot do fin hasta fim fine til slut"
+        .words
+
+    static func isStart(_ heading: String) -> Bool { parts(heading).contains(where: starts.contains) }
+    static func isEnd(_ heading: String) -> Bool { parts(heading).contains(where: ends.contains) }
+    static func isBound(_ heading: String) -> Bool { isStart(heading) || isEnd(heading) }
+
+    /// Whether a heading names a time of day, also that of a start or an end.
+    static func isClock(_ heading: String) -> Bool {
+        clocks.contains(key(heading))
+            || isBound(heading)
+                && parts(heading).contains { clocks.contains($0) || $0 == "tijdstip" }
+    }
+
+    /// The words of a heading in lower case, also those that `DateFrom` and `Startdatum` join.
+    static func parts(_ heading: String) -> [String] {
+        let spaced = zip(" " + heading, heading).map { $0.isLowercase && $1.isUppercase ? " \($1)" : "\($1)" }.joined()
+        return spaced.lowercased().split { !$0.isLetter }.flatMap { word -> [String] in
+            let last = (clocks + times).first { $0.count > 3 && word.hasSuffix($0) } ?? ""
+            return [String(word.dropLast(last.count)), last].filter { !$0.isEmpty }
+        }
+    }
 
     /// A heading without its unit, case, spaces and punctuation.
     static func key(_ heading: String) -> String {

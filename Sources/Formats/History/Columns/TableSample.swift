@@ -39,6 +39,8 @@ struct TableSample {
 
     /// Fewer rows may show a pattern by chance.
     static let patternRowsCountMin = 10
+    /// A header with this many times of day heads a row for each day.
+    private static let clockHeadingsMin = 3
     static let rowsCountMax = 500
     static let bytesCountMax = 2 << 20
     /// A header, and rows of units and of statistics below it.
@@ -114,6 +116,22 @@ struct TableSample {
         }
     }
 
+    var isOwnExport: Bool { Headings.ownExport.allSatisfy(columns.map(\.key).contains) }
+
+    /// The time of day of each column whose heading is one, in a table that has a row for each day.
+    var clockHeadings: [Int: Int64] {
+        let hasSpans = TimeSpan.fills(columns.map(\.heading))
+        var clocks: [Int: Int64] = [:]
+        for (index, column) in columns.enumerated() where column.heading.contains(":") {
+            let text = hasSpans ? column.heading.withBytes { TableEncoding.text(of: TimeSpan.cut($0)) } : column.heading
+            if let clock = CellTime.clock(text), clock.zone == .absent { clocks[index] = clock.microseconds }
+        }
+        if let last = clocks.keys.max(), clocks[last] == 0, clocks[last - 1] ?? 0 > CellTime.day / 2 {
+            clocks[last] = CellTime.day
+        }
+        return clocks.count >= Self.clockHeadingsMin ? clocks : [:]
+    }
+
     /// A column's name in a message.
     func label(_ column: Int) -> String {
         columns[column].heading.isEmpty ? "column \(column + 1)" : columns[column].heading.cited
@@ -123,7 +141,11 @@ struct TableSample {
         if let exact = columns.firstIndex(where: { $0.heading == name }) { return exact }
         if let number = Int(name), number >= 1, number <= columns.count { return number - 1 }
         let key = Headings.key(name)
-        let similar = columns.indices.filter { !key.isEmpty && columns[$0].key == key }
+        let unit = UnitText.split(name).unit
+        let similar = columns.indices.filter { !key.isEmpty && columns[$0].key == key }.filter {
+            guard let unit, let own = UnitText.split(columns[$0].heading).unit else { return true }
+            return !UnitText.differ(unit, own)
+        }
         return similar.count == 1 ? similar.first : nil
     }
 
@@ -171,6 +193,11 @@ struct TableSample {
     }
 
     private static func header(_ rows: [Table.Row], _ kinds: [[Kind]], data: Int?) -> Int? {
+        if let data, data > 0, !kinds[data - 1].contains(where: { $0.isTime || $0.isNumber }),
+            kinds[data - 1].count(where: { $0 == .clock }) >= clockHeadingsMin
+        {
+            return data - 1
+        }
         let above = (0..<(data ?? rows.count)).filter {
             kinds[$0].count > 1 && !kinds[$0].contains(.date) && !kinds[$0].contains(.clock)
         }

@@ -9,6 +9,16 @@ struct TimeColumns {
     private let hasClockColumn: Bool
     /// Whether the time of day is written as `0630` or `063000`.
     private let hasCompactClock: Bool
+    /// Whether a number up to 1 among the times of day is a fraction of a day. A spreadsheet saves 24:00 as 1.
+    private let hasPartsOfDay: Bool
+    /// Whether the times are written as `06:00-06:15`.
+    private let hasSpans: Bool
+    /// Where the intervals start, if their ends are read and the date is that of their start.
+    private let startClock: Int?
+    /// Where the intervals end, if their starts are read although the user did not choose.
+    let end: Int?
+    /// All columns that hold dates, read or not.
+    let dated: [Int]
     /// The columns of AM or PM and of the zone, whose cells follow the time of day.
     private(set) var suffixes: [Int] = []
     /// What the headings and titles say about the times.
@@ -16,14 +26,23 @@ struct TimeColumns {
     private(set) var unclearZone: String?
     private(set) var order: HistoryOptions.DateOrder?
 
-    init(_ sample: TableSample, _ options: HistoryOptions, among free: [Int]) throws {
-        let given = try options.timeColumns.map { try sample.column($0, option: "--time-column") }
-        columns = given.isEmpty ? try Self.find(sample, options, among: free) : given
+    /// - Parameter given: The columns that the user named.
+    init(_ sample: TableSample, _ options: HistoryOptions, given: [Int], among free: [Int]) throws {
+        let search = TimeSearch(sample, options, among: free)
+        columns = try search.columns(given: given)
+        dated = search.dated
+        startClock = search.startClock(for: columns)
+        end = given.isEmpty ? search.end(after: columns) : nil
+        hasSpans = TimeSpan.fills(sample.columns[columns[columns.count - 1]].cells)
         let first = sample.columns[columns[0]]
         let clock = columns.count == 2 ? sample.columns[columns[1]] : nil
         hasClockColumn =
-            clock.map { !$0.isMostly(\.isNumber) || Self.isCompactClock($0) || Self.isDottedClock($0) } ?? false
-        hasCompactClock = clock.map(Self.isCompactClock) ?? false
+            clock.map {
+                !$0.isMostly(\.isNumber) || TimeSearch.isCompactClock($0) || TimeSearch.isDottedClock($0)
+                    || TimeSearch.isPartOfDay($0)
+            } ?? false
+        hasPartsOfDay = clock.map { TimeSearch.isPartOfDay($0) || $0.isMostly { $0 == .clock } } ?? false
+        hasCompactClock = clock.map(TimeSearch.isCompactClock) ?? false
         let isYear = columns.count > 2 && first.isMostly { $0 == .number }
         var joints = Array(((isYear ? ["-", "-"] : []) + [" ", ":", ":"]).prefix(columns.count - 1))
         joints.append(joints.last == " " ? ":00" : "")
@@ -36,34 +55,54 @@ struct TimeColumns {
             }
         numbers =
             isHourly
-            ? .dateAndHour : Self.isSerial(first) ? .serial : options.purpose == .importing ? .epoch : .anyEpoch
+            ? .dateAndHour : TimeSearch.isSerial(first) ? .serial : options.purpose == .importing ? .epoch : .anyEpoch
         readHints(sample)
         findSuffixes(sample, among: free)
     }
 
     @inline(__always)
     func time(of row: TableReader.Row, scratch: inout [UInt8]) -> CellTime? {
-        if columns.count == 1, suffixes.isEmpty { return CellTime.read(row[columns[0]], numbers: numbers) }
+        func cell(_ column: Int) -> UnsafeBufferPointer<UInt8> { hasSpans ? TimeSpan.cut(row[column]) : row[column] }
+        if columns.count == 1, suffixes.isEmpty { return CellTime.read(cell(columns[0]), numbers: numbers) }
         scratch.removeAll(keepingCapacity: true)
         guard columns.allSatisfy({ !row[$0].isEmpty }), suffixes.allSatisfy({ !row[$0].isEmpty }) else { return nil }
         guard hasClockColumn else {
             for (column, joint) in zip(columns, joints) {
-                scratch += row[column]
+                scratch += cell(column)
                 scratch += joint
             }
             appendSuffixes(of: row, to: &scratch)
             return scratch.withUnsafeBufferPointer(TimeScanner.time)
         }
         scratch += "1970-01-01 ".utf8
-        for (index, byte) in row[columns[1]].enumerated() {
-            if hasCompactClock, index == 2 || index == 4 { scratch.append(UInt8(ascii: ":")) }
-            scratch.append(byte)
+        if hasPartsOfDay, let part = CellNumber.plain(row[columns[1]])?.value, (0...1).contains(part) {
+            let seconds = Int((part * 86_400).rounded())
+            scratch += "\(seconds / 3600):\(seconds / 60 % 60):\(seconds % 60)".utf8
+        } else {
+            for (index, byte) in cell(columns[1]).enumerated() {
+                if hasCompactClock, index == 2 || index == 4 { scratch.append(UInt8(ascii: ":")) }
+                scratch.append(byte)
+            }
         }
         appendSuffixes(of: row, to: &scratch)
         guard let day = CellTime.read(row[columns[0]], numbers: numbers), day.microseconds % CellTime.day == 0,
             let clock = scratch.withUnsafeBufferPointer({ CellTime.read($0, numbers: .epoch) })
         else { return nil }
-        return CellTime(microseconds: day.microseconds + clock.microseconds, date: day.date, zone: clock.zone)
+        let overnight = endsNextDay(row) ? CellTime.day : 0
+        return CellTime(
+            microseconds: day.microseconds + overnight + clock.microseconds, date: day.date, zone: clock.zone)
+    }
+
+    private func endsNextDay(_ row: TableReader.Row) -> Bool {
+        func clock(_ column: Int) -> Int64? {
+            let text = row.text(column)
+            return CellTime.clock(hasCompactClock ? "\(text.prefix(2)):\(text.dropFirst(2).prefix(2))" : text)?
+                .microseconds
+        }
+        guard let start = startClock.flatMap(clock), let end = clock(columns[1]) else { return false }
+        // When summer time ends, an interval of the small hours may end up to an hour before its start.
+        let isSetBack = start - end < CellTime.hour && (CellTime.hour...4 * CellTime.hour).contains(end)
+        return end <= start && !isSetBack
     }
 
     private func appendSuffixes(of row: TableReader.Row, to text: inout [UInt8]) {
@@ -121,94 +160,5 @@ struct TimeColumns {
         let letters = words.joined().lowercased()
         let patterns: [(String, HistoryOptions.DateOrder)] = [("ddmmyy", .dmy), ("mmddyy", .mdy), ("yymmdd", .ymd)]
         order = patterns.first { letters.contains($0.0) }?.1
-    }
-
-    private static func find(_ sample: TableSample, _ options: HistoryOptions, among free: [Int]) throws -> [Int] {
-        let all = sample.columns
-        func rank(_ column: Int) -> Int { Headings.timeRank(all[column].heading) }
-        func parts(_ keys: String) -> [Int] {
-            keys.words.map { key in free.first { all[$0].key == key } }.prefix { $0 != nil }.compactMap(\.self)
-        }
-        func times(_ column: Int) -> [CellTime] {
-            let numbers: CellTime.Numbers = isSerial(all[column]) ? .serial : .epoch
-            return all[column].cells.compactMap { $0.withBytes { CellTime.read($0, numbers: numbers) } }
-        }
-        func isDay(_ column: Int) -> Bool { times(column).allSatisfy { $0.microseconds % CellTime.day == 0 } }
-        if options.purpose != .importing, let named = parts("timestamp").first, !isDay(named) { return [named] }
-        var found = free.filter {
-            all[$0].isMostly { $0 == .date } || rank($0) > 0 && (all[$0].isMostly(\.isTime) || isSerial(all[$0]))
-        }
-        if found.isEmpty {
-            if case let split = parts("year month day hour minute second"), split.count >= 3 { return split }
-            let named = free.filter { rank($0) > 1 }.max { rank($0) < rank($1) }
-            found = named.map { [$0] } ?? free.filter { all[$0].isMostly(\.isTime) }
-        }
-        let clocks = free.filter { column in
-            // 06.30.00 is a time of day under such a heading, although it also looks like a date.
-            all[column].isMostly { $0 == .clock }
-                || Headings.clocks.contains(all[column].key) && all[column].cells.first.map(TimeScanner.isClock) == true
-                || Headings.clocks.contains(all[column].key)
-                    && (isCompactClock(all[column]) || isDottedClock(all[column]))
-        }
-        if let plain = PlainColumns(sample, options, among: free), case let column = all[plain.time],
-            column.isMostly(\.isTime), 2 * Set(column.cells).count > column.cells.count,
-            !Headings.isCounter(column.heading), !column.key.contains("local"), clocks.isEmpty || !isDay(plain.time),
-            // A meter's count can look like a Unix time.
-            column.kinds.contains(.date) || rank(plain.time) > 0 || column.key == "t" || found.allSatisfy(isDay)
-        {
-            return [plain.time]
-        }
-        func prefer(_ test: (Int) -> Bool) { if found.contains(where: test) { found = found.filter(test) } }
-        prefer { !clocks.contains($0) }
-        prefer { rank($0) > 0 }
-        if clocks.isEmpty { prefer { !isDay($0) || all[$0].key == "timestamp" } }
-        let best = found.map(rank).max()
-        prefer { rank($0) == best }
-        prefer { times($0).first?.zone == .applied || FileZone(namedIn: all[$0].heading) != nil }
-        if options.purpose != .importing, free.first == 0, found.isEmpty || found.first == 0 { found = [0] }
-        guard let column = found.first, found.count == 1 else {
-            let example = sample.body.first?.cells.joined(separator: " | ") ?? ""
-            throw HistoryProblem(
-                line: sample.body.first?.line,
-                found.isEmpty
-                    ? "no column of \(example.cited) holds times such as 2026-11-20 06:00: name it with --time-column, or set --separator"
-                    : "the columns \(found.map(sample.label).abridged) all hold times: choose one with --time-column")
-        }
-        guard isDay(column) else { return [column] }
-        let others = clocks.filter { $0 != column }
-        let clock = others.first { Headings.clocks.contains(all[$0].key) } ?? others.first { abs($0 - column) == 1 }
-        if let clock { return [column, clock] }
-        if options.purpose != .importing, all[column].key == "timestamp" { return [column] }
-        if let odd = free.first(where: {
-            $0 != column && Headings.clocks.contains(all[$0].key) && !all[$0].cells.isEmpty
-        }) {
-            throw HistoryProblem(
-                line: sample.body.first?.line,
-                "\(all[odd].cells[0].cited) in \(sample.label(odd)) is no time of day: save it as 06:30, or pass --ignore-column \(odd + 1)"
-            )
-        }
-        return [column] + parts("hour minute second")
-    }
-
-    private static func isCompactClock(_ column: TableSample.Column) -> Bool {
-        guard let length = column.cells.first?.utf8.count, length == 4 || length == 6 else { return false }
-        return column.cells.allSatisfy {
-            $0.utf8.count == length && ("20000101" + $0).withBytes(TimeScanner.time) != nil && Int($0) != nil
-        }
-    }
-
-    /// Whether the cells are times such as `6.30`. Hours that all end in `.00`, `.25` or `.50` may be decimal.
-    private static func isDottedClock(_ column: TableSample.Column) -> Bool {
-        let endings = Set(column.cells.map { String($0.suffix(3)) })
-        return (endings == [".00"] || !endings.isSubset(of: [".00", ".25", ".50"]))
-            && endings.allSatisfy { $0.first == "." } && column.cells.allSatisfy { TimeScanner.isClock($0 + ".00") }
-    }
-
-    /// Whole numbers under a heading such as `time` are more likely to count seconds than days.
-    private static func isSerial(_ column: TableSample.Column) -> Bool {
-        let numbers = column.cells.compactMap { $0.withBytes(CellNumber.plain)?.value }
-        return !numbers.isEmpty && numbers.allSatisfy(CellTime.serialDays.contains)
-            && UnitText.split(column.heading).unit == nil
-            && (!Headings.clocks.contains(column.key) || numbers.contains { $0 != $0.rounded() })
     }
 }

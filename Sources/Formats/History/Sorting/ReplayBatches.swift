@@ -38,6 +38,7 @@ package struct ReplayBatches: Sendable {
     package private(set) var distinctCount = 0
     private var readings: SortedReadings
     private let names: [Names?]
+    private let states: [Int: [Double: String]]
     private let pace: Pace
     private var firstTime: Int64?
     private var lastTime: Int64?
@@ -46,8 +47,12 @@ package struct ReplayBatches: Sendable {
     private var firsts: [HistoryReading?]
     private var further: Set<HistoryReading> = []
 
-    /// - Parameter series: By their numbers. The readings of a nil series are left out.
-    package init(_ readings: SortedReadings, series: [Series?], pace: Pace = .unpaced) {
+    /// - Parameters:
+    ///   - series: By their numbers. The readings of a nil series are left out.
+    ///   - states: The words for the values of each series.
+    package init(_ readings: SortedReadings, series: [Series?], states: [[Double: String]] = [], pace: Pace = .unpaced)
+    {
+        self.states = Dictionary(uniqueKeysWithValues: zip(0..., states).filter { !$1.isEmpty })
         self.readings = readings
         self.pace = pace
         let numbers = Dictionary(zip(series, 0...)) { first, _ in first }
@@ -80,7 +85,14 @@ package struct ReplayBatches: Sendable {
                     json.beginMessage(of: names.written.device, at: reading.time)
                     (device, messageEnd) = (names.device, batch.readingsCount + Self.readingsPerMessageMax)
                 }
-                json.write(names.written.metric, reading.value)
+                if let word = states[reading.series]?[reading.value] {
+                    json.object { json in
+                        json.member("type", names.written.metric.text)
+                        json.member("state", word)
+                    }
+                } else {
+                    json.write(names.written.metric, reading.value)
+                }
                 batch.readingsCount += 1
                 count(HistoryReading(time: reading.time, value: reading.value, series: names.series), isLater: isLater)
             }

@@ -12,7 +12,7 @@ enum PostgresMigrations {
         "devices", "series", "reading_counts", "deleted_series", "model_ids", "readings", "outlines", "latest",
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
-        "faults", "link_key", "setup", "journal", "marks", "erasures",
+        "faults", "link_key", "setup", "journal", "marks", "erasures", "imports",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -281,5 +281,6 @@ enum PostgresMigrations {
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLDialect.postgres.faultTables,
         JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states, SetupTable.addition,
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
+        ImportTable.addition(.postgres),
     ]
 }
