@@ -83,7 +83,8 @@ run_seeds() {
 }
 
 run_upgrades() {
-    prepare upgrades UpgradesTests
+    # The program of 0.3 links libmodbus.
+    prepare upgrades UpgradesTests libmodbus5
     if [[ -z ${STARLING_FORMER_BINARY:-} && -n ${STARLING_RELEASED:-} ]]; then
         export STARLING_FORMER_BINARY=$ROOT/.build/released/starling
         vital_step "the previous release" unpack_released
