@@ -190,6 +190,8 @@ def main() -> None:
         begin = time.monotonic()
         run("chroot", machine.root, *INSTALL.split(), "--download-only", "/srv/new.deb")
         download_seconds = time.monotonic() - begin
+        if options.released:
+            run("chroot", machine.root, *INSTALL.split(), "--download-only", "/srv/old.deb")
         run("chroot", machine.root, "apt-get", "install", "--yes", "--download-only", "mosquitto")
         with machine.booted():
             check_installation(machine, download_seconds)
