@@ -25,6 +25,7 @@ struct Framing: Sendable {
     private var sent: [[UInt8]] = []
     private var waiting: ArraySlice<UInt8> = []
     private var hasNoise = false
+    private var askedUnits: Set<UInt8> = []
 
     init(isRTU: Bool, transaction: UInt16) { (self.isRTU, self.transaction) = (isRTU, transaction) }
 
@@ -41,16 +42,18 @@ struct Framing: Sendable {
         var body = [UInt8(truncatingIfNeeded: request.unit), request.function]
         body += pair(request.span.lowerBound) + pair(request.span.count)
         if isRTU { body += pair(Int(Self.checksum(of: body[...]).byteSwapped)) }
+        askedUnits.insert(body[0])
         if !sent.contains(body) { sent = sent.suffix(Self.echoesMax - 1) + [body] }
         return isRTU ? body : [Int(transaction), 0, body.count].flatMap(pair) + body
     }
 
     mutating func frames(adding bytes: [UInt8]) -> [Frame] {
         guard isRTU || !hasNoise else { return [] }
+        let packetCount = waiting.isEmpty ? bytes.count : nil
         waiting = ArraySlice(Array(waiting) + bytes)
         var frames: [Frame] = []
         while isRTU || !hasNoise {
-            switch start {
+            switch start(isPacket: waiting.count == packetCount) {
             case .frame(let frame, let count):
                 frames.append(frame)
                 waiting.removeFirst(count)
@@ -64,7 +67,8 @@ struct Framing: Sendable {
 
     /// What the waiting bytes begin with. An echo goes first, because that of a request for 17 to 24 coils can be a
     /// valid answer too.
-    private var start: Start {
+    /// - Parameter isPacket: Whether they are just what one read has given.
+    private func start(isPacket: Bool) -> Start {
         let header = Array(waiting.prefix(isRTU ? 0 : Self.headerCount))
         let body = waiting.dropFirst(header.count)
         guard case let head = Array(body.prefix(3)), head.count == 3 else { return .incomplete }
@@ -77,14 +81,26 @@ struct Framing: Sendable {
         guard isAddressed, (1...4).contains(function) else { return .noise }
         let dataCount = isException ? 0 : Int(head[2])
         let count = head.count + dataCount + (isRTU ? 2 : 0)
-        // A frame that a gateway has cut short would end in the next one's bytes.
-        guard isRTU || header[5] >= count else { return .noise }
-        guard body.count >= count else { return .incomplete }
+        // A frame that a gateway has cut short would end in the next one's bytes. But some devices only state too
+        // short a length, and their frame then fills its packet.
+        if !isRTU, header[5] < count {
+            guard isPacket, body.count == count, !startsWithHeader(body.dropFirst(Int(header[5]))) else {
+                return .noise
+            }
+        }
+        // A stray byte can look like the start of a long frame, which would swallow the answer.
+        guard body.count >= count else { return !isRTU || askedUnits.contains(head[0]) ? .incomplete : .noise }
         guard !isRTU || Self.checksum(of: body.prefix(count)) == 0 else { return .noise }
         let data = Array(body.dropFirst(head.count).prefix(dataCount))
         let reply = Reply(function: function, content: isException ? .exception(head[2]) : .data(data))
         let isOld = !isRTU && UInt16(high: header[0], low: header[1]) != transaction
         return .frame(Frame(unit: Int(head[0]), reply: reply, isOld: isOld), count: header.count + count)
+    }
+
+    private func startsWithHeader(_ bytes: ArraySlice<UInt8>) -> Bool {
+        let header = Array(bytes.prefix(Self.headerCount))
+        return header.count == Self.headerCount && header[2...4] == [0, 0, 0] && header[5] > 0
+            && transaction &- UInt16(high: header[0], low: header[1]) < Self.echoesMax
     }
 
     /// The CRC-16 of Modbus. It is 0 for bytes that end in their own.

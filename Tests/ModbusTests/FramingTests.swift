@@ -1,0 +1,29 @@
+import Testing
+
+@testable import Modbus
+
+/// Frames that break the standard, as the answer to one request for six registers.
+struct FramingTests {
+    private func contents(isRTU: Bool = false, _ packets: [UInt8]...) -> [Reply.Content] {
+        var framing = Framing(isRTU: isRTU, transaction: 6)
+        _ = framing.bytes(of: Request(unit: 1, table: .holding, span: 0..<6))
+        return packets.flatMap { framing.frames(adding: $0) }.map(\.reply.content)
+    }
+
+    @Test(arguments: [0, 6, 14, 16] as [UInt8]) func aDeviceMayStateAWrongLength(length: UInt8) {
+        let data = [UInt8](repeating: 0, count: 12)
+        let frame: [UInt8] = [0, 7, 0, 0, 0, length, 1, 3, 12] + data
+        #expect(contents(frame) == [.data(data)])
+    }
+
+    @Test func theNextFrameDoesNotFillOneThatIsCutShort() {
+        let cut: [UInt8] = [0, 7, 0, 0, 0, 6, 1, 3, 12, 1, 2, 3]
+        let next: [UInt8] = [0, 7, 0, 0, 0, 3, 1, 131, 2]
+        #expect(contents(cut + next).isEmpty && contents(cut, next).isEmpty)
+    }
+
+    @Test func aStrayByteDoesNotSwallowARefusal() {
+        let bytes: [UInt8] = [128] + sealed([1, 131, 2])
+        #expect(contents(isRTU: true, bytes) == [.exception(2)])
+    }
+}
