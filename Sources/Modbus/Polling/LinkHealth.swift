@@ -121,7 +121,11 @@ extension Round {
             let series = Series(device: unit.device, metric: value.metric)
             if let words = words[index] {
                 let meaning = blanks.contains(index) ? .blank : value.meaning(of: words)
-                if let left = meaning.rejection(of: series, sample: nil) { values.unstored.add(left) }
+                if case .left(let outcome, let reason) = meaning {
+                    // The list names only the first of the values that are dropped for one reason.
+                    let reason = "at \(value.register) \(reason)"
+                    values.unstored.add(Rejection(outcome, of: unit.device, field: value.metric.text, reason: reason))
+                }
                 guard var sample = meaning.sample(of: series, at: times[index]) else { continue }
                 (sample.isDeclaredState, sample.labels.device, sample.labels.place) = (
                     sample.word != nil, unit.name, unit.place
