@@ -7,8 +7,18 @@ import Testing
 /// Single faults and odd devices on a simulated line. Register N of unit U holds 100 × U + N.
 struct MatchingTests {
     /// Reads two registers of each unit every second for two minutes, and expects no wrong value.
+    /// - Parameter changes: Whether the thousands of each value change with each read.
     /// - Returns: The number of readings of each register.
-    private func counts(_ line: SimulatedLine, units: [Int] = [1], addresses: [Int] = [1, 9]) throws -> [Int] {
+    private func counts(_ line: SimulatedLine, units: [Int] = [1], addresses: [Int] = [1, 9], changes: Bool = false)
+        throws -> [Int]
+    {
+        var readsCount = 0
+        if changes {
+            line.word = { unit, _, address in
+                readsCount += 1
+                return UInt16(readsCount % 59 * 1_000 + 100 * unit + address)
+            }
+        }
         let rows = units.flatMap { unit in
             addresses.map { "\(line.way.address),1s,d\(unit),\(unit),v\(100 * unit + $0),holding:\($0)" }
         }
@@ -19,7 +29,7 @@ struct MatchingTests {
                 samples += round.values(of: link.units[round.unit]).samples
             }
         }
-        #expect(samples.allSatisfy { $0.series.metric.text == "v\(Int($0.value))" })
+        #expect(samples.allSatisfy { $0.series.metric.text == "v\(Int($0.value) % (changes ? 1_000 : .max))" })
         return link.units.flatMap(\.values).map { value in samples.count { $0.series.metric == value.metric } }
     }
 
@@ -56,17 +66,40 @@ struct MatchingTests {
         #expect(try counts(line) == [120, 120] && line.requestsCount < 270)
     }
 
+    @Test(arguments: SimulatedLine.Way.allCases) func aLostAnswerCostsChangingValuesLittle(way: SimulatedLine.Way)
+        throws
+    {
+        let line = SimulatedLine(way)
+        var count = 0
+        line.fate = { _ in
+            count += 1
+            return count % 50 == 25 ? .lost : .answered
+        }
+        let counts = try counts(line, addresses: [1, 2, 3], changes: true)
+        #expect(counts[0] >= 104)
+    }
+
+    @Test(arguments: [0, 500_000] as [Int64]) func closedConnectionsCostChangingValuesLittle(idleMax: Int64) throws {
+        let line = SimulatedLine(.tcp)
+        var last: Int64 = 0
+        line.fate = { [unowned line] _ in
+            line.time - exchange(&last, with: line.time) >= idleMax && line.requestsCount > 1 ? .hungUp : .answered
+        }
+        let counts = try counts(line, changes: true)
+        #expect(counts.allSatisfy { $0 >= 104 }, "\(counts)")
+    }
+
     @Test func aUnitThatIgnoresMarkersIsRead() throws {
         let line = SimulatedLine(.serial)
         line.fate = { $0.table == .holding ? .answered : .lost }
         #expect(try counts(line).allSatisfy { $0 >= 110 })
     }
 
-    @Test func aUnitThatNeedsAPauseIsRead() throws {
+    @Test(arguments: [[1], [1, 2, 3]]) func aUnitThatNeedsAPauseIsRead(addresses: [Int]) throws {
         let line = SimulatedLine(.tcp)
         var last: Int64 = -1_000_000
         line.fate = { [unowned line] _ in line.time - exchange(&last, with: line.time) < 400_000 ? .lost : .answered }
-        #expect(try counts(line, addresses: [1])[0] >= 80)
+        #expect(try counts(line, addresses: addresses)[0] >= 80)
     }
 
     @Test func aUnitThatTakesOneRequestOnAConnectionIsRead() throws {

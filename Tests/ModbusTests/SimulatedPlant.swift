@@ -40,6 +40,7 @@ final class SimulatedPlant {
 
     private(set) var faults: [String] = []
     private(set) var storedCount = 0
+    private let blockCount: Int
     private let line: SimulatedLine
     private var random: SeededGenerator
     private var points: [Series: Point] = [:]
@@ -58,7 +59,9 @@ final class SimulatedPlant {
     private var signAt: [DeviceID: Int64] = [:]
     private var runningSince: Int64 = 0
 
-    init(seed: UInt64) {
+    /// - Parameter blockCount: How many values lie in neighbouring registers, and so share a request.
+    init(seed: UInt64, blockCount: Int) {
+        self.blockCount = blockCount
         random = SeededGenerator(seed: seed)
         line = SimulatedLine(SimulatedLine.Way.allCases[Int(seed % 4)])
         timeout = pick([300_000, Self.second, 2 * Self.second])
@@ -92,16 +95,17 @@ final class SimulatedPlant {
                 let kind = pick(kinds)
                 let (table, start) = (kind == .coil ? Register.Table.coil : .holding, 768 + 50 * place)
                 // The echo of a request for these 17 coils is a valid answer.
-                for offset in 0..<(kind == .coil ? 17 : 1) {
+                for offset in 0..<(kind == .coil ? 17 : blockCount) {
                     let point = Point(kind: kind, period: pick([1_000, 7 * Self.second, .max]), key: random.next())
                     let (address, more) = (
-                        start + offset, kind == .scaled ? "i32,0.1," : kind == .state ? ",,0=fault" : ",,"
+                        start + (kind == .scaled ? 2 * offset : offset),
+                        kind == .scaled ? "i32,0.1," : kind == .state ? ",,0=fault" : ",,"
                     )
                     let shifts: [Int] = kind == .scaled ? [16, 0] : [0]
                     for (index, shift) in shifts.enumerated() {
                         registers[Self.key(unit, table, address + index)] = (point, shift)
                     }
-                    guard offset % 16 == 0 else { continue }
+                    guard kind != .coil || offset % 16 == 0 else { continue }
                     points[Series(device: DeviceID(unchecked: "d\(unit)"), metric: Metric(unchecked: "v\(address)"))] =
                         point
                     rows.append("\(head),v\(address),\(table):\(address),\(more),16")

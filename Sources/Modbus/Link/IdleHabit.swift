@@ -7,6 +7,10 @@ struct IdleHabit: Sendable {
     private static let closingsMin = 2
     /// In microseconds, as are all idle times.
     private static let life: Int64 = 900_000_000
+    /// Each further closing doubles the life, because it costs readings to find that the habit lasts.
+    private static let doublingsMax = 7
+    /// A device that closes sooner than this closes after each answer.
+    private static let idleMin: Int64 = 100_000
 
     private var closingsCount = 0
     private var idleMax = Int64.max
@@ -17,9 +21,12 @@ struct IdleHabit: Sendable {
     }
 
     mutating func noteClosing(afterIdle idle: Int64, _ now: Moment) {
-        (closingsCount, idleMax, until) = (
-            closingsCount + 1, min(idleMax, idle / 2), now.advanced(byMicroseconds: Self.life)
-        )
+        closingsCount += 1
+        // A closing lengthens the next idle time, so the device's own limit may be far shorter.
+        let guess = idle / (closingsCount < Self.closingsMin ? 2 : 8)
+        idleMax = min(idleMax, idle < Self.idleMin ? 0 : guess)
+        let doublings = min(max(closingsCount - Self.closingsMin, 0), Self.doublingsMax)
+        until = now.advanced(byMicroseconds: Self.life << doublings)
     }
 
     mutating func noteAnswer(afterIdle idle: Int64) { if idle >= idleMax { self = Self() } }

@@ -27,7 +27,7 @@ package enum RegisterProbe {
             switch wire.ask(
                 Request(unit: unit, table: register.table, span: register.address..<register.address + count))
             {
-            case .words(let words): (longest, reason) = (words, nil)
+            case .words(let words), .part(let words): (longest, reason) = (words, nil)
             case .refused(let why):
                 reason = reason ?? "\(register)\(count > 1 ? " with the next \(count - 1)" : "") \(why)"
             case .failed(let why), .postponed(let why, _, _):

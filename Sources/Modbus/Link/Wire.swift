@@ -52,6 +52,15 @@ final class Wire {
 
     func ask(_ request: Request) -> Answer {
         pass.unit = request.unit
+        guard let part = dialogue.firstPart(of: request, channel.now) else { return askWhole(request) }
+        switch askWhole(part) {
+        case .words(let words): return .part(words)
+        case .refused: return askWhole(request)
+        case let failure: return failure
+        }
+    }
+
+    private func askWhole(_ request: Request) -> Answer {
         dialogue.begin()
         listen(until: channel.now)
         // The dialogue limits the number of steps.
@@ -117,7 +126,7 @@ final class Wire {
             close()
             let advice =
                 link.address.line == nil ? "check that no other program holds the only one" : "check the adapter"
-            let answer = dialogue.miss("the connection was closed: \(advice)", now)
+            let answer = dialogue.miss("the connection was closed: \(advice)", isTimeout: false, now)
             guard let idle else { return answer }
             habit.noteClosing(afterIdle: idle, now)
             return nil

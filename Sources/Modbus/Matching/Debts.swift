@@ -68,6 +68,12 @@ struct Debts: Sendable {
     /// How many debts an answer of this shape would pass over.
     func reach(of shape: Shape) -> Int { owed.firstIndex { $0.shape == shape } ?? owed.count }
 
+    /// Whether a missing answer of this shape is so recent that it could still come behind a marker's.
+    func awaits(_ shape: Shape, _ now: Moment) -> Bool {
+        func fits(_ debt: Debt) -> Bool { debt.shape == shape && now < debt.until }
+        return owed.contains(where: fits) || overtaken.contains(where: fits)
+    }
+
     /// For each overtaken answer of such a shape that may come after `time`, until when it may.
     func doubts(after time: Moment, where fits: (Shape) -> Bool) -> [Moment] {
         ([unknownUntil] + overtaken.filter { fits($0.shape) }.map(\.until)).filter { time < $0 }

@@ -41,6 +41,7 @@ struct Dialogue: Sendable {
     private static let rests: ClosedRange<Int64> = 250_000...8_000_000
 
     private let lateAnswerTime: Int64
+    private let values: [MappedValue]
     private var debts = Debts()
     private var markers: Markers
     private var turn = Turn()
@@ -61,9 +62,24 @@ struct Dialogue: Sendable {
 
     /// - Parameter start: Until then, another reader may have asked the units of the map.
     init(unit: Int, on link: Link, start: Moment) {
-        let values = link.units.filter { $0.id == unit }.flatMap(\.values)
+        values = link.units.filter { $0.id == unit }.flatMap(\.values)
         (lateAnswerTime, markers) = (link.lateAnswerTime, Markers(unit: unit, values: values))
         if !values.isEmpty { debts.loseTrack(start) }
+    }
+
+    /// Values that change with each read never win a vote. They need none in two parts, whose answers have other lengths
+    /// than the missing ones.
+    /// - Returns: nil if the request is not in doubt, or no cut between two of its values helps.
+    func firstPart(of request: Request, _ now: Moment) -> Request? {
+        guard hasSlipped, rest == 0, debts.awaits(request.shape, now) else { return nil }
+        func part(_ span: Range<Int>) -> Request { Request(unit: request.unit, table: request.table, span: span) }
+        let spans = values.filter { $0.register.table == request.table && $0.span.overlaps(request.span) }.map(\.span)
+        let cuts = Set(spans.map(\.lowerBound)).intersection(spans.map(\.upperBound))
+        for cut in cuts.subtracting(spans.flatMap { $0.dropFirst() }).sorted() {
+            let parts = (part(request.span.lowerBound..<cut), part(cut..<request.span.upperBound))
+            if !debts.awaits(parts.0.shape, now), !debts.awaits(parts.1.shape, now) { return parts.0 }
+        }
+        return nil
     }
 
     mutating func begin() {
@@ -141,8 +157,9 @@ struct Dialogue: Sendable {
     }
 
     /// Notes that the unit has not replied to what was sent.
-    mutating func miss(_ reason: String, _ now: Moment) -> Answer {
-        debts.noteTimeout(now)
+    /// - Parameter isTimeout: Whether the unit has had its time. A closed connection does not show that it is slow.
+    mutating func miss(_ reason: String, isTimeout: Bool = true, _ now: Moment) -> Answer {
+        if isTimeout { debts.noteTimeout(now) }
         dropClaim()
         slowDown()
         (isAnswering, hasSlipped) = (false, true)

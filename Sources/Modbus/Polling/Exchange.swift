@@ -11,6 +11,8 @@ struct Request: Hashable, Sendable {
 enum Answer: Hashable, Sendable {
     /// One word for each register or bit.
     case words([UInt16])
+    /// The words of the first values. The others need a request of their own.
+    case part([UInt16])
     /// The unit works, but does not give these addresses.
     case refused(String)
     /// The unit is silent or busy, its gateway cannot reach it, or its answer makes no sense.

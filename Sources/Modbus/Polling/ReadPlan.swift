@@ -6,6 +6,8 @@ struct ReadPlan: Sendable {
         /// The indices of the values, in the order of their addresses.
         let members: ArraySlice<Int>
         let request: Request
+        /// What is left of the request after an answer to a part of it.
+        var remainder: Request?
         var refusal: (reason: String, retryAt: Moment)?
         /// The failures since the block was last read.
         var failuresCount = 0
@@ -81,25 +83,34 @@ struct ReadPlan: Sendable {
     /// - Returns: nil when the round is over. It then lists the values that were not read.
     mutating func next(_ round: inout Round, _ now: Moment) -> Request? {
         while waiting.last?.refusal.map({ now < $0.retryAt }) == true { done.append(waiting.removeLast()) }
-        if round.failure == nil, let block = waiting.last { return block.request }
+        if round.failure == nil, let block = waiting.last { return block.remainder ?? block.request }
         for block in done + waiting where block.refusal != nil {
             for index in block.members { round.refusals[index] = block.refusal?.reason }
         }
-        round.unreadCount = waiting.reduce(0) { $0 + ($1.refusal == nil ? $1.members.count : 0) }
+        let left = waiting.filter { $0.refusal == nil }.flatMap(\.members)
+        round.unreadCount = left.count { round.words[$0] == nil }
         return nil
     }
 
     /// Takes the answer to the request that `next` gave. A failure ends the round.
     mutating func take(_ answer: Answer, _ round: inout Round, _ now: Moment) {
         guard var block = waiting.popLast() else { return }
-        switch answer {
-        case .words(let words) where words.count == block.request.span.count:
+        let asked = (block.remainder.take() ?? block.request).span
+        func keep(_ words: [UInt16]) {
             for index in block.members {
                 let span = unit.values[index].span
-                round.words[index] = Array(
-                    words.dropFirst(span.lowerBound - block.request.span.lowerBound).prefix(span.count))
-                round.times[index] = round.time
+                let start = span.lowerBound - asked.lowerBound
+                guard start >= 0, start + span.count <= words.count else { continue }
+                (round.words[index], round.times[index]) = (Array(words[start..<start + span.count]), round.time)
             }
+        }
+        switch answer {
+        case .part(let words):
+            keep(words)
+            block.remainder = Request(unit: unit.id, table: block.request.table, span: asked.dropFirst(words.count))
+            waiting.append(block)
+        case .words(let words) where words.count == asked.count:
+            keep(words)
             (block.refusal, block.failuresCount, block.misses) = (nil, 0, (0, 0))
             answersCount += 1
             done.append(block)
