@@ -1,6 +1,7 @@
 import Distributed
 import Logging
 import Pipeline
+import Platform
 import Ports
 import Telemetry
 
@@ -24,30 +25,24 @@ extension Node {
                 try await peers.overview(of: owner).remember(word)
             }
             // With no peers, write directly to the store if it is reachable.
-            if owners.isEmpty, await ingest.isStoreReachable { _ = await settle(word) }
+            if owners.isEmpty, await ingest.isStoreReachable { await settle(word) }
         }
     }
 
     func storeLeaveNotices() async {
         while (try? await Task.sleep(for: Self.farewellPeriod)) != nil {
-            for word in farewells.words where await settle(word) { farewells.forget(word) }
+            for word in farewells.words { await settle(word) }
         }
     }
 
     /// Records the log's end in its checkpoint, without advancing the position.
-    /// - Returns: false if this must be retried.
-    private func settle(_ word: LeaveNotice) async -> Bool {
-        do {
-            // Keep the notice while there is no checkpoint. A later writer of the log supersedes it.
-            guard let row = try await store.checkpoint(of: word.log) else { return false }
-            guard word.applies(to: row), row.accepted < word.end else { return true }
-            _ = try await store.commit(
-                StoreTransaction(
-                    log: row.log, writer: row.writer, start: row.position, end: row.position, batches: [], damaged: 0,
-                    accepted: word.end))
-            return true
-        } catch {
-            return false
-        }
+    private func settle(_ word: LeaveNotice) async {
+        guard let row = try? await store.checkpoint(of: word.log) else { return }
+        farewells.compare(word, with: row, now: clock.moment)
+        guard word.applies(to: row), row.accepted < word.end else { return }
+        _ = try? await store.commit(
+            StoreTransaction(
+                log: row.log, writer: row.writer, start: row.position, end: row.position, batches: [], damaged: 0,
+                accepted: word.end))
     }
 }

@@ -1,13 +1,16 @@
 import Core
 package import Ports
 import Synchronization
-import Telemetry
+package import Telemetry
+import Upkeep
 
-/// Holds departed nodes' notices until the checkpoints reflect them, and caches the checkpoints last read.
+/// Holds departed nodes' notices until the checkpoints have long reflected them, and caches the checkpoints last read.
 package final class LeaveNotices: Sendable {
     private struct State {
         /// The latest notice for each log.
         var words: [LogID: LeaveNotice] = [:]
+        /// Since when each log's checkpoint has reflected its notice.
+        var reflectedSince: [LogID: Moment] = [:]
         var rows: [Checkpoint] = []
     }
 
@@ -22,12 +25,26 @@ package final class LeaveNotices: Sendable {
         state.withLock { state in
             guard state.words[word.log] != nil || state.words.count < Self.wordsMax else { return }
             if let known = state.words[word.log], known.writer == word.writer, word.end < known.end { return }
-            state.words[word.log] = word
+            (state.words[word.log], state.reflectedSince[word.log]) = (word, nil)
         }
     }
 
     package func forget(_ word: LeaveNotice) {
-        state.withLock { if $0.words[word.log] == word { $0.words[word.log] = nil } }
+        state.withLock {
+            if $0.words[word.log] == word { ($0.words[word.log], $0.reflectedSince[word.log]) = (nil, nil) }
+        }
+    }
+
+    /// Forgets a notice that a later run has superseded. A notice that the checkpoint reflects stays as long as a log
+    /// keeps stored readings, because the store may step back.
+    package func compare(_ word: LeaveNotice, with row: Checkpoint, now: Moment) {
+        let since = state.withLock { state -> Moment? in
+            guard state.words[word.log] == word else { return nil }
+            let since = row.accepted < word.end ? nil : state.reflectedSince[word.log] ?? now
+            state.reflectedSince[word.log] = since
+            return since
+        }
+        if !word.applies(to: row) || now.microseconds(since: since ?? now) >= KeptSegments.keptFor { forget(word) }
     }
 
     package var words: [LeaveNotice] { state.withLock { Array($0.words.values) } }

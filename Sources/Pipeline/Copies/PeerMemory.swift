@@ -6,7 +6,7 @@ import Transport
 package struct PeerMemory: Hashable, Sendable, WireValue {
     /// Whether a 202 stood for two copies.
     var wantedCopies = false
-    /// The last notices of departed nodes, until the store has them.
+    /// The last notices of departed nodes, for as long as `LeaveNotices` holds them.
     var departed: [LogNotice] = []
 
     init() {}

@@ -93,6 +93,7 @@ extension Serial {
             for _ in 0..<8 { for index in loads.indices.reversed() { try loads[index].send(2, to: flock) } }
             try wait(for: "has gone back", flock)
             try wait(for: "sump", flock)
+            try wait("the count of the stopped node's readings", flock) { try first.ledger().orphaned > 0 }
             try flock.start([2])
             for index in loads.indices { try loads[index].sendRest(to: flock) }
 
