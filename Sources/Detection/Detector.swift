@@ -164,6 +164,8 @@ package struct Detector: Hashable, Sendable {
         let evidence =
             picture.isNew ? NewSeriesLeap.check(value, picture) : OutsideRange.check(value, lasts: false, picture)
         guard let evidence, !state.setPoints.ranges.contains(where: { $0.contains(value) }) else { return Self.usual }
+        // The neighbours of a late reading are unknown, so its distance alone decides.
+        guard !doubts(evidence, isRepeated: true, picture) else { return Self.usual }
         return Assessment(score: Self.newsLine, reason: evidence.reason)
     }
 

@@ -124,6 +124,15 @@ package struct DetectorState: Hashable, Sendable {
         return (Model.detector(.untrained).verdict(found, isLate: isHistory), sample)
     }
 
+    /// Judges a late reading of a metric that has no model. It is `learning` unless a rule finds a fault.
+    package func judgeUntrained(late value: Double, at time: Instant) -> Verdict {
+        let found = Detector.untrained.assess(value, at: time, frozen: self)
+        guard value.isFinite, found.reason != nil else {
+            return Verdict(result: .learning, score: 0, model: .none, isLate: true)
+        }
+        return Model.detector(.untrained).verdict(found, isLate: true)
+    }
+
     /// Whether this state has finished learning while the other has not.
     package func knowsMore(than other: DetectorState) -> Bool { !picture.isNew && other.picture.isNew }
 

@@ -116,7 +116,7 @@ struct SlotReferenceModel {
             verdict = model.verdict(
                 model.assess(reading.value, at: reading.time, state: &detector), isLate: isLate)
         } else if isLate {
-            verdict = Verdict(result: .learning, score: 0, model: .none, isLate: true)
+            verdict = detector.judgeUntrained(late: reading.value, at: reading.time)
         } else {
             verdict =
                 detector.judgeUntrained(reading.value, at: reading.time, isInvalid: false, isHistory: false).verdict

@@ -13,7 +13,7 @@ extension DetectorState {
             return Verdict(result: .normal, score: 0, model: Detector.errorModel, isLate: true)
         }
         guard let model = models.rememberedModel(for: series.metric) else {
-            if isLate { return Verdict(result: .learning, score: 0, model: .none, isLate: true) }
+            if isLate { return judgeUntrained(late: reading.value, at: reading.time) }
             let (verdict, sample) = judgeUntrained(
                 reading.value, at: reading.time, isInvalid: isInvalid, isHistory: reading.isHistory)
             if let sample { _ = models.observe(sample, at: reading.time, series: series) }

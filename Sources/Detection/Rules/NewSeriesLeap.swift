@@ -14,7 +14,8 @@ enum NewSeriesLeap: Rule {
     /// The stricter test for a metric without a model. On its first day, a series may just show a new part of its routine.
     /// - Parameter isRepeated: The reading before has leapt too.
     static func isBeyondDoubt(_ leap: Evidence, isRepeated: Bool, _ picture: borrowing SeriesPicture) -> Bool {
-        let (usual, value, age) = (picture.usual, picture.value, picture.memory.age)
+        guard case .unseen(let value, _) = leap.reason else { return true }
+        let (usual, age) = (picture.usual, picture.memory.age)
         // It may be one step of a sensor that counts in whole numbers.
         if value == value.rounded(), abs(leap.direction) < SeriesPicture.stepsMin { return false }
         guard age < .day else { return true }

@@ -48,6 +48,16 @@ struct LoadTests {
         #expect(results(after: 50, at: level, every: 30, values) == [.learning, .learning])
     }
 
+    @Test func aThawThatArrivesLateNeedsNoModel() {
+        var bench = FaultBench(for: 0)
+        for index in 0..<100 {
+            bench.now += 3_600
+            bench.hear(-20 + Self.noise(index), "air")
+        }
+        #expect(bench.hear(9, "air", ago: 9_000)?.result == .anomaly)
+        #expect(bench.hear(-19.5, "air", ago: 5_400)?.result == .learning)
+    }
+
     @Test func aStateThatLoadsLateKeepsWhatItHasLearned() {
         var bench = FaultBench(for: 0)
         for index in 0..<300 {
