@@ -8,6 +8,8 @@ import Telemetry
 struct SeriesPast: Hashable, Sendable {
     /// An import is over after a pause of this many microseconds.
     static let overAfter: Int64 = 10_000_000
+    /// A busy node makes the sender pause for longer, so the second detector stays for this many microseconds.
+    static let keptFor: Int64 = 600_000_000
     /// History that ended longer ago says too little about today to be adopted: 30 days.
     static let adoptedAgeMax: Int64 = 2_592_000_000_000
     /// Readings whose age stays within `lagJitter` for `lagSteadyFor` come from a live device with a slow clock.
@@ -18,6 +20,8 @@ struct SeriesPast: Hashable, Sendable {
     /// The newest reading that `detector` has learned.
     private var newest = Instant.distantPast
     private var receivedAt = Instant.distantPast
+    /// Whether the series has had its chance to adopt `detector`.
+    private var wasOffered = false
     /// The age at receipt that readings have had since `lagSince`, in microseconds.
     private var lag: Int64 = 0
     private var lagSince = Instant.distantFuture
@@ -32,7 +36,7 @@ struct SeriesPast: Hashable, Sendable {
         let verdict = state.verdict(on: reading, of: series, isLate: reading.time <= newest, &models)
         detector = state
         newest = max(newest, reading.time)
-        receivedAt = reading.receivedAt
+        (receivedAt, wasOffered) = (reading.receivedAt, false)
         return verdict
     }
 
@@ -45,10 +49,19 @@ struct SeriesPast: Hashable, Sendable {
 
     func isOver(at now: Instant) -> Bool { now.microseconds(since: receivedAt) >= Self.overAfter }
 
+    /// What stays of an import that seems over, in case it goes on.
+    func remainder(at now: Instant) -> SeriesPast? {
+        guard _detector.hasValue, now.microseconds(since: receivedAt) < Self.keptFor else { return nil }
+        var kept = self
+        (kept.wasOffered, kept.rhythm, kept.lag, kept.lagSince) = (true, Rhythm(), 0, .distantFuture)
+        return kept
+    }
+
     /// The detector that history taught, if it knows more than today's and agrees with what that has seen.
     /// - Parameter reading: The first live reading after the import.
     func successor(of today: DetectorState, for reading: SeriesState.Arrival) -> DetectorState? {
-        guard let detector, reading.time.microseconds(since: newest) <= Self.adoptedAgeMax, detector.supersedes(today)
+        guard !wasOffered, let detector, reading.time.microseconds(since: newest) <= Self.adoptedAgeMax,
+            detector.supersedes(today)
         else { return nil }
         return detector
     }

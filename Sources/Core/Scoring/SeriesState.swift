@@ -182,7 +182,7 @@ package struct SeriesState: Hashable, Sendable {
         } else if let over = past, over.isOver(at: reading.receivedAt) {
             rhythm.learn(from: over.rhythm)
             detector = over.successor(of: detector, for: reading) ?? detector
-            past = nil
+            past = over.remainder(at: reading.receivedAt)
         }
     }
 

@@ -66,6 +66,17 @@ struct SeriesPastTests {
         #expect((tank.send(30..<35, at: 8)[0].result == .anomaly) == isAdopted)
     }
 
+    @Test func aPauseOfTheSenderChangesNoVerdictOfALiveSeriesImport() {
+        let verdicts = [0, 5].map { pause in
+            var tank = Tank()
+            tank.send(-day..<0, at: 4)
+            tank.send(-20 * day ..< -17 * day, at: -15) { _ in 0 }
+            tank.send(pause..<pause + 1, at: 4)
+            return tank.send(-17 * day ..< -17 * day + 30, at: 4) { _ in pause }
+        }
+        #expect(verdicts[0] == verdicts[1] && verdicts[1].allSatisfy { $0.result == .anomaly })
+    }
+
     @Test func aSlowClockIsLiveAfterAQuarterOfAnHour() {
         var tank = Tank()
         let verdicts = tank.send(0..<60, at: 4) { $0 + 120 }
