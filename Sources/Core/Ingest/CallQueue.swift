@@ -60,6 +60,9 @@ struct OpenCall: Hashable, Sendable {
     let overdueAt: Moment
 
     var isHistory: Bool { chunks.first?.isHistory == true }
+
+    /// A call that has a deadline fails instead.
+    func isOverdue(_ now: Moment) -> Bool { deadline == nil && overdueAt <= now }
 }
 
 struct ReadingPlace: Hashable, Sendable {

@@ -65,6 +65,12 @@ struct HistoryLine: Hashable, Sendable {
     var isIdle: Bool { newest.isEmpty }
     var first: Chunk? { begun.last ?? chunks.first }
 
+    /// Whether a follower has waited for its verdict for too long.
+    func isOverdue(in window: EntryWindow, _ limits: IngestLimits, _ now: Moment) -> Bool {
+        let oldest = chunks.first { !$0.isHistory }.flatMap { window.index(at: $0.position) }
+        return oldest.map { now.microseconds(since: window[$0].since) >= limits.stalledAfter } ?? false
+    }
+
     /// Takes the entry's history and followers.
     /// - Returns: The other readings, if there are any.
     mutating func enter(_ entry: IngestEntry) -> Chunk? {

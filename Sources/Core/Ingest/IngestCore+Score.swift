@@ -42,9 +42,9 @@ extension IngestCore {
         effects.append(.call(owner, makeCall(to: owner, with: [chunk], now)))
     }
 
-    /// Whether this node has owed itself verdicts for too long.
+    /// Whether this node has owed itself verdicts for too long, or history holds up live readings.
     package func isScoringStalled(now: Moment) -> Bool {
-        calls.values.contains { $0.owner.name == node && $0.overdueAt <= now }
+        calls.values.contains { $0.isOverdue(now) } || history.isOverdue(in: window, limits, now)
     }
 
     /// Whether readings that have been failing since then are given up.
@@ -80,7 +80,7 @@ extension IngestCore {
         let deadline = now.advanced(byMicroseconds: isHistory ? limits.historyDeadline : limits.callDeadline)
         calls[number] = OpenCall(
             owner: owner, chunks: chunks, refs: refs, parts: call.parts, deadline: owner.name == node ? nil : deadline,
-            overdueAt: since.advanced(byMicroseconds: isHistory ? limits.historyPatience : limits.stalledAfter))
+            overdueAt: since.advanced(byMicroseconds: isHistory ? limits.historyStalledAfter : limits.stalledAfter))
         return call
     }
 

@@ -57,6 +57,16 @@ struct HistoryLineTests {
         #expect(!driver.core.isScoringStalled(now: driver.now))
     }
 
+    @Test(arguments: [(true, 10_000_000, true), (false, 10_000_000, false), (false, NodeCondition.storePatience, true)])
+    func slowHistoryIsAStallSoonerIfLiveReadingsWaitForIt(isFollowed: Bool, wait: Int64, isStalled: Bool) {
+        var driver = running()
+        driver.offer(batch(0..<2, isHistory: true))
+        if isFollowed { driver.offer(batch(2..<3, isHistory: false)) }
+        driver.performAll(leaving: \.isCall)
+        driver.tick(wait)
+        #expect(driver.core.isScoringStalled(now: driver.now) == isStalled)
+    }
+
     @Test(arguments: [(true, false, 60, ScoreResult.normal), (true, false, 120, .unscored), (false, true, 60, .normal)])
     func anotherOwnerGetsItsTime(isHistory: Bool, originStalls: Bool, seconds: Int, result: ScoreResult) {
         var driver = running(as: "n1")
