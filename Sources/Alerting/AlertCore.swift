@@ -100,7 +100,7 @@ package struct AlertCore: Hashable, Sendable {
     /// When each device's shelving ends, whether it was shelved individually or with an incident.
     var shelved: [DeviceID: Instant] = [:]
     var incidentShelvings: [Shelving] = []
-    var activeDevices = 0
+    package var activeDevices = 0
     /// The alarms that operators have acknowledged or shelved.
     var handled: [AlertID: Alarm] = [:]
     var reviewAt = Moment(microseconds: .min)

@@ -69,8 +69,6 @@ actor Alerts {
     private var log: AlertLog
     private var recent = RecentAlerts()
     private var isStoreStuck = false
-    /// The cluster's number of active devices at the last count.
-    private var activeDevices = 0
     private var countedAt: Moment?
     private let counts = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
@@ -191,6 +189,7 @@ actor Alerts {
     private func follow(isSender: Bool) {
         guard isSender != core.isSender else { return }
         step(.sending(isSender))
+        countedAt = nil
         AlertMetrics.sends.set(isSender ? 1 : 0)
         logger.info(isSender ? "this node sends alerts" : "this node no longer sends alerts")
         listener?.stop()
@@ -223,11 +222,11 @@ actor Alerts {
             let (read, failure) = await look(request)
             note(failure)
             if var read {
-                read.activeDevices = activeDevices
                 if request.isFull { (read.deleted, read.retired) = await removals() }
+                read.activeDevices = core.activeDevices
                 step(.looked(read))
             } else {
-                step(.lookFailed(activeDevices: activeDevices))
+                step(.lookFailed(activeDevices: core.activeDevices))
             }
         case .record(let number, let change):
             recent.note(change.alerts, now: node.clock.moment)
@@ -249,13 +248,13 @@ actor Alerts {
     }
 
     /// Counts active devices. Rate-limited because it queries every node and failed polls repeat often.
-    /// Counts in its own task, because the alarm about stalled scoring must not wait for the scoring role.
+    /// It has its own task, because the alarm about stalled scoring must not wait for the scoring role.
     private func countDevicesAlways() async {
         for await _ in counts.stream {
             let now = node.clock.moment
             if let countedAt, now < countedAt.advanced(byMicroseconds: core.limits.lookEvery) { continue }
             countedAt = now
-            activeDevices = await node.activeDevices()
+            core.activeDevices = await node.activeDevices()
         }
     }
 
