@@ -17,7 +17,7 @@ struct SparkplugTests {
         bytes.map { varint(number << 3 | 2) + varint(UInt64($0.count)) + $0 } ?? []
     }
 
-    private func metric(
+    func metric(
         _ name: String?, alias: UInt64? = nil, type: UInt64? = nil, _ value: UInt64?, _ more: [UInt8] = []
     ) -> [UInt8] {
         let parts = [
@@ -31,7 +31,7 @@ struct SparkplugTests {
         Self.field(9, bytes: Self.field(1, bytes: Array(key.utf8)) + Self.field(2, bytes: value))
     }
 
-    private struct Bench {
+    struct Bench {
         var reader: Interpreter
         var seconds: Int64 = 0
         var seq: UInt64 = 0
@@ -70,8 +70,8 @@ struct SparkplugTests {
             return repeated
         }
 
-        mutating func changeReader(after pause: Int64, hasSession: Bool = true) throws {
-            let records = reader.sparkplug.takeRecords(isFinal: true, now)
+        mutating func changeReader(after pause: Int64, hasSession: Bool = true, isFinal: Bool = true) throws {
+            let records = reader.sparkplug.takeRecords(isFinal: isFinal, now)
             (reader, seconds) = (try Interpreter(), seconds + pause)
             reader.sparkplug.adopt(records)
             reader.sparkplug.resume(hasSession: hasSession, at: time, now)

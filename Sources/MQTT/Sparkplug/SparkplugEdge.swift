@@ -84,11 +84,11 @@ struct SparkplugEdge: Sendable {
 
     /// Whether the broker has queued messages from the start of an absence, so that it has dropped no birth.
     private func headsQueue(_ message: SparkplugMessage) -> Bool {
-        guard let backlog = message.backlog, clock.lead != nil, let sent = message.sent.map(clock.corrected) else {
+        guard let backlog = message.backlog, let arrival = message.sent.flatMap(clock.latestArrival) else {
             return false
         }
-        return sent.microseconds(since: backlog.start) <= Self.interruptionMax
-            && (message.raw.id != nil || sent < backlog.end)
+        return arrival.microseconds(since: backlog.start) <= Self.interruptionMax
+            && (message.raw.id != nil || arrival < backlog.end)
     }
 
     private mutating func read(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
@@ -219,7 +219,8 @@ struct SparkplugEdge: Sendable {
             news.warn(.unconfirmed, of: devices.values.filter(\.hasMetrics).map(\.id))
         }
         let quiet = confirmed.map { now.microseconds(since: $0.at) }
-        let present = order.hasGap || quiet ?? .max < Self.quietMin ? nil : time
+        let patience = clock.isCatchingUp ? SparkplugDevice.repeatPeriod / 2 : Self.quietMin
+        let present = order.hasGap || quiet ?? .max < patience ? nil : time
         let proven = quiet ?? .max < SparkplugDevice.repeatPeriod / 2 ? confirmed?.time : nil
         let isConfirmed = confirmed != nil
         for id in Array(devices.keys) where news.meaning.samples.count < PayloadValues.samplesMax {

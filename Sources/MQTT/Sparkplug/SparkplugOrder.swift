@@ -16,7 +16,9 @@ struct SparkplugOrder: Sendable {
 
     /// For how long a skipped `seq` may still come, in microseconds.
     private static let timeout: Int64 = 5_000_000
-    /// By how many places a message can be early or late, and how many bytes may wait.
+    /// For how long strays must count on before the reader follows them, in microseconds.
+    private static let strayTime: Int64 = 10_000_000
+    /// By how many places a message can be early, and how many bytes may wait.
     private static let reach: UInt8 = 32
     private static let waitingBytesMax = 16 << 10
 
@@ -27,6 +29,7 @@ struct SparkplugOrder: Sendable {
     private var isRough = false
     private var waiting: [UInt8: SparkplugMessage] = [:]
     private var waitingSince: Moment?
+    private var strays: (next: UInt8, since: Moment)?
     private var recent: [(digest: UInt64, time: Instant?)] = []
     /// The sender's time of the edge node's birth, and the `seq` that was due before it.
     private var birth: (sent: Instant?, formerNext: UInt8?)
@@ -59,15 +62,24 @@ struct SparkplugOrder: Sendable {
         isCounting = true
         if seq == due { return read(from: message) }
         if waiting[seq]?.digest == message.digest { return [.again(message, nil)] }
-        if seq &- due <= Self.reach, waiting[seq] == nil {
+        let isEarly = seq &- due <= Self.reach && waiting[seq] == nil
+        if let sent, let last, last.microseconds(since: sent) > (isEarly ? SparkplugClock.tolerance : 0) {
+            return take(stray: message, seq: seq, now)
+        }
+        if isEarly {
             (waiting[seq], waitingSince) = (message, waitingSince ?? now)
             return waiting.values.reduce(0) { $0 + $1.raw.payload.count } > Self.waitingBytesMax ? giveUp() : []
         }
-        if due &- seq <= Self.reach, let sent, let last, sent < last {
-            // This may as well be a new session with another clock.
-            return [.gap(before: message, mayBeRead: false), .tooLate(message)]
-        }
         return giveUp() + skip(to: message)
+    }
+
+    /// A stray is out of turn, and older than the last message. Either others have overtaken it, or the clock was set back
+    /// within a gap. Only in the second case do strays go on counting while nothing else comes.
+    private mutating func take(stray message: SparkplugMessage, seq: UInt8, _ now: Moment) -> [Step] {
+        let since = strays.flatMap { $0.next == seq ? $0.since : nil } ?? now
+        if now.microseconds(since: since) > Self.strayTime { return giveUp() + skip(to: message) }
+        strays = (seq &+ 1, since)
+        return [.gap(before: message, mayBeRead: false), .tooLate(message)]
     }
 
     private mutating func read(from first: SparkplugMessage) -> [Step] {
@@ -76,7 +88,7 @@ struct SparkplugOrder: Sendable {
             steps.append(.read(message))
             (next, following) = (seq &+ 1, waiting.removeValue(forKey: seq &+ 1))
         }
-        isRough = false
+        (isRough, strays) = (false, nil)
         if waiting.isEmpty { waitingSince = nil }
         return steps
     }

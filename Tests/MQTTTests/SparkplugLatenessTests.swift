@@ -1,0 +1,62 @@
+import Formats
+import Telemetry
+import Testing
+
+@testable import MQTT
+
+/// Messages that are late, or only seem so. Times are in seconds by the sender's clock.
+struct SparkplugLatenessTests {
+    private typealias Bench = SparkplugTests.Bench
+
+    private func value(_ value: UInt64, at time: Int64, name: String? = "t") -> [UInt8] {
+        SparkplugTests.field(1, UInt64(Interpreter.receivedAt.microseconds / 1_000 + time * 1_000))
+            + SparkplugTests().metric(name, alias: 1, type: 4, value)
+    }
+
+    private func born(at time: Int64 = 0) throws -> Bench {
+        var bench = try Bench()
+        bench.send("NBIRTH", value(1, at: time))
+        bench.send("NDATA", value(2, at: time))
+        return bench
+    }
+
+    @Test(arguments: [10, 40, 240]) func aStragglerIsNotThePresent(overtakenBy count: Int) throws {
+        var bench = try born()
+        bench.seq += 2
+        for _ in 0..<count {
+            bench.wait(1)
+            bench.send("NDATA", value(3, at: bench.seconds))
+        }
+        bench.seq = 2
+        for _ in 0..<2 { #expect(bench.send("NDATA", value(9, at: 0)).samples == []) }
+        #expect(!bench.wait(60).contains("t=9.0"))
+    }
+
+    @Test func aClockThatWasSetBackWithinAGapIsFollowed() throws {
+        var bench = try born()
+        bench.seq = 100
+        let counts = (0..<3).map { _ in
+            bench.wait(6)
+            return bench.send("NDATA", value(3, at: bench.seconds - 3_600)).samples.count
+        }
+        #expect(counts == [0, 0, 1])
+    }
+
+    @Test(arguments: [-4, 0, 4] as [Int64], [false, true])
+    func aliasesOutlastACrashOnlyIfTheBrokerHasQueued(lead: Int64, isQueued: Bool) throws {
+        var bench = try born(at: lead)
+        try bench.changeReader(after: 2, isFinal: false)
+        bench.seq += 1
+        bench.send("NDATA", value(3, at: lead + (isQueued ? 1 : 2), name: nil))
+        #expect(bench.wait(10).contains("t=3.0") == isQueued)
+    }
+
+    @Test func aQueueThatDrainsSlowlyIsNotThePresent() throws {
+        var bench = try born()
+        bench.wait(200)
+        bench.send("NDATA", value(3, at: 10))
+        bench.send("NDATA", value(4, at: 50))
+        #expect(!bench.wait(10).contains("t=4.0"))
+        #expect(bench.wait(10).contains("t=4.0"))
+    }
+}
