@@ -12,6 +12,8 @@ struct SparkplugJudge {
         case unseenClock
         /// A birth is missing, and `seq` goes on as if it were not.
         case unseenBirth
+        /// A birth is missing just where a crashed reader may have read on, and the next message seems to have been queued.
+        case birthInCrash
     }
 
     struct Verdict {
@@ -26,10 +28,15 @@ struct SparkplugJudge {
         let storedAt: Int
         /// When the oldest message was sent that the reader cannot know to be missing.
         let hiddenSince: Int?
-        let excuse: Excuse?
+        let missedBirth: Excuse?
+        /// By how much the clock has changed unseen.
+        let clockChange: Int
 
         var seconds: Int { Int(time / 1_000_000) - SimulatedEdge.start }
     }
+
+    /// By how many seconds a time may be off. The clock's tolerance and the age of a scan come on top of the half minute.
+    private static let slack = (rightClock: 12, wrongClock: 37)
 
     private var sent: [SimulatedEdge.Sent] = []
     private var hidden: [SimulatedEdge.Sent] = []
@@ -37,62 +44,79 @@ struct SparkplugJudge {
     private var last: SimulatedEdge.Sent?
     private var readings: [Reading] = []
     private var signs: [Int] = []
-    private var excuse: Excuse?
+    private var missedBirth: Excuse?
+    private var clockChange = 0
+    /// When the broker got the messages that the reader has not taken yet.
+    private var atBroker: [Int: Int] = [:]
     /// The clock of the last prompt message, and since and until when such messages have shown it.
     private var shown: (lead: Int, since: Int, until: Int)?
-    private var (hasCrashed, hasSession, isBirthUnseen) = (false, true, false)
+    /// The clocks that a reader may believe in.
+    private var leads: Set<Int> = [0]
+    private var (hasCrashed, hasSession, hasReturned) = (false, true, false)
 
     mutating func note(_ message: SimulatedEdge.Sent, isHidden: Bool) {
         sent.append(message)
         if isHidden { hidden.append(message) }
     }
 
+    mutating func noteAtBroker(_ message: SimulatedEdge.Sent, at now: Int) { atBroker[message.number] = now }
+
     mutating func noteReturn(fromCrash: Bool, hasSession: Bool) {
+        hasReturned = true
+        if !hasSession { missedBirth = nil }
         (hasCrashed, self.hasSession) = (hasCrashed || fromCrash, self.hasSession && hasSession)
     }
 
     mutating func noteArrival(of message: SimulatedEdge.Sent, at now: Int) {
         arrivals[message.number] = arrivals[message.number] ?? now
         hidden.removeAll { $0.number <= message.number }
+        atBroker = atBroker.filter { $0.key > message.number }
+        let seemsQueued = message.at < now || message.clockLead < shown?.lead ?? .min
         if message.isOfSession {
-            isBirthUnseen = false
+            missedBirth = nil
         } else if let last, let before = last.seq, let seq = message.seq, hasSession, message.number > last.number + 1,
-            seq == before &+ 1 || hasCrashed && seq > before,
+            seq == before &+ 1 || hasCrashed && seq > before && seemsQueued,
             sent[last.number..<message.number - 1].contains(where: \.isBirth)
         {
-            isBirthUnseen = true
+            missedBirth = seq == before &+ 1 ? .unseenBirth : .birthInCrash
         }
         let isPrompt = now - message.at <= 1
         if isPrompt { shown = (message.clockLead, shown?.lead == message.clockLead ? shown?.since ?? now : now, now) }
-        let isKnown = shown.map {
-            $0.lead == message.clockLead && ($0.until - $0.since >= 60 || $0.since == 0 && $0.lead == 0)
-        }
-        excuse = isBirthUnseen ? .unseenBirth : !isPrompt && isKnown != true ? .unseenClock : nil
-        (last, hasCrashed, hasSession) = (message, false, true)
+        if let shown, shown.until - shown.since >= 60 { leads = [] }
+        if let shown { leads.insert(shown.lead) }
+        clockChange = isPrompt ? 0 : leads.map { abs($0 - message.clockLead) }.max() ?? 0
+        (last, hasCrashed, hasSession, hasReturned) = (message, false, true, false)
     }
 
     mutating func note(_ values: PayloadValues, at now: Int) {
-        if values.unstored.entries.contains(where: { $0.outcome != .dropped && !$0.reason.contains("quality") }) {
-            signs.append(now)
-        }
+        // A note on the clock or on a quality does not say that a value is missing.
+        let notes = values.unstored.entries.filter { $0.field != "timestamp" && !$0.reason.contains("quality") }
+        if notes.contains(where: { $0.outcome != .dropped }) { signs.append(now) }
+        // A reader knows that it was away, and could have taken what has long been at the broker.
+        let isBlameless = !hasReturned && atBroker.values.allSatisfy { now - $0 <= Self.slack.rightClock }
         for sample in values.samples where sample.series.metric.text != "sparkplug_online" {
             readings.append(
                 Reading(
                     series: "\(sample.series.device) \(sample.series.metric)", value: Int(sample.value),
-                    time: sample.time?.microseconds ?? 0, storedAt: now, hiddenSince: hidden.first?.at, excuse: excuse))
+                    time: sample.time?.microseconds ?? 0, storedAt: now,
+                    hiddenSince: isBlameless ? hidden.first?.at : nil,
+                    missedBirth: missedBirth, clockChange: clockChange))
         }
     }
 
     func verdict(on edge: SimulatedEdge, isHarmless: Bool, isClockRight: Bool) -> Verdict {
         var verdict = Verdict(counts: ["readings": readings.count, "values": edge.truths.count])
-        // The clock's tolerance and the age of a scan come on top of the half minute.
-        let slack = isClockRight ? 12 : 37
+        let slack = isClockRight ? Self.slack.rightClock : Self.slack.wrongClock
         for reading in readings {
             let truth = edge.truths[reading.value]
             let isNamed = truth.series == reading.series
-            if isNamed, (truth.from - slack...truth.until + slack).contains(reading.seconds) { continue }
+            let error = max(truth.from - reading.seconds, reading.seconds - truth.until) - slack
+            if isNamed, error <= 0 { continue }
             let isUnseen = isNamed && reading.seconds > truth.until && reading.hiddenSince ?? .max <= truth.until
-            if let excuse = isUnseen ? .unseenChange : reading.excuse, isNamed || excuse == .unseenBirth {
+            let isShifted = isNamed && !isClockRight && error <= reading.clockChange
+            // After a gap, nothing excuses an outdated value.
+            let birth = isNamed && reading.missedBirth == .birthInCrash ? nil : reading.missedBirth
+            if let excuse = isUnseen ? .unseenChange : isShifted ? .unseenClock : birth {
                 verdict.counts[excuse.rawValue, default: 0] += 1
             } else {
                 verdict.faults.append(
@@ -100,7 +124,7 @@ struct SparkplugJudge {
             }
         }
         findMissing(isHarmless: isHarmless, &verdict)
-        for (series, value) in edge.present where !isBirthUnseen {
+        for (series, value) in edge.present where missedBirth == nil {
             let newest = readings.filter { $0.series == series }.max { $0.time < $1.time }
             if let newest, newest.seconds >= edge.now - 60 {
                 if newest.value != value, hidden.isEmpty { verdict.faults.append("\(series) ends with an old value") }

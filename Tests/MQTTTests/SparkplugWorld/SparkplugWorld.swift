@@ -19,6 +19,7 @@ struct SparkplugWorld {
     private var random: SeededGenerator
     private let faults: [Fault]
     private let mayAsk: Bool
+    private let queuesInCrash: Bool
     private let changeEvery: Int
     private var edge: SimulatedEdge
     private var reader: Interpreter
@@ -37,6 +38,8 @@ struct SparkplugWorld {
         (mayAsk, changeEvery) = (random.draw(below: 2) == 0, [1, 3, 10, 60][random.draw(below: 4)])
         edge = SimulatedEdge(seed: random.next(), usesAliases: random.draw(below: 4) > 0)
         (self.random, reader) = (random, try Interpreter())
+        queuesInCrash = seed % 3 != 1
+        if seed % 5 > 2 { edge.clockLead = -3 }
         if faults.contains(.clockStep) { stepClock() }
         reader.sparkplug.resume(hasSession: false, at: time, moment)
     }
@@ -97,10 +100,13 @@ struct SparkplugWorld {
             if fault != .loss { way.append((sent, due + (fault == .swap ? 1 + random.draw(below: 7) : 0))) }
             if fault == .copy { way.append((sent, due)) }
         }
+        for (sent, due) in way where due <= now { judge.noteAtBroker(sent, at: now) }
         queue += way.filter { $0.due <= now }.map(\.sent)
         way.removeAll { [now] in $0.due <= now }
         if absence?.fault == .lostSession { queue = [] }
-        if absence?.fault == .unqueuedRestart { queue.removeAll { $0.seq != nil } }
+        if absence?.fault == .unqueuedRestart || absence?.fault == .crash && !queuesInCrash {
+            queue.removeAll { $0.seq != nil }
+        }
     }
 
     private mutating func comeBack(from fault: Fault) throws {
