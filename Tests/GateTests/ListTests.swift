@@ -36,6 +36,8 @@ struct ListTests {
             ([#"{"n":"t","v":7},{"n":"h","v":1}"#, #"{"n":"bat","v":3},{"n":"t","v":7}"#], "m.0.v"),
             ([#"{"channel":1,"type":"t","value":7}"#, #"{"channel":1,"type":"h","value":2}"#], "m.1.value"),
             ([#"{"ts":1797628700,"key":"t","v":7},{"ts":1797628701,"key":"h","v":2}"#], "m.v"),
+            ([#"{"ts":1797628700,"measurement_id":1,"t":7}"#, #"{"ts":1797628701,"measurement_id":2,"t":7}"#], "m.t"),
+            ([#"{"dataNo":1,"t":7}"#, #"{"dataNo":2,"t":7}"#], "m.0.t"),
         ] as [([String], String)])
     func anEntryStaysWithItsSeries(lists: [String], name: String) throws { #expect(try homes(lists) == [name: [7]]) }
 

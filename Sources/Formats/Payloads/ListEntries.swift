@@ -12,6 +12,10 @@ struct ListEntries {
     /// These do so only with a text, because a number there may be a measurement.
     private static let textKeys = Set(
         "n key label kind tag variable param parameter metric measurement quantity probe".words)
+    /// These say what a bare value is. Beside values with names of their own, they only number the readings.
+    private static let counterKeys = Set(
+        "measurement data value".words.flatMap { stem in "id no number".words.map { stem + $0 } })
+    private static let bareKeys = Set("v val data reading result measurement".words)
 
     /// The names of the entries in their metrics, if each has its own.
     let names: [String]?
@@ -50,13 +54,18 @@ struct ListEntries {
         if let first, !isNameShared, first != "type", first != "channel" || !hasValue { return entry[first]?.shown }
         // A tracker's scan for networks has other addresses each time.
         if first == nil, entry.members.count == 2, entry["rssi"] != nil { return nil }
-        let more = entry.members.filter { $0.key != first && isLabel($0) }
+        let isBare = hasValue || entry.members.contains { bareKeys.contains(plain($0.key)) }
+        let more = entry.members.filter {
+            $0.key != first && isLabel($0) && (isBare || !counterKeys.contains(plain($0.key)))
+        }
         let parts = ([sensor(of: entry)] + more.sorted { $0.key < $1.key }.map(\.value.shown)).compactMap(\.self)
         return parts.isEmpty ? nil : parts.joined(separator: ".")
     }
 
+    private static func plain(_ key: String) -> String { key.lowercased().filter { $0 != "_" } }
+
     private static func isLabel(_ member: JSONTree.Member) -> Bool {
-        let key = member.key.lowercased().filter { $0 != "_" }
+        let key = plain(member.key)
         return labelKeys.contains(key) || textKeys.contains(key) && member.value.text != nil
     }
 
