@@ -43,6 +43,9 @@ struct SparkplugJudge {
     private var arrivals: [Int: Int] = [:]
     private var last: SimulatedEdge.Sent?
     private var readings: [Reading] = []
+    /// The start of the minute in which a reader is hearing the edge node, and the whole minutes so far.
+    private var hearingSince: Int?
+    private var heardMinutes: [ClosedRange<Int>] = []
     private var signs: [Int] = []
     private var missedBirth: Excuse?
     private var clockChange = 0
@@ -61,6 +64,8 @@ struct SparkplugJudge {
 
     mutating func noteAtBroker(_ message: SimulatedEdge.Sent, at now: Int) { atBroker[message.number] = now }
 
+    mutating func noteAbsence() { hearingSince = nil }
+
     mutating func noteReturn(fromCrash: Bool, hasSession: Bool) {
         hasReturned = true
         if !hasSession { missedBirth = nil }
@@ -69,6 +74,7 @@ struct SparkplugJudge {
 
     mutating func noteArrival(of message: SimulatedEdge.Sent, at now: Int) {
         arrivals[message.number] = arrivals[message.number] ?? now
+        hearingSince = hearingSince ?? now
         hidden.removeAll { $0.number <= message.number }
         atBroker = atBroker.filter { $0.key > message.number }
         let seemsQueued = message.at < now || message.clockLead < shown?.lead ?? .min
@@ -89,6 +95,10 @@ struct SparkplugJudge {
     }
 
     mutating func note(_ values: PayloadValues, at now: Int) {
+        if let since = hearingSince, now - since >= 60 {
+            heardMinutes.append(since...now)
+            hearingSince = now
+        }
         // A note on the clock or on a quality does not say that a value is missing.
         let notes = values.unstored.entries.filter { $0.field != "timestamp" && !$0.reason.contains("quality") }
         if notes.contains(where: { $0.outcome != .dropped }) { signs.append(now) }
@@ -124,6 +134,7 @@ struct SparkplugJudge {
             }
         }
         findMissing(isHarmless: isHarmless, &verdict)
+        if isHarmless { verdict.faults += pauses(of: edge.truths) }
         for (series, value) in edge.present where missedBirth == nil {
             let newest = readings.filter { $0.series == series }.max { $0.time < $1.time }
             if let newest, newest.seconds >= edge.now - 60 {
@@ -133,6 +144,16 @@ struct SparkplugJudge {
             }
         }
         return verdict
+    }
+
+    /// A value that holds needs a reading each minute, also after a change of readers.
+    private func pauses(of truths: [SimulatedEdge.Truth]) -> [String] {
+        heardMinutes.flatMap { minute in
+            let stored = Set(readings.filter { minute.contains($0.storedAt) }.map(\.value))
+            return truths.enumerated().filter { value, truth in
+                truth.from < minute.lowerBound && truth.until > minute.upperBound && !stored.contains(value)
+            }.map { "\($0.element.series) pauses in \(minute)" }
+        }
     }
 
     /// A value that is not stored needs a sign by the time at which the next message has waited its turn.

@@ -61,7 +61,7 @@ struct SparkplugWorld {
             }
             carry()
             if let absence, now >= absence.until { try comeBack(from: absence.fault) }
-            if absence == nil { read() }
+            if absence == nil { read() } else { judge.noteAbsence() }
             now += 1
         }
         return judge.verdict(
