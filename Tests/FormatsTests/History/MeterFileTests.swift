@@ -157,6 +157,6 @@ import Testing
         let part = try #require(try parts("time,a,door\n1700000000,0.1,open\n1700000060,2,closed"))
         #expect(try parts("time,door,a\n1700000060,closed,2\n1700000000,open,0.1") == part)
         #expect(try parts("time,a,door\n1700000000,0.1,open\n1700000060,3,closed")?.id != part.id)
-        #expect(part.id == "PIN", "stores keep this id")
+        #expect(part.id == "98c77733bc1b56c3", "stores keep this id")
     }
 }
