@@ -25,7 +25,8 @@ struct TimeCourse {
         (last, earliest, latest) = (local, min(earliest, local), max(latest, local))
     }
 
-    func continues(at local: Int64) -> Bool { last.map { isNear(local - $0, step) } ?? true }
+    /// Whether a row keeps the interval. Any row does while no interval is known.
+    func continues(at local: Int64) -> Bool { last.map { step == 0 || isNear(local - $0, step) } ?? true }
 
     /// Whether a row says 00:00 for 24:00, as from a meter that counts a day from 00:15 to 00:00 under one date.
     @inline(__always)
