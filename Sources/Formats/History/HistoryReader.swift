@@ -119,6 +119,7 @@ package struct HistoryReader: ~Copyable {
         }
         resolver.decimals.widen(to: found.columns.count)
         resolver.local.fit.ownZone = time.zone?.name
+        if tables.contains(where: \.time.numbersHours) { resolver.local.fit.numbersHours = true }
         if let own = time.zone?.name, let given = options.zone?.name, own != given {
             resolver.report.warn(
                 "the file names the zone \(own), but is read in \(given); to follow the file, leave out --time-zone")

@@ -127,6 +127,16 @@ import Testing
         #expect(Set(zip(times.dropFirst(), times).map { $0 - $1 }) == [1_800_000_000])
     }
 
+    @Test(arguments: [("03-31", [0, 1] + Array(3...23)), ("10-27", [0, 1, 2] + Array(2...23))])
+    func hoursThatAreCountedThroughAreNoTimesOfDay(day: String, shown: [Int]) throws {
+        func text(_ hours: [Int]) -> String { "Date,Hour,p\n" + hours.map { "2024-\(day),\($0),0.5\n" }.joined() }
+        let zone = FileZone("Europe/Berlin")
+        let refusal = ReadFile.refusal(of: text(Array(1...shown.count))) { ($0.zone, $0.skipsBadRows) = (zone, true) }
+        #expect(refusal.contains("23 or 25 hours"))
+        let times = try ReadFile(text(shown)) { $0.zone = zone }.readings.map(\.microseconds).sorted()
+        #expect(Set(zip(times.dropFirst(), times).map { $0 - $1 }) == [3_600_000_000])
+    }
+
     @Test func theColumnsOfARowShareAClock() throws {
         let autumn = ["0:30", "1:00", "1:30", "2:00"].map { "2024-11-03 \($0),1,\n" }
         let spring = ["1:00,1,2", "1:30,,2", "2:00,1,2", "3:00,1,", "3:30,,2"].map { "2025-03-09 \($0)\n" }

@@ -60,6 +60,9 @@ struct TimeColumns {
         findSuffixes(sample, among: free)
     }
 
+    /// Whether the time of day is only the number of an hour.
+    var numbersHours: Bool { !hasClockColumn && joints.last?.isEmpty == false }
+
     @inline(__always)
     func time(of row: TableReader.Row, scratch: inout [UInt8]) -> CellTime? {
         func cell(_ column: Int) -> UnsafeBufferPointer<UInt8> { hasSpans ? TimeSpan.cut(row[column]) : row[column] }

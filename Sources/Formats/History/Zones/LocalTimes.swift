@@ -68,7 +68,7 @@ struct LocalTimes {
         for (key, night) in nights.sorted(by: { ($0.key.day, $0.key.series) < ($1.key.day, $1.key.series) }) {
             let course = courses[key.series]
             if night.ignoresChange(course), let doubt = fit.doubt(about: night, of: key.series, in: zone?.name ?? "") {
-                if isStrict || night.isSpring, !skipsBadRows { throw doubt }
+                if isStrict || night.isSpring, !skipsBadRows || fit.numbersHours { throw doubt }
                 report.warn(doubt.description)
             }
             let times: [(row: ChangeNight.Row, utc: Int64?)] =

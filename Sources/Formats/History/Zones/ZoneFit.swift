@@ -2,6 +2,8 @@
 struct ZoneFit {
     /// The zone that the file's heading or title names.
     var ownZone: String?
+    /// Whether the file numbers its hours. A day of 23 or 25 may be counted through, which moves all its later rows.
+    var numbersHours = false
     /// The series of one row share a clock, which bears the number of the first.
     private var clocks: [Int: Int] = [:]
     /// The clocks that changed when those of the zone did.
@@ -47,18 +49,24 @@ struct ZoneFit {
     /// - Returns: nil if other rows show that the clock follows the zone.
     func doubt(about night: ChangeNight, of series: Int, in zone: String) -> HistoryProblem? {
         let rowsCount = night.rows.count { night.isSpring || !$0.isAtChange }
-        guard !follows(series), rowsCount > 1 || followers.isEmpty else { return nil }
+        guard numbersHours && !night.isSpring || !follows(series) && (rowsCount > 1 || followers.isEmpty) else {
+            return nil
+        }
         let (winter, summer) = (min(night.before, night.after), max(night.before, night.after))
         let fault =
             night.isSpring
             ? "this time does not exist in \(zone), where the clocks went forward"
             : "the clocks in \(zone) went back here, but the file's times do not"
+        let otherwise =
+            numbersHours
+            ? "this day may count 23 or 25 hours: number them as the clock showed them, or remove the day's rows"
+            : "pass --skip-bad-rows to leave out this hour"
         let remedy =
             ownZone.flatMap { $0 == zone ? nil : "the file names its own zone, so pass --time-zone \($0)" }
                 ?? """
                 compare a row from summer with the true time. If the device stays on winter time, pass --time-zone \
                 \(FileZone.name(ofOffset: winter)); if on summer time, \(FileZone.name(ofOffset: summer)); if on UTC, UTC. \
-                If it does change its clock, pass --skip-bad-rows to leave out this hour
+                If it does change its clock, \(otherwise)
                 """
         return HistoryProblem(line: night.rows.first?.line, "\(fault): \(remedy)")
     }
