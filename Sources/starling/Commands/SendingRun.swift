@@ -6,6 +6,9 @@ import UnixSignals
 
 /// One run of `simulate` or `import`, with its counts, its progress line and its reaction to signals.
 struct SendingRun {
+    /// How long an import waits for one answer. That leaves time for a second try if the connection has died.
+    private static let importTimeout = Duration.microseconds(ReplaySender.patienceMicroseconds / 2)
+
     /// The shutdown timeout: a full request timeout for requests in flight, plus a margin to count their results.
     static let stopLimit = Duration.seconds(12)
 
@@ -23,12 +26,15 @@ struct SendingRun {
     ) async throws -> Replay {
         let key = try ClientAccess.key()
         let total = files.extent.count
+        // A node holds back its answer until history has room. Sending again would have the readings scored twice.
+        let timeout = isImport ? Self.importTimeout : HTTPReadingSender.answerTimeout
         return try await HTTPReadingSender.withClient(try ClientAccess.settings()) { client in
             let replay = Replay(
                 ReplayBatches(
                     readings, series: files.entries.map { $0?.series }, states: files.entries.map { $0?.states ?? [:] },
                     pace: pace), readingsCount: total,
-                isImport: isImport, servers: servers, seed: seed, sender: HTTPReadingSender(client: client, key: key),
+                isImport: isImport, servers: servers, seed: seed,
+                sender: HTTPReadingSender(client: client, key: key, timeout: timeout),
                 clock: clock, ledger: ledger)
             try await serve(replay, total: total, limit: nil)
             return replay
