@@ -10,6 +10,7 @@ import { previewParts } from "./preview.js";
 import * as requests from "./requests.js";
 
 const UNDO = t("The readings that the import of this file added are deleted. If the node has no note of that import, as after one with Starling 0.3, equal readings of other senders go too. Devices stay.");
+const UNNOTED = t(" The node had no note of this import, so it may have deleted equal readings of other senders. Importing the file brings them back.");
 
 /** The preview follows a field after this pause in typing. */
 const TYPING_MILLISECONDS = 600;
@@ -95,7 +96,8 @@ export class FileImport {
         [this.#progress.max, this.#progress.value] = [readings, done];
         this.#say(state === "waiting" ? t`Waiting: ${reason}.` : t`${verb}… Keep this page open.`);
       });
-      this.#say(outcome(action, end), end.state !== "done");
+      const warning = end.announced === false ? UNNOTED : "";
+      this.#say(outcome(action, end) + warning, end.state !== "done" || warning !== "");
       this.#shown.replaceChildren(...previewParts(preview, action === "import" && end.changed > 0));
       this.#start.hidden = action === "import" && end.state === "done";
     } catch (error) {

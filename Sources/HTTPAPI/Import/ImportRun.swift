@@ -23,6 +23,8 @@ struct ImportRun {
     private var (doneCount, changedCount) = (0, 0)
     /// The readings of the file that an undo left in the store.
     private var keptCount = 0
+    /// False once an undo has deleted readings without knowing who sent them.
+    private var isNoted = true
 
     private var node: any NodeService { handlers.node }
 
@@ -54,6 +56,10 @@ struct ImportRun {
             if keptCount > 0 {
                 json.key("kept")
                 json.value(keptCount)
+            }
+            if !isNoted {
+                json.key("announced")
+                json.value(false)
             }
             json.member("reason", reason)
         }
@@ -157,6 +163,7 @@ struct ImportRun {
             do throws(Problem) {
                 if isUndo {
                     let done = try await book.undo(part)
+                    if done.deleted > 0, !done.isNoted { isNoted = false }
                     (changedCount, keptCount, doneCount) = (
                         changedCount + done.deleted, keptCount + done.kept, doneCount + part.count
                     )

@@ -33,6 +33,8 @@ extension Serial {
             #expect(try page("import").contains(#""state":"done""#))
             #expect(try run("--undo").contains("Deleted 624 of"))
             #expect(try node.get("/devices/d").text.contains(#""readings":576"#))
+            _ = try post("/data", "application/x-ndjson", live[0].replacing(#""d""#, with: #""e""#))
+            #expect(try page("undo&device=e").contains(#""changed":2,"announced":false"#))
         }
 
         @Test func aWrongImportGoesAndTheReadingsAtItsTimesStay() throws {

@@ -160,4 +160,4 @@ type BrokerSetting = { source: string; is_stored: boolean; address: string | nul
 type Invitation = { invitation: string; qr_code?: string[] };
 type ImportedSeries = { device_id: string; type: string; unit?: string; is_new: boolean; states?: string[]; readings: number; first: string; last: string; min: number; max: number };
 type ImportPreview = { question: string | null; form: string; columns: string; readings: number; skipped: number; warnings: string[]; series_count: number; series: ImportedSeries[] };
-type ImportProgress = { state: string; readings: number; done: number; changed: number; kept?: number; reason?: string };
+type ImportProgress = { state: string; readings: number; done: number; changed: number; kept?: number; announced?: boolean; reason?: string };
