@@ -116,10 +116,10 @@ package distributed actor Scoring {
         var verdicts = VerdictBatch()
         var judged: [ScoreCall.Part] = []
         var isPending = false
-        var parts = ArraySlice(call.parts)
+        var places = call.parts.indices  // A slice of the parts crashes the optimiser of Swift 6.3.
         let derivation = names.formulas.isEmpty ? nil : derivation(of: call)
         var rest: ScoreCall.Part?
-        while let next = rest.take() ?? parts.popFirst() {
+        while let next = rest.take() ?? places.popFirst().map({ call.parts[$0] }) {
             if !isPending, scoreIfOpen(call, next, into: &verdicts) {
                 let (done, left) = next.split(after: verdicts.count - next.readings.lowerBound)
                 if !done.readings.isEmpty { judged.append(done) }
