@@ -52,6 +52,8 @@ struct Dialogue: Sendable {
     private var isAnswering = false
     private var sentAt = Moment(microseconds: .min)
     private var answeredAt = Moment(microseconds: .min)
+    /// A repeated frame may have agreed in a vote. The true answer then comes by this time, and must meet no request.
+    private var settledAt = Moment(microseconds: .min)
     /// The pause for a unit that has failed on requests in quick succession.
     private var rest: Int64 = 0
     private var isRoutine = true
@@ -110,8 +112,9 @@ struct Dialogue: Sendable {
         let gap = max(min(slowest, Self.gaps.upperBound), Self.gaps.lowerBound, min(rest, Self.rests.lowerBound))
         let isAgain =
             turn.sentCount > 0 || recent.last?.request == request && now < answeredAt.advanced(byMicroseconds: gap)
+        let settling = now < settledAt ? settledAt.microseconds(since: now) : 0
         return .send(
-            turn.marker?.request ?? request, turn.marker?.shape ?? request.shape, gap: isAgain ? gap : 0)
+            turn.marker?.request ?? request, turn.marker?.shape ?? request.shape, gap: max(settling, isAgain ? gap : 0))
     }
 
     mutating func noteSent(_ shape: Shape, _ now: Moment) {
@@ -150,6 +153,7 @@ struct Dialogue: Sendable {
         turn.claim = (reply, claim.count + 1, claim.doubts)
         guard claim.count >= claim.doubts.count else { return nil }
         turn.claim = nil
+        if twin != nil { settledAt = now.advanced(byMicroseconds: slowest + slowest / 2) }
         recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
         if case .failed = answer { return answer }
         (rest, isRoutine) = (0, isRoutine && !claim.doubts.isEmpty)
