@@ -17,6 +17,12 @@ import Testing
         #expect(plant.faults.isEmpty)
     }
 
+    @Test func severalRepeatedFramesShiftNoAnswer() throws {
+        let plant = SimulatedPlant(seed: 740_058, blockCount: 1)
+        try plant.run()
+        #expect(plant.faults.isEmpty)
+    }
+
     @Test(arguments: [1, 3]) func noFaultStoresAWrongValue(blockCount: Int) throws {
         let seeds = Depth.seeds(quick: 12, deep: 2_000)
         var (storedCount, failedCount) = (0, 0)

@@ -129,7 +129,9 @@ struct Dialogue: Sendable {
     mutating func take(_ reply: Reply, for request: Request, _ now: Moment) -> Answer? {
         let isTrusted = turn.wasInStep && turn.marker == nil && debts.isSingle
         (previous, isAnswering, answeredAt) = ((reply, false), true, now)
-        slowest = max(slowest - slowest / 8, now.microseconds(since: sentAt))
+        let twin = recent.last { $0.reply == reply && $0.request != request && sentAt < $0.until }
+        // A repeated frame comes early, and so does not show that the unit has become faster.
+        slowest = max(twin == nil ? slowest - slowest / 8 : slowest, now.microseconds(since: sentAt))
         debts.pay(with: reply, now)
         if let marker = turn.marker {
             markers.note(marker, hasWorked: debts.isInStep)
@@ -140,7 +142,6 @@ struct Dialogue: Sendable {
             dropClaim()
             return nil
         }
-        let twin = recent.last { $0.reply == reply && $0.request != request && sentAt < $0.until }
         let claim =
             turn.claim ?? (reply, 0, debts.doubts(after: sentAt, where: reply.fits) + [twin?.until].compactMap(\.self))
         let (answer, until) = (reply.answer(to: request), now.advanced(byMicroseconds: Debts.overtakenMax))
@@ -153,7 +154,7 @@ struct Dialogue: Sendable {
         turn.claim = (reply, claim.count + 1, claim.doubts)
         guard claim.count >= claim.doubts.count else { return nil }
         turn.claim = nil
-        if twin != nil { settledAt = now.advanced(byMicroseconds: slowest + slowest / 2) }
+        if twin != nil { settledAt = now.advanced(byMicroseconds: 2 * slowest) }
         recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
         if case .failed = answer { return answer }
         (rest, isRoutine) = (0, isRoutine && !claim.doubts.isEmpty)
