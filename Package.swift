@@ -42,8 +42,8 @@ let testable: [SwiftSetting] = [.unsafeFlags(["-enable-testing"], .when(configur
 let inlinedByOthers: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))]
 
 let testedInside: Set = [
-    "Detection", "HTTPAPI", "HTTPServer", "Lease", "MQTT", "Modbus", "Node", "Pipeline", "SQL", "Store", "Transport",
-    "starling",
+    "Detection", "Gate", "HTTPAPI", "HTTPServer", "Lease", "MQTT", "Modbus", "Node", "Pipeline", "SQL", "Store",
+    "Transport", "starling",
 ]
 /// The targets that do no work for each reading, and Modbus, whose machines answer slowly. The scripts in `cluster` build
 /// them without the optimiser, except for packages (decision 39).

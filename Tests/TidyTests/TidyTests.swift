@@ -83,7 +83,7 @@ import Testing
             "Handlers": 3_070,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Node": 2_406,
+            "Node": 2_400,
             "OracleWorld": 877,
             "SQLStore": 934,
             "Scoring": 1_068,
