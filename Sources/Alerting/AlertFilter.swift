@@ -26,17 +26,20 @@ package struct AlertFilter: Hashable, Sendable {
     /// What excludes the episode, if anything, as words that follow "held".
     func refusal(of episode: AnomalyEpisode, names: NameCatalogue) -> String? {
         guard episode.kind != .system else { return nil }
-        guard !episode.series.device.isOfDemo else { return "because it belongs to the demo" }
-        // A node that could never read the places sends alerts for all of them.
-        if !places.isEmpty, names.stamp != nil, !places.contains(where: { $0.contains(names.of(episode).place) }) {
-            return "by the setting --webhook-places"
-        }
-        guard devices.contains(where: { $0.matches(episode.series.device.text) }) else {
-            return "by the setting --webhook-devices"
-        }
-        // If the device's types are unknown, prefer an extra message to a missed one.
-        guard let all = episode.metrics else { return nil }
-        return types.contains { type in all.contains(where: type.covers) } ? nil : "by the setting --webhook-types"
+        let device = episode.series.device
+        return refusal(
+            of: episode.kind.isOfDevice ? names.subject(ofAlarm: device) : .init(device), episode.metrics,
+            knowsPlaces: names.stamp != nil)
+    }
+
+    /// Where the places or a device's metrics are unknown, an extra message is better than a missed one.
+    func refusal(of subject: Selector.Subject, _ metrics: [Metric]?, knowsPlaces: Bool) -> String? {
+        guard !subject.device.isOfDemo else { return "because it belongs to the demo" }
+        let selector = Selector(
+            devices: devices, places: places.isEmpty || !knowsPlaces ? nil : places, metrics: types, reach: .states)
+        guard selector.covers(place: subject.place) else { return "by the setting --webhook-places" }
+        guard selector.covers(subject) else { return "by the setting --webhook-devices" }
+        return metrics?.contains(where: selector.covers) ?? true ? nil : "by the setting --webhook-types"
     }
 
     /// Whether the alarm has lasted as long as its priority and its evidence require. A start far ahead dates from before the clock

@@ -39,6 +39,6 @@ package struct AccessKey: Hashable, Sendable {
     }
 
     package func allows(_ device: DeviceID) -> Bool {
-        devices.isEmpty || devices.contains { $0.matches(device.text) }
+        devices.isEmpty || Selector(devices: devices).covers(Selector.Subject(device))
     }
 }

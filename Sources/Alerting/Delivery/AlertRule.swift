@@ -7,9 +7,7 @@ import Telemetry
 package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     enum Condition: Hashable, Sendable {
         case priorities(Set<AlarmPriority>)
-        case places([Place])
-        case types([GlobPattern])
-        case devices([GlobPattern])
+        case only(Selector)
         /// Admits an alarm once it has been unacknowledged for this many microseconds.
         case unseen(Int64)
         /// Repeats unacknowledged alarms at this interval, or never.
@@ -66,9 +64,9 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
             .map { $0.split(separator: " ").joined(separator: " ") }
         guard !choices.contains("") else { return nil }
         switch subject {
-        case "place": return .places(choices.map(Place.init))
-        case "type": return .types(choices.map { GlobPattern($0) })
-        case "device": return .devices(choices.map { GlobPattern($0) })
+        case "place": return .only(Selector(places: choices.map(Place.init)))
+        case "type": return .only(Selector(metrics: choices.map { GlobPattern($0) }, reach: .states))
+        case "device": return .only(Selector(devices: choices.map { GlobPattern($0) }))
         default:
             let priorities = choices.compactMap { name in AlarmPriority.allCases.first { $0.name == name } }
             return priorities.count == choices.count ? .priorities(Set(priorities)) : nil
@@ -81,27 +79,27 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
     func admits(_ alert: Alert, of device: DeviceID?, names: NameCatalogue) -> Bool {
         switch condition {
         case .priorities(let priorities): return priorities.contains(alert.priority)
-        case .places(let places):
-            guard let device, names.stamp != nil else { return true }
-            return places.contains { $0.contains(names[device].place) }
-        case .devices(let patterns):
-            return device.map { device in patterns.contains { $0.matches(device.text) } } ?? true
-        case .types(let patterns):
-            guard let all = alert.episode.metrics, alert.episode.kind.isOfDevice || alert.cause == .anomaly else {
-                return true
+        case .only(let selector):
+            if let device, selector.places == nil || names.stamp != nil,
+                !selector.covers(names.subject(ofAlarm: device))
+            {
+                return false
             }
-            return patterns.contains { pattern in all.contains(where: pattern.covers) }
+            guard selector.metrics != nil, alert.episode.kind.isOfDevice || alert.cause == .anomaly else { return true }
+            return alert.episode.metrics?.contains(where: selector.covers) ?? true
         case .unseen, .repeats, .sends: return true
         }
     }
 
     /// What to tell an administrator if the rule names a place in which no device is.
     package func doubt(names: NameCatalogue) -> String? {
-        guard case .places(let places) = condition, names.stamp != nil,
+        guard let places = selector?.places, names.stamp != nil,
             places.contains(where: { place in !names.places.contains { place.contains($0.value) } })
         else { return nil }
         return "'\(description)' names a place that no device has: check its spelling"
     }
+
+    var selector: Selector? { if case .only(let selector) = condition { selector } else { nil } }
 
     /// Of two rules that set the same time, the one that names a receiver counts, and then the one with hours.
     var rank: Int { (receiver == nil ? 0 : 2) + (hours == .always ? 0 : 1) }
@@ -131,10 +129,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         case (.priorities([]), _), (_, .priorities([])):
             return receiver == other.receiver && hours == other.hours && condition != other.condition
         case (.priorities(let own), .priorities(let others)): return own.isDisjoint(with: others)
-        case (.places(let own), .places(let others)):
-            return !own.contains { one in others.contains { $0.contains(one) || one.contains($0) } }
-        case (.types(let own), .types(let others)), (.devices(let own), .devices(let others)):
-            return !own.contains { one in others.contains(where: one.overlaps) }
+        case (.only(let own), .only(let others)): return !own.overlaps(others)
         default: return false
         }
     }

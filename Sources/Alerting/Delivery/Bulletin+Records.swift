@@ -17,10 +17,8 @@ extension Bulletin {
 
     /// The places to which the receiver's rules confine it; none for the whole plant.
     package func places(_ settings: AlertSettings) -> [Place] {
-        for case .places(let places) in settings.rules(of: target).filter({ $0.hours == .always }).map(\.condition) {
-            return places
-        }
-        return settings.filter.places
+        settings.rules(of: target).filter { $0.hours == .always }.compactMap(\.selector?.places).first
+            ?? settings.filter.places
     }
 
     /// - Parameters:

@@ -19,7 +19,7 @@ final class PlaceView: NodeService {
 
     init(_ node: any NodeService, places: [Place]) { (self.node, self.places) = (node, places) }
 
-    func has(_ place: Place?) -> Bool { place.map { place in places.contains { $0.contains(place) } } ?? false }
+    func has(_ place: Place?) -> Bool { place != nil && Selector(places: places).covers(place: place) }
     func has(_ device: DeviceID) -> Bool { has(node.names.places[device]) }
     private func has(_ episode: AnomalyEpisode) -> Bool { episode.kind.isOfDevice && has(episode.series.device) }
 
@@ -208,13 +208,13 @@ final class PlaceView: NodeService {
         let own = names.places
         return try await node.limits().filter { limit in
             if let device = limit.device { return own[device] != nil }
-            let place = limit.place.map(Place.init)
-            return own.contains { limit.devices.matches($0.key.text) && place?.contains($0.value) ?? true }
+            let selector = limit.selector
+            return own.contains { selector.covers(Selector.Subject($0.key, in: $0.value)) }
         }
     }
 
     /// Whether a limit can concern no device of another place.
-    func owns(_ limit: AlarmLimit) -> Bool { limit.device.map { has($0) } ?? has(limit.place.map(Place.init)) }
+    func owns(_ limit: AlarmLimit) -> Bool { has(limit.home(node.names.places)) }
 
     /// Whether a change concerns only these places' devices, and moves none out of them.
     func owns(_ change: NameChange) -> Bool {

@@ -153,7 +153,8 @@ extension Handlers {
         if kind != .work, devices?.count == 1 { asked.device = devices?.first }
         let all = try await asking { () async throws(StoreError) in try await node.journal(asked) }
         let chosen = all.filter { entry in
-            devices?.contains { entry.concerns($0, names) } ?? true && place.map { entry.concerns($0, names) } ?? true
+            devices?.map(names.subject(_:)).contains(where: entry.selector.covers) ?? true
+                && place.map { entry.concerns($0, names) } ?? true
                 && (alarm == nil || entry.link == alarm) && entry.remark.at >= since ?? .distantPast
         }
         var json = JSONWriter()

@@ -1,5 +1,5 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
 /// Labels as one text: `line=2; vendor=Acme`. A backslash protects a semicolon or a backslash.
 package enum LabelText {

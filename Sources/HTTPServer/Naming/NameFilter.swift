@@ -4,30 +4,26 @@ package import Telemetry
 /// The query parameters `place`, `label` and `q`, which select devices and series by their names.
 package struct NameFilter: Sendable {
     private let names: NameCatalogue
-    private let place: Place?
-    /// Without a value, any value matches.
-    private let label: (key: LabelKey, value: String?)?
+    private let selector: Selector
     private let words: [[UInt8]]
     /// The result for each text seen so far, because places, metrics and labels repeat on thousands of devices.
     private var wordsIn: [String: UInt64] = [:]
-    private var isInPlace: [String?: Bool] = [:]
 
     /// - Returns: nil if the query selects everything.
     package init?(_ query: Query, names: NameCatalogue) throws(Problem) {
         func given(_ name: String) -> String? { query.text(name).flatMap { $0.isEmpty ? nil : $0 } }
         self.names = names
-        place = given("place").map(Place.init)
         words = (given("q") ?? "").split(whereSeparator: \.isWhitespace).map { SearchText.folded(String($0)) }
         guard words.count <= HTTPLimits.searchWordsMax else {
             throw .badParameter("q", "must have at most \(HTTPLimits.searchWordsMax) words")
         }
+        var labels: [LabelKey: String?] = [:]
         if let text = given("label") {
             guard let pair = LabelText.pair(text) else { throw .badParameter("label", "must be key=value, or a key") }
-            label = pair
-        } else {
-            label = nil
+            labels = [pair.key: pair.value]
         }
-        if place == nil, label == nil, words.isEmpty { return nil }
+        selector = Selector(places: given("place").map { [Place($0)] }, labels: labels)
+        if selector == Selector(), words.isEmpty { return nil }
         guard names.stamp != nil else { throw .namesUnread }
     }
 
@@ -44,8 +40,8 @@ package struct NameFilter: Sendable {
     package mutating func select(
         _ device: DeviceID, _ metrics: some Sequence<Metric>, into found: inout SeriesSelection
     ) {
+        guard selector.covers(names.subject(device)) else { return }
         let own = names[device]
-        guard hasPlace(own.place), hasLabel(own.labels) else { return }
         var missing: UInt64 = (1 << words.count) - 1
         for text in [device.text, own.name, own.place] { strike(text, from: &missing) }
         for (key, value) in own.labels { strike("\(key)=\(value)", from: &missing) }
@@ -59,19 +55,6 @@ package struct NameFilter: Sendable {
             strike(own.metrics[metric]?.name, from: &left)
             if left == 0 { found.series.insert(Series(device: device, metric: metric)) }
         }
-    }
-
-    private mutating func hasPlace(_ text: String?) -> Bool {
-        guard let place else { return true }
-        let isIn = isInPlace[text] ?? place.contains(text)
-        isInPlace[text] = isIn
-        return isIn
-    }
-
-    private func hasLabel(_ labels: [LabelKey: String]) -> Bool {
-        guard let label else { return true }
-        guard let value = labels[label.key] else { return false }
-        return label.value == nil || label.value == value
     }
 
     /// Clears the bit of each word that occurs in the text.

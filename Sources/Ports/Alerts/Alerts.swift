@@ -79,9 +79,10 @@ package struct Mute: Hashable, Sendable {
             self.metric = metric
         }
 
-        package func covers(_ series: Series) -> Bool {
-            (device.map { $0 == series.device } ?? true)
-                && (metric.map { $0 == series.metric || $0 == series.metric.family } ?? true)
+        package var selector: Selector {
+            Selector(
+                devices: device.map { [GlobPattern(literal: $0.text)] },
+                metrics: metric.map { [GlobPattern(literal: $0.text)] })
         }
 
         /// The text of the `/audit` entry for a mute of this scope, or for its end.
@@ -91,6 +92,7 @@ package struct Mute: Hashable, Sendable {
     }
 
     package let scope: Scope
+    private let selector: Selector
     package let since: Instant
     /// The expiry time; nil if the mute lasts until it is removed.
     package let until: Instant?
@@ -102,24 +104,27 @@ package struct Mute: Hashable, Sendable {
 
     package init(scope: Scope, since: Instant, until: Instant?, reason: String) {
         self.scope = scope
+        selector = scope.selector
         self.since = since
         self.until = until
         self.reason = reason
     }
 
+    package func covers(_ series: Series) -> Bool { selector.covers(series.metric, of: .init(series.device)) }
+
     package func isInForce(at time: Instant) -> Bool { until.map { time < $0 } ?? true }
 
     /// The mute that holds an episode back for the longest time. A silent device is muted only if all its metrics are.
     package static func holding(_ episode: AnomalyEpisode, among mutes: [Mute], at time: Instant) -> Mute? {
-        func longest(where covers: (Scope) -> Bool) -> Mute? {
-            mutes.filter { $0.isInForce(at: time) && covers($0.scope) }.max(by: endsEarlier)
+        func longest(where covers: (Mute) -> Bool) -> Mute? {
+            mutes.filter { $0.isInForce(at: time) && covers($0) }.max(by: endsEarlier)
         }
         func endsEarlier(_ one: Mute, _ other: Mute) -> Bool {
             one.until ?? .distantFuture < other.until ?? .distantFuture
         }
         guard !mutes.isEmpty else { return nil }
         if episode.kind == .system || (episode.kind == .fleet && episode.what == .silence) {
-            return longest { $0 == Scope() }
+            return longest { $0.scope == Scope() }
         }
         let metrics = episode.metrics ?? [episode.series.metric]
         let each = metrics.compactMap { metric in

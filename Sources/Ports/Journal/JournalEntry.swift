@@ -54,9 +54,10 @@ package struct JournalEntry: Hashable, Sendable {
         id = ""
     }
 
-    /// Whether it is about this device, or about a place in which the device is.
-    package func concerns(_ device: DeviceID, _ names: NameCatalogue) -> Bool {
-        self.device.map { $0 == device } ?? place.map { Place($0).contains(names[device].place) } ?? false
+    /// Its device, or else the devices of its place.
+    package var selector: Selector {
+        if let device { return Selector(devices: [GlobPattern(literal: device.text)]) }
+        return Selector(places: place.map { [Place($0)] } ?? [])
     }
 
     /// Whether it is about something in this place, about a place around it, or about the whole plant.
@@ -123,9 +124,9 @@ extension [JournalEntry] {
     /// What this planned work amounts to for each of its devices.
     package func shelvings(at now: Instant, _ names: NameCatalogue) -> [Shelving] {
         filter { $0.span.contains(now) }.flatMap { work in
-            let place = work.place.map(Place.init)
+            let selector = work.selector
             let devices =
-                work.device.map { [$0] } ?? names.places.filter { place?.contains($0.value) == true }.map(\.key)
+                work.device.map { [$0] } ?? names.places.filter { selector.covers(place: $0.value) }.map(\.key)
             return devices.map {
                 Shelving(device: $0, since: work.span.lowerBound, until: work.span.upperBound, remark: work.remark)
             }

@@ -20,6 +20,19 @@ package struct NameCatalogue: Hashable, Sendable {
 
     package subscript(device: DeviceID) -> DeviceNames { devices[device] ?? DeviceNames() }
 
+    package func subject(_ device: DeviceID) -> Selector.Subject {
+        var subject = Selector.Subject(device, in: places[device])
+        subject.labels = devices[device]?.labels ?? [:]
+        return subject
+    }
+
+    /// The device as receivers know it: also by its name, and by the ids of the sensors that it has replaced.
+    package func subject(ofAlarm device: DeviceID) -> Selector.Subject {
+        var subject = subject(device)
+        subject.aliases = ancestry(of: device).dropFirst().map(\.text) + [self[device].name].compactMap(\.self)
+        return subject
+    }
+
     /// The words of a series by the numbers that stand for them.
     package func states(of series: Series) -> [Double: String] {
         statesCount == 0 ? [:] : devices[series.device]?.metrics[series.metric]?.states ?? [:]

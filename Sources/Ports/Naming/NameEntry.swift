@@ -1,15 +1,5 @@
 package import Telemetry
 
-/// The key of a device's label, such as `vendor`.
-package struct LabelKey: ByteName {
-    package static let utf8CountMax = 64
-    package let text: String
-
-    package init(unchecked text: String) {
-        self.text = text
-    }
-}
-
 /// One text that a device can be given.
 package enum NameField: Hashable, Sendable {
     case name

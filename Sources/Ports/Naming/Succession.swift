@@ -86,10 +86,9 @@ extension AlarmLimit {
     fileprivate func moved(to new: DeviceID) -> AlarmLimit {
         var hash = FNV1a()
         hash.combine(new.text.utf8)
-        let literal = new.text.flatMap { $0 == "*" || $0 == "\\" ? ["\\", $0] : [$0] }
         return AlarmLimit(
             id: device == nil ? id.prefix(Self.idBytesMax - hash.text.count - 1) + "-" + hash.text : id, metric: metric,
-            devices: GlobPattern(escaped: String(literal)), place: place, low: low, high: high, states: states,
+            devices: GlobPattern(literal: new.text), place: place, low: low, high: high, states: states,
             hysteresis: hysteresis, patience: patience, priority: priority)
     }
 }

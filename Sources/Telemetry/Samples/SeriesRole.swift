@@ -24,6 +24,8 @@ package struct RoleRule: Hashable, Sendable {
         self.role = role
     }
 
+    package var selector: Selector { Selector(devices: [devices], metrics: [metrics]) }
+
     /// The order of precedence: the rule that spells out more comes first.
     package static func precedes(_ one: RoleRule, _ other: RoleRule) -> Bool {
         (other.length, one.devices.text, one.metrics.text) < (one.length, other.devices.text, other.metrics.text)
@@ -42,7 +44,14 @@ package struct SeriesRoles: Hashable, Sendable {
 
     private var given = DeviceMap<[Metric: Given]>()
     /// Sorted by `RoleRule.precedes`.
-    package var rules: [RoleRule] = []
+    package var rules: [RoleRule] = [] {
+        didSet {
+            guard rules != oldValue else { return }
+            ranks = SelectorIndex()
+            for (rank, rule) in rules.enumerated() { ranks.add(rank, for: rule.selector) }
+        }
+    }
+    private var ranks = SelectorIndex<Int>()
 
     package init() {}
 
@@ -77,6 +86,9 @@ package struct SeriesRoles: Hashable, Sendable {
     }
 
     private func ruled(_ series: Series) -> SeriesRole? {
-        rules.first { $0.devices.matches(series.device.text) && $0.metrics.covers(series.metric) }?.role
+        guard !rules.isEmpty else { return nil }
+        var first: Int?
+        ranks.forEach(covering: series.metric, of: .init(series.device)) { first = min($0, first ?? $0) }
+        return first.map { rules[$0].role }
     }
 }

@@ -264,7 +264,7 @@ import Testing
         let scope = Mute.Scope(
             device: device.map(DeviceID.init(unchecked:)), metric: metric.map(Metric.init(unchecked:)))
         #expect(
-            scope.covers(Series(device: DeviceID(unchecked: "d"), metric: Metric(unchecked: "t"))) == covers)
+            scope.selector.covers(Metric(unchecked: "t"), of: .init(DeviceID(unchecked: "d"))) == covers)
     }
 
     // MARK: Bounds

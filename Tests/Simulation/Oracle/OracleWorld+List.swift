@@ -167,7 +167,7 @@ extension OracleWorld {
             case .held:
                 isTrue =
                     alarm.isOver || receiver.role == .duty || receiver.role == .boss || alarm.alert.fate == .unwanted
-            case .muted: isTrue = alarm.isOver || store.mutes.contains { $0.scope.covers(alarm.alert.episode.series) }
+            case .muted: isTrue = alarm.isOver || store.mutes.contains { $0.covers(alarm.alert.episode.series) }
             case .waiting: isTrue = true
             }
             expect(

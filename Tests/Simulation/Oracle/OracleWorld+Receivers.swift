@@ -52,7 +52,7 @@ extension OracleWorld {
         for (index, receiver) in receivers.enumerated() {
             let isNight = receiver.role == .duty && (hour >= 22 || hour < 6)
             for (number, probe) in plant.probes.enumerated() {
-                let isBarred = now < receiver.validFrom || store.mutes.contains { $0.scope.covers(probe.series) }
+                let isBarred = now < receiver.validFrom || store.mutes.contains { $0.covers(probe.series) }
                 guard isBarred || isNight else { continue }
                 // The obstacle may last until the next check.
                 let pair = OracleNotes.Pair(receiver: index, number: number)

@@ -72,7 +72,7 @@ struct Configuration {
 extension [RoleRule] {
     /// The role that these rules, sorted by precedence, give to a series.
     func role(of device: DeviceID, _ metric: Metric) -> String? {
-        first { $0.devices.matches(device.text) && $0.metrics.covers(metric) }?.role.rawValue
+        first { $0.selector.covers(metric, of: .init(device)) }?.role.rawValue
     }
 }
 

@@ -2,6 +2,9 @@
 package struct Place: Hashable, Sendable {
     private let levels: [String]
 
+    /// The plant itself, which contains all places and the devices without one.
+    package static let whole = Place("")
+
     package init(_ text: String) {
         levels = text.lowercased().split(separator: "/")
             .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
@@ -9,6 +12,15 @@ package struct Place: Hashable, Sendable {
 
     /// In lower case.
     package var text: String { levels.joined(separator: "/") }
+
+    var depth: Int { levels.count }
+
+    /// A hash of the first levels, for this process only.
+    func key(ofLevels count: Int) -> UInt64 {
+        var hasher = Hasher()
+        for level in levels.prefix(count) { hasher.combine(level) }
+        return UInt64(truncatingIfNeeded: hasher.finalize())
+    }
 
     /// Whether `text` is this place or lies below it.
     package func contains(_ text: String?) -> Bool { contains(Place(text ?? "")) }

@@ -28,6 +28,17 @@ package struct GlobPattern: Hashable, Sendable {
         self.parts = parts
     }
 
+    /// The pattern of one name, whatever characters that has.
+    package init(literal name: String) {
+        let backslash = UInt8(ascii: "\\")
+        let bytes = name.utf8.flatMap { $0 == UInt8(ascii: "*") || $0 == backslash ? [backslash, $0] : [$0] }
+        text = String(decoding: bytes, as: UTF8.self)
+        parts = [Array(name.utf8)]
+    }
+
+    /// The bytes with which every match starts, and those with which it ends.
+    var ends: (start: [UInt8], end: [UInt8]) { (parts.first ?? [], parts.last ?? []) }
+
     /// Whether it matches only one name.
     var isLiteral: Bool { parts.count == 1 }
 
