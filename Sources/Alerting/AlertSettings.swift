@@ -28,6 +28,13 @@ package struct AlertSettings: Hashable, Sendable {
     package func rules(of target: AlertTarget) -> [AlertRule] {
         rules.filter { $0.receiver ?? target.name == target.name }
     }
+
+    package func status(of target: AlertTarget, queue: ReceiverQueue, names: NameCatalogue) -> ReceiverStatus {
+        let rules = rules(of: target)
+        var status = ReceiverStatus(target, queue: queue, rules: rules.map(\.description))
+        status.doubts = rules.compactMap { $0.doubt(names: names) }
+        return status
+    }
 }
 
 /// All timeouts and limits of alerting. Times are in microseconds.

@@ -82,6 +82,7 @@ enum RouteTable {
         Row("/alarms/{id...}/reopen", .on(.post, .operate, Handlers.postReopen)),
         Row("/limits", .on(.get, .read, Handlers.getLimits)),
         Row("/limits/{id}", .on(.put, .operate, Handlers.putLimit), .on(.delete, .operate, Handlers.deleteLimit)),
+        Row("/protection", .on(.get, .read) { GetProtection(handlers: $0).answer }),
         Row("/mute", .on(.post, .admin, Handlers.postMute), .on(.delete, .admin, Handlers.deleteMute)),
         Row("/mutes", .on(.get, .read, Handlers.getMutes)),
         Row("/receivers", .on(.get, .read, Handlers.getReceivers)),

@@ -46,6 +46,7 @@ import Testing
             ("/cluster?scope=all", "Cluster", false), ("/cluster?ring=true", "Cluster", false),
             (HistoryTests.path, "History", false),
             ("/audit", "Decision", true), ("/prune", "PrunePlan", false), ("/mutes", "Mute", true),
+            ("/protection", "Protection", false),
             ("/alarms", "Alarm", true), ("/limits", "Limit", true), ("/alarms/load", "AlarmLoad", false),
             ("/models", "ModelVersion", true), ("/models/t", "Model", false),
             ("/session", "Session", false), ("/nothing", "Problem", false),

@@ -79,6 +79,28 @@ struct WeekHours: Hashable, Sendable {
     private var starts: [Int] { days.map { ($0 * Self.minutesPerDay + from) % Self.minutesPerWeek } }
     var ends: [Int] { starts.map { ($0 + length) % Self.minutesPerWeek } }
 
+    /// Spells the times that lie in some hours of every list. It cuts them at midnight, and joins days that are alike.
+    static func texts(commonTo lists: [[WeekHours]]) -> [String] {
+        let cuts = Set(lists.joined().flatMap { [$0.from, $0.to] } + [0, minutesPerDay]).sorted()
+        var daysBySpan: [Range<Int>: [String]] = [:]
+        for (day, name) in dayNames.enumerated() {
+            var spans = RangeSet<Int>()
+            for (from, to) in zip(cuts, cuts.dropFirst())
+            where lists.allSatisfy({ $0.contains { $0.contains(day * minutesPerDay + from) } }) {
+                spans.insert(contentsOf: from..<to)
+            }
+            for span in spans.ranges { daysBySpan[span, default: []].append(name) }
+        }
+        return daysBySpan.map { span, days in
+            let hours = "\(text(ofMinute: span.lowerBound))-\(text(ofMinute: span.upperBound))"
+            return days == dayNames ? hours : "\(days.joined(separator: "|")) \(hours)"
+        }.sorted()
+    }
+
+    private static func text(ofMinute minute: Int) -> String {
+        [minute / 60, minute % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
+    }
+
     func overlaps(_ other: WeekHours) -> Bool {
         starts.contains(where: other.contains) || other.starts.contains(where: contains)
     }

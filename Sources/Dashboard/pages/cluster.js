@@ -1,4 +1,4 @@
-// The System page: one sentence on the nodes' health, then the disks, receivers, limits, broker, Modbus, members, ledger, pruner, retired devices, refused readings, audit log and ring.
+// The System page: one sentence on the nodes' health, then the disks, receivers, protection, limits, broker, Modbus, members, ledger, pruner, retired devices, refused readings, audit log and ring.
 
 import { reachTrouble } from "../alarms/banner.js";
 import { drawRing } from "../charts/ring-picture.js";
@@ -16,6 +16,7 @@ import { CarePanel } from "../system/care.js";
 import { GiveUp } from "../system/give-up.js";
 import { healthOf, withTroubles } from "../system/health.js";
 import { LimitsPanel } from "../system/limits.js";
+import { ProtectionPanel } from "../system/protection.js";
 import { ReceiversPanel } from "../system/receivers.js";
 import { RetiredPanel } from "../system/retired.js";
 import { t } from "../words/language.js";
@@ -48,6 +49,7 @@ export class ClusterPage {
   #broker = new BrokerPanel();
   #modbus = new ModbusPanel();
   #receivers = new ReceiversPanel();
+  #protection = new ProtectionPanel();
   #limits = new LimitsPanel();
   #care = new CarePanel();
   #retired = new RetiredPanel();
@@ -93,6 +95,7 @@ export class ClusterPage {
         {},
         this.#care.element,
         this.#receivers.element,
+        this.#protection.element,
         this.#limits.element,
         this.#broker.element,
         this.#modbus.element,
@@ -119,6 +122,7 @@ export class ClusterPage {
   #askLists() {
     this.#askedAt = performance.now();
     this.#giveUp.ask();
+    this.#protection.ask();
     this.#limits.ask();
     this.#care.ask().then(() => this.#show());
     this.#retired.ask();

@@ -9,16 +9,15 @@ extension Node {
     /// Maximum number of system alarms that are searched for the causes of silences.
     private static let causesMax = 100
 
+    package var hearing: any Hearing { RuleHearing(alertSettings) }
+
     package func receivers() async throws(StoreError) -> [ReceiverStatus] {
         let alerting = alertSettings
         let oldest = clock.instant.advanced(byMicroseconds: -alerting.limits.givenUpAfter)
         var found: [ReceiverStatus] = []
         for target in alerting.targets {
             let queue = try await store.queue(of: target.id, after: oldest)
-            let rules = alerting.rules(of: target)
-            var status = ReceiverStatus(target, queue: queue, rules: rules.map(\.description))
-            status.doubts = rules.compactMap { $0.doubt(names: names) }
-            found.append(status)
+            found.append(alerting.status(of: target, queue: queue, names: names))
         }
         return found
     }

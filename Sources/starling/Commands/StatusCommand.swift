@@ -7,10 +7,11 @@ import Telemetry
 struct StatusCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "status",
-        abstract: "Says whether all is well: members, store, alarms and receivers.",
+        abstract: "Says whether all is well: members, store, alarms, receivers and protection.",
         discussion: """
-            Exits 1 if a member is suspect or dead, the store has trouble, an alarm is open or acknowledged, or a \
-            receiver fails. Shelved and unseen alarms are counted, but are no failure.
+            Exits 1 if a member is suspect or dead, the store has trouble, an alarm is open or acknowledged, a \
+            receiver fails, a limit watches nothing, or no receiver would ever get a limit's alarm. \
+            Shelved and unseen alarms are counted, but are no failure.
 
             \(ClientAccess.help)
 
@@ -27,12 +28,13 @@ struct StatusCommand: AsyncParsableCommand {
 
     func run() async throws {
         let flock = try await NodeClient.fetch("/cluster", from: url)
-        let checks = [
+        var checks = [
             StatusCheck(try NodeClient.decode(MemberTable.self, flock, from: url)),
             StatusCheck(try NodeClient.decode(StatusCheck.Flock.self, flock, from: url).store),
             await check("alarms") { StatusCheck(alarms: try await NodeClient.list("/alarms", from: url)) },
             await check("receivers") { StatusCheck(receivers: try await NodeClient.list("/receivers", from: url)) },
         ]
+        if let protection = await protection() { checks.append(protection) }
         let failed = checks.filter { !$0.isWell }.map(\.name)
         if json {
             StandardOutput.put(exactly: StatusCheck.json(checks))
@@ -42,6 +44,20 @@ struct StatusCommand: AsyncParsableCommand {
             if failed.isEmpty { StandardOutput.put("All is well.") }
         }
         guard failed.isEmpty else { throw Failure("not all is well: \(failed.joined(separator: ", "))") }
+    }
+
+    /// - Returns: nil for a node of 0.3, which cannot tell.
+    private func protection() async -> StatusCheck? {
+        do {
+            let (status, body) = try await NodeClient.get("/protection", from: url)
+            guard status != 404 else { return nil }
+            guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+            let receivers: [ReceiverText] = try await NodeClient.list("/receivers", from: url)
+            return StatusCheck(
+                try NodeClient.decode(StatusCheck.Protection.self, body, from: url), hasReceivers: !receivers.isEmpty)
+        } catch {
+            return StatusCheck(name: "protection", isWell: false, text: "unknown: \(error)")
+        }
     }
 
     /// A part that cannot be read is not well, and does not hide the others.
@@ -69,6 +85,18 @@ struct StatusCheck {
         let device_id: String
         let device_name: String?
         let cause: String
+    }
+
+    struct Protection: Decodable {
+        let gaps: [Gap]
+    }
+
+    struct Gap: Decodable {
+        let what: String
+        let device_id: String?
+        let device_name: String?
+        let limit: String?
+        let fault: Bool
     }
 
     let name: String
@@ -116,6 +144,25 @@ extension StatusCheck {
         self.init(
             name: "alarms", isWell: active.isEmpty,
             text: counts.isEmpty ? "none" : "\(counts.joined(separator: ", "))\(named); see 'starling alarms'")
+    }
+
+    /// A plant without any receiver is watched on the page, and the line of the receivers says so.
+    init(_ protection: Protection, hasReceivers: Bool) {
+        let faults = protection.gaps.filter(\.fault)
+        let idle = faults.filter { $0.what == "idle_limit" }.compactMap(\.limit)
+        let unheard = faults.filter { hasReceivers && $0.what == "nobody" }.compactMap {
+            $0.device_name ?? $0.device_id
+        }
+        var texts: [String] = []
+        if !idle.isEmpty { texts.append("limits that watch nothing: \(idle.abridged); see 'starling limits'") }
+        if !unheard.isEmpty {
+            texts.append(
+                "no receiver would hear of \(Set(unheard).sorted().abridged); see 'starling receivers' and 'starling mutes'"
+            )
+        }
+        self.init(
+            name: "protection", isWell: texts.isEmpty,
+            text: texts.isEmpty ? "no limit is idle" : texts.joined(separator: "; "))
     }
 
     init(receivers: [ReceiverText]) {

@@ -126,7 +126,14 @@ import Testing
         """#
 
     private static let system = """
+        routes['/protection?limit=200'] = { total: 2, gaps: [
+            { what: 'idle_limit', device_id: null, type: 'dsk', limit: 'd', fault: true },
+            { what: 'nobody', device_id: 'nas', type: 't', hours: ['00:00-06:00'], fault: false }] };
         location.hash = '#/cluster';
+        await until(() => text('[data-gap=idle_limit]').includes('The limit d watches nothing'));
+        same(text('[data-gap=nobody]'), '');
+        find('.protection summary').click();
+        check('the quiet hours', text('[data-gap=nobody]').includes('00:00-06:00'));
         await until(() => text('.limit-list li') && text('.health-sentence').includes('muted'));
         check('a mute is not well', find('.health').dataset.level !== 'well');
         check('the rules', text('[data-receiver=phone]').includes('night: only high'));

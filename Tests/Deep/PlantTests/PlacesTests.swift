@@ -73,6 +73,7 @@ extension Serial {
                 }
             }
             #expect(shown.isSuperset(of: ["/latest", "/devices", "/alarms", "/anomalies", "/names", "/history"]))
+            #expect(shown.contains("/protection"))
             #expect(try anna.ask("GET", "/history?device_id=foreign&type=t").status == 404)
             try changes(by: anna)
             try await Shift.run(at: node) { shift in

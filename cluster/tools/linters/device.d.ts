@@ -55,3 +55,13 @@ interface DeviceContext {
   /** Moves a metric to the top, or back if it is there. */
   choose(type: string): void;
 }
+
+interface ProtectionGap {
+  what: "nobody" | "idle_limit" | "no_limit";
+  device_id: string | null;
+  type: string;
+  place?: string;
+  limit?: string;
+  hours?: string[];
+  fault: boolean;
+}

@@ -1,0 +1,73 @@
+import HTTPServer
+import HTTPTypes
+import Ports
+import Telemetry
+
+/// `GET /protection`: series without a limit, limits without a series, and alarms that would reach nobody.
+struct GetProtection {
+    private static let gapsMax = 10_000
+
+    let handlers: Handlers
+
+    func answer(_ call: Call) async throws -> Answer {
+        let query = try call.query()
+        let countMax = try query.integer("limit", in: 1...Self.gapsMax) ?? Self.gapsMax
+        let area = Selector(places: query.text("place").map { [Place($0)] })
+        // Whether a limit works depends on the whole plant, so a person's places select among the results.
+        let view = handlers.node as? PlaceView
+        let node = view?.node ?? handlers.node
+        let (protection, devices) = try await survey(node)
+        let gaps = protection.gaps(of: devices) { area.covers(place: $0) && view?.has($0) ?? true }
+        let names = node.names
+        var json = JSONWriter()
+        json.object { json in
+            json.key("gaps")
+            json.array(Array(gaps.prefix(countMax))) { $0.write($1, names) }
+            json.key("total")
+            json.value(gaps.count)
+        }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// Without all names and devices, a limit that works would look idle.
+    private func survey(_ node: any NodeService) async throws(Problem) -> (Protection, [LatestDevice]) {
+        guard node.names.stamp != nil else { throw .namesUnread }
+        var all = LatestQuery()
+        all.all = true
+        let latest = await node.latest(all)
+        guard latest.missing.isEmpty else {
+            throw .retryLater(
+                .storeUnavailable, "some nodes did not list their devices: retry this request later",
+                seconds: HTTPLimits.retryAfterSeconds)
+        }
+        do {
+            let (limits, mutes) = try await (node.limits(), node.mutes())
+            return (Protection(limits: limits, mutes: mutes, names: node.names, hearing: node.hearing), latest.devices)
+        } catch {
+            throw handlers.problem(of: error)
+        }
+    }
+}
+
+extension JSONWriter {
+    fileprivate mutating func write(_ gap: Protection.Gap, _ names: NameCatalogue) {
+        let (what, device, metric, limit): (String, DeviceID?, Metric, AlarmLimit?) =
+            switch gap {
+            case .nobody(let series, let limit, _): ("nobody", series.device, series.metric, limit)
+            case .idleLimit(let limit): ("idle_limit", limit.device, limit.metric, limit)
+            case .noLimit(let series): ("no_limit", series.device, series.metric, nil)
+            }
+        object { json in
+            json.member("what", what)
+            json.key("device_id")
+            json.value(device?.text)
+            json.member("type", metric.text)
+            json.member("device_name", device.flatMap { names[$0].name })
+            json.member("place", device.map { names[$0].place } ?? limit?.place)
+            json.member("limit", limit?.id)
+            if case .nobody(_, _, let hours) = gap { json.member("hours", hours) }
+            json.key("fault")
+            json.value(gap.isFault)
+        }
+    }
+}

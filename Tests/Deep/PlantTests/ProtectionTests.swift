@@ -1,0 +1,39 @@
+import Foundation
+import Harness
+import Testing
+
+@testable import ProgramKit
+
+extension Serial {
+    /// Ends a freezer's watch by ordinary acts, and expects `/protection` and `starling status` to show each.
+    @Suite(.tags(.waits), .timeLimit(.minutes(3))) struct ProtectionTests {
+        @Test func eachLostWatchIsShownUntilItIsMended() throws {
+            let folder = try TemporaryFolder()
+            let flags = ["--webhook", "http://127.0.0.1:9/", "--webhook-rules", "only place Abbey/Cellar"]
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder, flags))
+            func act(_ method: String, _ path: String, _ body: String, leaves gaps: [String]) throws {
+                let answer = try HTTPConnection(port: node.port).ask(
+                    method, path, headers: [("Content-Type", "application/json")], body: Array(body.utf8))
+                try #require(answer.status < 300, "\(answer.text)")
+                try node.expect("\(gaps) after \(method) \(path) \(body)") {
+                    let answer = try node.get("/protection")
+                    return answer.status == 200
+                        && answer.text.matches(of: /"what":"(\w+)"/).map { String($0.1) } == gaps
+                }
+                let status = try ChildProcess.run(
+                    node.place.binary, ["status", "--url", "http://127.0.0.1:\(node.port)"],
+                    environment: Programs.plainEnvironment())
+                #expect(status.errors.contains("protection") == gaps.contains { $0 != "no_limit" }, "\(status.output)")
+            }
+            let lost = ["idle_limit", "no_limit"]
+            try act("POST", "/data", #"{"device_id":"d","metrics":[{"type":"t","value":-20}]}"#, leaves: ["no_limit"])
+            try act("PUT", "/limits/cold", #"{"type":"t","place":"Abbey","high":-15}"#, leaves: lost)
+            try act("PATCH", "/devices/d", #"{"place":"Abbey/Basement"}"#, leaves: ["nobody"])
+            #expect(try node.get("/protection?place=Bridge").text.contains(#""total":0"#))
+            try act("PATCH", "/devices/d", #"{"place":"Abbey/Cellar"}"#, leaves: [])
+            try act("POST", "/mute", #"{"device_id":"d"}"#, leaves: ["nobody"])
+            try act("POST", "/mute", #"{"device_id":"d","for":"1h"}"#, leaves: [])
+            try act("PATCH", "/devices/d/metrics/t", #"{"role":"dropped"}"#, leaves: ["idle_limit"])
+        }
+    }
+}
