@@ -19,9 +19,9 @@ struct SystemAlarm: Hashable, Sendable {
 extension AlertCore {
     private typealias Observation = (trouble: Trouble, node: String)
 
-    /// Whether there are receivers, and all of them have failed for some time.
+    /// Whether all alarms are muted for good, or there are receivers and all of them have failed for some time.
     package func reachesNobody(now: Moment) -> Bool {
-        hasTargets && settings.targets.allSatisfy { hasFailed($0, now: now) }
+        mutes.contains(where: \.isTotal) || hasTargets && settings.targets.allSatisfy { hasFailed($0, now: now) }
     }
 
     mutating func take(_ health: FlockHealth, _ step: inout Step) {

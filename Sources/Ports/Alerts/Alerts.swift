@@ -112,6 +112,9 @@ package struct Mute: Hashable, Sendable {
 
     package func covers(_ series: Series) -> Bool { selector.covers(series.metric, of: .init(series.device)) }
 
+    /// Whether it holds back every alarm, and has no end.
+    package var isTotal: Bool { scope == Scope() && until == nil }
+
     package func isInForce(at time: Instant) -> Bool { until.map { time < $0 } ?? true }
 
     /// The mute that holds an episode back for the longest time. A silent device is muted only if all its metrics are.

@@ -23,6 +23,17 @@ import Testing
         (["sun night: nothing"], ["mon 00:00-06:00", "sun 22:00-24:00"]),
     ]
 
+    @Test(arguments: [(false, false), (true, false), (false, true)])
+    func onlyAnEndlessMuteOfEverythingStopsTheHeartbeat(hasEnd: Bool, hasDevice: Bool) {
+        var bench = AlertBench.sender()
+        let scope = Mute.Scope(device: hasDevice ? Self.device : nil)
+        bench.wait(1.5)
+        bench.answerLook {
+            $0.mutes = [Mute(scope: scope, since: .epoch, until: hasEnd ? .distantFuture : nil, reason: "")]
+        }
+        #expect(bench.core.reachesNobody(now: bench.now) == (!hasEnd && !hasDevice))
+    }
+
     @Test(arguments: cases)
     func theSenderIsSilentInTheForetoldHoursOnly(rules: [String], expected: [String]) throws {
         let episode = AlertBench.episode("new", 0, metric: "t.state")
