@@ -6,8 +6,13 @@ import Telemetry
 /// Live readings pass it, except those of a device that has readings in it. These *followers* keep their place, because
 /// the order of a device's readings decides their verdicts.
 struct HistoryLine: Hashable, Sendable {
+    private struct Held: Hashable, Sendable {
+        let offer: IngestCore.Offer
+        let since: Moment
+    }
+
     /// The batches that are not in the log yet. Their senders wait.
-    private var offers: [IngestCore.Offer] = []
+    private var offers: [Held] = []
     private var offeredCount = 0
     /// In log order.
     private var chunks: ArraySlice<Chunk> = []
@@ -31,33 +36,45 @@ struct HistoryLine: Hashable, Sendable {
     }
 
     /// - Returns: false if too much waits already.
-    mutating func hold(_ offer: IngestCore.Offer, _ limits: IngestLimits) -> Bool {
+    mutating func hold(_ offer: IngestCore.Offer, _ limits: IngestLimits, _ now: Moment) -> Bool {
         guard offers.isEmpty || offeredCount + offer.batch.count <= limits.waitingReadingsMax else { return false }
-        offers.append(offer)
+        offers.append(Held(offer: offer, since: now))
         offeredCount += offer.batch.count
         return true
     }
 
     /// Takes the offers that one append and the line have room for. Call it while no append is in flight.
     /// - Parameter waiting: The queue of the next append.
-    mutating func admit(behind waiting: [IngestCore.Offer], _ limits: IngestLimits) -> [IngestCore.Offer] {
-        guard hasOffers, !waiting.contains(where: Self.paces) else { return [] }
+    mutating func admit(behind waiting: [IngestCore.Offer], _ limits: IngestLimits, _ now: Moment) -> [IngestCore.Offer]
+    {
+        guard let first = offers.first, !waiting.contains(where: Self.paces) else { return [] }
         var room = min(limits.appendReadingsMax, limits.historyReadingsMax - readingsCount)
+        let hasWaited = now.microseconds(since: first.since) >= limits.historyHeldFor
+        let isDue = hasWaited && readingsCount + first.offer.batch.count <= limits.historyBacklogMax
         var admitted: [IngestCore.Offer] = []
         // A batch of any size gets its turn once the line is nearly empty.
-        while let count = offers.dropFirst(admitted.count).first?.batch.count,
-            count <= room || (admitted.isEmpty && readingsCount <= limits.recordReadingsMax)
+        while let count = offers.dropFirst(admitted.count).first?.offer.batch.count,
+            count <= room || (admitted.isEmpty && (isDue || readingsCount <= limits.recordReadingsMax))
         {
-            admitted.append(offers[admitted.count])
+            admitted.append(offers[admitted.count].offer)
             (room, offeredCount) = (room - count, offeredCount - count)
         }
         offers.removeFirst(admitted.count)
         return admitted
     }
 
+    /// Tells the senders that have waited for too long to try again.
+    mutating func refuseOverdue(_ limits: IngestLimits, _ now: Moment) -> [IngestCore.Effect] {
+        let overdue = offers.prefix { now.microseconds(since: $0.since) >= limits.historyHeldMax }.map(\.offer)
+        guard !overdue.isEmpty else { return [] }
+        offers.removeFirst(overdue.count)
+        offeredCount -= overdue.reduce(0) { $0 + $1.batch.count }
+        return [.refuse(overdue.map(\.request), .overloaded(retryAfterSeconds: limits.busyRetryAfterSeconds))]
+    }
+
     mutating func takeOffers() -> [IngestCore.Offer] {
         offeredCount = 0
-        return exchange(&offers, with: [])
+        return exchange(&offers, with: []).map(\.offer)
     }
 
     // MARK: Before the verdicts

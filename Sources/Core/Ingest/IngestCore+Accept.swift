@@ -10,7 +10,7 @@ extension IngestCore {
             return effects.append(.refuse([offer.request], .noCopy(retryAfterSeconds: limits.busyRetryAfterSeconds)))
         }
         if HistoryLine.paces(offer) {
-            if history.hold(offer, limits) { return }
+            if history.hold(offer, limits, now) { return }
         } else if waiting.isEmpty || (waitingReadings + offer.batch.count <= limits.waitingReadingsMax && !isBusy(now))
         {
             // An empty queue accepts any batch, so that one larger than the limit is not refused forever.
@@ -31,8 +31,7 @@ extension IngestCore {
         guard !waiting.isEmpty, !isDraining, let standingSince else { return nil }
         let isLong = waiting.count >= limits.overloadRequestsMax && waitingReadings >= limits.overloadReadingsMax
         let wasOverloaded = overloadedAt.map { standingSince < $0.advanced(byMicroseconds: limits.overloadRemembered) }
-        return isLong && wasOverloaded == true
-            ? standingSince : standingSince.advanced(byMicroseconds: limits.standingTimeMax)
+        return standingSince.advanced(byMicroseconds: isLong && wasOverloaded == true ? 0 : limits.standingTimeMax)
     }
 
     private func isBusy(_ now: Moment) -> Bool { busyFrom.map { $0 <= now } ?? false }
@@ -42,7 +41,7 @@ extension IngestCore {
     mutating func appendNext(_ now: Moment, _ effects: inout [Effect]) {
         if isBusy(now) { overloadedAt = now }
         guard append == nil, failure == nil, !phase.isRetired else { return }
-        for offer in history.admit(behind: waiting, limits) { enqueue(offer, now) }
+        for offer in history.admit(behind: waiting, limits, now) { enqueue(offer, now) }
         let offers = verdictsAlone ? [] : takeOffers()
         standingSince = phase == .running ? waitingSince.first : nil
         guard !offers.isEmpty || (!verdictRecords.isEmpty && now >= verdictsHeldUntil) else { return }

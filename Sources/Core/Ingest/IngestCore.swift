@@ -214,6 +214,7 @@ package struct IngestCore: Hashable, Sendable {
         case .tick:
             expireCalls(now)
             giveUpOnOwners(now)
+            effects += history.refuseOverdue(limits, now)
         }
         proceed(now, &effects)
         return effects

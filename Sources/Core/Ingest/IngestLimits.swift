@@ -63,6 +63,12 @@ package struct IngestLimits: Hashable, Sendable {
     package var historyPatience: Int64 = 60_000_000
     /// Senders of history wait while the log would have more than this many of its readings without a verdict.
     package var historyReadingsMax = 32_768
+    /// A sender that has waited for this many microseconds may fill `historyBacklogMax`. Many clients give up after 10 s.
+    package var historyHeldFor: Int64 = 5_000_000
+    /// History leaves the other half of the room for unscored readings to live ones.
+    var historyBacklogMax: Int { scoringReadingsMax / 2 }
+    /// After this many microseconds a sender of history is refused. A proxy such as nginx gives up after a minute.
+    package var historyHeldMax: Int64 = 50_000_000
     /// Scoring has stalled if a live reading has waited for this node's own verdict for this many microseconds.
     package var stalledAfter: Int64 = 10_000_000
     /// The same for one call of history. It is shorter than the patience with the store, which would get the blame.

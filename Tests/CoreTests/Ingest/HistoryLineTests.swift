@@ -42,6 +42,23 @@ struct HistoryLineTests {
         #expect(driver.acknowledged.count == 3 && driver.scoredTimes.count == 18)
     }
 
+    @Test func aSenderOfHistoryGetsAnAnswerHoweverSlowScoringIs() {
+        var limits = IngestLimits()
+        (limits.recordReadingsMax, limits.historyReadingsMax, limits.scoringReadingsMax) = (4, 8, 32)
+        var driver = IngestDriver(node: "n0", limits: limits)
+        driver.start()
+        driver.performAll()
+        for first in [0, 12, 24] { driver.offer(batch(first..<first + (first == 0 ? 12 : 6), isHistory: true)) }
+        let answers = [0, limits.historyHeldFor, limits.historyHeldMax].map { wait in
+            driver.tick(wait)
+            driver.performAll(leaving: \.isCall)
+            return [driver.acknowledged.count, driver.refused.count]
+        }
+        #expect(answers == [[1, 0], [2, 0], [2, 1]])
+        driver.settle()
+        #expect(driver.scoredTimes.count == 18)
+    }
+
     @Test func aNodeWaitsForItselfAndSaysSo() {
         var driver = running()
         driver.offer(batch(0..<2, isHistory: false))
