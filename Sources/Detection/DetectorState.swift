@@ -133,6 +133,8 @@ package struct DetectorState: Hashable, Sendable {
         return Model.detector(.untrained).verdict(found, isLate: true)
     }
 
+    package var isOnFirstDay: Bool { picture.memory.age < .day }
+
     /// Whether this state has finished learning while the other has not.
     package func knowsMore(than other: DetectorState) -> Bool { !picture.isNew && other.picture.isNew }
 

@@ -2,6 +2,15 @@ import Detection
 import Telemetry
 
 extension DetectorState {
+    /// On its first day, a series without a model is left to its limits. The rules may have learned a fault as usual, and
+    /// would then take the recovery for a leap.
+    private func yielding(_ verdict: Verdict, to limits: LimitIndex, of series: Series) -> Verdict {
+        guard verdict.model == Detector.untrained.id, isOnFirstDay, !limits.limits(of: series).isEmpty else {
+            return verdict
+        }
+        return Verdict(result: .learning, score: 0, model: .none, isLate: verdict.isLate)
+    }
+
     /// Scores a reading with its metric's model. Without one, the rules judge it and it joins the first training set.
     /// - Parameter isLate: The reading is not newer than this state, and so teaches nothing.
     mutating func verdict(
@@ -13,11 +22,13 @@ extension DetectorState {
             return Verdict(result: .normal, score: 0, model: Detector.errorModel, isLate: true)
         }
         guard let model = models.rememberedModel(for: series.metric) else {
-            if isLate { return judgeUntrained(late: reading.value, at: reading.time) }
+            if isLate {
+                return yielding(judgeUntrained(late: reading.value, at: reading.time), to: models.limits, of: series)
+            }
             let (verdict, sample) = judgeUntrained(
                 reading.value, at: reading.time, isInvalid: isInvalid, isHistory: reading.isHistory)
             if let sample { _ = models.observe(sample, at: reading.time, series: series) }
-            return verdict
+            return yielding(verdict, to: models.limits, of: series)
         }
         if isLate { return model.verdict(model.assess(reading.value, at: reading.time, frozen: self), isLate: true) }
         // Passing the state copies it.

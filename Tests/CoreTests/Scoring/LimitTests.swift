@@ -40,6 +40,14 @@ import Testing
         #expect(verdicts[9].reason == "29.5 is not back within the limit l of 30 yet")
     }
 
+    @Test func aNewSensorThatCoolsDownRaisesNoSecondAlarm() {
+        var bench = Self.bench(Self.limit(for: 0))
+        bench.models = ModelRegistry()
+        bench.models.limits = LimitIndex([Self.limit(for: 0)])
+        let verdicts = Self.results(&bench, (0..<60).map { ($0 < 50 ? 40.0 : 20.0) + Double($0 % 7) / 50 })
+        #expect(verdicts.map { $0.result == .anomaly } == (0..<60).map { $0 < 50 })
+    }
+
     @Test func aBrokenLimitSurvivesAHandOver() throws {
         var (old, new) = (Self.bench(Self.limit(for: 30)), SlotBench("n1"))
         new.models.limits = old.models.limits
