@@ -25,7 +25,7 @@ struct MatchingTests {
         let link = try links((["address,every,device_id,unit_id,type,register"] + rows).joined(separator: "\n"))[0]
         var (reader, samples) = (SimulatedReader(link, on: line), [Sample]())
         while line.time < 120_000_000 {
-            if let round = reader.step(wallClock: { .epoch }) {
+            if let round = reader.step(wallClock: { Instant(microseconds: line.time) }) {
                 samples += round.values(of: link.units[round.unit]).samples
             }
         }

@@ -81,6 +81,13 @@ final class SimulatedLine: Channel {
 
     func catchUp() { kept = nil }
 
+    /// Lets a second master ask at that time. A serial line carries its request too, and a gateway only the answer.
+    func addForeignRead(_ request: Request, at time: Int64) {
+        let numbers = [request.span.lowerBound, request.span.count].flatMap { [UInt8($0 >> 8), UInt8($0 & 255)] }
+        if way == .serial { post([UInt8(request.unit), request.function] + numbers, at: time) }
+        if let answer = answer(to: request, function: request.function) { post(answer, at: time + answerTime) }
+    }
+
     func sleep(until: Moment) -> Bool {
         time = max(time, until.microseconds)
         return true
@@ -200,7 +207,9 @@ struct SimulatedReader {
     mutating func step(wallClock: () -> Instant) -> Round? {
         switch poller.next(line.now) {
         case .wait(let until): _ = line.sleep(until: until)
-        case .ask(let request): poller.take(wire.ask(request), line.now, at: wallClock())
+        case .ask(let request):
+            poller.noteAsking(line.now, at: wallClock())
+            poller.take(wire.ask(request), line.now, at: wallClock())
         case .finished(var round):
             if !wire.endRound() { poller.void(&round, line.now) }
             return round

@@ -14,8 +14,12 @@ final class SimulatedPlant {
         let kind: Kind
         let period: Int64
         let key: UInt64
+        let drifts: Bool
 
         func number(at time: Int64) -> UInt32 {
+            if drifts, kind == .plain || kind == .scaled {
+                return UInt32(key % 20_000) + UInt32(time / 10_000 % 40_000)
+            }
             let drawn = UInt32(SeededGenerator.mixed(key &+ UInt64(time / period)) % 60_000)
             return switch kind {
             case .plain: drawn
@@ -41,6 +45,7 @@ final class SimulatedPlant {
     private(set) var faults: [String] = []
     private(set) var storedCount = 0
     private let blockCount: Int
+    private let drifts: Bool
     private let line: SimulatedLine
     private var random: SeededGenerator
     private var points: [Series: Point] = [:]
@@ -59,9 +64,11 @@ final class SimulatedPlant {
     private var signAt: [DeviceID: Int64] = [:]
     private var runningSince: Int64 = 0
 
-    /// - Parameter blockCount: How many values lie in neighbouring registers, and so share a request.
-    init(seed: UInt64, blockCount: Int) {
-        self.blockCount = blockCount
+    /// - Parameters:
+    ///   - blockCount: How many values lie in neighbouring registers, and so share a request.
+    ///   - drifts: Whether measurements rise steadily, so that unequal replies can win a vote. Otherwise they leap.
+    init(seed: UInt64, blockCount: Int, drifts: Bool = false) {
+        (self.blockCount, self.drifts) = (blockCount, drifts)
         random = SeededGenerator(seed: seed)
         line = SimulatedLine(SimulatedLine.Way.allCases[Int(seed % 4)])
         timeout = pick([300_000, Self.second, 2 * Self.second])
@@ -96,7 +103,8 @@ final class SimulatedPlant {
                 let (table, start) = (kind == .coil ? Register.Table.coil : .holding, 768 + 50 * place)
                 // The echo of a request for these 17 coils is a valid answer.
                 for offset in 0..<(kind == .coil ? 17 : blockCount) {
-                    let point = Point(kind: kind, period: pick([1_000, 7 * Self.second, .max]), key: random.next())
+                    let point = Point(
+                        kind: kind, period: pick([1_000, 7 * Self.second, .max]), key: random.next(), drifts: drifts)
                     let (address, more) = (
                         start + (kind == .scaled ? 2 * offset : offset),
                         kind == .scaled ? "i32,0.1," : kind == .state ? ",,0=fault" : ",,"

@@ -17,23 +17,33 @@ import Testing
         #expect(plant.faults.isEmpty)
     }
 
+    /// The wall clock steps during a vote. In the second seed, each split vote leaves a doubt for the next.
+    @Test(arguments: [950, 296] as [UInt64]) func votesOnDriftingValuesStayMended(seed: UInt64) throws {
+        let plant = SimulatedPlant(seed: seed, blockCount: 1, drifts: true)
+        try plant.run()
+        #expect(plant.faults.isEmpty)
+    }
+
     @Test func severalRepeatedFramesShiftNoAnswer() throws {
         let plant = SimulatedPlant(seed: 740_058, blockCount: 1)
         try plant.run()
         #expect(plant.faults.isEmpty)
     }
 
-    @Test(arguments: [1, 3]) func noFaultStoresAWrongValue(blockCount: Int) throws {
-        let seeds = Depth.seeds(quick: 12, deep: 2_000)
+    @Test(arguments: [(1, false), (3, false), (1, true)])
+    func noFaultStoresAWrongValue(blockCount: Int, drifts: Bool) throws {
+        let seeds = Depth.seeds(quick: drifts ? 4 : 12, deep: drifts ? 500 : 2_000)
         var (storedCount, failedCount) = (0, 0)
         for seed in seeds {
-            let plant = SimulatedPlant(seed: seed, blockCount: blockCount)
+            let plant = SimulatedPlant(seed: seed, blockCount: blockCount, drifts: drifts)
             try plant.run()
             storedCount += plant.storedCount
             guard let fault = plant.faults.first else { continue }
             failedCount += 1
             Issue.record("seed \(seed): \(fault)")
         }
-        print("Modbus seeds \(seeds), blocks of \(blockCount): \(failedCount) failed, \(storedCount) readings compared")
+        print(
+            "Modbus seeds \(seeds), blocks of \(blockCount), drift \(drifts): \(failedCount) failed, \(storedCount) readings compared"
+        )
     }
 }

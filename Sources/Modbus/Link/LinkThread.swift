@@ -75,7 +75,9 @@ final class LinkThread: Sendable {
         var poller = Poller(link, now: clock.moment)
         while !isStopped {
             switch poller.next(clock.moment) {
-            case .ask(let request): poller.take(wire.ask(request), clock.moment, at: time)
+            case .ask(let request):
+                poller.noteAsking(clock.moment, at: time)
+                poller.take(wire.ask(request), clock.moment, at: time)
             case .finished(var round):
                 if !wire.endRound() { poller.void(&round, clock.moment) }
                 let values = round.values(of: link.units[round.unit])

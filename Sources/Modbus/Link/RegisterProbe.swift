@@ -30,7 +30,7 @@ package enum RegisterProbe {
             case .words(let words), .part(let words): (longest, reason) = (words, nil)
             case .refused(let why):
                 reason = reason ?? "\(register)\(count > 1 ? " with the next \(count - 1)" : "") \(why)"
-            case .failed(let why), .postponed(let why, _, _):
+            case .failed(let why), .postponed(let why, _):
                 reason = reason ?? why
                 break search
             case .unconnected(let fault): throw MapError(fault.reason)

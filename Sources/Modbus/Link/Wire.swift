@@ -77,9 +77,11 @@ final class Wire {
     /// - Returns: Whether the answers since the last call belong to their requests.
     func endRound() -> Bool {
         defer { pass = Pass() }
-        if !pass.shapes.isEmpty, dialogue.hasSlipped || link.address.isRTU && pass.hasLookalikes {
+        if !pass.shapes.isEmpty, dialogue.hasSlipped || dialogue.hasDrifted || link.address.isRTU && pass.hasLookalikes
+        {
             listen(until: channel.now.advanced(byMicroseconds: min(link.timeout, 2 * dialogue.slowest)))
         }
+        dialogues[pass.unit]?.endRound()
         return !pass.hasSurplus
     }
 
@@ -114,19 +116,20 @@ final class Wire {
             defer { for frame in following { overhear(frame) } }
             if let idle { habit.noteAnswer(afterIdle: idle) }
             if reply.isFromGateway, case .failed(let reason) = reply.answer(to: sent) {
-                return dialogue.miss(reason, now)
+                return dialogue.miss(request, .timeout, reason, now)
             }
             let answer = dialogue.take(reply, for: request, now)
             if case .words? = answer, !pass.shapes.insert(shape).inserted { pass.hasLookalikes = true }
             return answer
         case .nothing:
             mayBeDead = true
-            return dialogue.miss(whyUnanswered, now)
+            return dialogue.miss(request, .timeout, whyUnanswered, now)
         case .closed:
             close()
             let advice =
                 link.address.line == nil ? "check that no other program holds the only one" : "check the adapter"
-            let answer = dialogue.miss("the connection was closed: \(advice)", isTimeout: false, now)
+            let answer = dialogue.miss(
+                request, idle == nil ? .closedNew : .closedUsed, "the connection was closed: \(advice)", now)
             guard let idle else { return answer }
             habit.noteClosing(afterIdle: idle, now)
             return nil

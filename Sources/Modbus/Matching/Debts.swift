@@ -8,9 +8,11 @@ struct Debts: Sendable {
         let shape: Shape
         /// Until when the answer may come although later ones have overtaken it.
         var until: Moment
+        /// What `until` becomes if the unit turns out to be slow.
+        var slowUntil: Moment?
     }
 
-    /// How late an answer may be that others overtake, in microseconds. After a timeout it gets twice as long.
+    /// How late an answer may be that others overtake, in microseconds. A slow unit gets twice as long.
     static let overtakenMax: Int64 = 5_000_000
     private static let countMax = 64
 
@@ -27,8 +29,14 @@ struct Debts: Sendable {
 
     /// Notes that the unit may owe answers to requests which somebody else has sent until then.
     mutating func loseTrack(_ time: Moment) {
-        (isComplete, unknownUntil) = (false, time.advanced(byMicroseconds: Self.overtakenMax))
+        isComplete = false
+        doubtAll(time)
     }
+
+    /// Notes that one answer of any shape may soon come unasked.
+    mutating func doubtAll(_ time: Moment) { unknownUntil = time.advanced(byMicroseconds: Self.overtakenMax) }
+
+    func doubtsAll(_ now: Moment) -> Bool { now < unknownUntil }
 
     mutating func add(_ shape: Shape, _ now: Moment) {
         let debt = Debt(shape: shape, until: now.advanced(byMicroseconds: Self.overtakenMax))
@@ -37,8 +45,13 @@ struct Debts: Sendable {
         if owed.count > Self.countMax { (owed, isComplete) = (owed.suffix(Self.countMax), false) }
     }
 
-    mutating func noteTimeout(_ now: Moment) {
-        if let last = owed.indices.last { owed[last].until = now.advanced(byMicroseconds: 2 * Self.overtakenMax) }
+    mutating func noteTimeout(isPlainLoss: Bool, _ now: Moment) {
+        guard let last = owed.indices.last else { return }
+        owed[last].until = now.advanced(byMicroseconds: Self.overtakenMax)
+        owed[last].slowUntil = now.advanced(byMicroseconds: 2 * Self.overtakenMax)
+        guard !isPlainLoss else { return }
+        func prolonged(_ debt: Debt) -> Debt { Debt(shape: debt.shape, until: debt.slowUntil ?? debt.until) }
+        (owed, overtaken) = (owed.map(prolonged), overtaken.map(prolonged))
     }
 
     /// Books a reply on the oldest request that it fits, which assumes the least.

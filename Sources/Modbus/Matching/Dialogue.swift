@@ -5,12 +5,18 @@ import Telemetry
 ///     begin ─▶ next ─▶ noteSent ─▶ take or miss ─▶ next … ─▶ an answer
 ///
 /// While the unit owes answers, it gets markers. While an overtaken or repeated answer could pass for the wanted one,
-/// more replies must agree than can be false.
+/// a `Vote` decides.
 struct Dialogue: Sendable {
     enum Step: Hashable, Sendable {
         /// Listen for `gap`, send the request, and wait for a reply of the shape.
         case send(Request, Shape, gap: Int64)
         case end(Answer)
+    }
+
+    enum Miss: Sendable {
+        case timeout
+        /// The peer has closed a new connection, or one that had worked. Neither shows that the unit is slow.
+        case closedNew, closedUsed
     }
 
     /// The work on one wanted request.
@@ -20,8 +26,7 @@ struct Dialogue: Sendable {
         var wasInStep = false
         /// Whether another request's data has come since the last was sent. A marker was then not simply ignored.
         var hasStrayData = false
-        /// The reply that waits for more of its like, and the times until which false ones may come.
-        var claim: (reply: Reply, count: Int, doubts: [Moment])?
+        var vote: Vote?
     }
 
     /// How a unit that ignores markers shows that it is in step: it answers twice, and then sends nothing for a while.
@@ -30,9 +35,9 @@ struct Dialogue: Sendable {
         var answersCount = 0
     }
 
-    private static let sentMax = 8
-    /// With more answers in doubt, the unit waits until they have run out.
-    private static let doubtsMax = 3
+    private static let sentMax = 12
+    /// With more answers in doubt, the unit waits until only one is left.
+    private static let doubtsMax = 4
     private static let recentMax = 16
     private static let trialAnswersMin = 2
     /// A repeated frame gets the unit's own answer time to arrive, within these bounds.
@@ -46,6 +51,11 @@ struct Dialogue: Sendable {
     private var markers: Markers
     private var turn = Turn()
     private var trial = Trial()
+    private var hasPassedTrial = false
+    /// Whether a vote has split since the last trial. A value that leaps is only read once all doubts have run out.
+    private var needsQuiet = false
+    private var conduct = Conduct()
+    private var askedShapes: Set<Shape> = []
     private var recent: [(request: Request, reply: Reply, until: Moment)] = []
     /// The last reply, and whether a request has followed it.
     private var previous: (reply: Reply, isFollowed: Bool)?
@@ -56,7 +66,8 @@ struct Dialogue: Sendable {
     private var settledAt = Moment(microseconds: .min)
     /// The pause for a unit that has failed on requests in quick succession.
     private var rest: Int64 = 0
-    private var isRoutine = true
+    /// Whether unequal replies have won a vote in this round. Any stray then voids the round.
+    private(set) var hasDrifted = false
     /// The longest recent time until a reply.
     private(set) var slowest: Int64 = 0
     /// Whether an answer has ever been missing, or one too many.
@@ -69,7 +80,7 @@ struct Dialogue: Sendable {
         if !values.isEmpty { debts.loseTrack(start) }
     }
 
-    /// Values that change with each read never win a vote. They need none in two parts, whose answers have other lengths
+    /// Values that leap with each read never win a vote. They need none in two parts, whose answers have other lengths
     /// than the missing ones.
     /// - Returns: nil if the request is not in doubt, or no cut between two of its values helps.
     func firstPart(of request: Request, _ now: Moment) -> Request? {
@@ -85,31 +96,40 @@ struct Dialogue: Sendable {
     }
 
     mutating func begin() {
-        dropClaim()
+        dropVote()
         turn = Turn()
     }
 
+    mutating func endRound() { hasDrifted = false }
+
     mutating func next(for request: Request, _ now: Moment) -> Step {
         var readyAt = turn.sentCount < Self.sentMax ? now : now.advanced(byMicroseconds: lateAnswerTime)
+        // With a second master the line is never quiet, and the doubts never run out.
+        let isShared = conduct.isShared(now)
         if trial.answersCount >= Self.trialAnswersMin {
-            readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: max(Debts.overtakenMax, lateAnswerTime)))
-            if readyAt <= now { debts.passOverAll(now) }
+            if needsQuiet || !isShared && !isTrialBrief {
+                readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: max(Debts.overtakenMax, lateAnswerTime)))
+            }
+            if readyAt <= now {
+                debts.passOverAll(now)
+                (hasPassedTrial, needsQuiet) = (true, false)
+            }
         }
-        let isResting = rest > Self.rests.lowerBound
+        let isResting = rest > Self.rests.lowerBound && !isShared
         if isResting { readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: rest)) }
         turn.marker = nil
         if debts.isInStep {
             trial = Trial()
             let doubts = debts.doubts(after: now) { $0 == request.shape || isResting }
-            if isResting || doubts.count > Self.doubtsMax {
-                readyAt = (doubts + recent.map(\.until)).reduce(readyAt, max)
-            }
+            if isResting { readyAt = (doubts + recent.map(\.until)).reduce(readyAt, max) }
+            if doubts.count > Self.doubtsMax { readyAt = doubts.sorted().dropLast().reduce(readyAt, max) }
         } else if isAnswering || debts.isSingle, !markers.areIgnored(after: trial.ignoredCount, before: request) {
             // A unit that stays silent gets no markers, or it would soon owe an answer of every shape.
             turn.marker = markers.best(before: request, debts)
         }
         guard readyAt <= now else { return .end(postponed(request, until: readyAt)) }
-        let gap = max(min(slowest, Self.gaps.upperBound), Self.gaps.lowerBound, min(rest, Self.rests.lowerBound))
+        let pause = min(rest, isShared ? lateAnswerTime : Self.rests.lowerBound)
+        let gap = max(min(slowest, Self.gaps.upperBound), Self.gaps.lowerBound, pause)
         let isAgain =
             turn.sentCount > 0 || recent.last?.request == request && now < answeredAt.advanced(byMicroseconds: gap)
         let settling = now < settledAt ? settledAt.microseconds(since: now) : 0
@@ -121,6 +141,7 @@ struct Dialogue: Sendable {
         (turn.sentCount, turn.wasInStep, sentAt) = (turn.sentCount + 1, debts.isInStep, now)
         turn.hasStrayData = false
         previous?.isFollowed = true
+        askedShapes.insert(shape)
         debts.add(shape, now)
     }
 
@@ -133,48 +154,61 @@ struct Dialogue: Sendable {
         // A repeated frame comes early, and so does not show that the unit has become faster.
         slowest = max(twin == nil ? slowest - slowest / 8 : slowest, now.microseconds(since: sentAt))
         debts.pay(with: reply, now)
+        conduct.noteAnswer(to: turn.marker == nil ? request : nil)
         if let marker = turn.marker {
             markers.note(marker, hasWorked: debts.isInStep)
         } else if markers.areIgnored(after: trial.ignoredCount, before: request) {
             trial.answersCount += 1
         }
         guard isTrusted else {
-            dropClaim()
+            dropVote()
             return nil
         }
-        let claim =
-            turn.claim ?? (reply, 0, debts.doubts(after: sentAt, where: reply.fits) + [twin?.until].compactMap(\.self))
-        let (answer, until) = (reply.answer(to: request), now.advanced(byMicroseconds: Debts.overtakenMax))
-        if case .failed = answer { slowDown() }
-        guard claim.reply == reply else {
-            turn.claim = nil
+        let doubts = debts.doubts(after: sentAt, where: reply.fits) + [twin?.until].compactMap(\.self)
+        var vote = turn.vote.take() ?? Vote(on: request, doubts: doubts)
+        let until = now.advanced(byMicroseconds: Debts.overtakenMax)
+        if !reply.hasData, case .failed = reply.answer(to: request) { slowDown() }
+        switch vote.add(reply, drifting: conduct.isDisordered(now) ? [] : values) {
+        case .open:
+            turn.vote = vote
+            return nil
+        case .split:
             debts.add(request.shape, now)
-            return postponed(request, until: claim.doubts.reduce(until, max))
+            // While a second master renews the doubt, a longer wait gains nothing.
+            if conduct.isShared(now), debts.doubtsAll(now) {
+                return postponed(request, until: now.advanced(byMicroseconds: lateAnswerTime))
+            }
+            needsQuiet = true
+            return postponed(request, until: vote.doubts.reduce(until, max))
+        case .won(let answer):
+            if !vote.isUnanimous { hasDrifted = true }
+            if twin != nil { settledAt = now.advanced(byMicroseconds: 2 * slowest) }
+            recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
+            if case .failed = answer { return answer }
+            rest = 0
+            return answer
         }
-        turn.claim = (reply, claim.count + 1, claim.doubts)
-        guard claim.count >= claim.doubts.count else { return nil }
-        turn.claim = nil
-        if twin != nil { settledAt = now.advanced(byMicroseconds: 2 * slowest) }
-        recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
-        if case .failed = answer { return answer }
-        (rest, isRoutine) = (0, isRoutine && !claim.doubts.isEmpty)
-        return answer
     }
 
     /// Notes that the unit has not replied to what was sent.
-    /// - Parameter isTimeout: Whether the unit has had its time. A closed connection does not show that it is slow.
-    mutating func miss(_ reason: String, isTimeout: Bool = true, _ now: Moment) -> Answer {
-        if isTimeout { debts.noteTimeout(now) }
-        dropClaim()
-        slowDown()
-        (isAnswering, hasSlipped) = (false, true)
-        guard let marker = turn.marker else {
-            (trial, isRoutine) = (Trial(), false)
-            return .failed(reason)
+    mutating func miss(_ request: Request, _ kind: Miss, _ reason: String, _ now: Moment) -> Answer {
+        dropVote()
+        let wasDue = turn.marker == nil || markers.isProved
+        if wasDue { conduct.noteMiss(of: turn.marker == nil ? request : nil, now) }
+        if let marker = turn.marker {
+            markers.note(marker, hasWorked: false)
+            if !turn.hasStrayData { trial.ignoredCount += 1 }
+        } else {
+            trial = Trial()
         }
-        markers.note(marker, hasWorked: false)
-        if !turn.hasStrayData { trial.ignoredCount += 1 }
-        return .postponed(reason, until: now.advanced(byMicroseconds: lateAnswerTime), isRoutine: isRoutine)
+        hasSlipped = true
+        let isPlain = turn.marker == nil ? conduct.isPlainLoss : isTrialBrief
+        if kind == .timeout { debts.noteTimeout(isPlainLoss: isPlain, now) }
+        if isPlain { return .postponed(reason, until: now) }
+        if wasDue, kind != .closedUsed { slowDown() }
+        isAnswering = false
+        guard turn.marker != nil else { return .failed(reason) }
+        return .postponed(reason, until: now.advanced(byMicroseconds: lateAnswerTime))
     }
 
     /// Takes a reply for which nothing waits.
@@ -185,16 +219,24 @@ struct Dialogue: Sendable {
             previous = nil
             return true
         }
-        if reply.hasData { (trial, turn.hasStrayData) = (Trial(), true) }
         hasSlipped = true
-        guard !debts.payLate(with: reply, now), before?.reply != reply else { return true }
+        if reply.hasData { conduct.noteStray(isInOrder: !debts.isInStep, now) }
+        if conduct.isShared(now) {
+            guard askedShapes.contains(where: reply.fits) else { return true }
+            debts.doubtAll(now)
+            guard markers.isProved else { return false }
+        }
+        if reply.hasData { (trial, turn.hasStrayData) = (Trial(), true) }
+        guard !debts.payLate(with: reply, now), before?.reply != reply else { return !hasDrifted }
         debts.loseTrack(now)
-        isRoutine = false
         return false
     }
 
-    /// If the claim's reply was a false one, the true one is still to come.
-    private mutating func dropClaim() { if turn.claim.take() != nil { debts.loseTrack(sentAt) } }
+    /// Whether votes can take the place of a trial's quiet time.
+    private var isTrialBrief: Bool { hasPassedTrial && conduct.isPlainLoss }
+
+    /// If a reply in the vote was a false one, the true one is still to come.
+    private mutating func dropVote() { if turn.vote.take() != nil { debts.loseTrack(sentAt) } }
 
     private mutating func slowDown() {
         guard turn.sentCount > 1 || rest > Self.rests.lowerBound && isAnswering else { return }
@@ -203,7 +245,7 @@ struct Dialogue: Sendable {
 
     private func postponed(_ request: Request, until: Moment) -> Answer {
         let reason =
-            "unit \(request.unit) may still send an earlier answer, so Starling waits a few seconds: if this lasts, try a longer timeout and pause"
-        return .postponed(reason, until: until, isRoutine: isRoutine)
+            "unit \(request.unit) may still send an earlier answer, so Starling waits a few seconds: if this lasts, try a longer timeout and pause, and check that no other program asks on this line"
+        return .postponed(reason, until: until)
     }
 }

@@ -12,7 +12,8 @@ struct Markers: Sendable {
 
     /// The most promising first.
     private var all: [Marker] = []
-    private var isProved = false
+    /// Whether a marker has ever worked.
+    private(set) var isProved = false
 
     /// Values of the map go first. The last resort is the first address of a table that the map does not use, where a
     /// refusal is as good as an answer.

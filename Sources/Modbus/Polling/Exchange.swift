@@ -17,9 +17,16 @@ enum Answer: Hashable, Sendable {
     case refused(String)
     /// The unit is silent or busy, its gateway cannot reach it, or its answer makes no sense.
     case failed(String)
-    /// An answer could be that to another request until then. That is routine after a start.
-    case postponed(String, until: Moment, isRoutine: Bool)
+    /// An answer could be that to another request until then.
+    case postponed(String, until: Moment)
     case unconnected(LinkFault)
+
+    var hasWords: Bool {
+        switch self {
+        case .words, .part: true
+        default: false
+        }
+    }
 }
 
 struct LinkFault: Error, Hashable, Sendable {
@@ -43,13 +50,12 @@ struct Round: Hashable, Sendable {
     /// Why the pass ended early, and how many values it has left out.
     var failure: String?
     var unreadCount = 0
-    /// Whether those values only wait for the checks after a start.
-    var isRoutine = false
+    /// How many polls the link has left out before this one, because it was behind.
+    var skippedCount = 0
 
     /// Drops the words, because they may be the answers to other requests.
     mutating func void() {
         unreadCount += exchange(&words, with: [:]).count
-        isRoutine = false
         failure =
             "more answers came than were asked for: check that no other program asks on this line, and the timeout"
     }

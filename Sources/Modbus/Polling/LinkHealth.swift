@@ -140,7 +140,12 @@ extension Round {
                         .unread, of: unit.device, field: value.metric.text, reason: "at \(value.register) \(reason)"))
             }
         }
-        if let failure, unreadCount > 0, !isRoutine {
+        if skippedCount > 0 {
+            let reason = "was not read, because its link was busy: if this lasts, use a longer every or more links"
+            let count = skippedCount * unit.values.count
+            values.unstored.add(Rejection(.unread, count, of: unit.device, field: "Modbus", reason: reason))
+        }
+        if let failure, unreadCount > 0 {
             values.unstored.add(
                 Rejection(.unread, unreadCount, of: unit.device, field: "Modbus", reason: "was not read: \(failure)"))
         }

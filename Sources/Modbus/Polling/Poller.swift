@@ -5,7 +5,7 @@ import Telemetry
 ///     next ─▶ ask ─▶ take ─▶ next … ─▶ finished ─▶ next ─▶ wait
 struct Poller: Sendable {
     enum Step: Hashable, Sendable {
-        /// Perform the request, and pass its answer to `take`.
+        /// Call `noteAsking`, perform the request, and pass its answer to `take`.
         case ask(Request)
         case finished(Round)
         case wait(until: Moment)
@@ -17,6 +17,8 @@ struct Poller: Sendable {
         var plannedAt: Moment
         var dueAt: Moment
         var failuresCount = 0
+        /// The time by which the plan has slipped, less the polls that were told as missed. In microseconds.
+        var lag: Int64 = 0
         var sieve = CodeSieve()
     }
 
@@ -27,12 +29,16 @@ struct Poller: Sendable {
     private static let timeoutsKeptFree: Int64 = 4
     /// The values of a round share a time while the wall clock stays this near to it, in microseconds.
     private static let sharedTimeMax: Int64 = 10_000_000
+    /// A smaller change of the wall clock during a request is no step, in microseconds.
+    private static let clockStepMin: Int64 = 1_000_000
 
     private let link: Link
     private var units: [Polled]
     private var round: Round?
     private var connectAt = Moment(microseconds: .min)
     private var failingMayAskAt = Moment(microseconds: .min)
+    /// How far the wall clock was ahead of the steady one when the request began, in microseconds.
+    private var clockLead: Int64?
     /// Why the last try to connect has failed.
     private(set) var fault: LinkFault?
 
@@ -68,11 +74,20 @@ struct Poller: Sendable {
         round = Round(unit: index)
         units[index].plan.begin(isWhole: planned <= now, now)
         guard planned <= now else { return }
-        // A link that is behind leaves rounds out, and does not make up for them.
+        // A link that is behind leaves rounds out, and does not make up for them. A failure has given its own sign.
         units[index].plannedAt = max(planned.advanced(byMicroseconds: every), now.advanced(byMicroseconds: every / 2))
+        guard units[index].dueAt == planned else { return }
+        let lag = units[index].lag + units[index].plannedAt.microseconds(since: planned) - every
+        round?.skippedCount = Int(lag / every)
+        units[index].lag = lag % every
     }
 
+    mutating func noteAsking(_ now: Moment, at time: Instant) { clockLead = time.microseconds - now.microseconds }
+
     mutating func take(_ answer: Answer, _ now: Moment, at time: Instant) {
+        // The words that won a vote may be from before a step of the wall clock, so `next` asks for them again.
+        let lead = time.microseconds - now.microseconds
+        if let former = clockLead.take(), abs(lead - former) > Self.clockStepMin, answer.hasWords { return }
         guard var current = round.take() else { return }
         defer { round = current }
         let index = current.unit
@@ -87,7 +102,7 @@ struct Poller: Sendable {
         }
         fault = nil
         let freeUntil = now.advanced(byMicroseconds: Self.timeoutsKeptFree * link.timeout)
-        if case .postponed(_, let until, _) = answer {
+        if case .postponed(_, let until) = answer {
             if units[index].failuresCount > 0 { failingMayAskAt = freeUntil }
             return units[index].dueAt = until
         }

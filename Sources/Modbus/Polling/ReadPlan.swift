@@ -13,6 +13,13 @@ struct ReadPlan: Sendable {
         var failuresCount = 0
         /// Those of them that other answers of the unit came between, and the number of its answers at the last one.
         var misses = (count: 0, answersCount: 0)
+        /// How often in a row the block was postponed, and the last reason.
+        var delays = (count: 0, reason: "")
+
+        /// Why its values count as refused.
+        var fault: String? {
+            refusal?.reason ?? (delays.count < ReadPlan.delaysMin ? nil : "gets no certain answer; \(delays.reason)")
+        }
     }
 
     /// How soon a refused address is asked again, in microseconds. It keeps one refusal from being a silence.
@@ -21,6 +28,8 @@ struct ReadPlan: Sendable {
     private static let doublingsMax = 4
     /// Fewer failures of a block in a row may be the noise of a line.
     private static let missesMin = 3
+    /// A start or a lost answer postpones a block less often in a row.
+    private static let delaysMin = 5
     /// How long a split lasts, in microseconds. A machine that is starting may refuse everything.
     private static let splitLife: Int64 = 900_000_000
 
@@ -76,7 +85,9 @@ struct ReadPlan: Sendable {
         {
             (waiting, splitAt) = (wholeBlocks().reversed(), nil)
         }
-        func rank(_ block: Block) -> Int { block.failuresCount == 1 ? -1 : block.failuresCount }
+        func rank(_ block: Block) -> Int {
+            block.failuresCount == 1 && block.delays.count < Self.delaysMin ? -1 : block.failuresCount
+        }
         waiting.sort { rank($0) > rank($1) }
     }
 
@@ -84,10 +95,11 @@ struct ReadPlan: Sendable {
     mutating func next(_ round: inout Round, _ now: Moment) -> Request? {
         while waiting.last?.refusal.map({ now < $0.retryAt }) == true { done.append(waiting.removeLast()) }
         if round.failure == nil, let block = waiting.last { return block.remainder ?? block.request }
-        for block in done + waiting where block.refusal != nil {
-            for index in block.members { round.refusals[index] = block.refusal?.reason }
+        for block in done + waiting {
+            guard let fault = block.fault else { continue }
+            for index in block.members { round.refusals[index] = fault }
         }
-        let left = waiting.filter { $0.refusal == nil }.flatMap(\.members)
+        let left = waiting.filter { $0.fault == nil }.flatMap(\.members)
         round.unreadCount = left.count { round.words[$0] == nil }
         return nil
     }
@@ -96,6 +108,7 @@ struct ReadPlan: Sendable {
     mutating func take(_ answer: Answer, _ round: inout Round, _ now: Moment) {
         guard var block = waiting.popLast() else { return }
         let asked = (block.remainder.take() ?? block.request).span
+        let delaysCount = exchange(&block.delays.count, with: 0)
         func keep(_ words: [UInt16]) {
             for index in block.members {
                 let span = unit.values[index].span
@@ -122,8 +135,10 @@ struct ReadPlan: Sendable {
         case .failed(let reason):
             waiting += missed(block, reason, now).reversed()
             round.failure = reason
-        case .postponed(let reason, _, let isRoutine):
-            (waiting, round.failure, round.isRoutine) = (waiting + [block], reason, isRoutine)
+        case .postponed(let reason, _):
+            // A block needs several turns in a row to settle its doubts. One that never does must not starve the others.
+            (block.delays, round.failure) = ((delaysCount + 1, reason), reason)
+            waiting.insert(block, at: block.delays.count.isMultiple(of: Self.delaysMin) ? 0 : waiting.count)
         case .unconnected(let fault): (waiting, round.failure) = (waiting + [block], fault.reason)
         }
     }
