@@ -10,8 +10,8 @@ import Testing
         #expect(plant.faults.isEmpty)
     }
 
-    /// The wall clock steps between the two parts of a request. In the last seed, a repeated frame agrees in a vote.
-    @Test(arguments: [205, 646, 730_009] as [UInt64]) func formerFaultsStayMended(seed: UInt64) throws {
+    /// The wall clock steps between the two parts of a request. In the last two seeds, a repeated frame agrees in a vote.
+    @Test(arguments: [205, 646, 730_009, 823_630] as [UInt64]) func formerFaultsStayMended(seed: UInt64) throws {
         let plant = SimulatedPlant(seed: seed, blockCount: 3)
         try plant.run()
         #expect(plant.faults.isEmpty)

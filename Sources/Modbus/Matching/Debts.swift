@@ -45,6 +45,9 @@ struct Debts: Sendable {
         if owed.count > Self.countMax { (owed, isComplete) = (owed.suffix(Self.countMax), false) }
     }
 
+    /// Adds a debt that leaves no doubt once the unit has answered a later request.
+    mutating func addUnlessPassed(_ shape: Shape, _ now: Moment) { owed.append(Debt(shape: shape, until: now)) }
+
     mutating func noteTimeout(isPlainLoss: Bool, _ now: Moment) {
         guard let last = owed.indices.last else { return }
         owed[last].until = now.advanced(byMicroseconds: Self.overtakenMax)

@@ -26,6 +26,8 @@ struct Dialogue: Sendable {
         var wasInStep = false
         /// Whether another request's data has come since the last was sent. A marker was then not simply ignored.
         var hasStrayData = false
+        /// Whether a reply has equalled the one before it, which was for another request, and has come early.
+        var mayHaveRepeat = false
         var vote: Vote?
     }
 
@@ -149,6 +151,10 @@ struct Dialogue: Sendable {
     /// - Returns: nil if it takes further steps.
     mutating func take(_ reply: Reply, for request: Request, _ now: Moment) -> Answer? {
         let isTrusted = turn.wasInStep && turn.marker == nil && debts.isSingle
+        let isEarly = 3 * now.microseconds(since: sentAt) < 2 * slowest
+        if isEarly, turn.sentCount == 1, previous?.reply == reply, recent.last?.request != request {
+            turn.mayHaveRepeat = true
+        }
         (previous, isAnswering, answeredAt) = ((reply, false), true, now)
         let twin = recent.last { $0.reply == reply && $0.request != request && sentAt < $0.until }
         // A repeated frame comes early, and so does not show that the unit has become faster.
@@ -181,6 +187,8 @@ struct Dialogue: Sendable {
             needsQuiet = true
             return postponed(request, until: vote.doubts.reduce(until, max))
         case .won(let answer):
+            // A gateway may keep the answer that is left over until the next request. Only a marker shows that.
+            if turn.mayHaveRepeat, twin != nil, markers.isProved { debts.addUnlessPassed(request.shape, now) }
             if !vote.isUnanimous { hasDrifted = true }
             if twin != nil { settledAt = now.advanced(byMicroseconds: 2 * slowest) }
             recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
