@@ -1,7 +1,6 @@
 import Distributed
 import Logging
 import Pipeline
-import Platform
 import Ports
 import Telemetry
 
@@ -31,14 +30,14 @@ extension Node {
 
     func storeLeaveNotices() async {
         while (try? await Task.sleep(for: Self.farewellPeriod)) != nil {
-            for word in farewells.words { await settle(word) }
+            guard !farewells.words.isEmpty, let rows = try? await store.checkpoints() else { continue }
+            for word in farewells.compare(with: rows) { await settle(word) }
         }
     }
 
     /// Records the log's end in its checkpoint, without advancing the position.
     private func settle(_ word: LeaveNotice) async {
         guard let row = try? await store.checkpoint(of: word.log) else { return }
-        farewells.compare(word, with: row, now: clock.moment)
         guard word.applies(to: row), row.accepted < word.end else { return }
         _ = try? await store.commit(
             StoreTransaction(

@@ -1,20 +1,19 @@
 import Core
 package import Ports
 import Synchronization
-package import Telemetry
-import Upkeep
+import Telemetry
 
-/// Holds departed nodes' notices until the checkpoints have long reflected them, and caches the checkpoints last read.
+/// Holds departed nodes' notices, and caches the checkpoints last read.
+///
+/// A notice stays when its readings are stored, because the store may step back at any later time.
 package final class LeaveNotices: Sendable {
     private struct State {
         /// The latest notice for each log.
         var words: [LogID: LeaveNotice] = [:]
-        /// Since when each log's checkpoint has reflected its notice.
-        var reflectedSince: [LogID: Moment] = [:]
         var rows: [Checkpoint] = []
     }
 
-    /// Maximum number of notices, equal to the maximum cluster size. Further logs rely on checkpoints alone.
+    /// Maximum number of notices, equal to the maximum cluster size. Those of stored logs make room for new ones.
     package static let wordsMax = 4_096
 
     private let state = Mutex(State())
@@ -23,28 +22,29 @@ package final class LeaveNotices: Sendable {
 
     package func hear(_ word: LeaveNotice) {
         state.withLock { state in
-            guard state.words[word.log] != nil || state.words.count < Self.wordsMax else { return }
-            if let known = state.words[word.log], known.writer == word.writer, word.end < known.end { return }
-            (state.words[word.log], state.reflectedSince[word.log]) = (word, nil)
+            if state.words[word.log] == nil, state.words.count >= Self.wordsMax {
+                let stored = state.words.values.filter { $0.position >= $0.end }
+                guard let shortest = stored.min(by: { $0.end < $1.end }) else { return }
+                state.words[shortest.log] = nil
+            }
+            state.words[word.log] = word.following(state.words[word.log])
         }
     }
 
     package func forget(_ word: LeaveNotice) {
-        state.withLock {
-            if $0.words[word.log] == word { ($0.words[word.log], $0.reflectedSince[word.log]) = (nil, nil) }
-        }
+        state.withLock { if $0.words[word.log] == word { $0.words[word.log] = nil } }
     }
 
-    /// Forgets a notice that a later run has superseded. A notice that the checkpoint reflects stays as long as a log
-    /// keeps stored readings, because the store may step back.
-    package func compare(_ word: LeaveNotice, with row: Checkpoint, now: Moment) {
-        let since = state.withLock { state -> Moment? in
-            guard state.words[word.log] == word else { return nil }
-            let since = row.accepted < word.end ? nil : state.reflectedSince[word.log] ?? now
-            state.reflectedSince[word.log] = since
-            return since
+    /// Notes how far each log is stored. A later run that has claimed a log answers for the rest of it.
+    /// - Returns: the notices that these checkpoints do not reflect.
+    package func compare(with rows: [Checkpoint]) -> [LeaveNotice] {
+        state.withLock { state in
+            rows.compactMap { row in
+                guard let word = state.words[row.log] else { return nil }
+                state.words[row.log]?.position = word.applies(to: row) ? min(row.position, word.end) : word.end
+                return word.applies(to: row) && row.accepted < word.end ? word : nil
+            }
         }
-        if !word.applies(to: row) || now.microseconds(since: since ?? now) >= KeptSegments.keptFor { forget(word) }
     }
 
     package var words: [LeaveNotice] { state.withLock { Array($0.words.values) } }
@@ -62,11 +62,12 @@ package final class LeaveNotices: Sendable {
                 }
                 known[place].accepted = max(known[place].accepted, word.end)
             }
-            // A log has no checkpoint if the store was unreachable for its node's entire run.
+            // A log has no checkpoint if the store was unreachable for its node's entire run, or has stepped back to before it.
             return known
                 + words.values.map { word in
                     Checkpoint(
-                        log: word.log, node: word.source?.node ?? "", writer: word.writer, position: word.position,
+                        log: word.log, node: word.source?.node ?? "", writer: word.writer,
+                        position: rows == nil ? word.position : .start,
                         accepted: word.end)
                 }
         }

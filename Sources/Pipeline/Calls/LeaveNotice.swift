@@ -7,8 +7,8 @@ import Transport
 package struct LeaveNotice: Hashable, Sendable, WireValue {
     package let log: LogID
     package let writer: WriterID
-    /// The last stored position known to the leaving node.
-    package let position: LogPosition
+    /// The last stored position that is known.
+    package internal(set) var position: LogPosition
     package let end: LogPosition
     /// Known only if the notice comes from the node's news.
     private(set) var source: LogSource?
@@ -27,6 +27,14 @@ package struct LeaveNotice: Hashable, Sendable, WireValue {
 
     package var notice: LogNotice? {
         source.map { LogNotice(source: $0, stored: position, end: end, isOwn: true, keeper: nil) }
+    }
+
+    /// Joins two notices of one run. The notice of another run replaces the known one.
+    func following(_ known: LeaveNotice?) -> LeaveNotice {
+        guard let known, known.writer == writer else { return self }
+        var joined = end < known.end ? known : self
+        joined.source = source ?? known.source
+        return joined
     }
 
     /// Whether no later run has claimed the checkpoint. An earlier one holds it if this run never reached the store.
