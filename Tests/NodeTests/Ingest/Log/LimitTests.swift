@@ -64,6 +64,18 @@ import Testing
         await log.close()
     }
 
+    @Test mutating func keptSegmentsGiveWayOnAFullDisk() async throws {
+        let disk = Disk()
+        let (log, _) = try open(folder.sub(), disk: disk)
+        try await fill(log, Array(repeating: 100, count: 10), &generator)
+        await log.trim(before: log.end, of: log.id, after: .max)
+        #expect(log.base == .start && log.keptBytes > 0)
+        disk.set { $0.next[.allocate] = [ENOSPC] }
+        try await fill(log, Array(repeating: 100, count: 10), &generator)
+        #expect(log.base > .start && log.base <= LogPosition(1_000))
+        await log.close()
+    }
+
     @Test mutating func verdictsMayOvershootABit() async throws {
         let (log, _) = try open(folder.sub())
         #expect(try await fillUp(log).code == .full)

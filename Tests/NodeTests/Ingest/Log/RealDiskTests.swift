@@ -39,6 +39,21 @@ struct RealDiskTests {
         await again.close()
     }
 
+    @Test mutating func keptSegmentsLeaveADiskThatRunsShort() async throws {
+        let folder = try TemporaryFolder()
+        let mount = try #require(Mount(at: folder.path, options: "size=128m"))
+        defer { mount.unmount() }
+        let (log, _) = try open(folder.sub())
+        try await fill(log, Array(repeating: 100, count: 20), &generator)
+        let stored = LogPosition(1_500)
+        await log.trim(before: stored, of: log.id, after: .max)
+        #expect(log.base == .start && log.keptBytes > 0)
+        #expect(mount.grow(to: "size=32m"))
+        await log.trim(before: stored, of: log.id, after: .max)
+        #expect(log.base > .start && log.base <= stored && log.keptBytes == 0)
+        await log.close()
+    }
+
     @Test mutating func aReadOnlyDisk() async throws {
         let folder = try TemporaryFolder()
         let mount = try #require(Mount(at: folder.path, options: "size=1m"))
