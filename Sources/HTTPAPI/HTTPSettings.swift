@@ -23,6 +23,8 @@ package struct HTTPSettings: Sendable {
     package var uploads: UploadReader?
     /// What the undo of an import needs from the store.
     package var imports: (readings: any ReadingStore, notes: any ImportNotes)?
+    /// Nil if the store cannot step back.
+    package var witness: (any StoreWitness)?
     /// For how many microseconds readings are kept. Nil means for ever.
     package var retention: Int64?
     package var signOnProxy: SignOnProxy?

@@ -11,7 +11,10 @@ struct RoutedHandlers: Endpoints {
         guard let handler = RouteTable.rows[route]?.handler(of: method) else { throw Problem.unknownPath }
         var handlers = handlers
         if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
-        return try await handler(handlers)(call)
+        let answer = try await handler(handlers)(call)
+        // Whoever hears that a change is made must also hear if the store loses it.
+        if method != .get, method != .head { await handlers.settings.witness?.save() }
+        return answer
     }
 
     func signInPage(_ status: HTTPResponse.Status, for request: Request) -> Answer {

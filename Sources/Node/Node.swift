@@ -108,7 +108,7 @@ package final class Node: Service {
     let startedAt: Instant
     let ingest: Ingest
     let keeper: Keeper
-    let storeGuard: StoreGuard?
+    package let storeGuard: StoreGuard?
     let scoring: Scoring
     let overview: Overview
     let peers: Peers

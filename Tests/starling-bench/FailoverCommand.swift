@@ -23,17 +23,16 @@ struct FailoverCommand: AsyncParsableCommand {
 
     func run() async throws {
         var tally = SeedTally()
-        var (steps, lost, readings, settings) = (0, 0, 0, 0)
+        var (steps, lost, deleted) = (0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
             let report = await FailoverWorld.run(seed: seed, fault: plant)
             steps += report.stepsCount
             lost += report.lostCount
-            readings += report.excusedReadings
-            settings += report.excusedSettings
+            deleted += report.deletedAgainCount
             tally.add(seed, problem: report.problems.first)
         }
         try tally.finish([
-            "steps_back": steps, "lost_and_counted": lost, "excused_readings": readings, "excused_settings": settings,
+            "steps_back": steps, "lost_and_counted": lost, "deleted_again_and_told": deleted,
         ])
     }
 }

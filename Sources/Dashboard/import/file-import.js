@@ -9,8 +9,8 @@ import { ImportOptions, inFormWords } from "./options.js";
 import { previewParts } from "./preview.js";
 import * as requests from "./requests.js";
 
-const UNDO = t("The readings that the import of this file added are deleted. If the node has no note of that import, as after one with Starling 0.3, equal readings of other senders go too. Devices stay.");
-const UNNOTED = t(" The node had no note of this import, so it may have deleted equal readings of other senders. Importing the file brings them back.");
+const UNDO = t("The readings that the import of this file added are deleted. Devices stay.");
+const UNNOTED = t(" The node has no note of this import. Use the same options as for the import. The command starling import --undo --all-equal deletes these readings whoever sent them.");
 
 /** The preview follows a field after this pause in typing. */
 const TYPING_MILLISECONDS = 600;

@@ -10,11 +10,13 @@ struct ImportBook {
         var deleted = 0
         /// The stored readings of the part that stay.
         var kept = 0
-        /// Whether the part was announced. Otherwise the undo cannot tell who sent a reading.
+        /// Whether the part was announced. Otherwise the undo deletes only readings that cannot be live.
         var isNoted = true
+        /// Why the undo may have to be repeated.
+        var warning: String?
     }
 
-    private typealias Stored = (series: Series, keys: [UInt64: ReadingChoice.Key])
+    private typealias Stored = (series: Series, keys: [UInt64: ReadingChoice.Key], isWhole: Bool)
 
     private let handlers: Handlers
     private let caller: Caller
@@ -26,44 +28,76 @@ struct ImportBook {
         (self.handlers, self.caller, readings, notes) = (handlers, caller, imports.readings, imports.notes)
     }
 
-    /// Why the store may still lack readings that the flock accepted more than `waited` microseconds ago.
+    /// The flock's ledger, once the store has the readings that were accepted more than `waited` microseconds ago.
+    /// - Throws: `storeUnavailable` until then.
+    func ledger(waited: Int64) async throws(Problem) -> FlockLedger {
+        let calm: Int64
+        do { calm = try await handlers.settings.witness?.calmFor() ?? .max } catch { throw handlers.problem(of: error) }
+        let ledger = await handlers.node.ledgerOfFlock()
+        guard let reason = Self.reasonToWait(ledger, waited: min(waited, calm)) else { return ledger }
+        throw .retryLater(.storeUnavailable, reason, seconds: HTTPLimits.retryAfterSeconds)
+    }
+
     static func reasonToWait(_ ledger: FlockLedger, waited: Int64) -> String? {
         if !ledger.missing.isEmpty { return "\(ledger.missing.abridged) must answer first" }
         let isBehind = ledger.sum.pending > 0 && ledger.backlog >= waited || ledger.gone.pending > ledger.gone.orphaned
-        return isBehind ? "earlier readings are on their way to the store" : nil
+        return isBehind || waited < 0 ? "earlier readings are on their way to the store" : nil
     }
 
     /// A stopped node may stay away for good, so an import does not wait for its log.
     static func warning(_ ledger: FlockLedger) -> String? {
-        guard ledger.sum.orphaned > ledger.sum.lost else { return nil }
+        guard ledger.gone.orphaned > ledger.gone.lost else { return nil }
         return "A stopped node has readings that are not stored yet. If the file has them too, an undo will delete them"
     }
 
     func announce(_ part: ImportPart) async throws(Problem) {
         let found = Set(try await stored(part).flatMap(\.keys.keys))
-        do { try await notes.open(part.id, span: part.span, found: found) } catch { throw handlers.problem(of: error) }
+        do { try await note(part, found: found) } catch { throw handlers.problem(of: error) }
     }
 
-    func undo(_ part: ImportPart) async throws(Problem) -> Undone {
+    func undo(_ part: ImportPart, _ ledger: FlockLedger) async throws(Problem) -> Undone {
         let stored = try await stored(part)
-        var (done, kept) = (Undone(), Set(stored.flatMap(\.keys.keys)))
+        var done = Undone()
         do {
-            switch try await notes.note(of: part.id, span: part.span, marks: kept) {
-            case .open(let found): kept.formIntersection(found)
-            case .unknown(let found): (kept, done.isNoted) = (found, false)
+            let hashes = Dictionary(stored.map { ($0.series, ImportPart.seed(of: $0.series)) }) { first, _ in first }
+            let known = try await notes.note(of: part.id, span: part.span, series: hashes)
+            for one in stored {
+                let added = Self.added(of: one, known)
+                done.kept += one.keys.count - added.count
+                guard !added.isEmpty else { continue }
+                done.deleted += try await handlers.node.delete(ReadingChoice(one.series, keys: added), by: caller.name)
+            }
+            switch known {
+            case .unknown: done.isNoted = false
+            case .open where Self.warning(ledger) != nil && stored.count(where: \.isWhole) < part.series.count:
+                done.warning = "a stopped node may hold more readings of this import, so start that node"
+            case .open: try await note(part, found: nil)
             case .closed: break
             }
-            done.kept = kept.count
-            for (series, keys) in stored {
-                let added = Set(keys.filter { !kept.contains($0.key) }.values)
-                guard !added.isEmpty else { continue }
-                done.deleted += try await handlers.node.delete(ReadingChoice(series, keys: added), by: caller.name)
-            }
-            try await notes.close(part.id)
         } catch {
             throw handlers.problem(of: error)
         }
         return done
+    }
+
+    private static func added(of stored: Stored, _ note: ImportNote) -> Set<ReadingChoice.Key> {
+        switch note {
+        case .open(let found): return Set(stored.keys.filter { !found.contains($0.key) }.values)
+        case .closed: return []
+        case .unknown(let firstHeard):
+            // An import leaves all its readings, and one that was old when its device first reported never came live.
+            guard stored.isWhole, let heard = firstHeard[stored.series] else { return [] }
+            return Set(stored.keys.values.filter { heard.microseconds(since: $0.time) > ReadingBatch.historyAge })
+        }
+    }
+
+    /// - Parameter found: nil once the part is undone.
+    private func note(_ part: ImportPart, found: Set<UInt64>?) async throws(StoreError) {
+        let id = Deed.id(at: handlers.node.receiptTime(), salt: .random(in: 0 ... .max))
+        var row = ImportRow(id: id, part: part.id, span: part.span)
+        if let found { (row.series, row.found) = (Set(part.series.map { ImportPart.seed(of: $0.series) }), found) }
+        row = try await notes.put(row)
+        await handlers.settings.witness?.keep(.note(row))
     }
 
     /// The part's readings that the store has, by their marks. It skips the devices for which the caller may not send.
@@ -75,7 +109,7 @@ struct ImportBook {
             for case let word? in Set(list.states ?? []) {
                 numbers[word] = gate.place(Sample(series: list.series, state: word)) { _ in false }.value
             }
-            do { all.append((list.series, try await stored(list, numbers: numbers))) } catch {
+            do { all.append(try await stored(list, numbers: numbers)) } catch {
                 guard error.code == .unknownSeries else { throw handlers.problem(of: error) }
             }
         }
@@ -83,9 +117,7 @@ struct ImportBook {
     }
 
     /// Asks the store itself, because a node's history hides struck readings and shows those of a replaced device.
-    private func stored(_ list: ImportPart.List, numbers: [String: Double]) async throws(StoreError) -> [UInt64:
-        ReadingChoice.Key]
-    {
+    private func stored(_ list: ImportPart.List, numbers: [String: Double]) async throws(StoreError) -> Stored {
         let (seed, limit) = (ImportPart.seed(of: list.series), HTTPLimits.historyPageMax)
         var (found, wanted, rest) = ([UInt64: ReadingChoice.Key](), Set<UInt64>(), list.times[...])
         var after: HistoryPoint?
@@ -106,7 +138,7 @@ struct ImportBook {
             }
             (after, rest) = (end, page.count < limit ? [] : rest.drop { $0 < end.time.microseconds })
         }
-        return found
+        return (list.series, found, !found.isEmpty && found.count == wanted.count)
     }
 }
 

@@ -21,8 +21,8 @@ struct ImportRoutes {
 
     /// `POST /import/undo`.
     func undo(_ call: Call) async throws -> Answer {
-        let (part, _) = try await part(in: call)
-        let done = try await ImportBook(on: handlers, for: call.caller).undo(part)
+        let (part, ledger) = try await part(in: call)
+        let done = try await ImportBook(on: handlers, for: call.caller).undo(part, ledger)
         var json = JSONWriter()
         json.object { json in
             json.key("deleted")
@@ -31,6 +31,7 @@ struct ImportRoutes {
             json.value(done.kept)
             json.key("announced")
             json.value(done.isNoted)
+            json.member("warning", done.warning)
         }
         return Answer(json: json)
     }
@@ -41,10 +42,6 @@ struct ImportRoutes {
         guard let part = ImportPart.read(json: Array(body.readableBytesView)) else {
             throw Problem.badRequest("the body is no part of an import: see ImportPart in /openapi.json")
         }
-        let ledger = await handlers.node.ledgerOfFlock()
-        if let reason = ImportBook.reasonToWait(ledger, waited: Int64(waited) * 1_000) {
-            throw Problem.retryLater(.storeUnavailable, reason, seconds: HTTPLimits.retryAfterSeconds)
-        }
-        return (part, ledger)
+        return (part, try await ImportBook(on: handlers, for: call.caller).ledger(waited: Int64(waited) * 1_000))
     }
 }

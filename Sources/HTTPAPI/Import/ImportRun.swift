@@ -23,7 +23,7 @@ struct ImportRun {
     private var (doneCount, changedCount) = (0, 0)
     /// The readings of the file that an undo left in the store.
     private var keptCount = 0
-    /// False once an undo has deleted readings without knowing who sent them.
+    /// False once an undo has kept readings for want of a note.
     private var isNoted = true
 
     private var node: any NodeService { handlers.node }
@@ -153,17 +153,15 @@ struct ImportRun {
 
     private mutating func goThroughParts(isUndo: Bool) async throws {
         let (book, start) = (try ImportBook(on: handlers, for: caller), ContinuousClock.now)
-        var (pauses, waited) = (0, Int64(0))
-        while let reason = ImportBook.reasonToWait(await node.ledgerOfFlock(), waited: waited) {
-            try await wait(&pauses, because: reason)
-            waited = Int64(start.duration(to: .now) / .microseconds(1))
-        }
+        var (pauses, warning) = (0, String?.none)
         var next = try await nextPart()
         while let part = next {
             do throws(Problem) {
+                let ledger = try await book.ledger(waited: Int64(start.duration(to: .now) / .microseconds(1)))
                 if isUndo {
-                    let done = try await book.undo(part)
-                    if done.deleted > 0, !done.isNoted { isNoted = false }
+                    let done = try await book.undo(part, ledger)
+                    warning = warning ?? done.warning
+                    if done.kept > 0, !done.isNoted { isNoted = false }
                     (changedCount, keptCount, doneCount) = (
                         changedCount + done.deleted, keptCount + done.kept, doneCount + part.count
                     )
@@ -172,12 +170,13 @@ struct ImportRun {
                 }
             } catch {
                 guard error.kind == .storeUnavailable else { throw error }
-                try await wait(&pauses, because: "the store does not answer")
+                try await wait(&pauses, because: error.detail)
                 continue
             }
             (next, pauses) = (try await nextPart(), 0)
             try await tell()
         }
+        if let warning { throw Stop(reason: warning) }
     }
 
     private func nextPart() async throws -> ImportPart? {

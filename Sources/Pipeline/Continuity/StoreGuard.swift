@@ -9,8 +9,8 @@ import Upkeep
 /// Drives a node's `StoreWatch` and `StoreSplit`, and reports their troubles.
 package final class StoreGuard: TroubleSource {
     private struct State {
-        var split = StoreSplit()
-        var step: StepBack?
+        var split: StoreSplit
+        var alarm: StepAlarm?
         var marks: [String: StoreMark] = [:]
     }
 
@@ -22,18 +22,22 @@ package final class StoreGuard: TroubleSource {
     private let store: any ContinuityStore
     private let log: IngestLog
     private let clock: LocalClock
-    private let state = Mutex(State())
+    private let state: Mutex<State>
 
     /// Nil for a store that cannot step back.
     package init?(node: String, store: any Store, log: IngestLog, clock: LocalClock, logger: Logger) {
+        let isFile = store.kind.name == "sqlite"
         guard let store = store.continuity else { return nil }
+        state = Mutex(State(split: StoreSplit(isFile: isFile)))
         let folder = WatchFolder(beside: log, logger: logger)
-        let (memory, erasures) = folder.open()
-        watch = StoreWatch(node: node, store: store, home: folder, memory: memory, erasures: erasures)
+        let (memory, deeds) = folder.open()
+        watch = StoreWatch(node: node, store: store, home: folder, memory: memory, deeds: deeds)
         (self.node, self.store, self.log, self.clock) = (node, store, log, clock)
         // If the store is away, only the memory tells which segments may give way to new readings.
         if let sight = memory?.sight { log.note(stored: sight.position, of: sight.log) }
     }
+
+    package var witness: any StoreWitness { watch }
 
     /// The readings of all nodes that steps back have lost.
     package var lost: UInt64 { state.withLock { $0.marks.values.reduce(0) { $0 &+ $1.lost } } }
@@ -43,7 +47,7 @@ package final class StoreGuard: TroubleSource {
 
     package func troubles(at time: Instant) -> [Trouble] {
         state.withLock {
-            ($0.step?.troubles(of: node, clock: clock) ?? []) + [$0.split.trouble(of: node)].compactMap(\.self)
+            [$0.alarm?.trouble(clock: clock), $0.split.trouble(of: node)].compactMap(\.self)
         }
     }
 
@@ -51,10 +55,10 @@ package final class StoreGuard: TroubleSource {
     package func run(among peers: Peers) async {
         repeat {
             let view = try? await watch.look()
-            let step = await watch.step
-            state.withLock { ($0.step, $0.marks) = (step, view?.marks ?? $0.marks) }
+            let alarm = await watch.alarm
+            state.withLock { ($0.alarm, $0.marks) = (alarm, view?.marks ?? $0.marks) }
             guard let mark = view?.marks[node] else { continue }
-            try? await watch.shareErasures()
+            try? await watch.shareDeeds()
             await show(MarkCall(node: node, count: mark.count, since: mark.since), to: peers)
         } while (try? await Task.sleep(for: Self.lookPeriod)) != nil
         await watch.save()

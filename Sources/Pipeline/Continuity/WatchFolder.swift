@@ -8,9 +8,9 @@ import Transport
 import Upkeep
 
 extension StoreMemory: WireValue {}
-extension Erasure: WireValue {}
+extension Deed: WireValue {}
 
-/// Keeps the memory of a `StoreWatch` in the data folder: the file `mark`, and a file in `deletions` for each erasure.
+/// Keeps the memory of a `StoreWatch` in the data folder: the file `mark`, and a file in `deeds` for each deed.
 struct WatchFolder: StoreWatchHome {
     let ingestLog: IngestLog
     let logger: Logger
@@ -23,13 +23,13 @@ struct WatchFolder: StoreWatchHome {
     var log: IngestCore.OpenLog { ingestLog.found }
 
     private var mark: ValueFile<StoreMemory> { ValueFile(path: ingestLog.folder.path + "/mark") }
-    private var deletions: String { ingestLog.folder.path + "/deletions" }
-    private func file(_ id: Erasure.ID) -> ValueFile<Erasure> { ValueFile(path: "\(deletions)/\(id)") }
+    private var deedsPath: String { ingestLog.folder.path + "/deeds" }
+    private func file(_ id: Deed.ID) -> ValueFile<Deed> { ValueFile(path: "\(deedsPath)/\(id)") }
 
     /// Blocks while it reads what the last run has left.
-    func open() -> (memory: StoreMemory?, erasures: Set<Erasure.ID>) {
-        let names = (try? FileManager.default.contentsOfDirectory(atPath: deletions)) ?? []
-        return (mark.read(), Set(names.compactMap { Erasure.ID($0) }))
+    func open() -> (memory: StoreMemory?, deeds: Set<Deed.ID>) {
+        let names = (try? FileManager.default.contentsOfDirectory(atPath: deedsPath)) ?? []
+        return (mark.read(), Set(names.compactMap { Deed.ID($0) }))
     }
 
     func save(_ memory: StoreMemory) {
@@ -37,15 +37,15 @@ struct WatchFolder: StoreWatchHome {
         write(.debug) { try mark.write(memory) }
     }
 
-    func save(_ erasure: Erasure?, as id: Erasure.ID) {
+    func save(_ deed: Deed?, as id: Deed.ID) {
         write(.warning) {
-            guard let erasure else { return _ = unlink(file(id).path) }
-            try DataFolder.make(deletions)
-            try file(id).write(erasure)
+            guard let deed else { return _ = unlink(file(id).path) }
+            try DataFolder.make(deedsPath)
+            try file(id).write(deed)
         }
     }
 
-    func erasure(_ id: Erasure.ID) async -> Erasure? {
+    func deed(_ id: Deed.ID) async -> Deed? {
         await withCheckedContinuation { done in queue.async { done.resume(returning: file(id).read()) } }
     }
 

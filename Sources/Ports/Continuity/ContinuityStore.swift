@@ -9,6 +9,8 @@ package struct StoreMark: Hashable, Sendable {
     package var since: Instant
     /// The node's readings that steps back have lost for good.
     package var lost: UInt64
+    /// The last step back that the node has told.
+    package var step: StepBack?
 
     package init(count: Int64, time: Instant, since: Instant, lost: UInt64) {
         (self.count, self.time, self.since, self.lost) = (count, time, since, lost)
@@ -45,22 +47,28 @@ package protocol ContinuityStore: Sendable {
     @discardableResult
     func withSight(_ change: (inout StoreSight) -> Void) -> StoreSight
 
-    /// While there is a reason, every call of the store fails with it, except the three that read and write marks.
+    /// While there is a reason, every call of the store fails with it, except those that read and write marks.
     func shut(because reason: String?)
 
     func forgetCaches()
 
     func view(of logs: Set<LogID>) async throws(StoreError) -> StoreView
 
-    /// Advances this node's mark, as each write of a setting does.
+    /// Makes or advances this node's mark, as each write of a setting does.
     func advanceMark() async throws(StoreError)
 
     /// Writes this node's mark, provided that its count in the store is still `old`.
     func put(_ mark: StoreMark, replacing old: Int64?) async throws(StoreError) -> Bool
 
-    /// The newest `Erasure.rememberedMax` finished erasures from this id on, unless they are the `known` ones.
-    func erasures(from first: Erasure.ID, unless known: Set<Erasure.ID>) async throws(StoreError) -> Set<Erasure.ID>?
-    func erasure(_ id: Erasure.ID) async throws(StoreError) -> Erasure?
+    /// Adds the step to this node's mark, where the other nodes see it.
+    func show(_ step: StepBack) async throws(StoreError)
+
+    /// The newest finished deeds from this id on that fit the limits of `Deed`, unless they are the `known` ones.
+    /// - Returns: also the id before which no deed fits.
+    func deeds(from first: Deed.ID, unless known: Set<Deed.ID>) async throws(StoreError) -> (
+        ids: Set<Deed.ID>, first: Deed.ID
+    )?
+    func deed(_ id: Deed.ID) async throws(StoreError) -> Deed?
 
     /// From now on, commits leave out what the erasure covers.
     func begin(_ erasure: Erasure) async throws(StoreError)
@@ -68,6 +76,18 @@ package protocol ContinuityStore: Sendable {
     /// - Throws: if the store has stepped back to before `begin`.
     func finish(_ erasure: Erasure) async throws(StoreError)
 
-    /// Deletes again, unless the store has the erasure as finished. Several nodes may do so at once.
-    func redo(_ erasure: Erasure) async throws(StoreError)
+    /// Repeats the deed, unless the store has it as finished. Several nodes may do so at once.
+    func redo(_ deed: Deed) async throws(StoreError)
+}
+
+/// The part of a node that remembers what the store must hold.
+package protocol StoreWitness: Sendable {
+    /// Returns once the node would notice the loss of its writes so far, even after a crash.
+    func save() async
+
+    /// Remembers a deed that the store has as finished.
+    func keep(_ deed: Deed) async
+
+    /// For how many microseconds the ledgers of running nodes have shown all that the store lacks. Negative just after a step back.
+    func calmFor() async throws(StoreError) -> Int64
 }

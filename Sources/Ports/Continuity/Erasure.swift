@@ -2,13 +2,8 @@ package import Telemetry
 
 /// The memory of a person's deletion. It outlasts a step back of the store, and keeps logs from storing the readings again.
 package struct Erasure: Hashable, Sendable {
-    /// Ids sort by time.
-    package typealias ID = Int64
+    package typealias ID = Deed.ID
 
-    /// How many erasures a node remembers, and for how many microseconds.
-    package static let rememberedMax = 10_000
-    package static let rememberedFor: Int64 = 30 * 86_400_000_000
-    private static let saltBits: Int64 = 10
     private static let nameBytesMax = 1 << 16
 
     package let id: ID
@@ -18,14 +13,9 @@ package struct Erasure: Hashable, Sendable {
     /// Readings that a node received later are new ones.
     package var time: Instant
 
-    /// - Parameter salt: a random number, which tells apart the deletions of one microsecond.
     package init(of device: DeviceID, _ choice: ReadingChoice?, at time: Instant, salt: Int64) {
         (self.device, self.choice, self.time) = (device, choice, time)
-        id = time.microseconds &<< Self.saltBits | salt & (1 << Self.saltBits - 1)
-    }
-
-    package static func firstRemembered(at time: Instant) -> ID {
-        time.advanced(byMicroseconds: -rememberedFor).microseconds &<< saltBits
+        id = Deed.id(at: time, salt: salt)
     }
 
     /// What a repetition deletes. The store has no times of receipt, so a range spares the readings dated after the deletion.

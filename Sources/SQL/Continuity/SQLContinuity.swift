@@ -13,16 +13,17 @@ package protocol ContinuingStore: SQLStore, ReadingStore, JournalStore {
     static func entomb(_ tombstone: Tombstone, ifItHas readings: UInt64?, _ connection: Connection) throws
 }
 
-/// The marks and erasures of either database.
+/// The marks and deeds of either database.
 package struct SQLContinuity<Base: ContinuingStore>: ContinuityStore {
     /// Sums of ids are taken modulo this prime, so that they cannot overflow.
     private static var modulus: Int64 { 1_000_000_007 }
-    /// An erasure of more bytes lists readings. It loses that list once no node remembers it.
-    private static var keptBytesMax: Int { 1_024 }
 
     private let store: Base
+    private let deedBytesMax: Int
 
-    package init(_ store: Base) { self.store = store }
+    package init(_ store: Base, deedBytesMax: Int = Deed.rememberedBytesMax) {
+        (self.store, self.deedBytesMax) = (store, deedBytesMax)
+    }
 
     package func withSight(_ change: (inout StoreSight) -> Void) -> StoreSight {
         store.proof.state.withLock {
@@ -56,11 +57,31 @@ package struct SQLContinuity<Base: ContinuingStore>: ContinuityStore {
                     let rows = try connection.select(CheckpointTable.ofLog, [.log(log)], CheckpointTable.row)
                     view.positions[log] = rows.first?.position
                 }
-                let marks = try connection.select("SELECT node, count, time, since, lost FROM marks", []) {
-                    ($0.text(0), StoreMark(count: $0.int64(1), time: $0.time(2), since: $0.time(3), lost: $0.bits(4)))
+                let marks = try connection.select("SELECT node, count, time, since, lost, step FROM marks", []) {
+                    ($0.text(0), Self.mark($0))
                 }
                 view.marks = Dictionary(marks) { first, _ in first }
                 return view
+            }
+        }
+    }
+
+    private static func mark(_ row: some SQLRow) -> StoreMark {
+        var mark = StoreMark(count: row.int64(1), time: row.time(2), since: row.time(3), lost: row.bits(4))
+        guard !row.isNull(5) else { return mark }
+        mark.step = try? ByteReader.read(all: row.bytes(5)) { reader throws(FormatError) in
+            try StepBack(decoding: &reader)
+        }
+        return mark
+    }
+
+    package func show(_ step: StepBack) async throws(StoreError) {
+        var writer = ByteWriter()
+        step.encode(into: &writer)
+        let values: [SQLValue] = [.bytes(writer.bytes), .text(withSight { _ in }.node)]
+        try await marking {
+            try await store.write("noting a step back") {
+                _ = try $0.run("UPDATE marks SET step = $1 WHERE node = $2", values)
             }
         }
     }
@@ -86,64 +107,68 @@ package struct SQLContinuity<Base: ContinuingStore>: ContinuityStore {
         }
     }
 
-    // MARK: Erasures
+    // MARK: Deeds
 
-    package func erasures(
-        from first: Erasure.ID, unless known: Set<Erasure.ID>
-    ) async throws(StoreError) -> Set<Erasure.ID>? {
-        let ids =
-            "SELECT id FROM erasures WHERE id >= $1 AND finished = 1 ORDER BY id DESC LIMIT \(Erasure.rememberedMax)"
-        let sum = "SELECT CAST(coalesce(sum(id % \(Self.modulus) + 1), 0) AS bigint) FROM (\(ids)) AS newest"
+    package func deeds(
+        from first: Deed.ID, unless known: Set<Deed.ID>
+    ) async throws(StoreError) -> (ids: Set<Deed.ID>, first: Deed.ID)? {
+        let rows = "FROM deeds WHERE id >= $1 AND finished = 1"
+        let excess = """
+            SELECT id + 1 FROM (
+                SELECT id, count(*) OVER newer AS place, sum(length(body)) OVER newer AS total \(rows)
+                WINDOW newer AS (ORDER BY id DESC)
+            ) AS newest WHERE place > \(Deed.rememberedMax) OR total > \(deedBytesMax) ORDER BY id DESC LIMIT 1
+            """
+        let sum = "SELECT CAST(coalesce(sum(id % \(Self.modulus) + 1), 0) AS bigint) \(rows)"
         let expected: Int64 = known.reduce(0) { $0 + $1 % Self.modulus + 1 }
-        return try await store.read("listing deletions") { connection in
+        return try await store.read("listing deletions and imports") { connection in
+            let first = try connection.int64(excess, [.int64(first)]) ?? first
             guard try connection.int64(sum, [.int64(first)]) != expected else { return nil }
-            return Set(try connection.select(ids, [.int64(first)]) { $0.int64(0) })
+            return (Set(try connection.select("SELECT id \(rows)", [.int64(first)]) { $0.int64(0) }), first)
         }
     }
 
-    package func erasure(_ id: Erasure.ID) async throws(StoreError) -> Erasure? {
-        try await store.read("reading a deletion") { connection in
-            let sql = "SELECT body FROM erasures WHERE id = $1 AND finished = 1"
-            return try connection.select(sql, [.int64(id)]) { ErasureTable.row($0) }.first
+    package func deed(_ id: Deed.ID) async throws(StoreError) -> Deed? {
+        try await store.read("reading a deletion or an import") { connection in
+            let sql = "SELECT body FROM deeds WHERE id = $1 AND finished = 1"
+            return try connection.select(sql, [.int64(id)]) { DeedTable.row($0) }.first
         }
     }
 
     package func begin(_ erasure: Erasure) async throws(StoreError) {
-        try await store.write("noting a deletion") { connection in
-            _ = try Self.insert(erasure, connection)
-            try connection.run(
-                "UPDATE erasures SET body = $1 WHERE id < $2 AND length(body) > \(Self.keptBytesMax)",
-                [.bytes([0]), .int64(Erasure.firstRemembered(at: erasure.time))])
+        try await store.write("noting a deletion") {
+            _ = try DeedTable.insert(.erasure(erasure), isFinished: false, $0)
         }
-    }
-
-    private static func insert(_ erasure: Erasure, _ connection: Base.Connection) throws -> Bool {
-        let sql =
-            "INSERT INTO erasures (id, device, time, body, finished) VALUES ($1, $2, $3, $4, 0) ON CONFLICT DO NOTHING"
-        return try connection.run(sql, ErasureTable.values(erasure)) > 0
     }
 
     package func finish(_ erasure: Erasure) async throws(StoreError) {
         let count = try await store.write("finishing a deletion") { connection in
             try connection.run(
-                "UPDATE erasures SET finished = 1, time = $3, body = $4 WHERE id = $1 AND device = $2",
-                ErasureTable.values(erasure))
+                "UPDATE deeds SET finished = 1, time = $3, body = $4 WHERE id = $1 AND device = $2",
+                DeedTable.values(.erasure(erasure)))
         }
         guard count > 0 else { throw StoreError(.unavailable, "the store went back during the deletion: delete again") }
     }
 
-    package func redo(_ erasure: Erasure) async throws(StoreError) {
+    package func redo(_ deed: Deed) async throws(StoreError) {
+        switch deed {
+        case .erasure(let erasure): try await deleteAgain(erasure)
+        case .note(let row): try await store.write("noting an import again") { try ImportTable.write(row, $0) }
+        }
+    }
+
+    private func deleteAgain(_ erasure: Erasure) async throws(StoreError) {
         let device = try await store.device(erasure.device)
         let readings = erasure.choice == nil ? try await readings(of: device, ifAllUntil: erasure.time) : nil
         let reason = "repeats the deletion of \(erasure.time), which the store had lost"
         let isNew = try await store.write("repeating a deletion") { connection in
             try Base.stopCommits(connection)
-            let isNew = try Self.insert(erasure, connection)
+            let isNew = try DeedTable.insert(.erasure(erasure), isFinished: false, connection)
             if isNew {
                 let decision: AuditRow.Decision = erasure.choice == nil ? .delete : .drop
                 try connection.audit(decision, job: AuditRow.operatorJob, of: erasure.device, reason, nil)
             }
-            if erasure.choice == nil, try ErasureTable.isUnfinished(erasure.id, connection) {
+            if erasure.choice == nil, try DeedTable.isUnfinished(erasure.id, connection) {
                 try Base.entomb(Tombstone(device: erasure.device, time: erasure.time), ifItHas: readings, connection)
             }
             return isNew

@@ -24,21 +24,30 @@ package final class StoreProof: Sendable {
             """
             CREATE TABLE marks (
                 node text PRIMARY KEY, count bigint NOT NULL, time \(time) NOT NULL, since \(time) NOT NULL,
-                lost bigint NOT NULL);
-            CREATE TABLE erasures (
-                id bigint PRIMARY KEY, device text NOT NULL, time \(time) NOT NULL, finished bigint NOT NULL,
+                lost bigint NOT NULL, step \(bytes));
+            CREATE TABLE deeds (
+                id bigint PRIMARY KEY, device text, time \(time), finished bigint NOT NULL,
                 body \(bytes) NOT NULL);
-            CREATE INDEX erasures_time ON erasures (time)
+            CREATE INDEX deeds_time ON deeds (time)
             """
         )
     }
 
     package func opened(_ flock: FlockID) { state.withLock { $0.flock = flock } }
 
-    /// Advances the node's mark and selects its count, if the store continues what the node saw. Nil without a mark.
+    /// Advances the node's mark and selects its count, if the store continues what the node saw. A node's first write
+    /// makes its mark. Nil in a process that is no node.
     package func statement(at time: Instant) -> SQLStatement? {
         let sight = state.withLock { $0.sight }
-        guard sight.count > 0 else { return nil }
+        guard !sight.node.isEmpty else { return nil }
+        guard sight.count > 0 else {
+            return (
+                """
+                INSERT INTO marks (time, since, node, count, lost) VALUES ($1, $1, $2, $3, 0) ON CONFLICT (node) DO UPDATE
+                SET time = $1, since = $1, count = CASE WHEN marks.count < $3 THEN $3 ELSE marks.count + 1 END RETURNING count
+                """, [.time(time), .text(sight.node), .int64(time.microseconds)]
+            )
+        }
         return (
             """
             UPDATE marks SET count = count + 1, time = $1 WHERE node = $2 AND count >= $3

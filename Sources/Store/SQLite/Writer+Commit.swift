@@ -85,8 +85,8 @@ private struct SQLiteCommitStep {
     private var connection: SQLiteConnection { tables.connection }
 
     mutating func store(_ whole: StoreTransaction) throws(StoreError) {
-        let newest = try connection.int64(ErasureTable.newest).map(Instant.init(microseconds:))
-        let transaction = try ErasureTable.sift(whole, newest: newest, now: SystemClock().instant, connection)
+        let newest = try connection.int64(DeedTable.newest).map(Instant.init(microseconds:))
+        let transaction = try DeedTable.sift(whole, newest: newest, now: SystemClock().instant, connection)
         discarded = UInt64(whole.readingsCount - transaction.readingsCount)
         guard let oldest = transaction.batches.map(\.readings.receivedAt).min() else { return }
         let tombstones = try Tombstones(connection, since: oldest)

@@ -24,12 +24,13 @@ enum HTTPAssembly {
 
     static func door(
         _ settings: NodeSettings, setup: SetupBook? = nil, modbus: (any ModbusControl)? = nil,
-        store: (any ReadingStore)? = nil, logger: Logger
+        store: (any ReadingStore)? = nil, witness: (any StoreWitness)? = nil, logger: Logger
     ) throws -> Door {
         var http = HTTPSettings(host: settings.http.host, port: settings.http.port)
         (http.setup, http.modbus, http.publicURL) = (setup, modbus, settings.publicURL)
         http.uploads = UploadReading(folder: settings.dataDirectory).read
         if let store, let notes = ImportTable.notes(in: store) { http.imports = (store, notes) }
+        http.witness = witness
         http.retention = settings.retention?.microseconds
         http.signOnProxy = SignOnProxy(addresses: settings.authProxies, header: settings.authHeader)
         http.origins = settings.cors

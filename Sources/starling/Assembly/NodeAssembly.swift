@@ -50,7 +50,9 @@ enum NodeAssembly {
             logger: logger)
         let setup = SetupAssembly.book(
             settings, store: store, receivers: receivers, broker: inputs.broker, logger: logger)
-        let door = try HTTPAssembly.door(settings, setup: setup, modbus: inputs.modbus, store: store, logger: logger)
+        let door = try HTTPAssembly.door(
+            settings, setup: setup, modbus: inputs.modbus, store: store, witness: node.storeGuard?.witness,
+            logger: logger)
         let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
         let fetching = SourceService(

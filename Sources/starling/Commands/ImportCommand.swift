@@ -34,6 +34,9 @@ struct ImportCommand: AsyncParsableCommand {
     @Flag(help: "Delete what the import of these files added. Give the options of the import, and an admin key.")
     var undo = false
 
+    @Flag(help: "With --undo: delete every stored reading that equals one in the files, also if a device sent it.")
+    var allEqual = false
+
     @Option(
         help: .init(
             "The device's id or name (default: its column, or the file's name), or one of several to select.",
@@ -55,6 +58,7 @@ struct ImportCommand: AsyncParsableCommand {
     func validate() throws {
         _ = try file.options(for: .importing, device: device, type: type)
         _ = try server()
+        if allEqual, !undo { throw ValidationError("--all-equal needs --undo") }
     }
 
     func run() async throws {
@@ -89,16 +93,24 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func remove(_ readings: SortedReadings, of files: HistoryFiles) async throws {
         var undo = ImportUndo(readings, of: files, at: try server().base)
+        undo.takesAllEqual = allEqual
         let done = try await undo.perform()
         StandardOutput.put("Deleted \(done.deleted) of the \(files.extent.count) readings in the files.")
         if done.kept > 0 { StandardOutput.put("Kept \(done.kept) that this import is not known to have added.") }
+        if let warning = done.warning { throw Failure("\(warning). Then run the command again") }
+        if done.kept > 0, !done.announced {
+            let advice =
+                "Give the same options as for the import, or add --all-equal to delete these readings whoever sent them"
+            guard done.deleted > 0 else { throw Failure("the node has no note of this import. \(advice)") }
+            StandardError.put("The node has no note of this import. \(advice).")
+        }
         guard done.deleted > 0 else {
             if done.kept > 0 { return }
             throw Failure("the node has none of them. Give the same options as for the import, also --time-zone")
         }
-        if !done.announced {
+        if undo.takesAllEqual {
             StandardError.put(
-                "The node had no note of this import, so it may have deleted equal readings of other senders. Importing the files brings them back."
+                "The node may have deleted equal readings of other senders. Importing the files brings them back."
             )
         }
         StandardError.put("If a series has learned from them, relearn it on its device's page.")

@@ -30,7 +30,7 @@ struct SalvageCommand: AsyncParsableCommand {
         "models": "trained models; nodes train new ones", "latest": "last values and what is usual",
         "silences": "past silences", "setup": "people, keys and receivers; nodes set them again from their copies",
         "journal": "notes, planned work, saved views and strikes; struck readings count again",
-        "imports": "what was there before an import; its undo deletes that too",
+        "imports": "what was there before an import; its undo then needs --all-equal",
         "devices": "when devices were first heard; whole devices if their index is damaged too",
         "series": "whole series, if their index is damaged too", "flock": "the flock's id; it gets a new one",
     ]

@@ -8,6 +8,7 @@ struct ImportUndo {
         var deleted = 0
         var kept = 0
         var announced = true
+        var warning: String?
     }
 
     private struct Announced: Decodable { let warning: String? }
@@ -23,6 +24,8 @@ struct ImportUndo {
     private let start = ContinuousClock.now
     private var parts: ImportParts
     private var hasContact = false
+    /// Whether the undo takes all equal readings, whoever sent them. A node of release 0.3 can do nothing else.
+    var takesAllEqual = false
 
     init(_ readings: SortedReadings, of files: HistoryFiles, at url: String) {
         (self.url, total, parts) = (url, files.extent.count, ImportParts(readings, of: files.entries))
@@ -40,7 +43,7 @@ struct ImportUndo {
             // A proxy may pass only the routes that take readings.
             guard ![403, 404, 405, 413].contains(status) else {
                 warning =
-                    "\(url) takes no note of this import (\(status)), so an undo would also delete equal readings that were there before"
+                    "\(url) takes no note of this import (\(status)), so an undo cannot tell its readings from equal ones that were there before"
                 return
             }
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
@@ -59,7 +62,7 @@ struct ImportUndo {
                 let done = try await undo(part)
                 all = Counts(
                     deleted: all.deleted + done.deleted, kept: all.kept + done.kept,
-                    announced: all.announced && done.announced)
+                    announced: all.announced && done.announced, warning: all.warning ?? done.warning)
             } catch {
                 throw Failure("stopped after deleting \(all.deleted) readings: \(error). Then run the command again")
             }
@@ -70,9 +73,11 @@ struct ImportUndo {
     }
 
     private mutating func undo(_ part: ImportPart) async throws -> Counts {
-        let answer = try await send(part, to: "undo")
-        guard [404, 405].contains(answer.status) else { return try decode(answer) }
-        // A node of release 0.3 can only delete listed readings.
+        if !takesAllEqual {
+            let answer = try await send(part, to: "undo")
+            guard [404, 405].contains(answer.status) else { return try decode(answer) }
+            takesAllEqual = true
+        }
         var done = Counts(announced: false)
         for list in part.series {
             let lines = list.times.indices.map {

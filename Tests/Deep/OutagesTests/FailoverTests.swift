@@ -81,6 +81,7 @@ extension Serial {
             try wait("the replica", flock) { try replica.run("SELECT pg_last_wal_replay_lsn() >= '\(written)'") == "t" }
             stream.hold()
 
+            try importOverLiveReadings(flock)
             try loads[1].send(120, to: flock)
             try deleteBehindTheLastNode(of: flock)
             try post("sump", 99, to: first)
@@ -98,7 +99,8 @@ extension Serial {
             for index in loads.indices { try loads[index].sendRest(to: flock) }
 
             try expectDeletions(in: flock)
-            for device in ["tank", "sump"] { try ask(first, "DELETE", "/devices/" + device) }
+            try expectUndo(flock)
+            for device in ["tank", "sump", "silo"] { try ask(first, "DELETE", "/devices/" + device) }
             #expect(
                 try replica.keys(in: database)
                     == loads.reduce(KeySum()) { $0 + $1.traffic.keys(of: Array(0..<$1.next)) })
@@ -132,6 +134,74 @@ extension Serial {
             try wait("one history", flock) {
                 try flock.running.allSatisfy { try values(of: "tank", at: $0) == [1, 2, 3] }
             }
+        }
+
+        /// The store loses live readings, an import that repeats them, and then the undo too.
+        @Test(arguments: [false, true]) func anUndoHoldsOverSteps(isCrash: Bool) throws {
+            let flock = try FlockProcess(2, folder: TemporaryFolder())
+            let backup = try backUp(flock)
+            func stepBack() throws {
+                for index in flock.nodes.indices { if isCrash { flock.kill(index) } else { _ = try flock.stop(index) } }
+                try backup.copy(to: StoreFiles(database: flock.places[0].database))
+                try flock.startAll()
+            }
+            try flock.startAll()
+            try importOverLiveReadings(flock)
+            try stepBack()
+            try expectUndo(flock)
+            try wait(for: "has gone back", flock)
+            let list = try JSONSerialization.jsonObject(with: Data(flock.running[0].get("/alarms").body)) as? [Any]
+            #expect(list?.count { "\($0)".contains("has gone back") } == 1)
+            try stepBack()
+            try wait(for: "send them once more", flock)
+            #expect(try runImport(flock, at: 0, "--undo").contains("Deleted 0 of"))
+            #expect(try values(of: "silo", at: flock.running[0]) == [7])
+        }
+
+        private func runImport(_ flock: FlockProcess, at index: Int, _ options: String...) throws -> String {
+            let text = "time,level\n" + (0..<9).map { "170000000\($0),\($0)\n" }.joined()
+            let (file, url) = (try flock.folder.write(text, to: "silo.csv"), "127.0.0.1:\(flock.running[index].port)")
+            let result = try ChildProcess.run(Programs.starling(), ["import", "--url", url, file] + options)
+            return result.output + result.errors
+        }
+
+        private func importOverLiveReadings(_ flock: FlockProcess) throws {
+            let live = #"{"device_id":"silo","timestamp":1700000007,"metrics":[{"type":"level","value":7}]}"#
+            try ask(flock.running[1], "POST", "/data", live)
+            #expect(try runImport(flock, at: 0).contains("imported 9"))
+        }
+
+        private func expectUndo(_ flock: FlockProcess) throws {
+            let said = try runImport(flock, at: 1, "--undo")
+            #expect(said.contains("Deleted 8 of"))
+            #expect(try values(of: "silo", at: flock.running[0]) == [7])
+        }
+
+        @Test func aSettingIsMarkedOnDiskBeforeItsAnswer() throws {
+            let flock = try FlockProcess(1, folder: TemporaryFolder())
+            try flock.startAll()
+            let marks = try (0..<5).map {
+                try ask(flock.running[0], "PUT", "/limits/full", #"{"type":"level","high":\#($0)}"#)
+                return FileManager.default.contents(atPath: flock.places[0].dataFolder + "/mark")
+            }
+            #expect(Set(marks).count == marks.count)
+        }
+
+        @Test(.needs(.postgres)) func aNodeOnTheNewPrimaryOpensWhenTheOldOneStops() throws {
+            let primary = try PostgresServer(try #require(PostgresPrograms.found))
+            let (database, flock) = try (primary.database(), FlockProcess(2, folder: TemporaryFolder()))
+            flock.useAddress(primary.address(database))
+            try flock.start([0])
+            try post("tank", 1, to: flock.running[0])
+            let replica = try PostgresServer(following: primary, through: primary.port)
+            _ = try replica.run("SELECT pg_promote()")
+            flock.useEndpoints(at: 1, store: replica.address(database))
+            try flock.start([1])
+            try wait(for: "two primaries, stop the old one", in: "/system", flock)
+            try ask(flock.running[1], "POST", "/data", #"{"device_id":"tank","metrics":[{"type":"level","value":2}]}"#)
+            primary.kill()
+            try wait("the history", flock) { try values(of: "tank", at: flock.running[1]) == [1, 2] }
+            replica.stop()
         }
 
         /// Lets the nodes start in turn, and copies the store with their first readings.

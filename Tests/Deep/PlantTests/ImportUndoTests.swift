@@ -34,7 +34,38 @@ extension Serial {
             #expect(try run("--undo").contains("Deleted 624 of"))
             #expect(try node.get("/devices/d").text.contains(#""readings":576"#))
             _ = try post("/data", "application/x-ndjson", live[0].replacing(#""d""#, with: #""e""#))
-            #expect(try page("undo&device=e").contains(#""changed":2,"announced":false"#))
+            #expect(try page("undo&device=e").contains(#""changed":0,"kept":2,"announced":false"#))
+            #expect(try run("--undo", "--device", "e").contains("Deleted 0 of"))
+            #expect(try run("--undo", "--device", "e", "--all-equal").contains("Deleted 2 of"))
+        }
+
+        @Test(.needs(.releasedData), .needs(.xz)) func anImportOfTheLastReleaseGoesAndLiveReadingsStay() throws {
+            let flock = try FlockProcess(1, folder: TemporaryFolder())
+            let (old, new) = (flock.folder.file("old"), try Programs.starling())
+            // A node starts only beside the files of a page.
+            let unpack =
+                #"xz -dc "$0"/r3-*-starling.xz >"$1" && chmod +x "$1" && cp -RL "${2%/*}"/*API.resources "${1%/*}""#
+            _ = try ChildProcess.run("/bin/sh", ["-c", unpack, try #require(Inputs.released), old, new])
+            let now = Int(Date().timeIntervalSince1970)
+            func run(_ program: String, hoursAgo: Range<Int>, _ options: String...) throws -> String {
+                let text = "time,t\n" + hoursAgo.reversed().map { "\(now - 3_600 * $0),4.5\n" }.joined()
+                let (file, url) = (try flock.folder.write(text, to: "d.csv"), "127.0.0.1:\(flock.running[0].port)")
+                return try ChildProcess.run(program, ["import", "--url", url, file] + options).output
+            }
+            flock.useBinary(old, at: 0)
+            try flock.startAll()
+            _ = try HTTPConnection(port: flock.running[0].port).ask(
+                "POST", "/data", headers: [("Content-Type", "application/json")],
+                body: Array(#"{"device_id":"d","timestamp":\#(now),"metrics":[{"type":"t","value":4.5}]}"#.utf8))
+            #expect(try run(old, hoursAgo: 0..<50).contains("imported 50"))
+            _ = try flock.stop(0)
+            flock.useBinary(new, at: 0)
+            try flock.startAll()
+            #expect(try run(new, hoursAgo: 100..<150).contains("imported 50"))
+            for never in [0..<1, 0..<60, 110..<120] {
+                #expect(try run(new, hoursAgo: never, "--undo").contains("Deleted 0 of"))
+            }
+            #expect(try run(new, hoursAgo: 0..<50, "--undo").contains("Deleted 49 of"))
         }
 
         @Test func aWrongImportGoesAndTheReadingsAtItsTimesStay() throws {

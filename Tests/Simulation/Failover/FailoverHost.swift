@@ -11,6 +11,8 @@ final class FailoverHost: StoreWatchHome, @unchecked Sendable {
         let link: SteppingLink
         let watch: StoreWatch
         var kept = KeptSegments()
+        /// Since when this run has reported each alarm.
+        var reported: [Instant: Moment] = [:]
         /// The store's `stepsCount` when this run last asked for its checkpoint, and the erasures that it knew then.
         var checked: (stepsCount: Int, erasures: Set<Erasure.ID>) = (-1, [])
 
@@ -21,8 +23,6 @@ final class FailoverHost: StoreWatchHome, @unchecked Sendable {
 
     let name: String
     private(set) var life: Life?
-    /// The settings written since the last look, whose marks the data folder may lack.
-    var unsaved: [Instant] = []
     private unowned let world: FailoverWorld
     private var folder: VirtualFolder
     private var memory: [UInt8] = []
@@ -38,11 +38,11 @@ final class FailoverHost: StoreWatchHome, @unchecked Sendable {
     private var bases: [LogPosition] { folder.segments.map(\.base) }
 
     func save(_ memory: StoreMemory) { if world.fault != .memoryNotSaved { self.memory = Self.bytes(memory.encode) } }
-    func save(_ erasure: Erasure?, as id: Erasure.ID) { erasures[id] = erasure.map { Self.bytes($0.encode) } }
+    func save(_ deed: Deed?, as id: Deed.ID) { erasures[id] = deed.map { Self.bytes($0.encode) } }
     func sync() {}
 
-    func erasure(_ id: Erasure.ID) -> Erasure? {
-        try? ByteReader.read(all: erasures[id] ?? []) { reader throws(FormatError) in try Erasure(decoding: &reader) }
+    func deed(_ id: Deed.ID) -> Deed? {
+        try? ByteReader.read(all: erasures[id] ?? []) { reader throws(FormatError) in try Deed(decoding: &reader) }
     }
 
     private static func bytes(_ encode: (inout ByteWriter) -> Void) -> [UInt8] {
@@ -59,7 +59,7 @@ final class FailoverHost: StoreWatchHome, @unchecked Sendable {
         }
         let life = Life(
             IngestCore(log: log, writer: writer, node: name, limits: world.limits), link,
-            StoreWatch(node: name, store: link, home: self, memory: found, erasures: Set(erasures.keys)))
+            StoreWatch(node: name, store: link, home: self, memory: found, deeds: Set(erasures.keys)))
         if let sight = found?.sight, sight.log == log.id {
             life.kept.note(stored: sight.position, bases: bases, now: moment)
         }
@@ -70,10 +70,7 @@ final class FailoverHost: StoreWatchHome, @unchecked Sendable {
         tick(life)
     }
 
-    func crash() {
-        life = nil
-        world.oracle.excuse(settings: exchange(&unsaved, with: []))
-    }
+    func crash() { life = nil }
 
     private func later(_ least: Int64, _ most: Int64, _ event: @escaping (Life) async -> Void) {
         guard let life else { return }
@@ -87,9 +84,12 @@ final class FailoverHost: StoreWatchHome, @unchecked Sendable {
 
     private func look(_ life: Life) async {
         let view = try? await life.watch.look()
-        unsaved = []
-        if let step = await life.watch.step { world.oracle.hear(step) }
-        if view != nil { try? await life.watch.shareErasures() }
+        if let step = await life.watch.alarm?.step {
+            let since = life.reported[step.noticed] ?? moment
+            life.reported[step.noticed] = since
+            world.oracle.hear(step, isAlarm: moment.microseconds(since: since) >= StepAlarm.patience)
+        }
+        if view != nil { try? await life.watch.shareDeeds() }
         later(1_000_000, 1_100_000, look)
     }
 

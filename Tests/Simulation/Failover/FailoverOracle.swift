@@ -14,29 +14,30 @@ struct FailoverOracle {
     private var deletions: [Deletion] = []
     private var settings: [Instant] = []
     private var told: Set<StepBack> = []
-    private var excusedSettings: Set<Instant> = []
-    private var excusedReadings: Set<Int> = []
+    private var alarms: Set<Instant> = []
+    private var exposed: Set<Int> = []
 
     mutating func accept(_ entries: [SteppingStore.Entry]) { accepted.formUnion(entries) }
     mutating func note(settingAt time: Instant) { settings.append(time) }
-    mutating func hear(_ step: StepBack) { told.insert(step) }
+
+    mutating func hear(_ step: StepBack, isAlarm: Bool) {
+        told.insert(step)
+        if isAlarm { alarms.insert(step.noticed) }
+    }
 
     mutating func note(_ erasure: Erasure, of numbers: [Int], isConfirmed: Bool) {
         deletions.append(Deletion(erasure: erasure, numbers: Set(numbers), isConfirmed: isConfirmed))
     }
 
-    /// A node cannot tell of a write whose mark never reached its data folder.
-    mutating func excuse(settings: [Instant]) { excusedSettings.formUnion(settings) }
-
     /// A repeated deletion also takes a reading that was sent again and reached the store before the repetition.
-    /// - Parameter known: the erasures that the committing node had to repeat first. They excuse nothing.
+    /// - Parameter known: the erasures that the committing node had to repeat first. They must take nothing.
     mutating func commit(_ entries: [SteppingStore.Entry], _ store: SteppingStore, knowing known: Set<Erasure.ID>) {
         for one in deletions
         where one.isConfirmed && store.tables.erasures[one.erasure.id]?.isFinished != true
             && !known.contains(one.erasure.id)
         {
             let later = entries.filter { $0.receivedAt > one.erasure.time }
-            excusedReadings.formUnion(one.numbers.intersection(later.map(\.number)))
+            exposed.formUnion(one.numbers.intersection(later.map(\.number)))
         }
     }
 
@@ -51,15 +52,16 @@ struct FailoverOracle {
         if hasRoom, report.lostCount > 0 { report.problems.append("readings are lost although the logs had room") }
         if counted > 0, !told.contains(where: { $0.lost > 0 }) { report.problems.append("a loss is untold") }
         if store.stepsCount == 0, !told.isEmpty { report.problems.append("a step is told that never was") }
+        if store.stepsCount == 1, alarms.count > 1 { report.problems.append("one step has raised several alarms") }
         for (number, entries) in Dictionary(grouping: accepted, by: \.number).sorted(by: { $0.key < $1.key }) {
             let own = deletions.filter { $0.numbers.contains(number) }
             let tried = own.map(\.erasure.time).max() ?? .epoch
             let deleted = own.filter(\.isConfirmed).map(\.erasure.time).max() ?? .epoch
             if tables.readings.rows[number] != nil {
                 if entries.allSatisfy({ $0.receivedAt <= deleted }) { report.problems.append("\(number) came back") }
-            } else if entries.contains(where: { $0.receivedAt > tried && tables.passed.contains($0) }) {
-                if excusedReadings.contains(number) {
-                    report.excusedReadings += 1
+            } else if let last = entries.filter(tables.passed.contains).map(\.receivedAt).max(), last > tried {
+                if exposed.contains(number), told.contains(where: { $0.hasRepeatedDeletions && last <= $0.to }) {
+                    report.deletedAgainCount += 1
                 } else {
                     report.problems.append("\(number) has vanished")
                 }
@@ -67,11 +69,7 @@ struct FailoverOracle {
         }
         for time in settings
         where !tables.settings.contains(time) && !told.contains(where: { $0.from <= time && time <= $0.to }) {
-            if excusedSettings.contains(time) {
-                report.excusedSettings += 1
-            } else {
-                report.problems.append("the setting of \(time) is gone, and in no span that was told")
-            }
+            report.problems.append("the setting of \(time) is gone, and in no span that was told")
         }
         return report
     }

@@ -15,8 +15,8 @@ package final class FailoverWorld {
         package var problems: [String] = []
         package var stepsCount = 0
         package var lostCount = 0
-        package var excusedReadings = 0
-        package var excusedSettings = 0
+        /// The readings that were sent again and fell to a repeated deletion, of which an alarm has told.
+        package var deletedAgainCount = 0
     }
 
     static let metric = Metric(unchecked: "t")
@@ -122,12 +122,11 @@ package final class FailoverWorld {
         host.tell(.offered([.init(request: .init(UInt64(moment.microseconds)), batch: batch)]))
     }
 
-    private func changeSetting(on host: FailoverHost) {
+    private func changeSetting(on host: FailoverHost) async {
         guard let link = host.life?.link, (try? link.advanceMark()) != nil else { return }
         store.tables.settings.insert(time)
         oracle.note(settingAt: time)
-        host.unsaved.append(time)
-        if link.withSight({ _ in }).count == 0 { oracle.excuse(settings: [time]) }
+        await host.life?.watch.save()
     }
 
     private func delete(on host: FailoverHost) async {

@@ -87,7 +87,14 @@ final class SteppingLink: ContinuityStore, @unchecked Sendable {
 
     func advanceMark() throws(StoreError) {
         let view = try view(of: [sight.log])
-        guard sight.count > 0, var mark = view.marks[sight.node],
+        guard sight.count > 0 else {
+            let (old, time) = (view.marks[sight.node], world.time)
+            sight.count = max((old?.count ?? 0) + 1, time.microseconds)
+            store.tables.marks[sight.node] = StoreMark(
+                count: sight.count, time: time, since: time, lost: old?.lost ?? 0)
+            return
+        }
+        guard var mark = view.marks[sight.node],
             sight.isContinued(by: view) || world.fault == .markWithoutProof
         else { return }
         (mark.count, mark.time) = (mark.count + 1, world.time)
@@ -101,15 +108,22 @@ final class SteppingLink: ContinuityStore, @unchecked Sendable {
         return true
     }
 
-    func erasures(from first: Erasure.ID, unless known: Set<Erasure.ID>) throws(StoreError) -> Set<Erasure.ID>? {
-        try store.reach()
-        let ids = Set(store.tables.erasures.filter(\.value.isFinished).keys)
-        return ids == known ? nil : ids
+    func show(_ step: StepBack) throws(StoreError) {
+        try advanceMark()
+        store.tables.marks[sight.node]?.step = step
     }
 
-    func erasure(_ id: Erasure.ID) throws(StoreError) -> Erasure? {
+    func deeds(from first: Deed.ID, unless known: Set<Deed.ID>) throws(StoreError) -> (
+        ids: Set<Deed.ID>, first: Deed.ID
+    )? {
         try store.reach()
-        return store.tables.erasures[id].flatMap { $0.isFinished ? $0.erasure : nil }
+        let ids = Set(store.tables.erasures.filter(\.value.isFinished).keys)
+        return ids == known ? nil : (ids, first)
+    }
+
+    func deed(_ id: Deed.ID) throws(StoreError) -> Deed? {
+        try store.reach()
+        return store.tables.erasures[id].flatMap { $0.isFinished ? .erasure($0.erasure) : nil }
     }
 
     func begin(_ erasure: Erasure) throws(StoreError) {
@@ -123,7 +137,8 @@ final class SteppingLink: ContinuityStore, @unchecked Sendable {
         store.tables.erasures[erasure.id] = (erasure, true)
     }
 
-    func redo(_ erasure: Erasure) throws(StoreError) {
+    func redo(_ deed: Deed) throws(StoreError) {
+        guard let erasure = deed.asErasure else { return }
         try begin(erasure)
         try advanceMark()
         if store.tables.erasures[erasure.id]?.isFinished == false, world.fault != .deletionNotRepeated {

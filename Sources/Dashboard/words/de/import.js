@@ -1,8 +1,8 @@
 // German for names and imports.
 
 export const files = {
-  "The readings that the import of this file added are deleted. If the node has no note of that import, as after one with Starling 0.3, equal readings of other senders go too. Devices stay.": "Die Messwerte, die der Import dieser Datei hinzugefügt hat, werden gelöscht. Hat der Knoten diesen Import nicht vermerkt, etwa nach einem mit Starling 0.3, trifft das auch gleiche Messwerte anderer Absender. Die Geräte bleiben.",
-  " The node had no note of this import, so it may have deleted equal readings of other senders. Importing the file brings them back.": " Der Knoten hatte diesen Import nicht vermerkt und hat daher vielleicht gleiche Messwerte anderer Absender gelöscht. Ein Import der Datei bringt sie zurück.",
+  "The readings that the import of this file added are deleted. Devices stay.": "Die Messwerte, die der Import dieser Datei hinzugefügt hat, werden gelöscht. Die Geräte bleiben.",
+  " The node has no note of this import. Use the same options as for the import. The command starling import --undo --all-equal deletes these readings whoever sent them.": " Der Knoten hat diesen Import nicht vermerkt. Verwenden Sie dieselben Optionen wie beim Import. Der Befehl starling import --undo --all-equal löscht diese Messwerte, gleich wer sie gesendet hat.",
   " Kept {} that this import is not known to have added.": " Behalten, weil nicht nachweislich aus diesem Import: {}.",
   "Stopped: {}. When that is mended, run it again.": "Angehalten: {}. Starten Sie erneut, wenn das behoben ist.",
   "Interrupted after {} of {}. Run it again to be sure that it is complete{}.": "Unterbrochen bei {} (insgesamt {}). Starten Sie erneut, damit sicher nichts fehlt{}.",

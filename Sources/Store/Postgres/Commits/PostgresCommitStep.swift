@@ -79,7 +79,7 @@ struct PostgresCommitStep {
     }
 
     private static let readFlock = Link.Statement(
-        "SELECT \(NameCache.stamp), (SELECT max(time) FROM tombstones), now(), (\(ErasureTable.newest)) FROM flock")
+        "SELECT \(NameCache.stamp), (SELECT max(time) FROM tombstones), now(), (\(DeedTable.newest)) FROM flock")
 
     /// Stores the readings, given what `readFlock` found.
     private mutating func open(_ flock: Rows) throws(Failure) {
@@ -88,7 +88,7 @@ struct PostgresCommitStep {
         }
         link.names.align(stamp: flock.text(0, 0))
         let count = transaction.readingsCount
-        transaction = try ErasureTable.sift(
+        transaction = try DeedTable.sift(
             transaction, newest: flock.timeIfAny(0, 3), now: SystemClock().instant, link)
         discarded = UInt64(count - transaction.readingsCount)
         try store(newestTombstone: flock.isNull(0, 1) ? nil : flock.time(0, 1))

@@ -7,7 +7,7 @@ extension PostgresStore {
         guard let found = try await SpanDeletion(choice, in: self) else { return nil }
         let chunks = chunks
         return try await write("deleting readings") { link in
-            guard try ErasureTable.isUnfinished(choice.erasure, link) else { return nil }
+            guard try DeedTable.isUnfinished(choice.erasure, link) else { return nil }
             var part = found
             let start = part.span.lowerBound
             let end = try chunks.map(link).end(ofChunks: PostgresLimits.sweptChunksMax, from: start)

@@ -12,7 +12,7 @@ enum PostgresMigrations {
         "devices", "series", "reading_counts", "deleted_series", "model_ids", "readings", "outlines", "latest",
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
-        "faults", "link_key", "setup", "journal", "marks", "erasures", "imports",
+        "faults", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.

@@ -124,7 +124,7 @@ extension SQLiteStore {
             let times = ClosedRange(from: part.span.lowerBound, to: part.span.upperBound)
         else { return nil }
         let count = try await write("deleting readings") { [damage] connection in
-            guard try ErasureTable.isUnfinished(choice.erasure, connection) else { return 0 }
+            guard try DeedTable.isUnfinished(choice.erasure, connection) else { return 0 }
             let id = try SeriesLookUp.id(of: part.series, connection)
             let count = try ReadingTables(connection, damage: damage).remove(
                 of: id, times, keys: part.keys.map(Set.init))
