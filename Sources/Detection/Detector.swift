@@ -102,17 +102,17 @@ package struct Detector: Hashable, Sendable {
         if evidence.cause == .early, evidence.ratio < NewSeriesLeap.sureFrom, !state.recurrence.includes(time) {
             alarm.holdBack()
         }
-        if doubts(evidence, isRepeated: false, state.picture) { alarm.holdBack() }
+        if doubts(evidence, lasted: nil, state.picture) { alarm.holdBack() }
         state.alarm = alarm
         guard alarm.isTold else { return Self.usual }
         return Assessment(score: alarm.score, reason: state.counter.stands ? .standing : evidence.reason)
     }
 
     /// Whether too little is known of both the series and its metric to tell this leap.
-    private func doubts(_ evidence: Evidence, isRepeated: Bool, _ picture: borrowing SeriesPicture) -> Bool {
+    private func doubts(_ evidence: Evidence, lasted: Seconds?, _ picture: borrowing SeriesPicture) -> Bool {
         guard evidence.cause == .early, id == Self.untrained.id, picture.readings <= DetectorTrainer.readingsCount
         else { return false }
-        return !NewSeriesLeap.isBeyondDoubt(evidence, isRepeated: isRepeated, picture)
+        return !NewSeriesLeap.isBeyondDoubt(evidence, lasted: lasted, picture)
     }
 
     /// Scores a reading during an alarm. The rules go on looking, and a graver fault takes the alarm over.
@@ -123,7 +123,7 @@ package struct Detector: Hashable, Sendable {
         guard var alarm = state.alarm else { return Self.usual }
         let evidence = state.counter.stands ? nil : Rules.check(seen, state.picture)
         if let evidence, alarm.yields(to: evidence, state.picture),
-            !doubts(evidence, isRepeated: true, state.picture)
+            !doubts(evidence, lasted: time.seconds(since: alarm.start), state.picture)
         {
             alarm.turn(to: evidence, state.picture)
             state.alarm = alarm
@@ -165,7 +165,7 @@ package struct Detector: Hashable, Sendable {
             picture.isNew ? NewSeriesLeap.check(value, picture) : OutsideRange.check(value, lasts: false, picture)
         guard let evidence, !state.setPoints.ranges.contains(where: { $0.contains(value) }) else { return Self.usual }
         // The neighbours of a late reading are unknown, so its distance alone decides.
-        guard !doubts(evidence, isRepeated: true, picture) else { return Self.usual }
+        guard !doubts(evidence, lasted: 0, picture) else { return Self.usual }
         return Assessment(score: Self.newsLine, reason: evidence.reason)
     }
 

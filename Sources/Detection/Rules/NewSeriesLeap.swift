@@ -8,20 +8,23 @@ enum NewSeriesLeap: Rule {
     static let sureFrom = 2.5
     /// The multiples of that distance that leave no doubt in a series' first hour, and in the rest of its first day.
     private static let beyondDoubtFrom = (firstHour: 10.0, later: 5.0)
+    /// After so many usual intervals, which is with its fourth reading, a leap is no peak any more.
+    private static let lastingIntervals = 2.5
     /// A machine that works takes at least this many times as much as at rest.
     private static let workTimes = 10.0
 
     /// The stricter test for a metric without a model. On its first day, a series may just show a new part of its routine.
-    /// - Parameter isRepeated: The reading before has leapt too.
-    static func isBeyondDoubt(_ leap: Evidence, isRepeated: Bool, _ picture: borrowing SeriesPicture) -> Bool {
+    /// - Parameter lasted: The time since an earlier reading leapt; nil if this is the first.
+    static func isBeyondDoubt(_ leap: Evidence, lasted: Seconds?, _ picture: borrowing SeriesPicture) -> Bool {
         guard case .unseen(let value, _) = leap.reason else { return true }
         let (usual, age) = (picture.usual, picture.memory.age)
         // It may be one step of a sensor that counts in whole numbers.
         if value == value.rounded(), abs(leap.direction) < SeriesPicture.stepsMin { return false }
         guard age < .day else { return true }
         let hasSwitched = value > workTimes * max(usual.high, -usual.low) || usual.low > workTimes * abs(value)
-        let least = age < .hour ? beyondDoubtFrom.firstHour : beyondDoubtFrom.later
-        return isRepeated && !hasSwitched && leap.ratio >= least
+        guard let lasted, !hasSwitched else { return false }
+        if lasted > lastingIntervals * picture.interval { return leap.ratio >= sureFrom }
+        return leap.ratio >= (age < .hour ? beyondDoubtFrom.firstHour : beyondDoubtFrom.later)
     }
 
     static func check(_ seen: SeriesPicture.Observation, _ picture: borrowing SeriesPicture) -> Evidence? {

@@ -48,6 +48,11 @@ struct LoadTests {
         #expect(results(after: 50, at: level, every: 30, values) == [.learning, .learning])
     }
 
+    @Test(arguments: [(40, 10), (25, 60), (120, 60), (40, 600), (80, 900), (22, 3_600)] as [(Int, Int64)])
+    func aSmallerThawThatLastsNeedsNoModel(count: Int, step: Int64) {
+        #expect(results(after: count, at: -20, every: step, [-13.1, -13.3, -12.9, -13.2]).last == .anomaly)
+    }
+
     @Test func aThawThatArrivesLateNeedsNoModel() {
         var bench = FaultBench(for: 0)
         for index in 0..<100 {
