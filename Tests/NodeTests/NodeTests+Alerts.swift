@@ -9,7 +9,7 @@ import Testing
 
 /// Alerts of one node, with an in-memory store and receiver.
 extension NodeTests {
-    private final class Receiver: AlertPoster {
+    final class Receiver: AlertPoster {
         let targets = [AlertTarget(id: "t", label: "memory")]
         let answers = Mutex<[PostAnswer]>([])
         let content = Mutex<[AlertDelivery]>([])

@@ -56,7 +56,7 @@ actor Alerts {
     private let node: Surroundings
     private let poster: any AlertPoster
     private let logger: Logger
-    private var core: AlertCore
+    private(set) var core: AlertCore
     private let orders: AsyncStream<Order>
     private let ordersInput: AsyncStream<Order>.Continuation
     private let heard: AsyncStream<LiveBatch>
