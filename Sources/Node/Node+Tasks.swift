@@ -19,8 +19,8 @@ extension Node {
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepCopies() }
             group.addTask { await self.comparePeers() }
-            group.addTask { await self.storeDerived() }
-            group.addTask { await self.deriveLate() }
+            group.addTask { await Deriver(node: self).storeDerived() }
+            group.addTask { await Deriver(node: self).deriveLate() }
             group.addTask { await self.retireReplaced() }
         }
     }

@@ -1,4 +1,6 @@
+import Alerting
 import Node
+import Platform
 import Ports
 import Synchronization
 import Telemetry
@@ -22,5 +24,74 @@ extension NodeTests {
         }
         let verdicts = store.content.withLock { $0.readings }
         #expect((256..<300).allSatisfy { verdicts[old[$0]]?.model == ModelID(name: "temperature", version: 1) })
+    }
+
+    private static func tank(_ metric: String) -> Series {
+        Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: metric))
+    }
+
+    /// 300 rows of the metrics `a` and `b`, a minute apart and two days old.
+    private static func rows(before now: Instant) -> ReadingBatch {
+        let readings = (0..<600).map { (index: Int) in
+            let time = now.advanced(byMicroseconds: Int64(index / 2 - 2_880) * 60_000_000)
+            return Reading(series: tank(index % 2 == 0 ? "a" : "b"), time: time, value: Double(index * 7 % 11) / 10)
+        }
+        return ReadingBatch(receivedAt: now, readings: readings).markedAsHistory()
+    }
+
+    private static func deriveSum(on node: Node) async throws {
+        let sum = try #require(Formula(.sum, of: [tank("a").metric, tank("b").metric]))
+        _ = try await node.rename(
+            NameChange(by: .person("anna"), [tank("a").device: [.formula(tank("sum").metric): sum.text]]))
+    }
+
+    @Test(arguments: ["a", "sum"]) func aLimitIsToldWhileItsOwnDevicesHistoryWaits(metric: String) async throws {
+        let (store, receiver, now) = (MemoryStore(), Receiver(), SystemClock().instant)
+        store.content.withLock { $0.modelsHang = true }
+        var limits = AlertLimits()
+        limits.holdBack = 0
+        let live = ["a", "b"].map { Reading(series: Self.tank($0), time: now, value: 9) }
+        try await withNode(store: store, telling: AlertSending(limits: limits, poster: receiver)) { node in
+            try await Self.deriveSum(on: node)
+            let limit = AlarmLimit(id: "l", metric: Self.tank(metric).metric, low: nil, high: 8, patience: 0)
+            _ = try await node.put(limit, by: "anna")
+            try await node.accept(Self.rows(before: now))
+            try await node.accept(ReadingBatch(receivedAt: now, readings: live))
+            try await until { receiver.taken.contains { $0.key.alert == .anomaly(of: Self.tank(metric), from: now) } }
+            #expect(store.content.withLock { $0.readings.isEmpty })
+            store.content.withLock { $0.modelsHang = false }
+            try await until { store.content.withLock { $0.readings.count } == 903 }
+        }
+    }
+
+    /// The requests end in the middle of a row. A slow node has them all in its log before any derived reading.
+    @Test(arguments: [false, true]) func timingChangesNoVerdictOfDerivedHistory(isLive: Bool) async throws {
+        let now = SystemClock().instant
+        let (rows, pump) = (
+            Self.rows(before: now), Series(device: DeviceID(unchecked: "pump"), metric: Self.tank("sum").metric)
+        )
+        // The pump measures the metric that the tank derives, so the two share a first model.
+        let measured = (0..<300).map { Reading(series: pump, time: rows.times[2 * $0], value: rows.values[$0]) }
+        let live = isLive ? ["a", "b"].map { Reading(series: Self.tank($0), time: now, value: 0.5) } : []
+        var outcomes: [[Reading: Verdict]] = []
+        for isSlow in [false, true] {
+            let store = MemoryStore()
+            func wait(for count: Int) async throws {
+                try await until { store.content.withLock { $0.readings.count } == count + (isLive ? 3 : 0) }
+            }
+            try await withNode(store: store) { node in
+                try await Self.deriveSum(on: node)
+                if isLive { try await node.accept(ReadingBatch(receivedAt: now, readings: live)) }
+                try await wait(for: 0)
+                store.content.withLock { $0.modelsHang = isSlow }
+                for part in [0..<541, 541..<600] { try await node.accept(rows.slice(part)) }
+                if !isSlow { try await wait(for: 900) }
+                try await node.accept(ReadingBatch(receivedAt: now, readings: measured).markedAsHistory())
+                store.content.withLock { $0.modelsHang = false }
+                try await wait(for: 1_200)
+            }
+            outcomes.append(store.content.withLock { $0.readings })
+        }
+        #expect(outcomes[0].count { outcomes[1][$0.key] != $0.value } == 0)
     }
 }

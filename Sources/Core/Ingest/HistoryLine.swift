@@ -4,7 +4,7 @@ import Telemetry
 /// The line in which history waits, first for the log and then for its verdicts (docs/develop/decisions/0061).
 ///
 /// Live readings pass it, except those of a device that has readings in it. These *followers* keep their place, because
-/// the order of a device's readings decides their verdicts.
+/// the order of a device's readings decides their verdicts. Meanwhile the owner's `Lookout` checks their limits.
 struct HistoryLine: Hashable, Sendable {
     private struct Held: Hashable, Sendable {
         let offer: IngestCore.Offer
@@ -82,6 +82,8 @@ struct HistoryLine: Hashable, Sendable {
     var isIdle: Bool { newest.isEmpty }
     var first: Chunk? { begun.last ?? chunks.first }
 
+    func holds(_ device: DeviceID) -> Bool { newest[device].map { $0 >= front } ?? false }
+
     /// Whether a follower has waited for its verdict for too long.
     func isOverdue(in window: EntryWindow, _ limits: IngestLimits, _ now: Moment) -> Bool {
         let oldest = chunks.first { !$0.isHistory }.flatMap { window.index(at: $0.position) }
@@ -93,7 +95,7 @@ struct HistoryLine: Hashable, Sendable {
     mutating func enter(_ entry: IngestEntry) -> Chunk? {
         let (batch, position, all) = (entry.readings, entry.position, 0..<UInt32(entry.readings.count))
         guard batch.holdsHistory || !isIdle else { return Chunk(position: position, readings: Array(all)) }
-        var waits = batch.series.map { newest[$0.device].map { $0 >= front } ?? false }
+        var waits = batch.series.map { holds($0.device) }
         for index in 0..<batch.count where batch.isHistory(index) { waits[Int(batch.seriesIndices[index])] = true }
         for number in waits.indices where waits[number] { newest[batch.series[number].device] = position }
         for number in waits.indices where !waits[number] {

@@ -4,7 +4,7 @@ package import Telemetry
 /// Computes the readings of derived metrics on their device's owner, which sees all operands (docs/develop/decisions/0055).
 package struct Derivation: Sendable {
     /// The newest reading of an operand.
-    package struct Operand: Hashable, Sendable {
+    fileprivate struct Operand: Hashable, Sendable {
         let time: Instant
         let value: Double
         /// For how many microseconds it holds, and how many usually pass until the next; 0 if that is unknown.
@@ -12,6 +12,13 @@ package struct Derivation: Sendable {
         var interval: Int64 = 0
     }
 
+    /// The late operands of one time with which a call has ended. The next call may bring the others.
+    package struct OpenRow: Sendable {
+        fileprivate let time: Instant
+        fileprivate let values: [Metric: Double]
+    }
+
+    private(set) var openRows: [Series: OpenRow] = [:]
     package private(set) var live: [Reading] = []
     package private(set) var history: [Reading] = []
     /// The times of readings that came after newer ones of another operand. Only the store has their partners.
@@ -24,7 +31,9 @@ package struct Derivation: Sendable {
 
     /// Call it before the call is scored.
     /// - Parameter newest: What the owner knows of a series.
-    package init(_ call: ScoreCall, _ names: NameCatalogue, newest: (Series) -> Operand?) {
+    package init(
+        _ call: ScoreCall, _ names: NameCatalogue, after open: [Series: OpenRow] = [:], newest: (Series) -> SeriesState?
+    ) {
         let isWanted = call.series.map { names.formulas[$0.device] != nil }
         var indices: [Series: [Int]] = [:]
         for index in 0..<call.count where isWanted[Int(call.seriesIndices[index])] {
@@ -43,10 +52,25 @@ package struct Derivation: Sendable {
                 }
                 guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { continue }
                 derive(
-                    series, from: arrivals, of: call, known: operands.map(newest),
+                    series, from: arrivals, of: call, known: operands.map { Operand(newest($0)) },
+                    operands: formula.operands, open: open[series],
                     result: Self.result(of: formula, device, names))
             }
         }
+    }
+
+    /// The call that scores `history`. Its origin and positions follow from the operands' call, so a slot knows a retry.
+    package func historyCall(after operands: ScoreCall) -> ScoreCall? {
+        guard !history.isEmpty, let first = operands.positions.min(), let receivedAt = operands.receivedAt.max()
+        else { return nil }
+        let origin = LogID(high: operands.origin.high, low: ~operands.origin.low)
+        var call = ScoreCall(origin: origin, writer: operands.writer, number: operands.number)
+        var draft = CallDraft(capacity: history.count)
+        let batch = ReadingBatch(receivedAt: receivedAt, readings: history).markedAsHistory()
+        // A position from the network may be too large to add to.
+        draft.add(Array(0..<UInt32(batch.count)), of: batch, at: LogPosition(min(first.readings, .max / 2)))
+        _ = draft.fill(&call)
+        return call
     }
 
     /// The readings of a derived series at the times that all its operands have.
@@ -74,12 +98,15 @@ package struct Derivation: Sendable {
 
     private mutating func derive(
         _ series: Series, from arrivals: [(place: Int, index: Int)], of call: ScoreCall, known: [Operand?],
-        result: ([Double]) -> Double?
+        operands: [Metric], open: OpenRow?, result: ([Double]) -> Double?
     ) {
         var known = known
         for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
         {
-            let own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
+            var own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
+            if let open, open.time == time {
+                for (place, metric) in operands.enumerated() { own[place] = own[place] ?? open.values[metric] }
+            }
             let before = own.keys.compactMap { known[$0]?.time }.max()
             let values = known.indices.compactMap {
                 own[$0] ?? known[$0].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
@@ -91,6 +118,8 @@ package struct Derivation: Sendable {
             }
             if values.count < known.count, known.allSatisfy({ $0?.time ?? .distantPast >= time }) {
                 late[series] = (late[series]?.lowerBound ?? time)...time
+                let given = Dictionary(own.map { (operands[$0.key], $0.value) }) { $1 }
+                if call.isHistory(row[0].index) { openRows[series] = OpenRow(time: time, values: given) }
             }
             guard values.count == known.count, let value = result(values) else { continue }
             let reading = Reading(series: series, time: time, value: value)
@@ -100,6 +129,11 @@ package struct Derivation: Sendable {
 }
 
 extension Derivation.Operand {
+    fileprivate init?(_ state: SeriesState?) {
+        guard let state, let time = state.time else { return nil }
+        self.init(time: time, value: state.value, holdsFor: state.silentAfter, interval: state.rhythm.usualInterval)
+    }
+
     /// Whether it goes with another operand's reading. It does if it has just come, or if it comes less often and still
     /// holds. Otherwise its next reading is about to follow.
     /// - Parameter before: The time of the other operand's reading before.
@@ -112,13 +146,5 @@ extension Derivation.Operand {
         if age > 0, Double(interval) > Derivation.rarerTimes * pause { return true }
         // A reading that is further ahead belongs to a later row, however long the pause was.
         return Double(abs(age)) < Derivation.togetherPart * (interval > 0 ? min(pause, Double(interval)) : pause)
-    }
-}
-
-extension SlotCore {
-    package func operand(_ name: Series) -> Derivation.Operand? {
-        guard let state = series?[name], let time = state.time else { return nil }
-        return Derivation.Operand(
-            time: time, value: state.value, holdsFor: state.silentAfter, interval: state.rhythm.usualInterval)
     }
 }

@@ -55,6 +55,10 @@ package struct ScoreCall: Hashable, Sendable {
 
     package var count: Int { times.count }
 
+    package subscript(index: Int) -> Reading {
+        Reading(series: series[Int(seriesIndices[index])], time: times[index], value: values[index])
+    }
+
     package mutating func reserve(_ count: Int) {
         seriesIndices.reserveCapacity(count)
         times.reserveCapacity(count)

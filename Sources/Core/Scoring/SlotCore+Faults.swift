@@ -58,7 +58,9 @@ extension SlotCore {
 
     /// Call this on every tick, after `takeSilences`. It is usually free.
     /// - Parameter limits: nil on a node to which no device sends. It runs no timers.
-    package mutating func takeFaults(_ now: Moment, noticed: Instant, limits: LimitIndex?) -> FaultNews {
+    package mutating func takeFaults(
+        _ now: Moment, noticed: Instant, limits: LimitIndex?, beside lookout: Lookout = Lookout()
+    ) -> FaultNews {
         if holder == .me, faults.dueAt <= now, watch.caughtUpAt <= now, let limits, var open = takeOpen() {
             let sinceRound = faults.roundAt.map { watch.listened(from: $0, until: now) }
             let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
@@ -71,13 +73,13 @@ extension SlotCore {
                 let known = limits.limits(of: name)
                 if round { open.series[at: number]?.countUnheard(min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
                 guard !known.isEmpty || open.series[at: number]?.hasVigil == true else { continue }
-                check(name, known, in: &open, &hearings, isRound: round, now, noticed)
+                if !lookout.isAhead(of: name) { check(name, known, in: &open, &hearings, isRound: round, now, noticed) }
                 if round, let forecast = open.series[at: number]?.forecast(for: name, known) {
                     faults.forecasts.append(forecast)
                 }
                 if round, !known.isEmpty, open.series[name]?.isSilenceNoticed == true { silent.insert(name.device) }
             }
-            faults.news.rows += silent.flatMap(open.silentRows)
+            faults.news.rows += silent.filter { !lookout.isAhead(of: $0) }.flatMap(open.silentRows)
             faults.news.rows.sort { $0.series < $1.series }
             faults.dueAt = max(faults.dueAt, now.advanced(byMicroseconds: Self.checkEvery))
             state = .open(open)

@@ -10,7 +10,9 @@ extension SlotCore {
     /// - Parameters:
     ///   - noticed: The current wall-clock time.
     ///   - limit: Maximum number of results. Later calls return the rest.
-    package mutating func takeSilences(_ now: Moment, noticed: Instant, atMost limit: Int) -> [Silence] {
+    package mutating func takeSilences(
+        _ now: Moment, noticed: Instant, atMost limit: Int, beside lookout: Lookout = Lookout()
+    ) -> [Silence] {
         // If the ring names another owner, the readings may be going there.
         guard holder == .me, case .open = state, watch.look(now), limit > 0 else { return [] }
         guard var open = takeOpen() else { return [] }
@@ -21,6 +23,7 @@ extension SlotCore {
             guard let heard = open.hearing(of: device), !heard.isSilenceNoticed, let after = heard.silentAfter else {
                 continue
             }
+            if lookout.isAhead(of: heard.series.device) { continue }
             let end = watch.silentAt(heardAt: heard.moment, silentAfter: after, unheardFor: heard.unheardFor)
             if end < now { silent.append(heard) } else { next = min(next ?? end, end) }
         }

@@ -9,12 +9,9 @@ package import Transport
 extension Scoring: WireActor {
     package static var wireCalls: [WireCall<Scoring>] {
         let placeholder = Owner(name: "", incarnation: 0)
+        let empty = ScoreCall(origin: LogID(high: 0, low: 0), writer: WriterID(0), number: CallNumber(0))
         return [
-            WireCall(1, "score") {
-                let writer = WriterID(0)
-                _ = try await $0.score(
-                    ScoreCall(origin: LogID(high: 0, low: 0), writer: writer, number: CallNumber(0)))
-            },
+            WireCall(1, "score") { _ = try await $0.score(empty) },
             WireCall(2, "forget") { try await $0.forget(DeviceID(unchecked: "-"), at: .epoch) },
             WireCall(3, "latest") { _ = try await $0.latest(LatestCall(query: LatestQuery())) },
             WireCall(4, "knows") { _ = try await $0.knows(DeviceID(unchecked: "-")) },
@@ -29,6 +26,7 @@ extension Scoring: WireActor {
             WireCall(11, "forecasts") { _ = try await $0.forecasts(ForecastCall(page: 0)) },
             WireCall(12, "compare") { try await $0.compare(CompareCall([])) },
             WireCall(13, "peerAlarms") { _ = try await $0.peerAlarms(PeerAlarms(.family, [])) },
+            WireCall(14, "preview") { try await $0.preview(empty) },
         ]
     }
 }

@@ -104,6 +104,7 @@ package actor Ingest {
     package func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.tick() }
+            group.addTask { await self.previewAlways() }
             group.addTask {
                 for await _ in self.wakes { await self.takeOffers() }
             }

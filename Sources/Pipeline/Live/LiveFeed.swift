@@ -36,8 +36,8 @@ struct LiveFeed {
 
     func isWatched(_ now: Moment) -> Bool { now < watchedUntil }
 
-    mutating func note(_ call: ScoreCall, _ verdicts: VerdictBatch) {
-        for index in 0..<min(call.count, verdicts.count) where !verdicts.isLate[index] {
+    mutating func note(_ call: ScoreCall, _ verdicts: VerdictBatch, but told: Set<Int> = []) {
+        for index in 0..<min(call.count, verdicts.count) where !verdicts.isLate[index] && !told.contains(index) {
             let series = call.series[Int(call.seriesIndices[index])]
             let metric = LatestMetric(
                 metric: series.metric, value: call.values[index], verdict: verdicts[index], time: call.times[index],

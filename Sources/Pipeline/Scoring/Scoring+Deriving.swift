@@ -2,32 +2,20 @@ import Core
 import Distributed
 import Platform
 import Ports
-package import Telemetry
+import Telemetry
 
-/// Derived readings enter the owner's own log, and from there take the way of any other reading.
 extension Scoring {
-    func derivation(of call: ScoreCall) -> Derivation? {
-        let made = Derivation(call, names) { slots[Int(Slot(of: $0.device).number)].operand($0) }
-        return made.live.isEmpty && made.history.isEmpty && made.late.isEmpty ? nil : made
-    }
-
-    func pass(_ made: Derivation) {
-        let isWanted = derived.readings.count + derived.history.count < Self.derivedMax
-        if isWanted { derived.readings += made.live } else { derived.lost.formUnion(made.live.map(\.series)) }
-        if isWanted { derived.history += made.history } else { derived.lost.formUnion(made.history.map(\.series)) }
-        for (series, times) in made.late {
-            let known = lateOperands[series] ?? times
-            lateOperands[series] = min(known.lowerBound, times.lowerBound)...max(known.upperBound, times.upperBound)
+    /// Scores a call and the history that it gives by formulas. All derived readings then enter this node's log.
+    func judgeAndDerive(_ call: ScoreCall) async throws -> ScoreAnswer {
+        let made = Derivation(call, names, after: derived.openRows) { slot(of: $0.device).series?[$0] }
+        let answer = try await judge(call)
+        guard !made.live.isEmpty || !made.history.isEmpty || !made.late.isEmpty else { return answer }
+        var scored: (call: ScoreCall, verdicts: VerdictBatch)?
+        if answer.moved.isEmpty, let own = made.historyCall(after: call) {
+            scored = (own, try await judge(own).verdicts)
         }
+        derived.add(made, scored: scored, now: clock.moment)
         derivedOrders.continuation.yield()
+        return answer
     }
-}
-
-/// The derived readings that wait for the log, and the series of those that found no room.
-package struct DerivedQueue {
-    package var readings: [Reading] = []
-    package var history: [Reading] = []
-    package var lost: Set<Series> = []
-
-    package init() {}
 }

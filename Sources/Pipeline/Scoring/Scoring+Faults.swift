@@ -34,15 +34,19 @@ extension Scoring {
 
     func noticeFaults(in index: Int) {
         let news = slots[index].takeFaults(
-            clock.moment, noticed: clock.instant, limits: listens ? models.limits : nil)
+            clock.moment, noticed: clock.instant, limits: listens ? models.limits : nil, beside: lookout)
         guard !news.isEmpty else { return }
         if !news.faults.isEmpty { noteChange(in: index) }
         faults.note(news.faults)
         for (series, after) in news.quiet where faults.quiet.count < FaultLog.quietMax {
             if faults.quiet.updateValue(after, forKey: series) == nil { faults.queue.append(series) }
         }
+        show(standing: news.rows)
+    }
+
+    func show(standing rows: [LiveReading]) {
         guard feed.isWatched(clock.moment) else { return }
-        for row in news.rows { feed.note(standing: row) }
+        for row in rows { feed.note(standing: row) }
     }
 
     /// Writes buffered faults to the store. Those that it does not take are retried.

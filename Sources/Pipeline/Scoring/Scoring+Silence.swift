@@ -11,7 +11,9 @@ extension Scoring {
     /// Collects a slot's new silences on each of its ticks.
     func noticeSilences(in index: Int) {
         guard listens else { return }
-        announce(slots[index].takeSilences(clock.moment, noticed: clock.instant, atMost: silences.room), in: index)
+        let new = slots[index].takeSilences(
+            clock.moment, noticed: clock.instant, atMost: silences.room, beside: lookout)
+        announce(new, in: index)
     }
 
     /// Starts the silences of those reported devices that this node owns.
@@ -37,7 +39,7 @@ extension Scoring {
         for silence in noticed {
             for metric in slots[index].metrics(of: silence.series.device) {
                 let series = Series(device: silence.series.device, metric: metric)
-                row(of: series, isSilent: true, because: silence.cause.reason).map { feed.note(silent: $0) }
+                slots.row(of: series, isSilent: true, because: silence.cause.reason).map { feed.note(silent: $0) }
             }
         }
     }
@@ -51,7 +53,7 @@ extension Scoring {
                 metadata: ["kept": "\(SilenceLog.endedMax)"])
         }
         guard end.end == end.start, feed.isWatched(clock.moment) else { return }
-        row(of: end.series, isSilent: false).map { feed.note(heardAgain: $0) }
+        slots.row(of: end.series, isSilent: false).map { feed.note(heardAgain: $0) }
     }
 
     /// Writes buffered silences to the store. Any that it does not accept are retried in the next flush.
@@ -61,10 +63,12 @@ extension Scoring {
         guard let unknown = try? await store.note(began, ended: ended) else { return }
         silences.forget(began, ended: ended, but: Set(unknown), at: clock.instant)
     }
+}
 
+extension [SlotCore] {
     /// - Parameter reason: replaces that of the verdict, and becomes the reason of the silence's alarm.
-    private func row(of series: Series, isSilent: Bool, because reason: String? = nil) -> LiveReading? {
-        guard let state = slots[Int(Slot(of: series.device).number)].series?[series], let time = state.time else {
+    fileprivate func row(of series: Series, isSilent: Bool, because reason: String? = nil) -> LiveReading? {
+        guard let state = self[Int(Slot(of: series.device).number)].series?[series], let time = state.time else {
             return nil
         }
         let last = state.verdict

@@ -13,20 +13,9 @@ extension Scoring {
     /// Back-off after a failed model registration, in microseconds, so that not every call waits for a retry.
     static let trainRetry: Int64 = 5_000_000
 
-    /// The store's serving versions that are not loaded on this node.
-    private func missing(of versions: [ModelVersion]) -> [ModelVersion] {
-        versions.filter { version in
-            switch version.role {
-            case .active: models.model(for: version.metric)?.id != version.model
-            case .shadow: models.shadow(for: version.metric)?.id != version.model
-            case .none: false
-            }
-        }
-    }
-
     /// Loads the serving models that this node lacks and removes shadow models that no longer serve.
     package func load(_ rows: [ModelRow], serving: [ModelVersion]) {
-        let missing = Set(missing(of: rows.map(\.version)))
+        let missing = Set(models.missing(of: rows.map(\.version)))
         for row in rows where missing.contains(row.version) {
             do {
                 let model = try ModelDocument.decode(row.document)
@@ -52,7 +41,7 @@ extension Scoring {
             let versions = try? await store.servingVersions()
         else { return }
         var rows: [ModelRow] = []
-        for version in missing(of: versions) {
+        for version in models.missing(of: versions) {
             guard let row = try? await store.model(of: version.metric, version: version.model.version) else { return }
             rows.append(ModelRow(version, document: row.document))
         }
@@ -108,6 +97,19 @@ extension Scoring {
             logger.warning(
                 "a model could not be registered; retrying",
                 metadata: ["metric": "\(metric)", "reason": "\(error)"])
+        }
+    }
+}
+
+extension ModelRegistry {
+    /// The store's serving versions that are not loaded on this node.
+    fileprivate func missing(of versions: [ModelVersion]) -> [ModelVersion] {
+        versions.filter { version in
+            switch version.role {
+            case .active: model(for: version.metric)?.id != version.model
+            case .shadow: shadow(for: version.metric)?.id != version.model
+            case .none: false
+            }
         }
     }
 }

@@ -117,6 +117,8 @@ extension Scoring {
             noticeFaults(in: tickFrom)
             tickFrom = (tickFrom + 1) % slots.count
         }
+        show(standing: lookout.tick(models.limits, now: clock.moment, at: clock.instant) { slot(of: $0) })
+        derived.tick(clock.moment)
         forgetUnaskedRows()
         waits.tick(isTraining: !models.awaited.isEmpty)
         resumeOpenWaiters()

@@ -64,7 +64,7 @@ package distributed actor Scoring {
     package var faults = FaultLog()
     var names = NameCatalogue()
     package var derived = DerivedQueue()
-    package var lateOperands: [Series: ClosedRange<Instant>] = [:]
+    var lookout = Lookout()
     package let derivedOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     var families = PeerWatch(.family)
     var labelled = PeerWatch(.labelled)
@@ -73,8 +73,6 @@ package distributed actor Scoring {
     /// The rows of the active devices and those of all, in that order, while clients ask for them.
     var fleetRows: [FleetRows?] = [nil, nil]
 
-    /// The most derived readings that wait for the log.
-    static let derivedMax = 1_000_000
     /// Maximum number of rows per flush.
     package static let flushRowsMax = 20_000
     /// A periodic flush that has this many rows skips the further series whose saving can wait.
@@ -107,7 +105,14 @@ package distributed actor Scoring {
     ///
     /// A reading after its metric's training set waits for the first model, while other calls go on.
     package distributed func score(_ call: ScoreCall) async throws -> ScoreReply {
+        if let kept = derived.takeVerdicts(of: call, now: clock.moment) {
+            return ScoreReply(ScoreAnswer(verdicts: kept))
+        }
         if !call.history.isEmpty { try await prepare(forHistory: call) }
+        return ScoreReply(try await names.formulas.isEmpty ? judge(call) : judgeAndDerive(call))
+    }
+
+    func judge(_ call: ScoreCall) async throws -> ScoreAnswer {
         var call = call
         call.arrivedAt = clock.instant
         ticketsCount &+= 1
@@ -117,7 +122,6 @@ package distributed actor Scoring {
         var judged: [ScoreCall.Part] = []
         var isPending = false
         var places = call.parts.indices  // A slice of the parts crashes the optimiser of Swift 6.3.
-        let derivation = names.formulas.isEmpty ? nil : derivation(of: call)
         var rest: ScoreCall.Part?
         while let next = rest.take() ?? places.popFirst().map({ call.parts[$0] }) {
             if !isPending, scoreIfOpen(call, next, into: &verdicts) {
@@ -150,13 +154,13 @@ package distributed actor Scoring {
             }
         }
         let answer = isPending ? try await answer(to: ticket) : ScoreAnswer(verdicts: verdicts)
-        count(answer.verdicts)
-        if let derivation { pass(derivation) }
-        if feed.isWatched(clock.moment), answer.moved.isEmpty { feed.note(call, answer.verdicts) }
+        NodeMetrics.count(answer.verdicts)
+        let told = lookout.settle(call) { slot(of: $0) }
+        if feed.isWatched(clock.moment), answer.moved.isEmpty { feed.note(call, answer.verdicts, but: told) }
         if !models.awaited.isEmpty { trainingWakes.yield() }
         // The next call of an import may go to another owner, which must find this one's models in the store.
         if !call.history.isEmpty { try await waitForModels(of: call) }
-        return ScoreReply(answer)
+        return answer
     }
 
     private func scoreIfOpen(_ call: ScoreCall, _ part: ScoreCall.Part, into verdicts: inout VerdictBatch) -> Bool {
@@ -182,12 +186,6 @@ package distributed actor Scoring {
     func activate(_ model: Model, for metric: Metric) {
         models.activate(model, for: metric)
         fleetRows = [nil, nil]
-    }
-
-    private func count(_ verdicts: VerdictBatch) {
-        NodeMetrics.scored.increment(by: verdicts.count)
-        let anomalies = verdicts.results.count { $0 == .anomaly }
-        if anomalies > 0 { NodeMetrics.anomalies.increment(by: anomalies) }
     }
 
     func handle(_ event: SlotCore.Event, in slot: Slot) -> [SlotCore.Effect] {
@@ -246,4 +244,12 @@ package distributed actor Scoring {
 package enum ScoringError: Error, Hashable, Sendable {
     case overloaded(Slot)
     case stopped
+}
+
+extension NodeMetrics {
+    fileprivate static func count(_ verdicts: VerdictBatch) {
+        Self.scored.increment(by: verdicts.count)
+        let anomalies = verdicts.results.count { $0 == .anomaly }
+        if anomalies > 0 { Self.anomalies.increment(by: anomalies) }
+    }
 }

@@ -59,6 +59,19 @@ struct HistoryLineTests {
         #expect(driver.scoredTimes.count == 18)
     }
 
+    @Test func anOwnerSeesTheLiveReadingsThatWaitUntilItConfirmsThem() {
+        var (driver, waiting) = (running(), WaitingReadings())
+        func next() -> [Double]? { waiting.calls(in: driver.core, now: driver.now)[IngestDriver.owner]?.values }
+        driver.offer(batch(0..<4, isHistory: true))
+        driver.offer(batch(4..<8, isHistory: false) { $0 % 2 })
+        driver.performAll(leaving: \.isCall)
+        #expect(next() == nil)
+        driver.tick(1_000_000)
+        #expect([next(), next()] == [[4, 6], [4, 6]])
+        waiting.confirm(IngestDriver.owner)
+        #expect(next() == nil)
+    }
+
     @Test func aNodeWaitsForItselfAndSaysSo() {
         var driver = running()
         driver.offer(batch(0..<2, isHistory: false))

@@ -18,6 +18,11 @@ extension Serial {
             [("controller", (0..<251).map { "m\($0)" })] + (0..<40).map { ("chiller-\($0)", ["air", "power"]) }
         private static let (rowsCount, rowsPerRequest, step) = (600, 150, 600)
 
+        /// The devices that thaw after a request. The import has history of the chiller.
+        private static func thawing(after request: Int) -> [String] {
+            ["freezer-\(request)", "chiller-\(request)"]
+        }
+
         @Test func loadChangesNoVerdictAndNoAlarm() async throws {
             let start = Int(Date().timeIntervalSince1970) - 7 * Plant.day
             let idle = try await outcome(from: start, busyLoops: 0)
@@ -25,12 +30,14 @@ extension Serial {
             let differing = idle.verdicts.keys.filter { idle.verdicts[$0] != busy.verdicts[$0] }.sorted()
             #expect(differing == [])
             #expect(!idle.episodes.isEmpty && idle.episodes == busy.episodes)
-            #expect(idle.alarms == (0..<4).map { "freezer-\($0) medium" } && idle.alarms == busy.alarms)
+            #expect(
+                idle.alarms == (0..<4).flatMap(Self.thawing).map { "\($0) medium" }.sorted()
+                    && idle.alarms == busy.alarms)
         }
 
         private func outcome(from start: Int, busyLoops: Int) async throws -> Outcome {
             let plant = try await Plant(isLive: true)
-            try #require(try plant.ask("PUT", "/limits/frozen", #"{"type":"frozen","high":-15,"for":"0s"}"#) < 300)
+            try #require(try plant.ask("PUT", "/limits/frozen", #"{"type":"frozen*","high":-15,"for":"0s"}"#) < 300)
             try #require(try plant.ask("PUT", "/limits/chilled", #"{"type":"air","high":7,"for":"30m"}"#) < 300)
             let bodies = stride(from: 0, to: Self.rowsCount, by: Self.rowsPerRequest).map { first in
                 let rows = (first..<first + Self.rowsPerRequest).flatMap { messages(of: $0, from: start, plant) }
@@ -47,11 +54,11 @@ extension Serial {
                     #expect(rows.count == Self.rowsCount && isJudged, "\(device) \(type)")
                     outcome.verdicts["\(device) \(type)"] = text
                 }
-                outcome.episodes += try plant.episodes(of: device).map {
+                outcome.episodes += try plant.episodes(of: device).filter { !$0.reason.contains("frozen") }.map {
                     "\(device) \($0.start) \($0.end ?? "") \($0.model) \($0.reason)"
                 }.sorted()
             }
-            try plant.wait("the stored alarms") { try plant.alarms().count >= bodies.count }
+            try plant.wait("the stored alarms") { try plant.alarms().count >= 2 * bodies.count }
             outcome.alarms = try plant.alarms().map { "\($0.deviceId) \($0.priority)" }.sorted()
             await plant.receiver.close()
             return outcome
@@ -77,10 +84,11 @@ extension Serial {
             defer { for loop in loops { loop.kill() } }
             let times = try bodies.enumerated().map { number, body in
                 try #require(try plant.ask("POST", "/data?history=true", body) == 202)
-                let thaw = #"{"device_id":"freezer-\#(number)","metrics":[{"type":"frozen","value":-4}]}"#
+                let devices = Self.thawing(after: number)
+                let thaws = devices.map { #"{"device_id":"\#($0)","metrics":[{"type":"frozen-\#($0)","value":-4}]}"# }
                 let begin = ContinuousClock.now
-                try #require(try plant.ask("POST", "/data", thaw) == 202)
-                try plant.wait("the thaw") { !plant.messages(of: "freezer-\(number)").isEmpty }
+                try #require(try plant.ask("POST", "/data", "[" + thaws.joined(separator: ",") + "]") == 202)
+                try plant.wait("the thaw") { devices.allSatisfy { !plant.messages(of: $0).isEmpty } }
                 return ContinuousClock.now - begin
             }
             _ = try plant.node.waitForLedger(within: .seconds(240)) { $0.pending == 0 }
