@@ -44,7 +44,7 @@ enum KeyWords {
     }
 
     /// Splits `TempUnit`, `temp_unit` and `temp.unit`, in lower case.
-    private static func words(of key: String) -> [String] {
+    static func words(of key: String) -> [String] {
         var (text, wasLower) = ("", false)
         for character in key.suffix(charactersMax) {
             if character.isUppercase, wasLower { text += " " }

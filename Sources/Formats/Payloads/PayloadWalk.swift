@@ -12,16 +12,14 @@ struct PayloadWalk {
         var serial: String?
         /// The unit that stands beside a `value`.
         var unit: String?
-        /// Within an entry of a list: the paths of `Sample.Probe`.
-        var identity: [String]?
-        var usualPaths: [[String]] = []
-        var isLabelled = true
+        var entry: EntryPaths?
+
+        var asList: EntryPaths { entry ?? EntryPaths(list: path) }
 
         func inside(_ key: String) -> Spot {
             Spot(
                 path: path + [key], formerPath: formerPath.map { $0 + [key] }, time: time,
-                identity: identity.map { $0 + [key] }, usualPaths: usualPaths.map { $0 + [key] }, isLabelled: isLabelled
-            )
+                entry: entry?.inside(key))
         }
     }
 
@@ -80,8 +78,7 @@ struct PayloadWalk {
                 if member.key == "value" { inner.unit = unit }
                 visit(member.value, at: inner)
             }
-        case .array(let items) where isLog(items, at: spot):
-            for (index, item) in items.enumerated() { visit(entry: item, index, at: spot) }
+        case .array(let items) where isLog(items, at: spot): visit(log: items, at: spot)
         case .array([]) where spot.path.last.map(KeyWords.isFault) == true && sender.name(at: spot.path) != nil:
             // The first fault of the list would else hold for ever.
             take(.text("none"), at: spot.inside("0"))
@@ -100,16 +97,13 @@ struct PayloadWalk {
             if let names = entries.names {
                 (entry.path, entry.formerPath) = (spot.path + [names[index]], entry.formerPath ?? entry.path)
             }
-            if case .array = item, isOnlyGrouped { entry.identity = spot.identity ?? spot.path }
+            if case .array = item, isOnlyGrouped { entry.entry = spot.asList }
             if item.members.isEmpty { visit(item, at: entry) }
-            let (sensor, unit) = (ListEntries.sensor(of: item), item["unit"]?.text)
+            let unit = item["unit"]?.text
             for member in item.members {
-                let (identity, isLabelled) = entries.identify(member.key, at: index)
                 var inner = entry.inside(member.key)
-                inner.identity = (spot.identity ?? spot.path) + [identity, member.key]
-                inner.isLabelled = spot.isLabelled && isLabelled
-                let usual = (identity == sensor ? [identity] : []) + ["\(entries.ranks[index])"]
-                inner.usualPaths = entries.names == nil && isLabelled ? usual.map { spot.path + [$0, member.key] } : []
+                inner.entry = spot.asList.entry(entries.identify(member.key, at: index)).inside(member.key)
+                inner.entry?.locate(member.key, at: index, of: entries, list: spot.path)
                 if member.key == "value" { inner.unit = unit }
                 visit(member.value, at: inner)
             }
@@ -127,10 +121,30 @@ struct PayloadWalk {
         }
         let times = items.compactMap { item in Self.timeKey(of: item).flatMap { item[$0] } }
         return times.count == items.count
-            && (items.count == 1 || Set(times).count > 1 || ListEntries.sensor(of: items[0]) != nil)
+            && (items.count == 1 || Set(times).count > 1 || EntryTraits.sensor(of: items[0]) != nil)
     }
 
-    private mutating func visit(entry: JSONTree, _ index: Int, at list: Spot) {
+    /// Only entries of one time show that they are different sensors.
+    private mutating func visit(log items: [JSONTree], at spot: Spot) {
+        func time(_ item: JSONTree) -> JSONTree? { Self.timeKey(of: item).flatMap { item[$0] } }
+        var moments = Dictionary(grouping: items, by: time).mapValues {
+            (entries: ListEntries($0, isLog: true), next: 0)
+        }
+        for (index, item) in items.enumerated() {
+            guard var moment = moments.removeValue(forKey: time(item)) else { continue }
+            let traits = moment.entries.traits[moment.next]
+            let isToldByName = !traits.isBare && traits.marks == [EntryTraits.sensor(of: item) ?? ""]
+            visit(entry: item, index, at: spot) { key in
+                traits.marks.isEmpty || isToldByName ? nil : moment.entries.identify(key, at: moment.next)
+            }
+            moment.next += 1
+            moments[time(item)] = moment
+        }
+    }
+
+    private mutating func visit(
+        entry: JSONTree, _ index: Int, at list: Spot, identify: (String) -> ListEntries.Identity?
+    ) {
         let timeKey = Self.timeKey(of: entry) ?? ""
         guard let time = PayloadTime(entry[timeKey], receivedAt: receivedAt).instant else {
             return leave(
@@ -140,17 +154,17 @@ struct PayloadWalk {
         }
         let isNamed = !(list.path.last.map { Self.logKeys.contains($0.lowercased()) } ?? true)
         var spot = Spot(path: isNamed ? list.path : list.path.dropLast(), time: time)
-        if let sensor = ListEntries.sensor(of: entry) {
+        // Lists such as `data` and `history` fill the same metrics.
+        let paths = list.entry ?? EntryPaths(list: spot.path)
+        if let sensor = EntryTraits.sensor(of: entry) {
             (spot.path, spot.formerPath) = (spot.path + [sensor], list.path + ["\(index)"])
         }
-        if let label = ListEntries.label(of: entry, isNameShared: false), label != ListEntries.sensor(of: entry) {
-            spot.identity = (list.identity ?? list.path) + [label]
-        }
-        let isNamedByType = ListEntries.sensorKeys.first { entry[$0]?.shown != nil } == "type"
+        let isNamedByType = EntryTraits.sensorKeys.first { entry[$0]?.shown != nil } == "type"
         for member in entry.members {
             var inner = spot.inside(member.key)
+            inner.entry = identify(member.key).map { paths.entry($0).inside(member.key) }
             // Beside a sensor's name, `type` says what happened.
-            let isName = ListEntries.sensorKeys.contains(member.key) && (member.key != "type" || isNamedByType)
+            let isName = EntryTraits.sensorKeys.contains(member.key) && (member.key != "type" || isNamedByType)
             let isKey = member.key == timeKey || spot.formerPath != nil && isName
             if member.key == "value", isNamed || spot.formerPath != nil { inner.path = spot.path }
             if isKey {
@@ -182,12 +196,7 @@ struct PayloadWalk {
         if let written { (sample.labels.unit, sample.labels.isUnitImplied) = (written, false) }
         let former = spot.formerPath.flatMap(sender.metric) ?? sender.formerMetric(at: spot.path)
         sample.former = former.map { Series(device: device, metric: $0) }
-        sample.probe = spot.serial.flatMap { probe($0, name.family, at: spot.path[0]) }
-        if let own = spot.identity.flatMap(sender.metric) {
-            sample.probe = Sample.Probe(
-                metric: own, kind: spot.isLabelled ? .labelled : .nameless,
-                usual: spot.usualPaths.compactMap(sender.metric))
-        }
+        sample.probe = spot.entry?.probe(of: sender) ?? spot.serial.flatMap { probe($0, name.family, at: spot.path[0]) }
         values.add(sample)
     }
 

@@ -9,6 +9,7 @@ package struct Announcements: Sendable {
     /// What was announced since `compareAgain`, stored or not.
     private var told: [DeviceID: DeviceNames] = [:]
     private var waiting: [DeviceID: [NameField: String]] = [:]
+    private var trials = ListTrials()
 
     package init() {}
 
@@ -17,12 +18,12 @@ package struct Announcements: Sendable {
     ///   - exists: Whether the flock has readings of a series.
     ///   - limits: Asked only for a series that is full of states. It still takes a state that breaks a limit.
     /// - Returns: Also the entries to `announce` if the sample is stored.
-    package func place(
+    package mutating func place(
         _ sample: Sample, _ catalogue: NameCatalogue, exists: (Series) -> Bool,
         limits: () -> LimitIndex = { LimitIndex() }
     ) -> (Placement, [NameEntry]) {
         var placing = SamplePlacing(sample, catalogue: catalogue, told: told)
-        placing.run(exists: exists, limits: limits)
+        placing.run(&trials, exists: exists, limits: limits)
         return (placing.placement, placing.entries)
     }
 

@@ -19,13 +19,8 @@ struct SamplePlacing {
     private var device: DeviceID { placement.series.device }
     private var metric: Metric { placement.series.metric }
 
-    mutating func run(exists: (Series) -> Bool, limits: () -> LimitIndex) {
-        if let known = sample.probe.flatMap(home) {
-            rename(known)
-        } else {
-            if let former = sample.former, former != sample.series { keep(former, exists) }
-            if let probe = sample.probe { settle(probe, exists) }
-        }
+    mutating func run(_ trials: inout ListTrials, exists: (Series) -> Bool, limits: () -> LimitIndex) {
+        if let probe = sample.probe { seat(probe, &trials, exists) } else { keepFormer(exists) }
         if let rule = sample.droppedBy, !exists(placement.series),
             catalogue.roles.chosenRole(of: placement.series) ?? .dropped == .dropped
         {
@@ -46,49 +41,26 @@ struct SamplePlacing {
 
     /// The first sensor that asks for an existing series of its former name keeps it. Others were merged with it by
     /// mistake, and get their own names.
-    private mutating func keep(_ former: Series, _ exists: (Series) -> Bool) {
-        let claim = claim(of: metric)
+    private mutating func keepFormer(_ exists: (Series) -> Bool) {
+        guard let former = sample.former, former != sample.series else { return }
+        let claim = String(FNV1a.hash(metric.text, seed: FNV1a.hash(device.text)), radix: 16)
         let holder = text(.source(former.metric), of: former.device)
         guard holder.map({ $0 == claim }) ?? (exists(former) && !exists(sample.series)) else { return }
         placement.series = former
         announce(.source(metric), claim)
     }
 
-    private func claim(of name: Metric) -> String {
-        String(FNV1a.hash(name.text, seed: FNV1a.hash(device.text)), radix: 16)
-    }
-
-    /// The sources of a series that one nameless entry fills, and of one that any fills which has its position.
-    private static let oneEntry = "a nameless entry"
-    private static let anyEntry = "its position"
-
-    /// A probe stays with the series in which it began, whatever its position becomes.
-    private func home(of probe: Sample.Probe) -> Metric? {
-        guard let known = text(.alias(probe.metric)).flatMap(Metric.init(_:)) else { return nil }
-        let source = text(.source(known))
-        return source == probe.metric.text || source == Self.oneEntry || source == claim(of: probe.metric) ? known : nil
-    }
-
-    private mutating func settle(_ probe: Sample.Probe, _ exists: (Series) -> Bool) {
-        guard placement.series == sample.series else { return announce(.alias(probe.metric), metric.text) }
-        if let usual = probe.usual.first(where: {
-            text(.source($0)) == nil && exists(Series(device: device, metric: $0))
-        }) {
-            rename(usual)
+    private mutating func seat(_ probe: Sample.Probe, _ trials: inout ListTrials, _ exists: (Series) -> Bool) {
+        var seating = ProbeSeating(sample, probe, told: told[device], stored: catalogue.devices[device])
+        let known = seating.recognise(&trials, exists)
+        if known == nil { keepFormer(exists) }
+        let home = known ?? seating.settle(kept: placement.series == sample.series ? nil : metric, &trials, exists)
+        if let warning = seating.warning {
+            rename(warning.metric)
+            note(.warning, warning.reason)
         }
-        let source = text(.source(metric))
-        if probe.kind == .nameless, source == Self.oneEntry || source == Self.anyEntry {
-            note(
-                .warning,
-                "goes by its position in a list whose length varies, so sensors may mix: give each entry an id")
-            return announce(.source(metric), Self.anyEntry)
-        }
-        if source != nil, probe.kind != .alone, metric != probe.metric {
-            note(.warning, "belongs to another probe, so this new probe is stored as \(probe.metric)")
-            rename(probe.metric)
-        }
-        announce(.alias(probe.metric), metric.text)
-        announce(.source(metric), probe.kind == .nameless ? Self.oneEntry : probe.metric.text)
+        rename(home)
+        for (field, text) in seating.texts { announce(field, text) }
     }
 
     private mutating func takeNumber(_ exists: (Series) -> Bool) {

@@ -34,16 +34,50 @@ package struct Sample: Hashable, Sendable {
             case nameless
         }
 
+        /// Like the probe's `metric`, but with only a lasting part of what its entry says.
+        package struct Mark: Hashable, Sendable {
+            package let metric: Metric
+            /// Whether another entry of the list has it too.
+            package let isShared: Bool
+
+            package init(_ metric: Metric, isShared: Bool) { (self.metric, self.isShared) = (metric, isShared) }
+        }
+
+        package enum Order: Hashable, Sendable {
+            /// Each entry has a name, so positions do not count.
+            case names
+            /// A hash of who stands where, and the number of other entries in front of them.
+            case positions(UInt64, shift: Int)
+        }
+
+        /// The entries of one list that have the same key.
+        package struct Column: Hashable, Sendable {
+            package let order: Order
+            /// The key's metric at position 0.
+            package let first: Metric
+            /// The last entry's metric. Only the first entry has it, so that each list counts once.
+            package let last: Metric?
+
+            package init(_ order: Order, first: Metric, last: Metric?) {
+                (self.order, self.first, self.last) = (order, first, last)
+            }
+        }
+
         /// The metric's name with what tells the sensor apart in place of the position.
         package let metric: Metric
         package let kind: Kind
-        /// The names that the sensor has in a list without other kinds of entries. One that has readings goes on.
-        package let usual: [Metric]
+        /// The surest comes first.
+        package var marks: [Mark] = []
+        /// Whether the marks are ids, so that a change of the rest needs no warning.
+        package var isFirm = false
+        /// The sensor's metrics in a list without other kinds of entries: by its name, and by its position.
+        package var named: Metric?
+        package var unshifted: Metric?
+        package var column: Column?
 
-        package init(metric: Metric, kind: Kind, usual: [Metric] = []) {
+        package init(metric: Metric, kind: Kind) {
             self.metric = metric
             self.kind = kind
-            self.usual = usual
         }
     }
 

@@ -41,6 +41,11 @@ package struct UnitConversion: Hashable, Sendable {
         unit(text).map { quantities[$0.quantity].keys.filter { $0 != text }.sorted() } ?? []
     }
 
+    /// One text for all units that can be converted into each other.
+    package static func base(of text: String) -> String {
+        unit(text).flatMap { quantities[$0.quantity].filter { $0.value == 1 }.keys.max() } ?? plain(text)
+    }
+
     package static func areSame(_ one: String, _ other: String) -> Bool { one == other || plain(one) == plain(other) }
 
     /// The result is not finite if it is beyond the range of a double.
