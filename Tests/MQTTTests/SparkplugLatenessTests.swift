@@ -43,12 +43,28 @@ struct SparkplugLatenessTests {
     }
 
     @Test(arguments: [-4, 0, 4] as [Int64], [false, true])
-    func aliasesOutlastACrashOnlyIfTheBrokerHasQueued(lead: Int64, isQueued: Bool) throws {
+    func theGapOfACrashMayHideABirth(lead: Int64, isQueued: Bool) throws {
         var bench = try born(at: lead)
         try bench.changeReader(after: 2, isFinal: false)
         bench.seq += 1
         bench.send("NDATA", value(3, at: lead + (isQueued ? 1 : 2), name: nil))
-        #expect(bench.wait(10).contains("t=3.0") == isQueued)
+        #expect(!bench.wait(10).contains("t=3.0") && bench.reader.sparkplug.troubles.count == 1)
+    }
+
+    @Test(arguments: [("NDEATH", "session"), ("NBIRTH", "session"), ("NDATA", "message")])
+    func aWarningSaysSinceWhenRepetitionsAreInDoubt(kind: String, field: String) throws {
+        var bench = try born()
+        bench.wait(100)
+        let notes = bench.send(kind, value(3, at: 0)).values.unstored.entries
+        #expect(notes.filter { $0.field == field }.map(\.sample) == ["\(Interpreter.receivedAt)"])
+    }
+
+    @Test func anUndisturbedSessionHasNoWarning() throws {
+        var bench = try Bench()
+        for kind in ["NBIRTH", "DBIRTH", "DDATA", "DBIRTH", "NDATA", "DDEATH", "DBIRTH"] {
+            #expect(bench.send(kind, value(1, at: bench.seconds)).values.unstored.entries.isEmpty)
+            bench.wait(100)
+        }
     }
 
     @Test func aQueueThatDrainsSlowlyIsNotThePresent() throws {

@@ -129,6 +129,13 @@ struct SparkplugTests {
         #expect(bench.wait(300, mayCommand: true) == [] && bench.silent == ["g/e/d"] && bench.commands == [])
     }
 
+    @Test(arguments: ["NBIRTH", "NDEATH"]) func aSilenceThatIsDueOutlastsTheReader(kind: String) throws {
+        var bench = try born()
+        bench.send(kind, metric("bdSeq", type: 4, 8))
+        try bench.changeReader(after: 5)
+        #expect(bench.wait(300) == [] && bench.silent == ["g/e/d"])
+    }
+
     @Test func aDeathThatMayHaveBeenLostShowsInTheEnd() throws {
         var bench = try born()
         bench.wait(20)

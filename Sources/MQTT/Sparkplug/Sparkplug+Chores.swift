@@ -65,7 +65,11 @@ extension Sparkplug {
         (chores.values, chores.silent, news.size) = (
             meaning.values, Array(overdue.keys) + meaning.availability.keys, size
         )
-        for id in chores.silent { news.missing[id] = nil }
+        for id in chores.silent {
+            let name = Self.edge(of: id.text)
+            news.missing[id] = nil
+            if edges[name]?.awaited.remove(id) != nil { news.unsaved.insert(name) }
+        }
         return chores
     }
 
@@ -109,7 +113,7 @@ extension Sparkplug {
             written.states = now
         }
         news.unsaved.subtract(names)
-        for name in names { stored.states[name] = edges[name]?.state(isFinal: isFinal) ?? "" }
+        for name in names { stored.states[name] = edges[name]?.state ?? "" }
         let unwritten = listening.last.microseconds(since: written.listening)
         if isFinal || !names.isEmpty || news.size > 0 && unwritten >= Self.listeningPeriod {
             written.listening = listening.last
@@ -134,9 +138,7 @@ extension Sparkplug {
             else { continue }
             edges[name, default: SparkplugEdge(name)].adopt(record: tree, of: id)
         }
-        news.missing = news.missing.filter { [edges] in
-            edges[Self.edge(of: $0.key.text)]?.devices[$0.key]?.isSure == false
-        }
+        news.missing = news.missing.filter { own.contains(Self.edge(of: $0.key.text)) }
         // Release 0.3 writes only births. If it has read since, the states are outdated.
         guard listened(stored.states) >= listened(stored.births) else { return }
         for (name, text) in stored.states where name != Self.listeningKey && !own.contains(name) && hasRoom(for: name) {

@@ -18,16 +18,12 @@ struct SparkplugClock: Sendable {
     /// A lag is the clock's once it has stayed within `jitter` for one of these times.
     private static let steady: (afterJump: Int64, otherwise: Int64) = (3_000_000, 60_000_000)
     private static let jitter: Int64 = 1_000_000
-    /// By how much the transit of prompt messages may vary.
-    private static let transitSpread: Int64 = 250_000
 
     /// How far the clock is ahead; nil until a message has come outside a backlog.
     private(set) var lead: Int64?
     /// The sender's time of its last message.
     private(set) var last: Instant?
     private var lag: Lag?
-    /// How late the last message outside a backlog seemed. This includes what the tolerance leaves uncorrected.
-    private var transit: Int64 = 0
 
     init() {}
 
@@ -39,11 +35,6 @@ struct SparkplugClock: Sendable {
 
     /// Whether the last message is known to have waited on its way, so that more may follow.
     var isCatchingUp: Bool { lag != nil && lag?.jump == nil }
-
-    /// The node's time by which a prompt message has reached the broker; nil if the clock is not measured.
-    func latestArrival(of sent: Instant) -> Instant? {
-        lead == nil ? nil : corrected(sent).advanced(byMicroseconds: transit + Self.transitSpread)
-    }
 
     /// Call this for the messages in the order of `seq`.
     /// - Returns: When the message was sent; nil if that cannot be known.
@@ -62,7 +53,6 @@ struct SparkplugClock: Sendable {
             // An older message may also have been late on its way to the broker.
             return fits ? own : isPossible && late > Self.doubtMax ? nil : receivedAt
         }
-        transit = late
         if abs(late) <= Self.tolerance {
             (lead, lag) = (lead ?? 0, nil)
             return own
@@ -70,7 +60,6 @@ struct SparkplugClock: Sendable {
         if isPossible, !isSteady(late, at: receivedAt) { return lag?.jump == nil ? own : nil }
         let measured = sent.microseconds(since: receivedAt)
         (lead, lag) = (abs(measured) <= Self.tolerance ? 0 : measured, nil)
-        transit = receivedAt.microseconds(since: corrected(sent))
         return corrected(sent)
     }
 
@@ -88,10 +77,10 @@ struct SparkplugClock: Sendable {
     // MARK: In the store
 
     var tree: JSONTree {
-        ["lead": .whole(lag?.jump == nil ? lead : nil), "last": .whole(last?.microseconds), "transit": .whole(transit)]
+        ["lead": .whole(lag?.jump == nil ? lead : nil), "last": .whole(last?.microseconds)]
     }
 
     init(_ tree: JSONTree?) {
-        (lead, last, transit) = (tree?["lead"]?.span, tree?["last"]?.instant, tree?["transit"]?.span ?? 0)
+        (lead, last) = (tree?["lead"]?.span, tree?["last"]?.instant)
     }
 }

@@ -17,6 +17,8 @@ struct SparkplugEdge: Sendable {
     let name: String
     /// By their ids. The edge node is among them.
     private(set) var devices: [DeviceID: SparkplugDevice] = [:]
+    /// The devices that fall silent unless they send. The next reader must know them, also if a birth has left them out.
+    var awaited: Set<DeviceID> = []
     var rebirths = SparkplugRebirths()
     /// The `bdSeq` of the last birth, and that of the session before.
     private var session: UInt64?
@@ -29,8 +31,9 @@ struct SparkplugEdge: Sendable {
     /// The time of the newest reading of the devices that have gone.
     private var newest = Instant.distantPast
     private var isResumed = true
-    /// Whether the devices lack the warning that their values pause, and whether any is in doubt.
-    private var owesWarning = false
+    /// Whether a session has come before this one, and the time of its last message that was read.
+    private var past: (exists: Bool, end: Instant?) = (false, nil)
+    /// Whether any device is in doubt.
     private var hasDoubts = false
     /// Whether the stored state was that of other births.
     private var isTorn = false
@@ -41,6 +44,8 @@ struct SparkplugEdge: Sendable {
     func isFresh(at time: Instant) -> Bool {
         clock.lead != nil && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
     }
+
+    private var lastTime: Instant? { clock.last.map(clock.corrected) }
 
     // MARK: Messages
 
@@ -59,7 +64,7 @@ struct SparkplugEdge: Sendable {
         order.passOne()
         devices[id]?.forget(now)
         rebirths.isWanted = true
-        news.warn(.gap, of: [id])
+        news.warn(.gap, of: [id], after: lastTime)
     }
 
     /// Counts a message of a device that cannot be stored.
@@ -77,34 +82,31 @@ struct SparkplugEdge: Sendable {
             case .tooLate(let message):
                 news.leave(
                     .unread, message, "has come after later ones: check the way from the edge node to the broker")
-            case .gap(let message, let mayBeRead): lose(.gap, aliases: !(mayBeRead && headsQueue(message)), &news, now)
+            case .gap: lose(.gap, aliases: true, &news, now)
             }
         }
-    }
-
-    /// Whether the broker has queued messages from the start of an absence, so that it has dropped no birth.
-    private func headsQueue(_ message: SparkplugMessage) -> Bool {
-        guard let backlog = message.backlog, let arrival = message.sent.flatMap(clock.latestArrival) else {
-            return false
-        }
-        return arrival.microseconds(since: backlog.start) <= Self.interruptionMax
-            && (message.raw.id != nil || arrival < backlog.end)
     }
 
     private mutating func read(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
         let (id, kind) = (message.device, message.topic.kind)
         if kind == .birth, message.isOfEdge {
-            doubt(&news, now) { _ in true }
+            for id in watched { expect(id, &news, now) }
             begin(session: message.session, &news, now)
         }
         if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil {
             lose(.unconfirmed, aliases: false, &news, now)
+        }
+        if message.isPresent, let sent = message.sent.map(clock.corrected), let stored = devices[id]?.newest,
+            stored > sent.advanced(byMicroseconds: SparkplugClock.tolerance)
+        {
+            news.warn(.late, of: [id], after: sent)
         }
         let (wasSuspect, time) = (clock.isSuspect, message.isPresent ? clock.time(of: message) : nil)
         if clock.isSuspect { news.warn(.clock, of: wasSuspect ? [id] : devices.keys + [id]) }
         confirm(at: time, &news, now)
         order.remember(message, at: message.isPresent ? time : message.receivedAt)
         news.missing[id] = nil
+        awaited.remove(id)
         var known = devices.removeValue(forKey: id)
         let before = known?.size ?? 0
         if kind != .data || known?.isSure == false { news.changed.insert(id) }
@@ -120,6 +122,8 @@ struct SparkplugEdge: Sendable {
             return news.meaning.fault = (.unreadable, Sparkplug.full)
         }
         device.read(message, at: time, by: clock, into: &news.meaning.values, now)
+        // A whole session may have passed unseen while the device counted as dead.
+        if before == 0, past.exists, device.hasMetrics { news.warn(.sessionEnd, of: [id], after: past.end) }
         news.size += device.size - before
         if device.lacksBirth { rebirths.isWanted = true }
         devices[id] = device
@@ -127,15 +131,19 @@ struct SparkplugEdge: Sendable {
 
     /// A message in its turn shows that all values which are still held are true, and that their devices live.
     private mutating func confirm(at time: Instant?, _ news: inout SparkplugNews, _ now: Moment) {
-        (confirmed, owesWarning) = ((now, time), false)
+        confirmed = (now, time)
         guard exchange(&hasDoubts, with: false) else { return }
         for id in Array(devices.keys) where devices[id]?.confirm() == true {
             news.missing[id] = nil
+            awaited.remove(id)
             news.changed.insert(id)
         }
     }
 
+    /// `seq` starts again with each birth, and a death has none, so nothing shows a loss just before them.
     private mutating func begin(session new: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
+        warn(.sessionEnd, &news)
+        past = (bornAt != nil || lastTime != nil, lastTime)
         news.changed.formUnion(devices.keys)
         newest = devices.values.reduce(newest) { max($0, $1.newest) }
         if new != session { formerSession = session }
@@ -155,20 +163,34 @@ struct SparkplugEdge: Sendable {
             return lose(.lostSession, aliases: true, &news, now)
         }
         follow(order.endSession(), &news, now)
-        for device in devices.values where device.hasMetrics { news.meaning.availability[device.id] = false }
+        for id in watched { news.meaning.availability[id] = false }
         begin(session: nil, &news, now)
     }
 
     // MARK: Doubts
+
+    /// The devices that have values, or may have some that no birth has named.
+    private var watched: [DeviceID] {
+        devices.values.filter { $0.hasMetrics || $0.lacksBirth || $0.birth.definitions.isEmpty && $0.id.text != name }
+            .map(\.id)
+    }
+
+    private mutating func expect(_ id: DeviceID, _ news: inout SparkplugNews, _ now: Moment) {
+        guard news.missing.count < Sparkplug.sizeMax else { return }
+        news.missing[id] = news.missing[id] ?? now
+        awaited.insert(id)
+    }
+
+    private func warn(_ warning: SparkplugNews.Warning, _ news: inout SparkplugNews) {
+        news.warn(warning, of: awaited.union(watched), after: lastTime)
+    }
 
     /// Messages are lost, so any value may have changed.
     /// - Parameter aliases: Whether a birth may be among them, which can give the aliases to other metrics.
     private mutating func lose(
         _ warning: SparkplugNews.Warning, aliases: Bool, _ news: inout SparkplugNews, _ now: Moment
     ) {
-        news.warn(
-            warning, of: devices.values.filter(\.hasMetrics).map(\.id),
-            sample: clock.last.map { "\(clock.corrected($0))" })
+        warn(warning, &news)
         news.unsaved.insert(name)
         for id in Array(devices.keys) {
             devices[id]?.forget(now)
@@ -180,7 +202,7 @@ struct SparkplugEdge: Sendable {
     /// Ends the repetitions, so that the devices fall silent unless a message shows that they live.
     private mutating func doubt(_ news: inout SparkplugNews, _ now: Moment, where isMeant: (SparkplugDevice) -> Bool) {
         for id in devices.values.filter({ $0.isSure && isMeant($0) }).map(\.id) {
-            if devices[id]?.isRepeated == true, news.missing.count < Sparkplug.sizeMax { news.missing[id] = now }
+            if devices[id]?.isRepeated == true { expect(id, &news, now) }
             devices[id]?.isSure = false
             (rebirths.isWanted, hasDoubts) = (true, true)
             news.changed.insert(id)
@@ -189,8 +211,9 @@ struct SparkplugEdge: Sendable {
 
     /// The last messages may be lost. Values pause until the next `seq` shows whether they are.
     mutating func suspend(_ news: inout SparkplugNews, _ now: Moment) {
+        warn(.unconfirmed, &news)
         guard !devices.isEmpty else { return }
-        (confirmed, owesWarning, hasDoubts) = (nil, true, true)
+        (confirmed, hasDoubts) = (nil, true)
         rebirths.wantSignOfLife()
         for id in Array(devices.keys) { devices[id]?.presume(now) }
     }
@@ -202,7 +225,8 @@ struct SparkplugEdge: Sendable {
     mutating func resume(after interruption: SparkplugListening.Absence?, _ news: inout SparkplugNews, _ now: Moment) {
         guard !exchange(&isResumed, with: true) else { return }
         news.unsaved.insert(name)
-        guard !devices.isEmpty else { return }
+        for id in awaited { expect(id, &news, now) }
+        guard !devices.isEmpty || !awaited.isEmpty else { return }
         suspend(&news, now)
         if interruption?.length ?? .max > Self.interruptionMax { doubt(&news, now) { _ in true } }
         if exchange(&isTorn, with: false) || interruption == nil { lose(.lostSession, aliases: true, &news, now) }
@@ -214,9 +238,6 @@ struct SparkplugEdge: Sendable {
         let isUnanswered = time != nil && rebirths.isUnanswered(now)
         doubt(&news, now) {
             isUnanswered || $0.presumedSince.map { now.microseconds(since: $0) > Self.presumptionMax } == true
-        }
-        if time != nil, exchange(&owesWarning, with: false) {
-            news.warn(.unconfirmed, of: devices.values.filter(\.hasMetrics).map(\.id))
         }
         let quiet = confirmed.map { now.microseconds(since: $0.at) }
         let patience = clock.isCatchingUp ? SparkplugDevice.repeatPeriod / 2 : Self.quietMin
@@ -248,9 +269,10 @@ struct SparkplugEdge: Sendable {
     }
 
     /// The values and their `seq` are one record, because they are true only together.
-    func state(isFinal: Bool) -> String {
+    var state: String {
         let tree: JSONTree = [
-            "order": order.tree(isFinal: isFinal), "clock": clock.tree, "births": .whole(isTorn ? nil : birthsDigest),
+            "order": order.tree, "clock": clock.tree, "births": .whole(isTorn ? nil : birthsDigest),
+            "awaited": .array(awaited.map { .text($0.text) }),
             "values": .object(devices.values.map { JSONTree.Member(key: $0.id.text, value: $0.valuesTree) }),
         ]
         return tree.json
@@ -260,8 +282,10 @@ struct SparkplugEdge: Sendable {
     mutating func adopt(state tree: JSONTree) {
         (order, clock, isResumed) = (SparkplugOrder(tree["order"]), SparkplugClock(tree["clock"]), false)
         isTorn = !devices.isEmpty && tree["births"]?.bits != birthsDigest
+        awaited = Set((tree["awaited"]?.elements ?? []).compactMap { $0.text.flatMap { DeviceID($0) } })
         for member in tree["values"]?.members ?? [] {
-            if let id = DeviceID(member.key) { devices[id]?.adopt(values: member.value) }
+            guard let id = DeviceID(member.key) else { continue }
+            devices[id, default: SparkplugDevice(id, birth: SparkplugBirth())].adopt(values: member.value)
         }
     }
 }

@@ -4,7 +4,7 @@ import Telemetry
 /// What edge nodes leave for the reader to do.
 struct SparkplugNews: Sendable {
     enum Warning {
-        case gap, lostSession, unconfirmed, clock
+        case gap, lostSession, unconfirmed, sessionEnd, late, clock
     }
 
     var meaning = Meaning()
@@ -16,20 +16,21 @@ struct SparkplugNews: Sendable {
     /// An upper bound of the metrics and devices, which the chores correct.
     var size = 0
 
-    mutating func warn(_ warning: Warning, of devices: some Sequence<DeviceID>, sample: String? = nil) {
+    mutating func warn(_ warning: Warning, of devices: some Sequence<DeviceID>, after time: Instant? = nil) {
         let remedy = "add sparkplug-rebirth to the topics to catch up"
+        let doubt = "after this time, changes may be missing and repeated values outdated"
         let (field, reason) =
             switch warning {
-            case .gap:
-                (
-                    "seq",
-                    "has skipped messages, so changes are lost, and values repeated after this time may be outdated: \(remedy)"
-                )
-            case .lostSession: ("alias", "may mean another metric now, because a birth may have been missed: \(remedy)")
+            case .gap: ("seq", "has skipped messages, so \(doubt): \(remedy)")
+            case .lostSession: ("alias", "may have changed with a missed birth, so \(doubt): \(remedy)")
             case .unconfirmed:
+                ("connection", "was interrupted, so \(doubt). Steady values pause until the next message: \(remedy)")
+            case .sessionEnd:
+                ("session", "has ended, so \(doubt): if that was not planned, check the edge node's connection")
+            case .late:
                 (
-                    "seq",
-                    "has yet to show that no change was missed, so steady values pause until the next message: \(remedy)"
+                    "message",
+                    "has come late, so values repeated after this time may be outdated: check the edge node's connection"
                 )
             case .clock:
                 (
@@ -37,6 +38,7 @@ struct SparkplugNews: Sendable {
                     "is off by more than 5 s: set the edge node's clock, or check its connection to the broker"
                 )
             }
+        let sample = time.map { "\($0)" }
         for id in devices {
             meaning.values.unstored.add(Rejection(.warning, of: id, field: field, reason: reason, sample: sample))
         }

@@ -10,8 +10,8 @@ struct SparkplugOrder: Sendable {
         case again(SparkplugMessage, Instant?)
         /// Later messages were already read without this one.
         case tooLate(SparkplugMessage)
-        /// Messages are missing before this one. A reader that has crashed may have read them without saving its place.
-        case gap(before: SparkplugMessage, mayBeRead: Bool)
+        /// Messages are missing.
+        case gap
     }
 
     /// For how long a skipped `seq` may still come, in microseconds.
@@ -25,8 +25,6 @@ struct SparkplugOrder: Sendable {
     private var next: UInt8?
     /// Some senders give all messages the same `seq`, or none.
     private(set) var isCounting = false
-    /// Whether `next` comes from a reader that may have read further.
-    private var isRough = false
     private var waiting: [UInt8: SparkplugMessage] = [:]
     private var waitingSince: Moment?
     private var strays: (next: UInt8, since: Moment)?
@@ -49,7 +47,7 @@ struct SparkplugOrder: Sendable {
         if isBirth {
             let steps = giveUp()
             birth = (sent, next)
-            (next, isRough) = (message.payload.seq.map { $0 &+ 1 }, false)
+            next = message.payload.seq.map { $0 &+ 1 }
             return steps + [.read(message)]
         }
         guard let seq = message.payload.seq else { return [.read(message)] }
@@ -79,7 +77,7 @@ struct SparkplugOrder: Sendable {
         let since = strays.flatMap { $0.next == seq ? $0.since : nil } ?? now
         if now.microseconds(since: since) > Self.strayTime { return giveUp() + skip(to: message) }
         strays = (seq &+ 1, since)
-        return [.gap(before: message, mayBeRead: false), .tooLate(message)]
+        return [.gap, .tooLate(message)]
     }
 
     private mutating func read(from first: SparkplugMessage) -> [Step] {
@@ -88,16 +86,14 @@ struct SparkplugOrder: Sendable {
             steps.append(.read(message))
             (next, following) = (seq &+ 1, waiting.removeValue(forKey: seq &+ 1))
         }
-        (isRough, strays) = (false, nil)
+        strays = nil
         if waiting.isEmpty { waitingSince = nil }
         return steps
     }
 
     private mutating func skip(to message: SparkplugMessage) -> [Step] {
         guard let seq = message.payload.seq, let due = next, seq != due else { return read(from: message) }
-        // An edge node's birth has the `seq` 0.
-        let gap = Step.gap(before: message, mayBeRead: isRough && due > 0 && seq > due)
-        return [gap] + read(from: message)
+        return [.gap] + read(from: message)
     }
 
     private mutating func giveUp() -> [Step] {
@@ -134,10 +130,9 @@ struct SparkplugOrder: Sendable {
 
     // MARK: In the store
 
-    /// - Parameter isFinal: Whether this reader reads no further.
-    func tree(isFinal: Bool) -> JSONTree {
+    var tree: JSONTree {
         [
-            "next": .whole(next), "counts": .boolean(isCounting), "final": .boolean(isFinal && !isRough),
+            "next": .whole(next), "counts": .boolean(isCounting),
             "waiting": .array(waiting.values.map(\.tree)),
             "recent": .array(recent.map { ["digest": .whole($0.digest), "time": .whole($0.time?.microseconds)] }),
         ]
@@ -145,7 +140,7 @@ struct SparkplugOrder: Sendable {
 
     init(_ tree: JSONTree?) {
         guard let tree, let due = tree["next"]?.bits.flatMap({ UInt8(exactly: $0) }) else { return }
-        (next, isCounting, isRough) = (due, tree["counts"] == .boolean(true), tree["final"] != .boolean(true))
+        (next, isCounting) = (due, tree["counts"] == .boolean(true))
         for message in (tree["waiting"]?.elements ?? []).compactMap(SparkplugMessage.stored) {
             if let seq = message.payload.seq { waiting[seq] = message }
         }

@@ -6,14 +6,12 @@ import Telemetry
 struct SparkplugJudge {
     /// The reasons for which a reader gets the same messages as from an edge node for which the reading is true.
     enum Excuse: String {
-        /// A change is lost or stuck before the broker, and no later message has come.
+        /// A change is lost or stuck before the broker, and no later message has come. A warning must follow.
         case unseenChange
         /// The clock has changed since the last prompt messages, and this one was delayed too.
         case unseenClock
-        /// A birth is missing, and `seq` goes on as if it were not.
+        /// A birth is missing, and `seq` goes on as if it were not. The interruption must have a warning.
         case unseenBirth
-        /// A birth is missing just where a crashed reader may have read on, and the next message seems to have been queued.
-        case birthInCrash
     }
 
     struct Verdict {
@@ -26,9 +24,10 @@ struct SparkplugJudge {
         let value: Int
         let time: Int64
         let storedAt: Int
-        /// When the oldest message was sent that the reader cannot know to be missing.
-        let hiddenSince: Int?
-        let missedBirth: Excuse?
+        /// The oldest message that the reader cannot know to be missing.
+        let hidden: SimulatedEdge.Sent?
+        /// When the birth was sent whose loss `seq` does not show.
+        let missedBirth: Int?
         /// By how much the clock has changed unseen.
         let clockChange: Int
 
@@ -46,8 +45,8 @@ struct SparkplugJudge {
     /// The start of the minute in which a reader is hearing the edge node, and the whole minutes so far.
     private var hearingSince: Int?
     private var heardMinutes: [ClosedRange<Int>] = []
-    private var signs: [Int] = []
-    private var missedBirth: Excuse?
+    private var signs = SparkplugSigns()
+    private var missedBirth: Int?
     private var clockChange = 0
     /// When the broker got the messages that the reader has not taken yet.
     private var atBroker: [Int: Int] = [:]
@@ -55,7 +54,7 @@ struct SparkplugJudge {
     private var shown: (lead: Int, since: Int, until: Int)?
     /// The clocks that a reader may believe in.
     private var leads: Set<Int> = [0]
-    private var (hasCrashed, hasSession, hasReturned) = (false, true, false)
+    private var (hasSession, hasReturned) = (true, false)
 
     mutating func note(_ message: SimulatedEdge.Sent, isHidden: Bool) {
         sent.append(message)
@@ -66,10 +65,10 @@ struct SparkplugJudge {
 
     mutating func noteAbsence() { hearingSince = nil }
 
-    mutating func noteReturn(fromCrash: Bool, hasSession: Bool) {
+    mutating func noteReturn(hasSession: Bool) {
         hasReturned = true
         if !hasSession { missedBirth = nil }
-        (hasCrashed, self.hasSession) = (hasCrashed || fromCrash, self.hasSession && hasSession)
+        self.hasSession = self.hasSession && hasSession
     }
 
     mutating func noteArrival(of message: SimulatedEdge.Sent, at now: Int) {
@@ -77,31 +76,27 @@ struct SparkplugJudge {
         hearingSince = hearingSince ?? now
         hidden.removeAll { $0.number <= message.number }
         atBroker = atBroker.filter { $0.key > message.number }
-        let seemsQueued = message.at < now || message.clockLead < shown?.lead ?? .min
         if message.isOfSession {
             missedBirth = nil
         } else if let last, let before = last.seq, let seq = message.seq, hasSession, message.number > last.number + 1,
-            seq == before &+ 1 || hasCrashed && seq > before && seemsQueued,
-            sent[last.number..<message.number - 1].contains(where: \.isBirth)
+            seq == before &+ 1, let birth = sent[last.number..<message.number - 1].first(where: \.isBirth)
         {
-            missedBirth = seq == before &+ 1 ? .unseenBirth : .birthInCrash
+            missedBirth = birth.at
         }
         let isPrompt = now - message.at <= 1
         if isPrompt { shown = (message.clockLead, shown?.lead == message.clockLead ? shown?.since ?? now : now, now) }
         if let shown, shown.until - shown.since >= 60 { leads = [] }
         if let shown { leads.insert(shown.lead) }
         clockChange = isPrompt ? 0 : leads.map { abs($0 - message.clockLead) }.max() ?? 0
-        (last, hasCrashed, hasSession, hasReturned) = (message, false, true, false)
+        (last, hasSession, hasReturned) = (message, true, false)
     }
 
-    mutating func note(_ values: PayloadValues, at now: Int) {
+    mutating func note(_ values: PayloadValues, silent: [DeviceID], at now: Int) {
         if let since = hearingSince, now - since >= 60 {
             heardMinutes.append(since...now)
             hearingSince = now
         }
-        // A note on the clock or on a quality does not say that a value is missing.
-        let notes = values.unstored.entries.filter { $0.field != "timestamp" && !$0.reason.contains("quality") }
-        if notes.contains(where: { $0.outcome != .dropped }) { signs.append(now) }
+        signs.note(values, silent: silent, at: now)
         // A reader knows that it was away, and could have taken what has long been at the broker.
         let isBlameless = !hasReturned && atBroker.values.allSatisfy { now - $0 <= Self.slack.rightClock }
         for sample in values.samples where sample.series.metric.text != "sparkplug_online" {
@@ -109,7 +104,7 @@ struct SparkplugJudge {
                 Reading(
                     series: "\(sample.series.device) \(sample.series.metric)", value: Int(sample.value),
                     time: sample.time?.microseconds ?? 0, storedAt: now,
-                    hiddenSince: isBlameless ? hidden.first?.at : nil,
+                    hidden: isBlameless ? hidden.first : nil,
                     missedBirth: missedBirth, clockChange: clockChange))
         }
     }
@@ -122,10 +117,14 @@ struct SparkplugJudge {
             let isNamed = truth.series == reading.series
             let error = max(truth.from - reading.seconds, reading.seconds - truth.until) - slack
             if isNamed, error <= 0 { continue }
-            let isUnseen = isNamed && reading.seconds > truth.until && reading.hiddenSince ?? .max <= truth.until
+            let isUnseen =
+                isNamed && reading.seconds > truth.until && reading.hidden?.at ?? .max <= truth.until
+                && isCalledOutdated(reading, since: truth.until)
             let isShifted = isNamed && !isClockRight && error <= reading.clockChange
-            // After a gap, nothing excuses an outdated value.
-            let birth = isNamed && reading.missedBirth == .birthInCrash ? nil : reading.missedBirth
+            let isWarned = reading.missedBirth.map {
+                signs.has(.outdated, reading.series, from: $0, to: reading.storedAt)
+            }
+            let birth = isWarned == true ? Excuse.unseenBirth : nil
             if let excuse = isUnseen ? .unseenChange : isShifted ? .unseenClock : birth {
                 verdict.counts[excuse.rawValue, default: 0] += 1
             } else {
@@ -133,13 +132,13 @@ struct SparkplugJudge {
                     "at \(reading.storedAt): \(reading.series) is stored for \(reading.seconds) with \(truth)")
             }
         }
-        findMissing(isHarmless: isHarmless, &verdict)
+        findMissing(of: edge.truths, isHarmless: isHarmless, &verdict)
         if isHarmless { verdict.faults += pauses(of: edge.truths) }
         for (series, value) in edge.present where missedBirth == nil {
             let newest = readings.filter { $0.series == series }.max { $0.time < $1.time }
             if let newest, newest.seconds >= edge.now - 60 {
                 if newest.value != value, hidden.isEmpty { verdict.faults.append("\(series) ends with an old value") }
-            } else if isHarmless || signs.last ?? -1 < edge.truths[value].from {
+            } else if isHarmless || !signs.has(.missing, series, from: edge.truths[value].from, to: .max) {
                 verdict.faults.append("\(series) has stopped")
             }
         }
@@ -156,21 +155,30 @@ struct SparkplugJudge {
         }
     }
 
-    /// A value that is not stored needs a sign by the time at which the next message has waited its turn.
-    private func findMissing(isHarmless: Bool, _ verdict: inout Verdict) {
+    /// When the first of these messages to arrive has waited its turn; nil if none has arrived.
+    private func deadline(after messages: some Sequence<SimulatedEdge.Sent>) -> Int? {
+        messages.compactMap { arrivals[$0.number] }.min().map(signs.deadline)
+    }
+
+    private func isCalledOutdated(_ reading: Reading, since change: Int) -> Bool {
+        let last = sent.lastIndex { $0.at <= change } ?? 0
+        guard let end = deadline(after: sent[last...]) else { return true }
+        return signs.has(.outdated, reading.series, from: reading.storedAt, to: end)
+    }
+
+    /// A value that is not stored needs a sign on its own device, once its message or a later one has arrived.
+    private func findMissing(of truths: [SimulatedEdge.Truth], isHarmless: Bool, _ verdict: inout Verdict) {
         let stored = Set(readings.map(\.value))
         for message in sent {
-            let missing = message.values.count { !stored.contains($0) }
-            guard missing > 0 else { continue }
-            verdict.counts["missing", default: 0] += missing
-            let later = sent[message.number...].lazy.filter { arrivals[$0.number] != nil }
-            let deadline = later.dropFirst(8).first.flatMap { arrivals[$0.number] }.map { $0 + 10 } ?? .max
-            if !isHarmless, signs.contains(where: { $0 >= message.at && $0 <= deadline }) { continue }
-            // Nothing shows the loss of a session's last message.
-            if !isHarmless, arrivals[message.number] == nil, later.first?.isOfSession ?? true {
-                verdict.counts["lostAtTheEnd", default: 0] += missing
+            let missing = message.values.filter { !stored.contains($0) }
+            guard let series = missing.first.map({ truths[$0].series }) else { continue }
+            verdict.counts["missing", default: 0] += missing.count
+            let end = deadline(after: [message]) ?? deadline(after: sent[message.number...])
+            if !isHarmless, signs.has(.missing, series, from: message.at, to: end ?? .max) { continue }
+            if !isHarmless, end == nil {
+                verdict.counts["lostAsTheRunEnds", default: 0] += missing.count
             } else {
-                verdict.faults.append("the values that were sent at \(message.at) are missing without a sign")
+                verdict.faults.append("\(series), sent at \(message.at), is missing without a sign")
             }
         }
     }

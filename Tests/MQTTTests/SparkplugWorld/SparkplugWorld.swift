@@ -115,18 +115,19 @@ struct SparkplugWorld {
         reader = try Interpreter()
         reader.sparkplug.adopt(stored)
         reader.sparkplug.resume(hasSession: fault != .lostSession, at: time, moment)
-        judge.noteReturn(fromCrash: fault == .crash, hasSession: fault != .lostSession)
+        judge.noteReturn(hasSession: fault != .lostSession)
     }
 
     private mutating func read() {
         let chores = reader.sparkplug.chores(mayCommand: mayAsk, at: time, moment)
-        judge.note(chores.values, at: now)
+        judge.note(chores.values, silent: chores.silent, at: now)
         // Not every request is answered.
         if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 { edge.sendBirths() }
         save(isFinal: false)
         for sent in queue.prefix(50) {
             judge.noteArrival(of: sent, at: now)
-            judge.note(reader.meaning(of: sent.message, receivedAt: time, moment).values, at: now)
+            let meaning = reader.meaning(of: sent.message, receivedAt: time, moment)
+            judge.note(meaning.values, silent: meaning.availability.filter { !$0.value }.map(\.key), at: now)
             // The reader writes a birth at once.
             if sent.isBirth || sent.isOfSession { save(isFinal: false) }
         }
