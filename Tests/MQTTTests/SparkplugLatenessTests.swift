@@ -67,6 +67,12 @@ struct SparkplugLatenessTests {
         }
     }
 
+    @Test func aSmallStepOfTheClockDoesNotExplainALongDelay() throws {
+        var bench = try born()
+        bench.wait(200)
+        #expect(bench.send("NDATA", value(3, at: -10)).samples == [])
+    }
+
     @Test func aQueueThatDrainsSlowlyIsNotThePresent() throws {
         var bench = try born()
         bench.wait(200)

@@ -41,13 +41,16 @@ struct SparkplugClock: Sendable {
     mutating func time(of message: SparkplugMessage) -> Instant? {
         let (receivedAt, isBrief) = (message.receivedAt, message.backlog?.length ?? 0 <= Self.doubtMax)
         guard let sent = message.sent else { return isBrief ? receivedAt : nil }
+        // A clock that went back explains a late message only if the one before was recent. Else it may be delayed too.
+        let isRecent = last.map { receivedAt.microseconds(since: corrected($0)) <= Self.doubtMax } ?? false
         let wentBack = exchange(&last, with: sent).map { $0.microseconds(since: sent) > Self.tolerance } ?? false
         let own = corrected(sent)
         let late = receivedAt.microseconds(since: own)
-        let isPossible = !wentBack && late >= -Self.tolerance && own >= ReadingParser.earliestTime
+        let isPossible = !(wentBack && isRecent) && late >= -Self.tolerance && own >= ReadingParser.earliestTime
         if let backlog = message.backlog {
             let fits =
-                isPossible && backlog.start.microseconds(since: own) <= (isBrief ? Self.tolerance : Self.doubtMax)
+                isPossible && !wentBack
+                && backlog.start.microseconds(since: own) <= (isBrief ? Self.tolerance : Self.doubtMax)
             if !fits || lag?.jump != nil { lead = nil }
             guard isBrief else { return lead == nil ? nil : own }
             // An older message may also have been late on its way to the broker.
