@@ -73,6 +73,14 @@ struct SparkplugLatenessTests {
         #expect(bench.send("NDATA", value(3, at: -10)).samples == [])
     }
 
+    @Test func aClockIsNotMeasuredAmongLateMessages() throws {
+        var bench = try born()
+        bench.wait(200)
+        for time: Int64 in [10, 3_620, 3_800] { #expect(bench.send("NDATA", value(3, at: time)).samples == []) }
+        bench.wait(5)
+        #expect(bench.send("NDATA", value(4, at: 3_805)).samples.map(\.time) == [bench.time])
+    }
+
     @Test func aQueueThatDrainsSlowlyIsNotThePresent() throws {
         var bench = try born()
         bench.wait(200)

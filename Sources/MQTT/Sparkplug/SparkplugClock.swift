@@ -61,6 +61,12 @@ struct SparkplugClock: Sendable {
             return own
         }
         if isPossible, !isSteady(late, at: receivedAt) { return lag?.jump == nil ? own : nil }
+        // A message that follows late ones may be late too, so it cannot measure a clock that has just changed.
+        if !isPossible, let old = lag, old.jump != nil || old.amount > Self.doubtMax {
+            let new = abs(late - old.amount) <= Self.jitter ? old : Lag(amount: late, since: receivedAt, jump: late)
+            lag = new
+            if receivedAt.microseconds(since: new.since) < Self.steady.afterJump { return nil }
+        }
         let measured = sent.microseconds(since: receivedAt)
         (lead, lag) = (abs(measured) <= Self.tolerance ? 0 : measured, nil)
         return corrected(sent)
