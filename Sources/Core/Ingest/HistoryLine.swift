@@ -87,7 +87,7 @@ struct HistoryLine: Hashable, Sendable {
     /// Whether a follower has waited for its verdict for too long.
     func isOverdue(in window: EntryWindow, _ limits: IngestLimits, _ now: Moment) -> Bool {
         let oldest = chunks.first { !$0.isHistory }.flatMap { window.index(at: $0.position) }
-        return oldest.map { now.microseconds(since: window[$0].since) >= limits.stalledAfter } ?? false
+        return oldest.map { now.microseconds(since: window[$0].since) >= limits.followerStalledAfter } ?? false
     }
 
     /// Takes the entry's history and followers.

@@ -73,6 +73,8 @@ package struct IngestLimits: Hashable, Sendable {
     package var stalledAfter: Int64 = 10_000_000
     /// The same for one call of history. It is shorter than the patience with the store, which would get the blame.
     package var historyStalledAfter: Int64 = 30_000_000
+    /// The same for a live reading behind its device's history. Its limits are checked meanwhile.
+    package var followerStalledAfter: Int64 = 180_000_000
     /// Delay before calling an owner again after a failed call, in microseconds.
     package var callRetry: Int64 = 100_000
     /// Retry delay for a slot that moved to a node not yet in the ring, in microseconds. A new ring ends the wait and

@@ -10,6 +10,7 @@ struct HistoryLineTests {
     private func running(as node: String = "n0") -> IngestDriver {
         var limits = IngestLimits()
         (limits.recordReadingsMax, limits.historyReadingsMax) = (4, 8)
+        limits.followerStalledAfter = limits.stalledAfter
         var driver = IngestDriver(node: node, limits: limits)
         driver.start()
         driver.performAll()
