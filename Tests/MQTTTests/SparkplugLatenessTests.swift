@@ -81,6 +81,14 @@ struct SparkplugLatenessTests {
         #expect(bench.send("NDATA", value(4, at: 3_805)).samples.map(\.time) == [bench.time])
     }
 
+    @Test func aLagThatOutlastsTheQueueIsInDoubt() throws {
+        var bench = try born()
+        bench.wait(200)
+        for time: Int64 in [10, 100] { bench.send("NDATA", value(3, at: time)) }
+        bench.wait(12)
+        #expect(bench.send("NDATA", value(4, at: 170)).samples == [])
+    }
+
     @Test func aQueueThatDrainsSlowlyIsNotThePresent() throws {
         var bench = try born()
         bench.wait(200)

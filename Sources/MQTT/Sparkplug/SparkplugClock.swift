@@ -79,6 +79,10 @@ struct SparkplugClock: Sendable {
         }
         var jump = lag?.jump.flatMap { late > $0 - 2 * Self.tolerance ? $0 : nil }
         if late - (lag?.amount ?? 0) > Self.doubtMax || lead == nil { jump = late }
+        // A queue empties without a pause, so a new lag after one may be the clock's.
+        if let lag, abs(late - lag.amount) > Self.tolerance, time.microseconds(since: lag.since) > Self.jitter {
+            jump = late
+        }
         lag = Lag(amount: late, since: time, jump: late > Self.doubtMax ? jump : nil)
         return false
     }
