@@ -89,6 +89,25 @@ struct SparkplugLatenessTests {
         #expect(bench.send("NDATA", value(4, at: 170)).samples == [])
     }
 
+    @Test func aMessageFromBeforeAnAbsenceConfirmsNothing() throws {
+        var bench = try born()
+        bench.seq += 1
+        bench.send("NDATA", value(3, at: 0))
+        try bench.changeReader(after: 100)
+        #expect(bench.wait(10).contains("t=3.0") && !bench.wait(60).contains("t=3.0"))
+    }
+
+    @Test func aBusySendersSeqMayHaveGoneAround() throws {
+        var bench = try born()
+        for _ in 0..<40 {
+            bench.wait(1)
+            bench.send("NDATA", value(3, at: bench.seconds))
+        }
+        try bench.changeReader(after: 256)
+        bench.send("NDATA")
+        #expect(!bench.wait(60).contains("t=3.0"))
+    }
+
     @Test func aQueueThatDrainsSlowlyIsNotThePresent() throws {
         var bench = try born()
         bench.wait(200)

@@ -54,12 +54,13 @@ struct SparkplugClock: Sendable {
             if !fits || lag?.jump != nil { lead = nil }
             guard isBrief else { return lead == nil ? nil : own }
             // An older message may also have been late on its way to the broker.
-            return fits ? own : isPossible && late > Self.doubtMax ? nil : receivedAt
+            return fits ? own : !isPossible ? receivedAt : late > Self.doubtMax ? nil : own
         }
         if abs(late) <= Self.tolerance {
             (lead, lag) = (lead ?? 0, nil)
             return own
         }
+        if wentBack, late > Self.doubtMax { lead = nil }
         if isPossible, !isSteady(late, at: receivedAt) { return lag?.jump == nil ? own : nil }
         // A message that follows late ones may be late too, so it cannot measure a clock that has just changed.
         if !isPossible, let old = lag, old.jump != nil || old.amount > Self.doubtMax {

@@ -30,7 +30,8 @@ struct SparkplugEdge: Sendable {
     private var confirmed: (at: Moment, time: Instant?)?
     /// The time of the newest reading of the devices that have gone.
     private var newest = Instant.distantPast
-    private var isResumed = true
+    /// Whether this connection is taken into account, and whether it has brought a message.
+    private var (isResumed, isHeard) = (true, true)
     /// Whether a session has come before this one, and the time of its last message that was read.
     private var past: (exists: Bool, end: Instant?) = (false, nil)
     /// Whether any device is in doubt.
@@ -53,6 +54,7 @@ struct SparkplugEdge: Sendable {
         news.unsaved.insert(name)
         if message.isOfEdge, message.topic.kind == .death { return bury(session: message.session, &news, now) }
         rebirths.hear()
+        isHeard = true
         follow(order.take(message, last: clock.last, now), &news, now)
     }
 
@@ -93,7 +95,8 @@ struct SparkplugEdge: Sendable {
             for id in watched { expect(id, &news, now) }
             begin(session: message.session, &news, now)
         }
-        if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil {
+        let mayHaveWrapped = order.mayHaveWrapped(by: message.sent.map(clock.corrected) ?? message.receivedAt)
+        if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil || mayHaveWrapped {
             lose(.unconfirmed, aliases: false, &news, now)
         }
         if message.isPresent, let sent = message.sent.map(clock.corrected), let stored = devices[id]?.newest,
@@ -225,6 +228,7 @@ struct SparkplugEdge: Sendable {
     mutating func resume(after interruption: SparkplugListening.Absence?, _ news: inout SparkplugNews, _ now: Moment) {
         guard !exchange(&isResumed, with: true) else { return }
         news.unsaved.insert(name)
+        isHeard = false
         for id in awaited { expect(id, &news, now) }
         guard !devices.isEmpty || !awaited.isEmpty else { return }
         suspend(&news, now)
@@ -235,6 +239,8 @@ struct SparkplugEdge: Sendable {
     /// - Parameter time: The present; nil while the reader has a backlog.
     mutating func chores(at time: Instant?, _ news: inout SparkplugNews, _ now: Moment) {
         if news.meaning.samples.count < PayloadValues.samplesMax / 2 { follow(order.expire(now), &news, now) }
+        // A message that has waited since before the interruption says nothing about it.
+        if !isHeard, confirmed.take() != nil { return disconnect() }
         let isUnanswered = time != nil && rebirths.isUnanswered(now)
         doubt(&news, now) {
             isUnanswered || $0.presumedSince.map { now.microseconds(since: $0) > Self.presumptionMax } == true

@@ -36,6 +36,14 @@ struct SparkplugOrder: Sendable {
 
     var hasGap: Bool { !waiting.isEmpty }
 
+    /// Whether `seq` may have gone once around by that time: the recent pace gives at least half of its 256 numbers.
+    func mayHaveWrapped(by time: Instant) -> Bool {
+        guard recent.count == Self.reach, let first = recent.first?.time, let last = recent.last?.time else {
+            return false
+        }
+        return time.microseconds(since: last) / Int64(128 / Self.reach) > last.microseconds(since: first)
+    }
+
     /// - Parameter last: The sender's time of the last message that was read.
     mutating func take(_ message: SparkplugMessage, last: Instant?, _ now: Moment) -> [Step] {
         let (isBirth, sent) = (message.isOfEdge && message.topic.kind == .birth, message.sent)
