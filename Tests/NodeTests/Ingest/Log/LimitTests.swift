@@ -70,7 +70,8 @@ import Testing
         try await fill(log, Array(repeating: 100, count: 10), &generator)
         await log.trim(before: log.end, of: log.id, after: .max)
         #expect(log.base == .start && log.keptBytes > 0)
-        disk.set { $0.next[.allocate] = [ENOSPC] }
+        // The writer asks a second time, for less room, before it calls the disk full.
+        disk.set { $0.next[.allocate] = [ENOSPC, ENOSPC] }
         try await fill(log, Array(repeating: 100, count: 10), &generator)
         #expect(log.base > .start && log.base <= LogPosition(1_000))
         await log.close()
