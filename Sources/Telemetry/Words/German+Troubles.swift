@@ -9,8 +9,11 @@ extension Language {
         "the time of that state": "dem Zeitpunkt jenes Standes",
         "The nodes repeat deletions and store the readings in their logs again; a stopped node does so when it starts":
             "Die Knoten wiederholen Löschungen und speichern die Messwerte ihrer Protokolle erneut; ein gestoppter Knoten tut das beim Start",
-        "The ingest log no longer holds {} readings that node {} stored between {} and {}, and the store has lost them":
-            "Das Eingangsprotokoll enthält {} Messwerte nicht mehr, die Knoten {} zwischen {} und {} gespeichert hat, und die Datenbank hat sie verloren",
+        "The store has lost {} readings of that span which no log holds":
+            "Die Datenbank hat {} Messwerte aus dieser Zeit verloren, die kein Protokoll mehr enthält",
+        "The audit lists the repeated deletions": "Das Audit nennt die wiederholten Löschungen",
+        "If you have sent or imported readings in place of the deleted ones, send them once more":
+            "Falls Sie anstelle der gelöschten Messwerte welche gesendet oder importiert haben, senden Sie diese noch einmal",
         "Import them again if their source still has them":
             "Importieren Sie sie erneut, falls ihre Quelle sie noch hat",
         "Node {} uses a copy of the store of node {}, so each would hold a part of the history":
@@ -19,6 +22,10 @@ extension Language {
             "Er zeigt keinen Verlauf, und seine Messwerte warten auf seinem Datenträger",
         "Restart it with the same --store as the others; several machines need PostgreSQL":
             "Starten Sie ihn mit demselben --store wie die anderen neu; mehrere Rechner brauchen PostgreSQL",
+        "If node {} is gone for good, a restart is enough": "Ist Knoten {} für immer fort, genügt ein Neustart",
+        "If a failover has left two primaries, stop the old one, and the node goes on by itself":
+            "Laufen nach einem Failover zwei Primärserver, stoppen Sie den alten; der Knoten macht dann von selbst weiter",
+        "Otherwise give all nodes the same --store": "Geben Sie andernfalls allen Knoten denselben --store",
         "The store is damaged: {}": "Die Datenbank ist beschädigt: {}",
         "The ingest log of node {} is full, so it refuses readings":
             "Das Eingangsprotokoll von Knoten {} ist voll, daher lehnt er Messwerte ab",
