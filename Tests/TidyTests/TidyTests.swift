@@ -80,15 +80,15 @@ import Testing
         limit: 800,
         exceptions: [
             "AlertCore": 1_934,
-            "Handlers": 3_070,
+            "Handlers": 3_069,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Node": 2_400,
+            "Node": 2_319,
             "OracleWorld": 877,
             "SQLStore": 934,
-            "Scoring": 1_068,
+            "Scoring": 1_055,
             "SeriesState": 997,
-            "SlotCore": 930,
+            "SlotCore": 928,
             "World": 1_512,
         ])
 

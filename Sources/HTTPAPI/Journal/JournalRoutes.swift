@@ -146,15 +146,13 @@ extension Handlers {
         (asked.from, asked.to) = (try query.instant("from") ?? from, try query.instant("to") ?? .distantFuture)
         asked.metric = try query.metric()
         let (devices, since) = (try query.device().map(names.ancestry), try query.instant("written_since"))
-        let (place, alarm) = (
-            query.text("place").map(Place.init), query.text("alarm").map { AlertID(address: $0)?.address ?? $0 }
-        )
+        let (subjects, place) = (devices?.map(names.subject(_:)), query.text("place").map(Place.init))
+        let alarm = query.text("alarm").map { AlertID(address: $0)?.address ?? $0 }
         let limit = try query.integer("limit", in: 1...JournalEntry.answerMax) ?? JournalEntry.answerMax
         if kind != .work, devices?.count == 1 { asked.device = devices?.first }
         let all = try await asking { () async throws(StoreError) in try await node.journal(asked) }
         let chosen = all.filter { entry in
-            devices?.map(names.subject(_:)).contains(where: entry.selector.covers) ?? true
-                && place.map { entry.concerns($0, names) } ?? true
+            subjects?.contains(where: entry.selector.covers) ?? true && place.map { entry.concerns($0, names) } ?? true
                 && (alarm == nil || entry.link == alarm) && entry.remark.at >= since ?? .distantPast
         }
         var json = JSONWriter()

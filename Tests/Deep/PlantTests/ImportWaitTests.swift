@@ -14,6 +14,7 @@ extension Serial {
             let node = try await AlertReceiver(
                 Array(repeating: .status(404), count: 3) + Array(repeating: .hang, count: 9))
             func count(_ path: String) -> Int { node.requests.count { $0.path == path } }
+            let deadline = Deadline(in: .seconds(100))
             var children: [ChildProcess] = []
             defer { for child in children { child.kill() } }
             for (command, path, tries) in [
@@ -21,7 +22,9 @@ extension Serial {
             ] {
                 let arguments = command + [file, "--type", "t", "--server", "127.0.0.1:\(node.port)"]
                 children.append(try ChildProcess(Programs.starling(), arguments, output: folder.file(command[0])))
-                while count(path) < tries { try await Task.sleep(for: .milliseconds(100)) }
+                while count(path) < tries {
+                    try #require(children[0].wait(.milliseconds(100)) == nil && !deadline.isPast)
+                }
             }
             #expect(count("/data?history=true") == 1)
             #expect(children[0].wait(.zero) == nil)
