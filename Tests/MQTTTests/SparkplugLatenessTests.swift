@@ -81,6 +81,50 @@ struct SparkplugLatenessTests {
         #expect(bench.send("NDATA", value(4, at: 3_805)).samples.map(\.time) == [bench.time])
     }
 
+    @Test func oneStampCannotMeasureAChangedClock() throws {
+        var bench = try born()
+        bench.wait(200)
+        let values = bench.send("NDATA", value(3, at: 3_610)).values
+        #expect(values.samples == [] && values.unstored.entries.contains { $0.field == "message" })
+        #expect(bench.wait(3).contains("t=3.0"))
+    }
+
+    @Test func twoEqualDelaysAreNoChangeOfTheClock() throws {
+        var bench = try born()
+        let counts = (0..<3).map { _ in
+            bench.wait(60)
+            return bench.send("NDATA", value(3, at: bench.seconds - 50)).samples.count
+        }
+        #expect(counts == [0, 0, 1])
+    }
+
+    @Test(arguments: [0, 20, 3_600, -3_600] as [Int64]) func aSteadyClockKeepsBacklogAndHistory(lead: Int64) throws {
+        var bench = try born(at: lead)
+        bench.wait(5)
+        bench.send("NDATA", value(3, at: lead + 5))
+        try bench.changeReader(after: 300)
+        let start = Interpreter.receivedAt
+        let past =
+            SparkplugTests.field(5, 1) + SparkplugTests.field(3, UInt64(start.microseconds / 1_000 + lead * 1_000))
+        let payloads = [value(4, at: lead + 10), SparkplugTests().metric("t", 5, past), value(6, at: lead + 200)]
+        let times = payloads.flatMap { bench.send("NDATA", $0).samples.compactMap(\.time) }
+        #expect(times.map { $0.microseconds(since: start) / 1_000_000 } == [10, 0, 200])
+    }
+
+    @Test func theAnswerToARebirthDoesNotPassForABacklog() throws {
+        var bench = try born()
+        try bench.changeReader(after: 300)
+        for _ in 0..<3 where bench.commands.isEmpty { bench.wait(1, mayCommand: true) }
+        #expect(bench.commands.count == 1)
+        #expect(bench.send("NBIRTH", value(3, at: 150)).samples == [] && bench.wait(3).contains("t=3.0"))
+    }
+
+    @Test func twoBirthsMayHaveTheSameBytes() throws {
+        var bench = try born()
+        bench.send("NBIRTH", value(1, at: 0))
+        #expect(bench.send("NDATA", value(3, at: 0, name: nil)).samples.last?.value == 3)
+    }
+
     @Test func aLagThatOutlastsTheQueueIsInDoubt() throws {
         var bench = try born()
         bench.wait(200)

@@ -47,7 +47,7 @@ extension Sparkplug {
             edge.resume(after: listening.interruption, &news, now)
             if mayHaveOverflowed, !edge.isFresh(at: time) { edge.suspend(&news, now) }
             edge.chores(at: present, &news, now)
-            if mayCommand, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
+            if mayCommand, !listening.isStarting, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
                 let topic = "\(Self.namespace)/\(name.replacing("/", with: "/NCMD/"))"
                 chores.commands.append(
                     Publication(topic, SparkplugPayload.rebirth(at: UInt64(clamping: time.microseconds / 1_000))))

@@ -2,13 +2,23 @@ import Formats
 import Telemetry
 
 /// Measures the clock of one edge node, and gives its messages times by the node's clock. Spans are in microseconds.
+///
+/// A message was sent after the one before it, and before it arrived. Its stamp says more only while the clock is known:
+/// one stamp cannot tell a change of the clock from a delay.
 struct SparkplugClock: Sendable {
-    /// Messages seem late by `amount`. Either they are, or the clock was set back.
+    /// What the messages have shown about `lead`.
+    private enum Trust: String {
+        case measured, unproven, disproved
+    }
+
+    /// Messages seem late by `amount`. Either they are, or the clock has changed.
     private struct Lag {
         let amount: Int64
         let since: Instant
         /// The lag that began with a jump, until the following messages catch up as those of a queue do.
         let jump: Int64?
+        /// Whether the lag had already been steady once before `since`.
+        var hasRecurred = false
     }
 
     /// A clock that is off by no more than this counts as right.
@@ -19,82 +29,118 @@ struct SparkplugClock: Sendable {
     private static let steady: (afterJump: Int64, otherwise: Int64) = (3_000_000, 60_000_000)
     private static let jitter: Int64 = 1_000_000
 
-    /// How far the clock is ahead; nil until a message has come outside a backlog.
-    private(set) var lead: Int64?
+    /// How far the clock was ahead when it was last measured.
+    private var lead: Int64?
     /// The sender's time of its last message.
     private(set) var last: Instant?
+    /// The time of the last message whose stamp was believed. No later message was sent before it.
+    private(set) var earliest: Instant?
+    private var trust = Trust.unproven
     private var lag: Lag?
 
     init() {}
 
-    /// Whether times are corrected, or seem late.
-    var isSuspect: Bool { lead ?? 0 != 0 || lag != nil }
+    var isMeasured: Bool { trust == .measured }
 
-    /// The node's time for one of the sender's.
-    func corrected(_ time: Instant) -> Instant { Instant(microseconds: time.microseconds - (lead ?? 0)) }
+    /// Whether the clock has changed by an amount that is not known yet.
+    var hasChanged: Bool { trust == .disproved }
+
+    /// Whether the last stamp does not fit the time at which its message came.
+    private var isUnsettled: Bool { hasChanged || lag != nil }
+
+    /// Whether times are corrected, or seem wrong.
+    var isSuspect: Bool { lead ?? 0 != 0 || isUnsettled }
 
     /// Whether the last message is known to have waited on its way, so that more may follow.
     var isCatchingUp: Bool { lag != nil && lag?.jump == nil }
+
+    /// The node's time for one of the sender's.
+    func corrected(_ time: Instant) -> Instant { Instant(microseconds: time.microseconds - (lead ?? 0)) }
 
     /// Call this for the messages in the order of `seq`.
     /// - Returns: When the message was sent; nil if that cannot be known.
     mutating func time(of message: SparkplugMessage) -> Instant? {
         let (receivedAt, isBrief) = (message.receivedAt, message.backlog?.length ?? 0 <= Self.doubtMax)
         guard let sent = message.sent else { return isBrief ? receivedAt : nil }
-        // A clock that went back explains a late message only if the one before was recent. Else it may be delayed too.
-        let isRecent = last.map { receivedAt.microseconds(since: corrected($0)) <= Self.doubtMax } ?? false
         let wentBack = exchange(&last, with: sent).map { $0.microseconds(since: sent) > Self.tolerance } ?? false
         let own = corrected(sent)
         let late = receivedAt.microseconds(since: own)
-        let isPossible = !(wentBack && isRecent) && late >= -Self.tolerance && own >= ReadingParser.earliestTime
-        if let backlog = message.backlog {
-            let fits =
-                isPossible && !wentBack
-                && backlog.start.microseconds(since: own) <= (isBrief ? Self.tolerance : Self.doubtMax)
-            if !fits || lag?.jump != nil { lead = nil }
-            guard isBrief else { return lead == nil ? nil : own }
-            // An older message may also have been late on its way to the broker.
-            return fits ? own : !isPossible ? receivedAt : late > Self.doubtMax ? nil : own
+        // The arrival stands for the time if the message before or a known clock says nearly the same. A sender whose
+        // clock was never measured has nothing else to go by.
+        let isPrompt =
+            earliest.map { receivedAt.microseconds(since: $0) <= Self.doubtMax } == true
+            || lag == nil && isBrief && (lead == nil ? !wentBack : isMeasured && abs(late) <= Self.doubtMax)
+        if wentBack || late < -Self.tolerance || own < ReadingParser.earliestTime { trust = .disproved }
+        let isBelieved =
+            message.backlog.map { fits(own, late: late, into: $0) }
+            ?? measure(sent, receivedAt: receivedAt, isPrompt: isPrompt)
+        guard isBelieved else { return hasChanged && isPrompt ? receivedAt : nil }
+        earliest = corrected(sent)
+        return earliest
+    }
+
+    /// The time after which the last message was surely sent. A stamp that is in doubt, or that has just measured the
+    /// clock, cannot show that its message has come in time.
+    /// - Parameter former: The clock before that message.
+    /// - Returns: Also whether a doubt begins with it, which concerns the messages behind it too.
+    func lastSureTime(after former: Self) -> (time: Instant?, isNewDoubt: Bool) {
+        guard isUnsettled || lead ?? 0 != former.lead ?? 0 else { return (earliest, false) }
+        return (former.earliest, !former.isUnsettled)
+    }
+
+    /// A queued message cannot measure the clock. It can only contradict it.
+    private mutating func fits(_ own: Instant, late: Int64, into backlog: SparkplugListening.Absence) -> Bool {
+        guard !hasChanged else { return false }
+        let isBrief = backlog.length <= Self.doubtMax
+        let isWithin = backlog.start.microseconds(since: own) <= (isBrief ? Self.tolerance : Self.doubtMax)
+        if !isWithin || lag?.jump != nil { trust = .unproven }
+        return isMeasured || isBrief && (isWithin || late <= Self.doubtMax)
+    }
+
+    /// - Returns: Whether the corrected stamp is the message's time.
+    private mutating func measure(_ sent: Instant, receivedAt: Instant, isPrompt: Bool) -> Bool {
+        let (late, offset) = (receivedAt.microseconds(since: corrected(sent)), sent.microseconds(since: receivedAt))
+        if abs(late) > Self.tolerance {
+            let isRight = abs(offset) <= Self.tolerance
+            guard hasChanged && (isPrompt || isRight) || isSteady(late, at: receivedAt) else {
+                return !hasChanged && lag?.jump == nil
+            }
+            lead = isRight ? 0 : offset
         }
-        if abs(late) <= Self.tolerance {
-            (lead, lag) = (lead ?? 0, nil)
-            return own
-        }
-        if wentBack, late > Self.doubtMax { lead = nil }
-        if isPossible, !isSteady(late, at: receivedAt) { return lag?.jump == nil ? own : nil }
-        // A message that follows late ones may be late too, so it cannot measure a clock that has just changed.
-        if !isPossible, let old = lag, old.jump != nil || old.amount > Self.doubtMax {
-            let new = abs(late - old.amount) <= Self.jitter ? old : Lag(amount: late, since: receivedAt, jump: late)
-            lag = new
-            if receivedAt.microseconds(since: new.since) < Self.steady.afterJump { return nil }
-        }
-        let measured = sent.microseconds(since: receivedAt)
-        (lead, lag) = (abs(measured) <= Self.tolerance ? 0 : measured, nil)
-        return corrected(sent)
+        (lead, lag, trust) = (lead ?? 0, nil, .measured)
+        return true
     }
 
     private mutating func isSteady(_ late: Int64, at time: Instant) -> Bool {
         if let lag, abs(late - lag.amount) <= Self.jitter {
-            return time.microseconds(since: lag.since)
-                >= (lag.jump == nil ? Self.steady.otherwise : Self.steady.afterJump)
+            let wait = lag.jump == nil ? Self.steady.otherwise : Self.steady.afterJump
+            guard time.microseconds(since: lag.since) >= wait else { return false }
+            if lead == nil || hasChanged || lag.hasRecurred { return true }
+            // Two delays can be equal by chance, so they alone do not overturn a measurement.
+            self.lag = Lag(amount: lag.amount, since: time, jump: lag.jump, hasRecurred: true)
+            return false
         }
         var jump = lag?.jump.flatMap { late > $0 - 2 * Self.tolerance ? $0 : nil }
-        if late - (lag?.amount ?? 0) > Self.doubtMax || lead == nil { jump = late }
+        if late - (lag?.amount ?? 0) > Self.doubtMax || !isMeasured { jump = late }
         // A queue empties without a pause, so a new lag after one may be the clock's.
         if let lag, abs(late - lag.amount) > Self.tolerance, time.microseconds(since: lag.since) > Self.jitter {
             jump = late
         }
-        lag = Lag(amount: late, since: time, jump: late > Self.doubtMax ? jump : nil)
+        lag = Lag(amount: late, since: time, jump: late > Self.doubtMax || hasChanged ? jump : nil)
         return false
     }
 
     // MARK: In the store
 
     var tree: JSONTree {
-        ["lead": .whole(lag?.jump == nil ? lead : nil), "last": .whole(last?.microseconds)]
+        [
+            "lead": .whole(lead), "last": .whole(last?.microseconds), "earliest": .whole(earliest?.microseconds),
+            "trust": .text((isMeasured && lag?.jump != nil ? .unproven : trust).rawValue),
+        ]
     }
 
     init(_ tree: JSONTree?) {
-        (lead, last) = (tree?["lead"]?.span, tree?["last"]?.instant)
+        (lead, last, earliest) = (tree?["lead"]?.span, tree?["last"]?.instant, tree?["earliest"]?.instant)
+        trust = tree?["trust"]?.text.flatMap(Trust.init) ?? .unproven
     }
 }

@@ -76,7 +76,7 @@ struct SparkplugDevice: Sendable {
                 // In a birth, a metric's time is that of its last change, which may be weeks ago.
                 let age = message.topic.kind == .birth ? nil : own.flatMap { sent?.microseconds(since: $0) }
                 changes.append((series, meaning.sample(of: series, at: nil), age ?? 0))
-            } else if let sample = meaning.sample(of: series, at: own.map(clock.corrected)) {
+            } else if let sample = meaning.sample(of: series, at: clock.hasChanged ? nil : own.map(clock.corrected)) {
                 add(past: sample, receivedAt: message.receivedAt, to: &values, else: Self.timeless)
             }
         }

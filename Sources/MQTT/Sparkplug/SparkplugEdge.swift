@@ -43,10 +43,10 @@ struct SparkplugEdge: Sendable {
 
     /// Whether a measured clock shows that the last message has not waited in a queue.
     func isFresh(at time: Instant) -> Bool {
-        clock.lead != nil && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
+        clock.isMeasured && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
     }
 
-    private var lastTime: Instant? { clock.last.map(clock.corrected) }
+    private var lastTime: Instant? { clock.earliest ?? clock.last.map(clock.corrected) }
 
     // MARK: Messages
 
@@ -99,13 +99,14 @@ struct SparkplugEdge: Sendable {
         if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil || mayHaveWrapped {
             lose(.unconfirmed, aliases: false, &news, now)
         }
-        if message.isPresent, let sent = message.sent.map(clock.corrected), let stored = devices[id]?.newest,
-            stored > sent.advanced(byMicroseconds: SparkplugClock.tolerance)
-        {
-            news.warn(.late, of: [id], after: sent)
+        let (former, time) = (clock, message.isPresent ? clock.time(of: message) : nil)
+        if message.isPresent, message.sent != nil {
+            let (since, isNewDoubt) = clock.lastSureTime(after: former)
+            let limit = since?.advanced(byMicroseconds: SparkplugClock.tolerance) ?? .distantPast
+            let ids = isNewDoubt ? Array(devices.keys) : [id]
+            news.warn(.late, of: ids.filter { devices[$0]?.newest ?? limit > limit }, after: since)
         }
-        let (wasSuspect, time) = (clock.isSuspect, message.isPresent ? clock.time(of: message) : nil)
-        if clock.isSuspect { news.warn(.clock, of: wasSuspect ? [id] : devices.keys + [id]) }
+        if clock.isSuspect { news.warn(.clock, of: former.isSuspect ? [id] : devices.keys + [id]) }
         confirm(at: time, &news, now)
         order.remember(message, at: message.isPresent ? time : message.receivedAt)
         news.missing[id] = nil

@@ -59,6 +59,9 @@ struct SparkplugListening: Sendable {
         queued += 1
     }
 
+    /// Whether it is too early to tell if the broker has queued anything. A fresh message would pass for a queued one.
+    var isStarting: Bool { backlog != nil && window.start == drainSince }
+
     /// Call this when a message has proved to be fresh.
     mutating func catchUp() { backlog = nil }
 

@@ -30,7 +30,7 @@ struct SparkplugNews: Sendable {
             case .late:
                 (
                     "message",
-                    "has come late, so values repeated after this time may be outdated: check the edge node's connection"
+                    "seems to have come late, so values repeated after this time may be outdated: check the edge node's connection"
                 )
             case .clock:
                 (

@@ -28,9 +28,13 @@ struct SparkplugOrder: Sendable {
     private var waiting: [UInt8: SparkplugMessage] = [:]
     private var waitingSince: Moment?
     private var strays: (next: UInt8, since: Moment)?
+    /// When the message after the last gap came.
+    private var skippedAt: Instant?
     private var recent: [(digest: UInt64, time: Instant?)] = []
     /// The sender's time of the edge node's birth, and the `seq` that was due before it.
     private var birth: (sent: Instant?, formerNext: UInt8?)
+    /// Two births within one tick of the sender's clock look like copies. The second was none if `seq` goes on from it.
+    private var repeatedBirth: SparkplugMessage?
 
     init() {}
 
@@ -50,33 +54,42 @@ struct SparkplugOrder: Sendable {
         if message.payload.seq != next, isBirth ? sent != nil : isCounting, case let digest = message.digest,
             let first = recent.last(where: { $0.digest == digest })
         {
+            if isBirth { repeatedBirth = message }
             return [.again(message, first.time)]
         }
-        if isBirth {
-            let steps = giveUp()
-            birth = (sent, next)
-            next = message.payload.seq.map { $0 &+ 1 }
-            return steps + [.read(message)]
-        }
+        let repeated = repeatedBirth.take()
+        if isBirth { return begin(with: message) }
         guard let seq = message.payload.seq else { return [.read(message)] }
-        guard let due = next, isCounting || seq != due &- 1 else { return read(from: message) }
-        func isJustBefore(_ time: Instant?) -> Bool {
-            guard let sent, let time else { return false }
-            return sent < time && time.microseconds(since: sent) <= Self.timeout
+        if let repeated, seq != next, repeated.payload.seq == seq &- 1, waiting[seq] == nil {
+            return begin(with: repeated) + read(from: message)
         }
-        if isJustBefore(birth.sent), seq != due || seq == birth.formerNext { return [.tooLate(message)] }
+        guard let due = next, isCounting || seq != due &- 1 else { return read(from: message) }
+        let age = sent.flatMap { last?.microseconds(since: $0) } ?? 0
+        // The birth may have overtaken a message of the session before, even one with the birth's own stamp.
+        if let sent, let span = birth.sent?.microseconds(since: sent), (0...Self.timeout).contains(span),
+            span > 0 ? seq != due || seq == birth.formerNext : seq != due && age > 0
+        {
+            return [.tooLate(message)]
+        }
         isCounting = true
-        if seq == due { return read(from: message) }
+        // A message that was just skipped may still come, and its `seq` may fit by chance.
+        let isAfterGap = skippedAt.map { message.receivedAt.microseconds(since: $0) <= Self.strayTime } ?? false
+        if seq == due, !isAfterGap || age <= SparkplugClock.tolerance { return read(from: message) }
         if waiting[seq]?.digest == message.digest { return [.again(message, nil)] }
         let isEarly = seq &- due <= Self.reach && waiting[seq] == nil
-        if let sent, let last, last.microseconds(since: sent) > (isEarly ? SparkplugClock.tolerance : 0) {
-            return take(stray: message, seq: seq, now)
-        }
+        if age > (isEarly ? SparkplugClock.tolerance : 0) { return take(stray: message, seq: seq, now) }
         if isEarly {
             (waiting[seq], waitingSince) = (message, waitingSince ?? now)
             return waiting.values.reduce(0) { $0 + $1.raw.payload.count } > Self.waitingBytesMax ? giveUp() : []
         }
         return giveUp() + skip(to: message)
+    }
+
+    private mutating func begin(with message: SparkplugMessage) -> [Step] {
+        let steps = giveUp()
+        birth = (message.sent, next)
+        next = message.payload.seq.map { $0 &+ 1 }
+        return steps + [.read(message)]
     }
 
     /// A stray is out of turn, and older than the last message. Either others have overtaken it, or the clock was set back
@@ -101,6 +114,7 @@ struct SparkplugOrder: Sendable {
 
     private mutating func skip(to message: SparkplugMessage) -> [Step] {
         guard let seq = message.payload.seq, let due = next, seq != due else { return read(from: message) }
+        skippedAt = message.receivedAt
         return [.gap] + read(from: message)
     }
 

@@ -48,7 +48,8 @@ struct SparkplugWorld {
     private var time: Instant { Instant(microseconds: Int64(SimulatedEdge.start + now) * 1_000_000 + 100_000) }
 
     mutating func run() throws -> SparkplugJudge.Verdict {
-        while now < Self.length {
+        // The births that answer a request in the last second must still reach the reader.
+        while now < Self.length || !edge.outbox.isEmpty {
             edge.now = now
             if Self.faultyTime.contains(now), random.draw(below: 60) == 0,
                 let fault = faults.randomElement(using: &random)
