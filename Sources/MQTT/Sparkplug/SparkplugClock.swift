@@ -79,6 +79,12 @@ struct SparkplugClock: Sendable {
         return earliest
     }
 
+    /// Call this for a message that is out of turn and is not read. A much older stamp may be that of a changed clock.
+    mutating func pass(_ message: SparkplugMessage) {
+        guard isMeasured, let sent = message.sent, let last else { return }
+        if last.microseconds(since: sent) > Self.doubtMax { trust = .unproven }
+    }
+
     /// The time after which the last message was surely sent. A stamp that is in doubt, or that has just measured the
     /// clock, cannot show that its message has come in time.
     /// - Parameter former: The clock before that message.

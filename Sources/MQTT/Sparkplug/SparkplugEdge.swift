@@ -82,6 +82,7 @@ struct SparkplugEdge: Sendable {
                 copy?.read(message, at: time, by: clock, into: &news.meaning.values, now)
             case .again(let message, nil): news.leave(.dropped, message, "has come twice")
             case .tooLate(let message):
+                clock.pass(message)
                 news.leave(
                     .unread, message, "has come after later ones: check the way from the edge node to the broker")
             case .gap: lose(.gap, aliases: true, &news, now)
