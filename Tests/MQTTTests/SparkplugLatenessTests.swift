@@ -59,6 +59,46 @@ struct SparkplugLatenessTests {
         #expect(notes.filter { $0.field == field }.map(\.sample) == ["\(Interpreter.receivedAt)"])
     }
 
+    @Test(arguments: ["DBIRTH", "NBIRTH"], [false, true])
+    func aBirthThatItsDeathOvertookIsNotRepeated(kind: String, changesReader: Bool) throws {
+        var bench = try born()
+        bench.wait(10)
+        bench.send("NDEATH", value(0, at: 10))
+        if changesReader { try bench.changeReader(after: 1) }
+        #expect(bench.send(kind, value(3, at: 8)).samples.map(\.value) == [3])
+        #expect(bench.wait(200) == [] && bench.silent.count == 1)
+    }
+
+    @Test(arguments: [("NBIRTH", 0), ("DBIRTH", 40)]) func aBirthAfterADeathIsRepeated(kind: String, pause: Int) throws
+    {
+        var bench = try born()
+        bench.send("NDEATH", value(0, at: 0))
+        bench.wait(pause)
+        bench.send(kind, value(3, at: bench.seconds))
+        #expect(bench.wait(60).contains("t=3.0"))
+    }
+
+    @Test(arguments: [false, true]) func aMessageBeforeADroppedOneIsNotThePresent(isReadable: Bool) throws {
+        var bench = try born()
+        bench.seq += 1
+        bench.send("NDATA", value(3, at: 0))
+        bench.send("NDATA", isReadable ? value(4, at: -3_600) : [0x12, 0x7F])
+        #expect(bench.wait(10).contains("t=3.0"))
+        #expect(!bench.wait(100).contains("t=3.0"))
+    }
+
+    @Test(arguments: [0, -50] as [Int64], [false, true])
+    func aWarningNamesTheSpanOfAClockThatChangedUnseen(lead: Int64, changesReader: Bool) throws {
+        var bench = try born()
+        try bench.changeReader(after: 200)
+        #expect(bench.send("NDATA", value(3, at: 150)).samples.count == 1)
+        if changesReader { try bench.changeReader(after: 1) }
+        let span = "\(Interpreter.receivedAt.advanced(byMicroseconds: -30_000_000))/\(bench.time)"
+        bench.wait(10)
+        let notes = bench.send("NDATA", value(4, at: bench.seconds + lead)).values.unstored.entries
+        #expect(notes.filter { $0.field == "clock" }.map(\.sample) == (lead == 0 ? [] : [span]))
+    }
+
     @Test func anUndisturbedSessionHasNoWarning() throws {
         var bench = try Bench()
         for kind in ["NBIRTH", "DBIRTH", "DDATA", "DBIRTH", "NDATA", "DDEATH", "DBIRTH"] {

@@ -11,6 +11,9 @@ struct SparkplugClock: Sendable {
         case measured, unproven, disproved
     }
 
+    /// What one message suggests about the clock by which those before it got their times.
+    enum Finding { case fits, unclear, changed }
+
     /// Messages seem late by `amount`. Either they are, or the clock has changed.
     private struct Lag {
         let amount: Int64
@@ -92,6 +95,12 @@ struct SparkplugClock: Sendable {
     func lastSureTime(after former: Self) -> (time: Instant?, isNewDoubt: Bool) {
         guard isUnsettled || lead ?? 0 != former.lead ?? 0 else { return (earliest, false) }
         return (former.earliest, !former.isUnsettled)
+    }
+
+    /// - Parameter former: The clock before the last message.
+    func finding(after former: Self) -> Finding {
+        if hasChanged || lag?.jump != nil || lead ?? 0 != former.lead ?? 0 { return .changed }
+        return lag == nil ? .fits : .unclear
     }
 
     /// A queued message cannot measure the clock. It can only contradict it.

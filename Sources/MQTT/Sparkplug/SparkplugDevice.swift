@@ -226,6 +226,15 @@ struct SparkplugDevice: Sendable {
 
     // MARK: In the store
 
+    func record(session: UInt64?) -> JSONTree {
+        ["bdSeq": .whole(session), "sure": .boolean(isSure), "metrics": birth.tree]
+    }
+
+    init(_ id: DeviceID, record: JSONTree) {
+        self.init(id, birth: SparkplugBirth(record["metrics"] ?? .null))
+        isSure = record["sure"] == .boolean(true)
+    }
+
     var valuesTree: JSONTree {
         .array(
             held.map { metric, one in

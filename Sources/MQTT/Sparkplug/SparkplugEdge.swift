@@ -5,8 +5,6 @@ import Telemetry
 
 /// The session of one edge node: its devices, and what is still known of them. Spans are in microseconds.
 struct SparkplugEdge: Sendable {
-    /// For how long after a birth the will of the connection before may still come.
-    private static let staleWillTime: Int64 = 300_000_000
     /// After a longer time without a reader, devices no longer count as alive.
     private static let interruptionMax: Int64 = 60_000_000
     /// For how long a device counts as alive without a message, once its death may have been lost.
@@ -20,12 +18,10 @@ struct SparkplugEdge: Sendable {
     /// The devices that fall silent unless they send. The next reader must know them, also if a birth has left them out.
     var awaited: Set<DeviceID> = []
     var rebirths = SparkplugRebirths()
-    /// The `bdSeq` of the last birth, and that of the session before.
-    private var session: UInt64?
-    private var formerSession: UInt64?
-    private var bornAt: Moment?
+    private var session = SparkplugSession()
     private var order = SparkplugOrder()
     private var clock = SparkplugClock()
+    private var unchecked = SparkplugUncheckedTimes()
     /// When the last message was read, and its time. Nil while later ones may have been lost unseen.
     private var confirmed: (at: Moment, time: Instant?)?
     /// The time of the newest reading of the devices that have gone.
@@ -52,7 +48,7 @@ struct SparkplugEdge: Sendable {
 
     mutating func take(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
         news.unsaved.insert(name)
-        if message.isOfEdge, message.topic.kind == .death { return bury(session: message.session, &news, now) }
+        if message.isOfEdge, message.topic.kind == .death { return bury(message, &news, now) }
         rebirths.hear()
         isHeard = true
         follow(order.take(message, last: clock.last, now), &news, now)
@@ -106,9 +102,11 @@ struct SparkplugEdge: Sendable {
             let limit = since?.advanced(byMicroseconds: SparkplugClock.tolerance) ?? .distantPast
             let ids = isNewDoubt ? Array(devices.keys) : [id]
             news.warn(.late, of: ids.filter { devices[$0]?.newest ?? limit > limit }, after: since)
+            unchecked.check(message, at: time, clock.finding(after: former), of: devices.keys, &news)
         }
         if clock.isSuspect { news.warn(.clock, of: former.isSuspect ? [id] : devices.keys + [id]) }
-        confirm(at: time, &news, now)
+        let mayBeDead = session.mayHaveEnded(after: message, at: time)
+        if mayBeDead { confirmed = (now, time) } else { confirm(at: time, &news, now) }
         order.remember(message, at: message.isPresent ? time : message.receivedAt)
         news.missing[id] = nil
         awaited.remove(id)
@@ -132,6 +130,7 @@ struct SparkplugEdge: Sendable {
         news.size += device.size - before
         if device.lacksBirth { rebirths.isWanted = true }
         devices[id] = device
+        if mayBeDead { doubt([id], &news, now) }
     }
 
     /// A message in its turn shows that all values which are still held are true, and that their devices live.
@@ -148,26 +147,22 @@ struct SparkplugEdge: Sendable {
     /// `seq` starts again with each birth, and a death has none, so nothing shows a loss just before them.
     private mutating func begin(session new: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
         warn(.sessionEnd, &news)
-        past = (bornAt != nil || lastTime != nil, lastTime)
+        past = (session.hasBegun || lastTime != nil, lastTime)
         news.changed.formUnion(devices.keys)
         newest = devices.values.reduce(newest) { max($0, $1.newest) }
-        if new != session { formerSession = session }
-        (devices, session, bornAt, rebirths.isWanted) = ([:], new, now, false)
+        session.begin(new, now)
+        (devices, rebirths.isWanted) = ([:], false)
     }
 
-    /// A broker may publish the will of an old connection soon after the birth of the new one. Any other wrong `bdSeq` is
-    /// that of a birth which was missed, or of a sender that counts wrongly.
-    private mutating func bury(session death: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
-        if let death, let session, death != session {
-            let isOfThePast = death == formerSession || Int8(truncatingIfNeeded: death &- session) < 0
-            if isOfThePast, bornAt.map({ now.microseconds(since: $0) < Self.staleWillTime }) == true {
-                return rebirths.wantSignOfLife()
-            }
-            follow(order.endSession(), &news, now)
+    /// A wrong `bdSeq` is that of an old connection, of a birth which was missed, or of a sender that counts wrongly.
+    private mutating func bury(_ will: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
+        if session.isStale(will: will.session, now) { return rebirths.wantSignOfLife() }
+        follow(order.endSession(), &news, now)
+        session.end(with: will, last: clock.last)
+        if let death = will.session, let birth = session.number, death != birth {
             doubt(&news, now) { _ in true }
             return lose(.lostSession, aliases: true, &news, now)
         }
-        follow(order.endSession(), &news, now)
         for id in watched { news.meaning.availability[id] = false }
         begin(session: nil, &news, now)
     }
@@ -206,7 +201,11 @@ struct SparkplugEdge: Sendable {
 
     /// Ends the repetitions, so that the devices fall silent unless a message shows that they live.
     private mutating func doubt(_ news: inout SparkplugNews, _ now: Moment, where isMeant: (SparkplugDevice) -> Bool) {
-        for id in devices.values.filter({ $0.isSure && isMeant($0) }).map(\.id) {
+        doubt(devices.values.filter { $0.isSure && isMeant($0) }.map(\.id), &news, now)
+    }
+
+    private mutating func doubt(_ ids: [DeviceID], _ news: inout SparkplugNews, _ now: Moment) {
+        for id in ids {
             if devices[id]?.isRepeated == true { expect(id, &news, now) }
             devices[id]?.isSure = false
             (rebirths.isWanted, hasDoubts) = (true, true)
@@ -234,6 +233,8 @@ struct SparkplugEdge: Sendable {
         for id in awaited { expect(id, &news, now) }
         guard !devices.isEmpty || !awaited.isEmpty else { return }
         suspend(&news, now)
+        // A reader that has crashed may have stored readings after its last saved state.
+        unchecked.include(from: clock.earliest, to: interruption?.end, of: devices.keys)
         if interruption?.length ?? .max > Self.interruptionMax { doubt(&news, now) { _ in true } }
         if exchange(&isTorn, with: false) || interruption == nil { lose(.lostSession, aliases: true, &news, now) }
     }
@@ -262,14 +263,12 @@ struct SparkplugEdge: Sendable {
 
     func record(of id: DeviceID) -> String {
         guard let device = devices[id], !device.birth.definitions.isEmpty else { return "" }
-        let tree: JSONTree = ["bdSeq": .whole(session), "sure": .boolean(device.isSure), "metrics": device.birth.tree]
-        return tree.json
+        return device.record(session: session.number).json
     }
 
     mutating func adopt(record tree: JSONTree, of id: DeviceID) {
-        devices[id] = SparkplugDevice(id, birth: SparkplugBirth(tree["metrics"] ?? .null))
-        devices[id]?.isSure = tree["sure"] == .boolean(true)
-        (session, isResumed) = (tree["bdSeq"]?.bits, false)
+        devices[id] = SparkplugDevice(id, record: tree)
+        (session, isResumed) = (SparkplugSession(number: tree["bdSeq"]?.bits), false)
     }
 
     private var birthsDigest: UInt64 {
@@ -280,7 +279,7 @@ struct SparkplugEdge: Sendable {
     var state: String {
         let tree: JSONTree = [
             "order": order.tree, "clock": clock.tree, "births": .whole(isTorn ? nil : birthsDigest),
-            "awaited": .array(awaited.map { .text($0.text) }),
+            "awaited": .array(awaited.map { .text($0.text) }), "death": session.deathTree, "unchecked": unchecked.tree,
             "values": .object(devices.values.map { JSONTree.Member(key: $0.id.text, value: $0.valuesTree) }),
         ]
         return tree.json
@@ -289,6 +288,8 @@ struct SparkplugEdge: Sendable {
     /// Call this after the records of the devices are adopted.
     mutating func adopt(state tree: JSONTree) {
         (order, clock, isResumed) = (SparkplugOrder(tree["order"]), SparkplugClock(tree["clock"]), false)
+        session.adopt(death: tree["death"])
+        unchecked = SparkplugUncheckedTimes(tree["unchecked"])
         isTorn = !devices.isEmpty && tree["births"]?.bits != birthsDigest
         awaited = Set((tree["awaited"]?.elements ?? []).compactMap { $0.text.flatMap { DeviceID($0) } })
         for member in tree["values"]?.members ?? [] {

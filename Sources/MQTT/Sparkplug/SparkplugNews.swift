@@ -4,7 +4,7 @@ import Telemetry
 /// What edge nodes leave for the reader to do.
 struct SparkplugNews: Sendable {
     enum Warning {
-        case gap, lostSession, unconfirmed, sessionEnd, late, clock
+        case gap, lostSession, unconfirmed, sessionEnd, late, clock, shifted
     }
 
     var meaning = Meaning()
@@ -16,7 +16,9 @@ struct SparkplugNews: Sendable {
     /// An upper bound of the metrics and devices, which the chores correct.
     var size = 0
 
-    mutating func warn(_ warning: Warning, of devices: some Sequence<DeviceID>, after time: Instant? = nil) {
+    mutating func warn(
+        _ warning: Warning, of devices: some Sequence<DeviceID>, after time: Instant? = nil, until end: Instant? = nil
+    ) {
         let remedy = "add sparkplug-rebirth to the topics to catch up"
         let doubt = "after this time, changes may be missing and repeated values outdated"
         let (field, reason) =
@@ -32,13 +34,18 @@ struct SparkplugNews: Sendable {
                     "message",
                     "seems to have come late, so values repeated after this time may be outdated: check the edge node's connection"
                 )
+            case .shifted:
+                (
+                    "clock",
+                    "seems to have changed while no node read, so readings in this span may have wrong times: check the edge node's clock"
+                )
             case .clock:
                 (
                     "timestamp",
                     "is off by more than 5 s: set the edge node's clock, or check its connection to the broker"
                 )
             }
-        let sample = time.map { "\($0)" }
+        let sample = time.map { start in end.map { "\(start)/\($0)" } ?? "\(start)" }
         for id in devices {
             meaning.values.unstored.add(Rejection(.warning, of: id, field: field, reason: reason, sample: sample))
         }

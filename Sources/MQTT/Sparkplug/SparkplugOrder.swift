@@ -28,6 +28,8 @@ struct SparkplugOrder: Sendable {
     private var waiting: [UInt8: SparkplugMessage] = [:]
     private var waitingSince: Moment?
     private var strays: (next: UInt8, since: Moment)?
+    /// The farthest `seq` that a dropped message may have had. The values of those before it may have ended.
+    private var dropped: UInt8?
     /// When the message after the last gap came.
     private var skippedAt: Instant?
     private var recent: [(digest: UInt64, time: Instant?)] = []
@@ -87,7 +89,7 @@ struct SparkplugOrder: Sendable {
 
     private mutating func begin(with message: SparkplugMessage) -> [Step] {
         let steps = giveUp()
-        birth = (message.sent, next)
+        (birth, dropped) = ((message.sent, next), nil)
         next = message.payload.seq.map { $0 &+ 1 }
         return steps + [.read(message)]
     }
@@ -98,7 +100,15 @@ struct SparkplugOrder: Sendable {
         let since = strays.flatMap { $0.next == seq ? $0.since : nil } ?? now
         if now.microseconds(since: since) > Self.strayTime { return giveUp() + skip(to: message) }
         strays = (seq &+ 1, since)
+        noteDropped(seq)
         return [.gap, .tooLate(message)]
+    }
+
+    /// A dropped message may be later than all that wait, and than those that its `seq` has skipped.
+    private mutating func noteDropped(_ seq: UInt8?) {
+        guard let due = next else { return }
+        let places = waiting.keys.map { $0 &+ 1 } + [seq, dropped].compactMap(\.self)
+        dropped = places.filter { $0 &- due <= Self.reach + 1 }.max { $0 &- due < $1 &- due }
     }
 
     private mutating func read(from first: SparkplugMessage) -> [Step] {
@@ -109,6 +119,8 @@ struct SparkplugOrder: Sendable {
         }
         strays = nil
         if waiting.isEmpty { waitingSince = nil }
+        if let dropped, let next, dropped &- next <= Self.reach { return steps + [.gap] }
+        dropped = nil
         return steps
     }
 
@@ -142,7 +154,9 @@ struct SparkplugOrder: Sendable {
     }
 
     /// Counts a message whose `seq` cannot be read.
-    mutating func passOne() { if isCounting, !hasGap { next = next.map { $0 &+ 1 } } }
+    mutating func passOne() {
+        if hasGap { noteDropped(nil) } else if isCounting { next = next.map { $0 &+ 1 } }
+    }
 
     mutating func remember(_ message: SparkplugMessage, at time: Instant?) {
         if message.topic.kind != .data { recent = recent.map { ($0.digest, nil) } }
@@ -154,7 +168,7 @@ struct SparkplugOrder: Sendable {
 
     var tree: JSONTree {
         [
-            "next": .whole(next), "counts": .boolean(isCounting),
+            "next": .whole(next), "counts": .boolean(isCounting), "dropped": .whole(dropped),
             "waiting": .array(waiting.values.map(\.tree)),
             "recent": .array(recent.map { ["digest": .whole($0.digest), "time": .whole($0.time?.microseconds)] }),
         ]
@@ -163,6 +177,7 @@ struct SparkplugOrder: Sendable {
     init(_ tree: JSONTree?) {
         guard let tree, let due = tree["next"]?.bits.flatMap({ UInt8(exactly: $0) }) else { return }
         (next, isCounting) = (due, tree["counts"] == .boolean(true))
+        dropped = tree["dropped"]?.bits.flatMap { UInt8(exactly: $0) }
         for message in (tree["waiting"]?.elements ?? []).compactMap(SparkplugMessage.stored) {
             if let seq = message.payload.seq { waiting[seq] = message }
         }

@@ -12,6 +12,8 @@ struct SparkplugJudge {
         case unseenClock
         /// A birth is missing, and `seq` goes on as if it were not. The interruption must have a warning.
         case unseenBirth
+        /// The clock was set back while no node read, so a fresh message looks queued. A warning must name the span.
+        case seemedQueued
     }
 
     struct Verdict {
@@ -46,6 +48,7 @@ struct SparkplugJudge {
     private var hearingSince: Int?
     private var heardMinutes: [ClosedRange<Int>] = []
     private var signs = SparkplugSigns()
+    private var seemingQueue = SparkplugSeemingQueue()
     private var missedBirth: Int?
     private var clockChange = 0
     /// When the broker got the messages that the reader has not taken yet.
@@ -63,7 +66,10 @@ struct SparkplugJudge {
 
     mutating func noteAtBroker(_ message: SimulatedEdge.Sent, at now: Int) { atBroker[message.number] = now }
 
-    mutating func noteAbsence() { hearingSince = nil }
+    mutating func noteAbsence(at now: Int) {
+        hearingSince = nil
+        seemingQueue.noteAbsence(at: now)
+    }
 
     mutating func noteReturn(hasSession: Bool) {
         hasReturned = true
@@ -84,6 +90,7 @@ struct SparkplugJudge {
             missedBirth = birth.at
         }
         let isPrompt = now - message.at <= 1
+        if isPrompt { seemingQueue.note(prompt: message, leads: leads, at: now) }
         if isPrompt { shown = (message.clockLead, shown?.lead == message.clockLead ? shown?.since ?? now : now, now) }
         if let shown, shown.until - shown.since >= 60 { leads = [] }
         if let shown { leads.insert(shown.lead) }
@@ -125,7 +132,8 @@ struct SparkplugJudge {
                 signs.has(.outdated, reading.series, from: $0, to: reading.storedAt)
             }
             let birth = isWarned == true ? Excuse.unseenBirth : nil
-            if let excuse = isUnseen ? .unseenChange : isShifted ? .unseenClock : birth {
+            let queue = isNamed && isCalledShifted(reading, from: truth, by: error) ? Excuse.seemedQueued : nil
+            if let excuse = isUnseen ? .unseenChange : isShifted ? .unseenClock : birth ?? queue {
                 verdict.counts[excuse.rawValue, default: 0] += 1
             } else {
                 verdict.faults.append(
@@ -164,6 +172,14 @@ struct SparkplugJudge {
         let last = sent.lastIndex { $0.at <= change } ?? 0
         guard let end = deadline(after: sent[last...]) else { return true }
         return signs.has(.outdated, reading.series, from: reading.storedAt, to: end)
+    }
+
+    private func isCalledShifted(_ reading: Reading, from truth: SimulatedEdge.Truth, by error: Int) -> Bool {
+        guard let shift = seemingQueue.shifts[reading.value], reading.seconds < truth.from, error <= shift else {
+            return false
+        }
+        let end = seemingQueue.proof(after: reading.storedAt).map(signs.deadline) ?? .max
+        return signs.hasSpan(around: reading.seconds...truth.from, reading.series, from: reading.storedAt, to: end)
     }
 
     /// A value that is not stored needs a sign on its own device, once its message or a later one has arrived.

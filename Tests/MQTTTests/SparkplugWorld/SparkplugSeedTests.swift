@@ -15,7 +15,10 @@ import Testing
         print("Sparkplug:", counts.map { "\($0) \($1)" }.sorted().joined(separator: ", "))
     }
 
-    @Test(arguments: Depth.choose(quick: [834_114], deep: [834_003, 834_114, 835_139, 835_555, 837_701, 838_215]))
+    @Test(
+        arguments: Depth.choose(
+            quick: [834_114],
+            deep: [834_003, 834_114, 835_139, 835_555, 837_701, 838_215, 838_850, 838_873, 840_262, 841_230]))
     func rareCoincidencesLeaveNoWrongValue(seed: Int) throws {
         var world = try SparkplugWorld(seed: UInt64(seed))
         #expect(try world.run().faults == [])

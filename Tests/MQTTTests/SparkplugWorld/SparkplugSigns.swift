@@ -9,6 +9,8 @@ struct SparkplugSigns {
     private static let patience = 10
 
     private var times: [Kind: [String: [Int]]] = [:]
+    /// The warnings of wrong times, with the two ends of their spans.
+    private var spans: [(device: String, at: Int, ends: [String])] = []
     private var silent: Set<DeviceID> = []
     private var readingSeconds: [Int] = []
 
@@ -20,6 +22,9 @@ struct SparkplugSigns {
         for note in values.unstored.entries {
             guard let device = note.device else { continue }
             if note.reason.contains("outdated") { add(.outdated, to: device, at: now) }
+            if note.reason.contains("wrong times"), let ends = note.sample?.split(separator: "/"), ends.count == 2 {
+                spans.append((device.text, now, ends.map(String.init)))
+            }
             if note.outcome == .unread ? !note.reason.contains("quality") : note.reason.contains("missing") {
                 add(.missing, to: device, at: now)
             }
@@ -32,6 +37,17 @@ struct SparkplugSigns {
 
     func deadline(after arrival: Int) -> Int {
         readingSeconds.drop { $0 < arrival }.dropFirst(Self.patience).first ?? .max
+    }
+
+    func hasSpan(around seconds: ClosedRange<Int>, _ series: String, from start: Int, to end: Int) -> Bool {
+        // The texts of times sort as the times do.
+        func text(_ second: Int) -> String {
+            "\(Instant(microseconds: Int64(SimulatedEdge.start + second) * 1_000_000))"
+        }
+        return spans.contains {
+            series.hasPrefix($0.device + " ") && $0.at >= start && $0.at <= end
+                && $0.ends[0] <= text(seconds.lowerBound) && $0.ends[1] >= text(seconds.upperBound)
+        }
     }
 
     func has(_ kind: Kind, _ series: String, from start: Int, to end: Int) -> Bool {

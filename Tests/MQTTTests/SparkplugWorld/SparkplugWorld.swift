@@ -62,7 +62,7 @@ struct SparkplugWorld {
             }
             carry()
             if let absence, now >= absence.until { try comeBack(from: absence.fault) }
-            if absence == nil { read() } else { judge.noteAbsence() }
+            if absence == nil { read() } else { judge.noteAbsence(at: now) }
             now += 1
         }
         return judge.verdict(
