@@ -4,3 +4,13 @@
 @dynamicMemberLookup struct Handlers {
     static subscript(dynamicMember name: String) -> RouteRow.Handler { { _ in { _ in throw Problem(detail: name) } } }
 }
+
+/// The same for routes that have a type of their own.
+@dynamicMemberLookup struct OwnRoutes {
+    let handlers: Handlers
+
+    subscript(dynamicMember name: String) -> (Call) async throws -> Answer { Handlers[dynamicMember: name](handlers) }
+}
+
+typealias GetProtection = OwnRoutes
+typealias ImportRoutes = OwnRoutes

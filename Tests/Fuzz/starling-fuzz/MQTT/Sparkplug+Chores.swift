@@ -1,1 +1,0 @@
-../../../../Sources/MQTT/Sparkplug/Sparkplug+Chores.swift
