@@ -32,6 +32,38 @@ struct SparkplugLatenessTests {
         #expect(!bench.wait(60).contains("t=9.0"))
     }
 
+    @Test(arguments: [false, true], [false, true])
+    func aStragglerThatFitsTheNextSessionIsNotThePresent(dies: Bool, changesReader: Bool) throws {
+        var bench = try born()
+        bench.wait(100)
+        if dies { bench.send("NDEATH", value(0, at: 100)) }
+        bench.send("NBIRTH", value(3, at: 100))
+        bench.send("NDATA", value(4, at: 100))
+        if changesReader { try bench.changeReader(after: 1) }
+        let values = bench.send("NDATA", value(9, at: 20)).values
+        #expect(values.samples == [] && values.unstored.entries.contains { $0.outcome == .unread })
+        #expect(!bench.wait(60).contains("t=9.0"))
+    }
+
+    @Test func aStragglerThatHasWaitedForItsTurnIsNotThePresent() throws {
+        var bench = try born()
+        bench.wait(100)
+        bench.seq = 3
+        bench.send("NDATA", value(9, at: 0))
+        bench.seq = 2
+        #expect(bench.send("NDATA", value(3, at: 100)).samples.map(\.value) == [3])
+        #expect(!bench.wait(60).contains("t=9.0"))
+    }
+
+    @Test func aClockThatIsSetBackAfterABirthLosesNothing() throws {
+        var bench = try born()
+        bench.wait(100)
+        bench.send("NBIRTH", value(3, at: 100))
+        bench.send("NDATA", value(4, at: 100))
+        bench.wait(1)
+        #expect(bench.send("NDATA", value(5, at: -3_600, name: nil)).samples.map(\.time) == [bench.time])
+    }
+
     @Test func aClockThatWasSetBackWithinAGapIsFollowed() throws {
         var bench = try born()
         bench.seq = 100

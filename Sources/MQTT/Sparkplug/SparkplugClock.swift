@@ -40,6 +40,8 @@ struct SparkplugClock: Sendable {
     private(set) var earliest: Instant?
     private var trust = Trust.unproven
     private var lag: Lag?
+    /// Whether messages were lost since the last stamp that was believed. They may have shown the clock going back.
+    private var hasMissed = false
 
     init() {}
 
@@ -78,9 +80,12 @@ struct SparkplugClock: Sendable {
             message.backlog.map { fits(own, late: late, into: $0) }
             ?? measure(sent, receivedAt: receivedAt, isPrompt: isPrompt)
         guard isBelieved else { return hasChanged && isPrompt ? receivedAt : nil }
-        earliest = corrected(sent)
+        (earliest, hasMissed) = (corrected(sent), false)
         return earliest
     }
+
+    /// Call this when messages are lost. A lag that began before the loss is not put in doubt by it.
+    mutating func missMessages() { if lag == nil { hasMissed = true } }
 
     /// Call this for a message that is out of turn and is not read. A much older stamp may be that of a changed clock.
     mutating func pass(_ message: SparkplugMessage) {
@@ -118,7 +123,7 @@ struct SparkplugClock: Sendable {
         if abs(late) > Self.tolerance {
             let isRight = abs(offset) <= Self.tolerance
             guard hasChanged && (isPrompt || isRight) || isSteady(late, at: receivedAt) else {
-                return !hasChanged && lag?.jump == nil
+                return !hasChanged && lag?.jump == nil && (!hasMissed || late <= Self.doubtMax)
             }
             lead = isRight ? 0 : offset
         }
@@ -148,9 +153,10 @@ struct SparkplugClock: Sendable {
     // MARK: In the store
 
     var tree: JSONTree {
-        [
+        let isInDoubt = lag.map { $0.jump != nil || hasMissed } ?? false
+        return [
             "lead": .whole(lead), "last": .whole(last?.microseconds), "earliest": .whole(earliest?.microseconds),
-            "trust": .text((isMeasured && lag?.jump != nil ? .unproven : trust).rawValue),
+            "trust": .text((isMeasured && isInDoubt ? .unproven : trust).rawValue),
         ]
     }
 

@@ -51,7 +51,7 @@ struct SparkplugEdge: Sendable {
         if message.isOfEdge, message.topic.kind == .death { return bury(message, &news, now) }
         rebirths.hear()
         isHeard = true
-        follow(order.take(message, last: clock.last, now), &news, now)
+        follow(order.take(message, now), &news, now)
     }
 
     mutating func takeUnreadable(_ topic: Sparkplug.Topic, of id: DeviceID, _ news: inout SparkplugNews, _ now: Moment)
@@ -191,6 +191,7 @@ struct SparkplugEdge: Sendable {
         _ warning: SparkplugNews.Warning, aliases: Bool, _ news: inout SparkplugNews, _ now: Moment
     ) {
         warn(warning, &news)
+        clock.missMessages()
         news.unsaved.insert(name)
         for id in Array(devices.keys) {
             devices[id]?.forget(now)
@@ -252,10 +253,9 @@ struct SparkplugEdge: Sendable {
         let patience = clock.isCatchingUp ? SparkplugDevice.repeatPeriod / 2 : Self.quietMin
         let present = order.hasGap || quiet ?? .max < patience ? nil : time
         let proven = quiet ?? .max < SparkplugDevice.repeatPeriod / 2 ? confirmed?.time : nil
-        let isConfirmed = confirmed != nil
         for id in Array(devices.keys) where news.meaning.samples.count < PayloadValues.samplesMax {
             news.meaning.values.samples +=
-                devices[id]?.repetitions(proven: proven, present: present, isConfirmed: isConfirmed, now) ?? []
+                devices[id]?.repetitions(proven: proven, present: present, isConfirmed: confirmed != nil, now) ?? []
         }
     }
 

@@ -76,6 +76,7 @@ extension JSONTree {
     static func whole(_ number: (some BinaryInteger)?) -> JSONTree? { number.map { .text("\($0)") } }
 
     var bits: UInt64? { text.flatMap { UInt64($0) } }
+    var byte: UInt8? { text.flatMap { UInt8($0) } }
     var span: Int64? { text.flatMap { Int64($0) }.flatMap { $0.magnitude < Self.spanMax ? $0 : nil } }
     var instant: Instant? { span.map { Instant(microseconds: $0) } }
 }

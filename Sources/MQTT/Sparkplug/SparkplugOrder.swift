@@ -14,6 +14,18 @@ struct SparkplugOrder: Sendable {
         case gap
     }
 
+    /// The place of messages that the reader has gone past, and that may still come.
+    private struct Hole {
+        let first: UInt8
+        let count: UInt8
+        /// The sender's times of the messages on both sides.
+        let stamps: (from: Instant, to: Instant)
+
+        func fits(_ seq: UInt8, sent: Instant) -> Bool {
+            seq &- first < count && stamps.from <= sent && sent <= stamps.to
+        }
+    }
+
     /// For how long a skipped `seq` may still come, in microseconds.
     private static let timeout: Int64 = 5_000_000
     /// For how long strays must count on before the reader follows them, in microseconds.
@@ -21,6 +33,7 @@ struct SparkplugOrder: Sendable {
     /// By how many places a message can be early, and how many bytes may wait.
     private static let reach: UInt8 = 32
     private static let waitingBytesMax = 16 << 10
+    private static let holesMax = 8
 
     private var next: UInt8?
     /// Some senders give all messages the same `seq`, or none.
@@ -32,6 +45,9 @@ struct SparkplugOrder: Sendable {
     private var dropped: UInt8?
     /// When the message after the last gap came.
     private var skippedAt: Instant?
+    private var holes: [Hole] = []
+    /// The sender's time of the last message about the present that was read.
+    private var last: Instant?
     private var recent: [(digest: UInt64, time: Instant?)] = []
     /// The sender's time of the edge node's birth, and the `seq` that was due before it.
     private var birth: (sent: Instant?, formerNext: UInt8?)
@@ -50,8 +66,7 @@ struct SparkplugOrder: Sendable {
         return time.microseconds(since: last) / Int64(128 / Self.reach) > last.microseconds(since: first)
     }
 
-    /// - Parameter last: The sender's time of the last message that was read.
-    mutating func take(_ message: SparkplugMessage, last: Instant?, _ now: Moment) -> [Step] {
+    mutating func take(_ message: SparkplugMessage, _ now: Moment) -> [Step] {
         let (isBirth, sent) = (message.isOfEdge && message.topic.kind == .birth, message.sent)
         if message.payload.seq != next, isBirth ? sent != nil : isCounting, case let digest = message.digest,
             let first = recent.last(where: { $0.digest == digest })
@@ -61,12 +76,12 @@ struct SparkplugOrder: Sendable {
         }
         let repeated = repeatedBirth.take()
         if isBirth { return begin(with: message) }
-        guard let seq = message.payload.seq else { return [.read(message)] }
+        guard let seq = message.payload.seq else { return [accept(message)] }
         if let repeated, seq != next, repeated.payload.seq == seq &- 1, waiting[seq] == nil {
             return begin(with: repeated) + read(from: message)
         }
         guard let due = next, isCounting || seq != due &- 1 else { return read(from: message) }
-        let age = sent.flatMap { last?.microseconds(since: $0) } ?? 0
+        let age = age(of: message)
         // The birth may have overtaken a message of the session before, even one with the birth's own stamp.
         if let sent, let span = birth.sent?.microseconds(since: sent), (0...Self.timeout).contains(span),
             span > 0 ? seq != due || seq == birth.formerNext : seq != due && age > 0
@@ -74,9 +89,9 @@ struct SparkplugOrder: Sendable {
             return [.tooLate(message)]
         }
         isCounting = true
-        // A message that was just skipped may still come, and its `seq` may fit by chance.
-        let isAfterGap = skippedAt.map { message.receivedAt.microseconds(since: $0) <= Self.strayTime } ?? false
-        if seq == due, !isAfterGap || age <= SparkplugClock.tolerance { return read(from: message) }
+        if seq == due, age <= SparkplugClock.tolerance || !mayBeSkipped(message, seq: seq) {
+            return read(from: message)
+        }
         if waiting[seq]?.digest == message.digest { return [.again(message, nil)] }
         let isEarly = seq &- due <= Self.reach && waiting[seq] == nil
         if age > (isEarly ? SparkplugClock.tolerance : 0) { return take(stray: message, seq: seq, now) }
@@ -87,11 +102,34 @@ struct SparkplugOrder: Sendable {
         return giveUp() + skip(to: message)
     }
 
+    private func age(of message: SparkplugMessage) -> Int64 {
+        message.sent.flatMap { last?.microseconds(since: $0) } ?? 0
+    }
+
+    /// A skipped message may still come, and its `seq` may fit by chance. A gap can hide a birth, and so any `seq`.
+    private func mayBeSkipped(_ message: SparkplugMessage, seq: UInt8) -> Bool {
+        if let skippedAt, message.receivedAt.microseconds(since: skippedAt) <= Self.strayTime { return true }
+        guard message.isPresent, let sent = message.sent else { return false }
+        return holes.contains { $0.fits(seq, sent: sent) }
+    }
+
+    private mutating func noteHole(from first: UInt8?, count: UInt8, before message: SparkplugMessage) {
+        guard let first, let last, let sent = message.sent else { return }
+        holes = holes.suffix(Self.holesMax - 1) + [Hole(first: first, count: count, stamps: (last, sent))]
+    }
+
+    private mutating func accept(_ message: SparkplugMessage) -> Step {
+        if message.isPresent { last = message.sent ?? last }
+        return .read(message)
+    }
+
     private mutating func begin(with message: SparkplugMessage) -> [Step] {
         let steps = giveUp()
+        // Nothing shows how many messages the birth has overtaken.
+        noteHole(from: next ?? birth.formerNext, count: Self.reach, before: message)
         (birth, dropped) = ((message.sent, next), nil)
         next = message.payload.seq.map { $0 &+ 1 }
-        return steps + [.read(message)]
+        return steps + [accept(message)]
     }
 
     /// A stray is out of turn, and older than the last message. Either others have overtaken it, or the clock was set back
@@ -114,8 +152,9 @@ struct SparkplugOrder: Sendable {
     private mutating func read(from first: SparkplugMessage) -> [Step] {
         var (steps, following): ([Step], SparkplugMessage?) = ([], first)
         while let message = following, let seq = message.payload.seq {
-            steps.append(.read(message))
-            (next, following) = (seq &+ 1, waiting.removeValue(forKey: seq &+ 1))
+            steps.append(accept(message))
+            next = seq &+ 1
+            following = takeWaiting(seq &+ 1, &steps)
         }
         strays = nil
         if waiting.isEmpty { waitingSince = nil }
@@ -124,19 +163,28 @@ struct SparkplugOrder: Sendable {
         return steps
     }
 
+    /// Drops a message that has both come and been stamped before the last one: only its `seq` says that it is later.
+    private mutating func takeWaiting(_ seq: UInt8, _ steps: inout [Step]) -> SparkplugMessage? {
+        guard let message = waiting.removeValue(forKey: seq) else { return nil }
+        guard message.isPresent, age(of: message) > SparkplugClock.tolerance else { return message }
+        noteDropped(seq)
+        steps += [.gap, .tooLate(message)]
+        return nil
+    }
+
     private mutating func skip(to message: SparkplugMessage) -> [Step] {
         guard let seq = message.payload.seq, let due = next, seq != due else { return read(from: message) }
         skippedAt = message.receivedAt
+        noteHole(from: due, count: seq &- due, before: message)
         return [.gap] + read(from: message)
     }
 
     private mutating func giveUp() -> [Step] {
         var steps: [Step] = []
-        while let due = next, let seq = waiting.keys.min(by: { $0 &- due < $1 &- due }),
-            let message = waiting.removeValue(forKey: seq)
-        {
-            steps += skip(to: message)
+        while let due = next, let seq = waiting.keys.min(by: { $0 &- due < $1 &- due }) {
+            if let message = takeWaiting(seq, &steps) { steps += skip(to: message) }
         }
+        waitingSince = nil
         return steps
     }
 
@@ -148,9 +196,13 @@ struct SparkplugOrder: Sendable {
         return now.microseconds(since: since) >= Self.timeout ? giveUp() : []
     }
 
+    /// Keeps only what tells this session's stragglers from the messages of the next.
     mutating func endSession() -> [Step] {
-        defer { self = SparkplugOrder() }
-        return giveUp()
+        let steps = giveUp()
+        let ended = exchange(&self, with: SparkplugOrder())
+        (holes, last, skippedAt) = (ended.holes, ended.last, ended.skippedAt)
+        birth.formerNext = ended.next ?? ended.birth.formerNext
+        return steps
     }
 
     /// Counts a message whose `seq` cannot be read.
@@ -169,15 +221,33 @@ struct SparkplugOrder: Sendable {
     var tree: JSONTree {
         [
             "next": .whole(next), "counts": .boolean(isCounting), "dropped": .whole(dropped),
+            "last": .whole(last?.microseconds), "skipped": .whole(skippedAt?.microseconds),
+            "born": .whole(birth.sent?.microseconds), "formerNext": .whole(birth.formerNext),
+            "holes": .array(
+                holes.map {
+                    [
+                        "first": .whole($0.first), "count": .whole($0.count),
+                        "from": .whole($0.stamps.from.microseconds), "to": .whole($0.stamps.to.microseconds),
+                    ]
+                }),
             "waiting": .array(waiting.values.map(\.tree)),
             "recent": .array(recent.map { ["digest": .whole($0.digest), "time": .whole($0.time?.microseconds)] }),
         ]
     }
 
     init(_ tree: JSONTree?) {
-        guard let tree, let due = tree["next"]?.bits.flatMap({ UInt8(exactly: $0) }) else { return }
+        guard let tree else { return }
+        (last, skippedAt) = (tree["last"]?.instant, tree["skipped"]?.instant)
+        birth = (tree["born"]?.instant, tree["formerNext"]?.byte)
+        holes = (tree["holes"]?.elements ?? []).suffix(Self.holesMax).compactMap {
+            guard let first = $0["first"]?.byte, let count = $0["count"]?.byte, let from = $0["from"]?.instant,
+                let to = $0["to"]?.instant
+            else { return nil }
+            return Hole(first: first, count: count, stamps: (from, to))
+        }
+        guard let due = tree["next"]?.byte else { return }
         (next, isCounting) = (due, tree["counts"] == .boolean(true))
-        dropped = tree["dropped"]?.bits.flatMap { UInt8(exactly: $0) }
+        dropped = tree["dropped"]?.byte
         for message in (tree["waiting"]?.elements ?? []).compactMap(SparkplugMessage.stored) {
             if let seq = message.payload.seq { waiting[seq] = message }
         }
