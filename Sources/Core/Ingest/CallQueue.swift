@@ -62,7 +62,10 @@ struct OpenCall: Hashable, Sendable {
     var isHistory: Bool { chunks.first?.isHistory == true }
 
     /// A call that has a deadline fails instead.
-    func isOverdue(_ now: Moment) -> Bool { deadline == nil && overdueAt <= now }
+    /// - Parameter isTraining: The models for which history waits keep coming.
+    func isOverdue(_ now: Moment, _ isTraining: Bool) -> Bool {
+        !(isHistory && isTraining) && deadline == nil && overdueAt <= now
+    }
 }
 
 struct ReadingPlace: Hashable, Sendable {

@@ -43,8 +43,8 @@ extension IngestCore {
     }
 
     /// Whether this node has owed itself verdicts for too long, or history holds up live readings.
-    package func isScoringStalled(now: Moment) -> Bool {
-        calls.values.contains { $0.isOverdue(now) } || history.isOverdue(in: window, limits, now)
+    package func isScoringStalled(now: Moment, isTraining: Bool = false) -> Bool {
+        calls.values.contains { $0.isOverdue(now, isTraining) } || history.isOverdue(in: window, limits, now)
     }
 
     /// Whether readings that have been failing since then are given up.

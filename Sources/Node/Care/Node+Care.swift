@@ -78,10 +78,9 @@ extension Node {
 
     private func lookAlways() async {
         let disks = Disks(settings, saved: await localCopy?.readPaces() ?? [])
-        var looksCount = 0
-        while (try? await Task.sleep(for: Self.lookPeriod)) != nil {
+        for looksCount in 1... {
+            guard (try? await Task.sleep(for: Self.lookPeriod)) != nil else { return }
             await look(at: disks)
-            looksCount += 1
             if looksCount.isMultiple(of: Self.looksPerSave) { await localCopy?.keep(paces: disks.slowPaces) }
         }
     }
@@ -130,6 +129,7 @@ extension Node {
                 $0.clock.take(clocks, now: clock.continuousMoment, at: clock.instant)
                 $0.storeFailure = nil
             }
+            if let revision = try? await store.modelsRevision() { await ingest.note(modelsRevision: revision) }
         } catch {
             care.state.withLock { $0.storeFailure = error }
         }

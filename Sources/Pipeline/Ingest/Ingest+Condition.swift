@@ -26,21 +26,24 @@ extension Ingest {
     /// A log that has failed is left to its keeper.
     package var notice: LogNotice? { core.isSound ? core.notice : nil }
 
+    package func note(modelsRevision: UInt64) { training.note(modelsRevision: modelsRevision, now: clock.moment) }
+
     /// Call this about once a second.
     package func condition() -> NodeCondition {
         var condition = NodeCondition(node: node)
         (condition.logFailure, condition.storeFailure) = (core.logFailure, storeFailure)
         condition.unmetPolicy = core.lacksCopy(now: clock.moment) ? copying.policy : nil
         condition.isLogFull = isLogFull && !isDiskFull
-        let position = core.checkpoint?.position
+        let (position, isTraining) = (core.checkpoint?.position, training.isTraining(now: clock.moment))
         condition.isStalled =
             exchange(&lookedAt, with: position) == position && core.ledger.pending > 0 && backlog() > Self.stalledAfter
+            && !isTraining
         let (owners, now) = (core.ring.owners, clock.moment)
         unanswering = unanswering.filter {
             owners.contains($0.key) && now.microseconds(since: $0.value) < Self.failedCallKept
         }
         condition.unansweringOwners = unanswering.keys.map(\.name)
-        condition.isScoringStalled = core.isScoringStalled(now: now)
+        condition.isScoringStalled = core.isScoringStalled(now: now, isTraining: isTraining)
         return condition
     }
 

@@ -45,6 +45,7 @@ package actor Ingest {
     var storeFailure: StoreError?
     /// The checkpoint's position at the last call of `condition`.
     var lookedAt: LogPosition?
+    var training = TrainingWatch()
     /// The owners whose last call failed, and when.
     var unanswering: [Owner: Moment] = [:]
     /// The file in which an embedded store keeps room for a full disk. It is empty while the store uses that room.

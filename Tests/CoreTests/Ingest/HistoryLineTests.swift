@@ -73,6 +73,19 @@ struct HistoryLineTests {
         #expect(next() == nil)
     }
 
+    @Test(arguments: [true, false]) func onlyHistoryMayWaitWhileModelsKeepComing(isHistory: Bool) {
+        var (driver, watch) = (running(), TrainingWatch())
+        driver.offer(batch(0..<2, isHistory: isHistory))
+        driver.performAll(leaving: \.isCall)
+        watch.note(modelsRevision: 1, now: driver.now)
+        let stalls = ([2, 3, 3] as [UInt64]).map { revision in
+            driver.tick(30_000_000)
+            watch.note(modelsRevision: revision, now: driver.now)
+            return driver.core.isScoringStalled(now: driver.now, isTraining: watch.isTraining(now: driver.now))
+        }
+        #expect(stalls == [!isHistory, !isHistory, true])
+    }
+
     @Test func aNodeWaitsForItselfAndSaysSo() {
         var driver = running()
         driver.offer(batch(0..<2, isHistory: false))
