@@ -52,6 +52,10 @@ struct StatusCommand: AsyncParsableCommand {
             let (status, body) = try await NodeClient.get("/protection", from: url)
             guard status != 404 else { return nil }
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+            let devices: [StatusCheck.Device] = try await NodeClient.list("/latest?all=true&limit=1", from: url)
+            guard !devices.isEmpty else {
+                return StatusCheck(name: "protection", isWell: true, text: "no device has reported yet")
+            }
             let receivers: [ReceiverText] = try await NodeClient.list("/receivers", from: url)
             return StatusCheck(
                 try NodeClient.decode(StatusCheck.Protection.self, body, from: url), hasReceivers: !receivers.isEmpty)
@@ -86,6 +90,8 @@ struct StatusCheck {
         let device_name: String?
         let cause: String
     }
+
+    struct Device: Decodable {}
 
     struct Protection: Decodable {
         let gaps: [Gap]
