@@ -3,6 +3,7 @@
 import contextlib
 import os
 import pathlib
+import random
 import signal
 import socket
 import subprocess
@@ -16,18 +17,19 @@ from collections.abc import Iterator
 
 READY_SECONDS = 30
 STOP_SECONDS = 15
+# The kernel gives higher ports to outgoing connections, which could take one before its server has started.
+PORTS = range(2_000, 7_000)
+UNTRIED_PORTS = iter(random.SystemRandom().sample(PORTS, len(PORTS)))
 
 
 def free_port() -> int:
-    """Returns a port that is free for both TCP and UDP."""
-    while True:
-        with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp:
-            tcp.bind(("127.0.0.1", 0))
-            try:
-                udp.bind(tcp.getsockname())
-            except OSError:
-                continue
-            return int(tcp.getsockname()[1])
+    """Returns a port that is free for both TCP and UDP, and never the same one twice."""
+    for port in UNTRIED_PORTS:
+        with socket.socket() as tcp, socket.socket(type=socket.SOCK_DGRAM) as udp, contextlib.suppress(OSError):
+            tcp.bind(("127.0.0.1", port))
+            udp.bind(("127.0.0.1", port))
+            return port
+    sys.exit(f"Error: no port from {PORTS.start} to {PORTS.stop} is free; stop other tests, and run this again")
 
 
 class Node:
