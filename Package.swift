@@ -52,7 +52,9 @@ let besideReadings: Set = [
     "Upkeep", "starling",
 ]
 /// The targets that mostly hand on whole batches. Those scripts build them with less inlining, which saves a fifth of the time.
-let aroundReadings: Set = ["Evaluation", "HTTPServer", "MQTT", "MQTTCore", "Pipeline", "Store", "Transport"]
+let aroundReadings: Set = [
+    "Evaluation", "HTTPServer", "InputFiles", "MQTT", "MQTTCore", "Pipeline", "Ports", "Store", "Transport",
+]
 /// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.
 let brieflyFuzzed: Set = Context.environment["STARLING_FUZZ"] == "brief" ? ["Detection", "Ports", "Core"] : []
 let isFromSource = Context.environment["STARLING_OPTIMISE"] == "readings"
