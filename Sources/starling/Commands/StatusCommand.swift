@@ -28,13 +28,17 @@ struct StatusCommand: AsyncParsableCommand {
 
     func run() async throws {
         let flock = try await NodeClient.fetch("/cluster", from: url)
+        var receivers: [ReceiverText] = []
         var checks = [
             StatusCheck(try NodeClient.decode(MemberTable.self, flock, from: url)),
             StatusCheck(try NodeClient.decode(StatusCheck.Flock.self, flock, from: url).store),
             await check("alarms") { StatusCheck(alarms: try await NodeClient.list("/alarms", from: url)) },
-            await check("receivers") { StatusCheck(receivers: try await NodeClient.list("/receivers", from: url)) },
+            await check("receivers") {
+                receivers = try await NodeClient.list("/receivers", from: url)
+                return StatusCheck(receivers: receivers)
+            },
         ]
-        if let protection = await protection() { checks.append(protection) }
+        if let protection = await protection(hasReceivers: !receivers.isEmpty) { checks.append(protection) }
         let failed = checks.filter { !$0.isWell }.map(\.name)
         if json {
             StandardOutput.put(exactly: StatusCheck.json(checks))
@@ -47,7 +51,7 @@ struct StatusCommand: AsyncParsableCommand {
     }
 
     /// - Returns: nil for a node of 0.3, which cannot tell.
-    private func protection() async -> StatusCheck? {
+    private func protection(hasReceivers: Bool) async -> StatusCheck? {
         do {
             let (status, body) = try await NodeClient.get("/protection", from: url)
             guard status != 404 else { return nil }
@@ -56,9 +60,8 @@ struct StatusCommand: AsyncParsableCommand {
             guard !devices.isEmpty else {
                 return StatusCheck(name: "protection", isWell: true, text: "no device has reported yet")
             }
-            let receivers: [ReceiverText] = try await NodeClient.list("/receivers", from: url)
             return StatusCheck(
-                try NodeClient.decode(StatusCheck.Protection.self, body, from: url), hasReceivers: !receivers.isEmpty)
+                try NodeClient.decode(StatusCheck.Protection.self, body, from: url), hasReceivers: hasReceivers)
         } catch {
             return StatusCheck(name: "protection", isWell: false, text: "unknown: \(error)")
         }
