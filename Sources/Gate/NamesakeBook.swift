@@ -27,34 +27,32 @@ struct NamesakeBook: Sendable {
     private var warnings: [DeviceID: Rejection] = [:]
 
     private static func mark(_ origin: String, _ key: UInt16) -> UInt64 { FNV1a.hash(origin) << 24 | UInt64(key) << 8 }
-    private static func hash(_ device: DeviceID) -> SeriesKey {
-        Series(device: device, metric: Metric(unchecked: "")).key
-    }
 
     /// Takes devices that this node has heard.
-    mutating func note(_ devices: some Sequence<DeviceID>, from origin: String, key: UInt16) {
+    mutating func note(_ devices: [DeviceID], from origin: String, key: UInt16) {
         let origin = origin.cut(toBytes: Self.originBytesMax)
         let mark = Self.mark(origin, key) | UInt64(round)
-        var last: DeviceID?
-        for device in devices where exchange(&last, with: device) != device {
+        // With the hashes made first, the processor fetches several of the table's buckets at once.
+        let hashes = devices.map(\.key)
+        for index in hashes.indices where index == 0 || hashes[index - 1] != hashes[index] {
             if marks.count >= Self.devicesMax { (marks, origins) = (KeyTable(), [:]) }
-            let before = marks.updateValue(mark, forKey: Self.hash(device))
+            let before = marks.updateValue(mark, forKey: hashes[index])
             guard before != mark else { continue }
-            let claim = Claim(device: device, origin: origin, key: key)
+            let claim = Claim(device: devices[index], origin: origin, key: key)
             _ = warn(of: claim, after: before)
             if origins.count < Self.originsMax { origins[mark >> 24] = origin }
             if claims.count < Self.claimsMax {
                 claims.append(claim)
             } else {
                 // The device's next message then counts as news again.
-                _ = marks.updateValue(mark ^ 0x80, forKey: Self.hash(device))
+                _ = marks.updateValue(mark ^ 0x80, forKey: hashes[index])
             }
         }
     }
 
     /// Takes what another node has heard. A device that has only moved to another origin gets one warning.
     mutating func compare(_ claim: Claim) {
-        let hash = Self.hash(claim.device)
+        let hash = claim.device.key
         guard marks.contains(hash), let own = marks.updateValue(0, forKey: hash) else { return }
         if !warn(of: claim, after: own) { _ = marks.updateValue(own, forKey: hash) }
     }

@@ -17,7 +17,7 @@ package final class NamesakeWatch: Source {
     private let book = Mutex(NamesakeBook())
 
     /// - Parameter origin: The way in, as a person reads it.
-    package func note(_ devices: some Sequence<DeviceID>, from origin: String, by caller: Caller = .anonymous) {
+    package func note(_ devices: [DeviceID], from origin: String, by caller: Caller = .anonymous) {
         let key = UInt16(truncatingIfNeeded: FNV1a.hash(caller.name))
         book.withLock { $0.note(devices, from: origin, key: key) }
     }

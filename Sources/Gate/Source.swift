@@ -52,7 +52,7 @@ package struct SourceHost: Sendable {
     /// - Parameter isOrigin: Whether `sender` is also the origin of the devices' names.
     /// - Returns: The number of readings that are now durable; nil if the node has no room. Then try again later.
     package func deliver(_ values: PayloadValues, from sender: String, isOrigin: Bool = true) async -> Int? {
-        if isOrigin { sink.namesakes.note(values.samples.lazy.map { $0.series.device }, from: sender) }
+        if isOrigin { sink.namesakes.note(values.samples.map { $0.series.device }, from: sender) }
         let gate = sink.gate(of: .anonymous, rating: .eachMessage)
         defer { gate.release() }
         var writer = SampleWriter(receivedAt: node.receiptTime(), through: gate, stamp: node.receiptTime)

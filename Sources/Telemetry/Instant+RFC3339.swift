@@ -1,7 +1,7 @@
 /// RFC 3339 formatting and parsing. It avoids Foundation because the parser runs for every reading.
 extension Instant: CustomStringConvertible {
     /// UTC with milliseconds; six digits where the microseconds are not 0 (`2026-11-22T15:04:05.000Z`).
-    package var description: String {
+    @usableFromInline package var description: String {
         let (days, inDay) = Self.floorDivide(microseconds, Self.microsecondsPerDay)
         let (year, month, day) = Self.civil(fromDays: days)
         let (seconds, fraction) = inDay.quotientAndRemainder(dividingBy: 1_000_000)

@@ -1,7 +1,8 @@
 /// A moment of wall-clock time: microseconds since 1970-01-01T00:00:00Z, no leap seconds.
 ///
 /// Microseconds are the resolution of the store, of the log and of a reading's identity, so no part converts.
-package struct Instant: Hashable, Comparable, Sendable {
+/// Without `@usableFromInline`, other targets would compare times through the protocol, at the cost of several calls.
+@usableFromInline package struct Instant: Hashable, Comparable, Sendable {
     package var microseconds: Int64
 
     package init(microseconds: Int64) {
@@ -12,7 +13,7 @@ package struct Instant: Hashable, Comparable, Sendable {
     package static let distantPast = Instant(microseconds: .min)
     package static let distantFuture = Instant(microseconds: .max)
 
-    package static func < (lhs: Instant, rhs: Instant) -> Bool {
+    @usableFromInline package static func < (lhs: Instant, rhs: Instant) -> Bool {
         lhs.microseconds < rhs.microseconds
     }
 
@@ -32,14 +33,14 @@ package struct Instant: Hashable, Comparable, Sendable {
 /// A point on the monotonic clock, in microseconds since an arbitrary start on this machine.
 ///
 /// The cores use it for deadlines, so that setting the wall clock back cannot stall a retry.
-package struct Moment: Hashable, Comparable, Sendable {
+@usableFromInline package struct Moment: Hashable, Comparable, Sendable {
     package var microseconds: Int64
 
     package init(microseconds: Int64) {
         self.microseconds = microseconds
     }
 
-    package static func < (lhs: Moment, rhs: Moment) -> Bool {
+    @usableFromInline package static func < (lhs: Moment, rhs: Moment) -> Bool {
         lhs.microseconds < rhs.microseconds
     }
 

@@ -44,6 +44,9 @@ package struct DeviceID: ByteName {
     package init(unchecked text: String) {
         self.text = text
     }
+
+    /// The device's own key, for a table of devices.
+    package var key: SeriesKey { SeriesKey(hash: UInt64(truncatingIfNeeded: NameHash.of(text, seed: 0))) }
 }
 
 /// The measured quantity, such as `temperature` or `humidity`. The API calls it `type`.

@@ -1,5 +1,5 @@
 /// The classification of a reading. Raw values are in the log and the store, so never renumber them.
-package enum ScoreResult: UInt8, Sendable, CaseIterable {
+@usableFromInline package enum ScoreResult: UInt8, Sendable, CaseIterable {
     case normal = 0
     case anomaly = 1
     /// The metric has no model yet.

@@ -26,6 +26,8 @@ struct LineAssembler {
     private var metrics: [Result<Int, LineFault>] = []
     /// The source that each series had last.
     private var sources: [UInt64] = []
+    /// What the `MergeWatch` hears when the body ends.
+    private var heard: [(source: UInt64, series: Int)] = []
 
     init(_ parser: LineParser, into collector: consuming ReadingCollector) {
         self.parser = parser
@@ -40,7 +42,10 @@ struct LineAssembler {
                 collector.metrics.names.count) > LineLimits.namesMax
     }
 
-    consuming func finish() -> ParsedReadings { collector.finish() }
+    consuming func finish() -> ParsedReadings {
+        for warning in parser.merges?.note(heard, of: collector.series) ?? [] { collector.warn(warning) }
+        return collector.finish()
+    }
 
     mutating func accept(_ line: LineScanner.Line) {
         let (number, name) = patternNumbers.number(of: line.head)
@@ -185,7 +190,7 @@ struct LineAssembler {
         } else if exchange(&sources[series], with: source) == source {
             return
         }
-        if mayWarn, let warning = parser.merges?.note(source, of: collector.series[series]) { collector.warn(warning) }
+        if mayWarn { heard.append((source, series)) }
     }
 
     private mutating func reject(_ line: LineScanner.Line, _ fault: LineFault, readings: Int = 1, of device: Int?) {

@@ -77,7 +77,7 @@ struct SampleCollector {
             return .bad(field: "series", reason: readings.gate.noRoom, name)
         }
         if let (label, value) = sender.first,
-            let warning = merges?.note(FNV1a.hash(value), of: readings.series[number], differingIn: label)
+            let warning = merges?.note([(FNV1a.hash(value), number)], of: readings.series, differingIn: label).first
         {
             readings.warn(warning)
         }

@@ -11,17 +11,24 @@ package final class MergeWatch: Sendable {
 
     package init() {}
 
-    /// Records the source of a series' readings.
+    /// Records the sources of a body's series. One tight loop lets the processor fetch several of the table's buckets at once.
+    /// - Parameter heard: Each `series` is an index into `all`.
     /// - Parameter label: The one label that makes up the source, if the protocol has such.
-    /// - Returns: A warning if the series had another source before. It rejects no readings.
-    func note(_ source: UInt64, of series: Series, differingIn label: String? = nil) -> Rejection? {
-        let key = series.key
-        let before = sources.withLock { sources in
-            if sources.count >= Self.seriesMax { sources = KeyTable() }
-            return sources.updateValue(source, forKey: key)
+    /// - Returns: A warning for each series that had another source before. It rejects no readings.
+    func note(_ heard: [(source: UInt64, series: Int)], of all: [Series], differingIn label: String? = nil)
+        -> [Rejection]
+    {
+        let mixed = sources.withLock { sources in
+            heard.filter { source, series in
+                if sources.count >= Self.seriesMax { sources = KeyTable() }
+                return sources.updateValue(source, forKey: all[series].key) ?? source != source
+            }
         }
-        guard let before, before != source else { return nil }
-        return Rejection(
+        return Set(mixed.map(\.series)).sorted().map { Self.warning(of: all[$0], differingIn: label) }
+    }
+
+    private static func warning(of series: Series, differingIn label: String?) -> Rejection {
+        Rejection(
             device: series.device, readings: 0, field: "series",
             reason: label.map { "\(series.metric) mixes samples with different \($0): add \($0) to --named-tags" }
                 ?? """

@@ -53,7 +53,7 @@ package final class Intake: Sendable {
         }
         for (origin, devices) in parsed.origins { sink.namesakes.note(devices, from: origin, by: caller) }
         if let origin = format.origin {
-            sink.namesakes.note(parsed.batch.series.lazy.map { $0.device }, from: origin, by: caller)
+            sink.namesakes.note(parsed.batch.series.map { $0.device }, from: origin, by: caller)
         }
         let loop = channel.eventLoop
         sink.deliver(

@@ -17,7 +17,9 @@ package struct FNV1a {
 
     /// Adds one field and a terminator, so that ("ab", "c") and ("a", "bc") differ.
     package mutating func combine(_ bytes: some Sequence<UInt8>) {
-        for byte in bytes { add(byte) }
+        // Other targets call this function unspecialised, and then a sequence's own iterator is slow.
+        let done: Void? = bytes.withContiguousStorageIfAvailable { for byte in $0 { add(byte) } }
+        if done == nil { for byte in bytes { add(byte) } }
         add(0xFF)
     }
 
