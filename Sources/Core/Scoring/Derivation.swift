@@ -13,16 +13,25 @@ package struct Derivation: Sendable {
     }
 
     /// The late operands of one time with which a call has ended. The next call may bring the others.
-    package struct OpenRow: Sendable {
+    struct OpenRow: Sendable {
         fileprivate let time: Instant
         fileprivate let values: [Metric: Double]
     }
 
+    struct Result: Sendable {
+        let reading: Reading
+        let isHistory: Bool
+        /// The index of the call's last reading that must be scored before it.
+        let after: Int
+    }
+
+    /// An operand's place in its formula, and the index of its reading in the call.
+    private typealias Arrival = (place: Int, index: Int)
+
     private(set) var openRows: [Series: OpenRow] = [:]
-    package private(set) var live: [Reading] = []
-    package private(set) var history: [Reading] = []
+    private(set) var results: [Result] = []
     /// The times of readings that came after newer ones of another operand. Only the store has their partners.
-    package private(set) var late: [Series: ClosedRange<Instant>] = [:]
+    private(set) var late: [Series: ClosedRange<Instant>] = [:]
 
     /// Operands belong together if one comes within this part of its own pause after the others.
     fileprivate static let togetherPart = 0.6
@@ -31,7 +40,7 @@ package struct Derivation: Sendable {
 
     /// Call it before the call is scored.
     /// - Parameter newest: What the owner knows of a series.
-    package init(
+    init(
         _ call: ScoreCall, _ names: NameCatalogue, after open: [Series: OpenRow] = [:], newest: (Series) -> SeriesState?
     ) {
         let isWanted = call.series.map { names.formulas[$0.device] != nil }
@@ -51,26 +60,31 @@ package struct Derivation: Sendable {
                     (indices[operand] ?? []).map { (place: place, index: $0) }
                 }
                 guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { continue }
-                derive(
-                    series, from: arrivals, of: call, known: operands.map { Operand(newest($0)) },
-                    operands: formula.operands, open: open[series],
-                    result: Self.result(of: formula, device, names))
+                var states = operands.map { newest($0) ?? SeriesState() }
+                var known = states.map(Operand.init)
+                let result = Self.result(of: formula, device, names)
+                for request in Self.requests(of: arrivals, in: call) {
+                    derive(
+                        series, from: request, of: call, known: &known, operands: formula.operands,
+                        open: openRows[series] ?? open[series], result: result)
+                    for (place, index) in request where !call.isHistory(index) {
+                        known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
+                    }
+                }
             }
         }
     }
 
-    /// The call that scores `history`. Its origin and positions follow from the operands' call, so a slot knows a retry.
-    package func historyCall(after operands: ScoreCall) -> ScoreCall? {
-        guard !history.isEmpty, let first = operands.positions.min(), let receivedAt = operands.receivedAt.max()
-        else { return nil }
-        let origin = LogID(high: operands.origin.high, low: ~operands.origin.low)
-        var call = ScoreCall(origin: origin, writer: operands.writer, number: operands.number)
-        var draft = CallDraft(capacity: history.count)
-        let batch = ReadingBatch(receivedAt: receivedAt, readings: history).markedAsHistory()
-        // A position from the network may be too large to add to.
-        draft.add(Array(0..<UInt32(batch.count)), of: batch, at: LogPosition(min(first.readings, .max / 2)))
-        _ = draft.fill(&call)
-        return call
+    /// Load decides how many requests share a call, so each is taken as if it had come alone.
+    private static func requests(of arrivals: [Arrival], in call: ScoreCall) -> [[Arrival]] {
+        var requests: [[Arrival]] = []
+        var receivedAt: Instant?
+        for arrival in arrivals.sorted(by: { $0.index < $1.index }) {
+            if receivedAt != call.receivedAt[arrival.index] { requests.append([]) }
+            receivedAt = call.receivedAt[arrival.index]
+            requests[requests.count - 1].append(arrival)
+        }
+        return requests
     }
 
     /// The readings of a derived series at the times that all its operands have.
@@ -97,10 +111,10 @@ package struct Derivation: Sendable {
     }
 
     private mutating func derive(
-        _ series: Series, from arrivals: [(place: Int, index: Int)], of call: ScoreCall, known: [Operand?],
+        _ series: Series, from arrivals: [Arrival], of call: ScoreCall, known: inout [Operand?],
         operands: [Metric], open: OpenRow?, result: ([Double]) -> Double?
     ) {
-        var known = known
+        var after = 0
         for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
         {
             var own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
@@ -111,27 +125,42 @@ package struct Derivation: Sendable {
             let values = known.indices.compactMap {
                 own[$0] ?? known[$0].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
             }
-            for (place, value) in own where known[place]?.time ?? .distantPast <= time {
+            for (place, value) in own where known[place]?.time ?? .distantPast < time {
                 known[place] = Operand(
                     time: time, value: value, holdsFor: known[place]?.holdsFor ?? SilenceTimeout.shortest,
                     interval: known[place]?.interval ?? 0)
             }
             if values.count < known.count, known.allSatisfy({ $0?.time ?? .distantPast >= time }) {
-                late[series] = (late[series]?.lowerBound ?? time)...time
+                late[series] = min(late[series]?.lowerBound ?? time, time)...max(late[series]?.upperBound ?? time, time)
                 let given = Dictionary(own.map { (operands[$0.key], $0.value) }) { $1 }
                 if call.isHistory(row[0].index) { openRows[series] = OpenRow(time: time, values: given) }
             }
             guard values.count == known.count, let value = result(values) else { continue }
             let reading = Reading(series: series, time: time, value: value)
-            if call.isHistory(row[0].index) { history.append(reading) } else { live.append(reading) }
+            after = row.reduce(after) { max($0, $1.index) }
+            results.append(Result(reading: reading, isHistory: call.isHistory(row[0].index), after: after))
         }
     }
 }
 
 extension Derivation.Operand {
-    fileprivate init?(_ state: SeriesState?) {
-        guard let state, let time = state.time else { return nil }
+    fileprivate init?(_ state: SeriesState) {
+        guard let time = state.time else { return nil }
         self.init(time: time, value: state.value, holdsFor: state.silentAfter, interval: state.rhythm.usualInterval)
+    }
+
+    /// Learns from a live reading's pause, as the slot will.
+    /// - Parameter state: A copy of the operand's state.
+    fileprivate mutating func followRhythm(of state: inout SeriesState, hearing index: Int, of call: ScoreCall) {
+        let arrival = SeriesState.Arrival(
+            time: call.times[index], value: call.values[index], receivedAt: call.receivedAt[index])
+        state.hear(arrival, state.heardAt)
+        if state.time ?? .distantPast < arrival.time {
+            state.time = arrival.time
+            // A verdict on history would hide the next pause too.
+            state.amend(.learning)
+        }
+        (holdsFor, interval) = (state.silentAfter, state.rhythm.usualInterval)
     }
 
     /// Whether it goes with another operand's reading. It does if it has just come, or if it comes less often and still

@@ -59,9 +59,10 @@ package struct Lookout: Sendable {
     package mutating func take(
         _ call: ScoreCall, _ names: NameCatalogue, _ models: ModelRegistry, now: Moment, slot: (DeviceID) -> SlotCore
     ) -> [LiveReading] {
-        let derived = Derivation(call, names) { copies[$0]?.state ?? slot($0.device).series?[$0] }.live
-        let lastReceipt = call.receivedAt.max() ?? .epoch
-        let all = (0..<call.count).map { (call[$0], call.receivedAt[$0]) } + derived.map { ($0, lastReceipt) }
+        let derived = Derivation(call, names) { copies[$0]?.state ?? slot($0.device).series?[$0] }.results
+        let all =
+            (0..<call.count).map { (call[$0], call.receivedAt[$0]) }
+            + derived.filter { !$0.isHistory }.map { ($0.reading, call.receivedAt[$0.after]) }
         var (scratch, rows) = (models, [LiveReading]())
         for (reading, receivedAt) in all {
             let name = reading.series

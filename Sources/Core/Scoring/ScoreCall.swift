@@ -46,6 +46,8 @@ package struct ScoreCall: Hashable, Sendable {
 
     /// The owner's wall clock when the call arrived. The owner sets it; it is not sent.
     package var arrivedAt: Instant?
+    /// The index of the first series that the owner has added by a formula. It is not sent either.
+    var derivedFrom = UInt32.max
 
     package init(origin: LogID, writer: WriterID, number: CallNumber) {
         self.origin = origin
@@ -74,6 +76,8 @@ package struct ScoreCall: Hashable, Sendable {
     }
 
     package func isHistory(_ index: Int) -> Bool { index < history.count && history[index] }
+
+    func isDerived(_ index: Int) -> Bool { seriesIndices[index] >= derivedFrom }
 
     package mutating func markAsHistory(_ index: Int) {
         while history.count <= index { history.append(false) }

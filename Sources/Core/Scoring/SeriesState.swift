@@ -206,7 +206,7 @@ package struct SeriesState: Hashable, Sendable {
             || isAfterClockStep(reading)
     }
 
-    private mutating func hear(_ reading: Arrival, _ now: Moment) {
+    mutating func hear(_ reading: Arrival, _ now: Moment) {
         guard isHeard(by: reading) else { return }
         // The pauses before and after history are not the device's own.
         let wasAwaited = isAwaited || reading.isHistory || verdict.isLate || hasClockJumped(before: reading, now)

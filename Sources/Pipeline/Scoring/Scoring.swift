@@ -23,7 +23,7 @@ package distributed actor Scoring {
     var trainAgainAt = Moment(microseconds: .min)
     var waits = CallWaits()
     /// The revision of the store's models that are loaded here.
-    var modelsRevision: UInt64?
+    package internal(set) var modelsRevision: UInt64?
     /// Signals the node to run `trainReady`. Repeated signals are coalesced.
     package let trainingOrders: AsyncStream<Void>
     package let trainingWakes: AsyncStream<Void>.Continuation
@@ -105,11 +105,8 @@ package distributed actor Scoring {
     ///
     /// A reading after its metric's training set waits for the first model, while other calls go on.
     package distributed func score(_ call: ScoreCall) async throws -> ScoreReply {
-        if let kept = derived.takeVerdicts(of: call, now: clock.moment) {
-            return ScoreReply(ScoreAnswer(verdicts: kept))
-        }
         if !call.history.isEmpty { try await prepare(forHistory: call) }
-        return ScoreReply(try await names.formulas.isEmpty ? judge(call) : judgeAndDerive(call))
+        return ScoreReply(try await names.formulas.isEmpty && !derived.hasVerdicts ? judge(call) : judgeAndDerive(call))
     }
 
     func judge(_ call: ScoreCall) async throws -> ScoreAnswer {

@@ -1,0 +1,73 @@
+import Ports
+import Telemetry
+
+/// A call as its owner scores it. Each derived reading follows the row of its operands, and is left out when the log
+/// brings it back.
+package struct WovenCall: Sendable {
+    package private(set) var call: ScoreCall
+    let original: ScoreCall
+    let made: Derivation
+    /// The verdicts of the readings that are left out, by their indices in `original`.
+    let known: [Int: Verdict]
+
+    private var isUnchanged: Bool { made.results.isEmpty && known.isEmpty }
+
+    init(_ original: ScoreCall, adding made: Derivation, without known: [Int: Verdict]) {
+        (call, self.original, self.made, self.known) = (original, original, made, known)
+        guard !isUnchanged else { return }
+        call = ScoreCall(origin: original.origin, writer: original.writer, number: original.number)
+        call.reserve(original.count + made.results.count)
+        _ = call.add(series: original.series)
+        call.derivedFrom = UInt32(original.series.count)
+        var numbers: [Series: UInt32] = [:]
+        var waiting = made.results.sorted { $0.after < $1.after }[...]
+        for part in original.parts {
+            call.note(moves: original.moves(of: part.slot), of: part.slot)
+            for index in part.readings {
+                if known[index] == nil {
+                    append(original[index], as: original.seriesIndices[index], at: index, in: part.slot)
+                    if original.isHistory(index) { call.markAsHistory(call.count - 1) }
+                }
+                while let next = waiting.first, next.after <= index, endsRow(index, in: part) {
+                    let number = numbers[next.reading.series] ?? call.add(series: [next.reading.series])
+                    numbers[next.reading.series] = number
+                    append(next.reading, as: number, at: index, in: part.slot)
+                    if next.isHistory { call.markAsHistory(call.count - 1) }
+                    waiting.removeFirst()
+                }
+            }
+        }
+    }
+
+    /// A derived reading shares the receipt and the position of the reading before it, so a slot knows a retry.
+    private mutating func append(_ reading: Reading, as series: UInt32, at index: Int, in slot: Slot) {
+        call.append(
+            slot: slot, series: series, time: reading.time, value: reading.value,
+            receivedAt: original.receivedAt[index], position: original.positions[index])
+    }
+
+    private func endsRow(_ index: Int, in part: ScoreCall.Part) -> Bool {
+        index + 1 == part.readings.upperBound || original.times[index + 1] != original.times[index]
+            || original.receivedAt[index + 1] != original.receivedAt[index]
+            || original[index + 1].series.device != original[index].series.device
+    }
+
+    /// Turns the answer to `call` into that to `original`. A slot that has moved leaves its formulas to its new owner.
+    /// - Parameter derived: Takes the index in `call` and the verdict of each derived reading.
+    func unweave(_ answer: ScoreAnswer, derived: (Int, Verdict) -> Void) -> ScoreAnswer {
+        guard !isUnchanged else { return answer }
+        let moved = Set(answer.moved.map(\.slot))
+        func scored(_ call: ScoreCall) -> [Int] { call.parts.filter { !moved.contains($0.slot) }.flatMap(\.readings) }
+        var sent: ArraySlice<Verdict> = []
+        for (index, place) in zip(scored(call), 0..<answer.verdicts.count) {
+            if call.isDerived(index) {
+                derived(index, answer.verdicts[place])
+            } else {
+                sent.append(answer.verdicts[place])
+            }
+        }
+        var verdicts = VerdictBatch()
+        for index in scored(original) { verdicts.append(known[index] ?? sent.popFirst() ?? .unscored) }
+        return ScoreAnswer(verdicts: verdicts, moved: answer.moved)
+    }
+}

@@ -1,0 +1,148 @@
+import Core
+import Depth
+import Detection
+import Ports
+import Telemetry
+import Testing
+
+@Suite(.tags(.seeded))
+struct DerivedTests {
+    /// An owner that adds the metrics `a` and `b`, with its log and its store.
+    private struct Bench {
+        var owner = SlotBench("n0")
+        var queue = DerivedQueue()
+        var log: [ReadingBatch] = []
+        var stored: [Reading: Verdict] = [:]
+        private let names: NameCatalogue
+        private var position = LogPosition.start
+
+        init() throws {
+            let sum = try #require(Formula(.sum, of: [series("a").metric, series("b").metric]))
+            let entry = NameEntry(SlotBench.device, .formula(series("sum").metric), sum.text)
+            names = NameCatalogue().applying([entry], reaching: NameStamp(revision: 1, digest: 0))
+            let model = try #require(owner.models.model(for: SlotBench.metric))
+            for name in ["a", "b", "c", "sum"] { owner.models.activate(model, for: series(name).metric) }
+            owner.open()
+        }
+
+        mutating func takeCall(by writer: WriterID = WriterID(1)) -> ScoreCall {
+            var call = ScoreCall(origin: SlotBench.origin, writer: writer, number: CallNumber(position.readings))
+            for batch in exchange(&log, with: []) {
+                let first = call.add(series: batch.series)
+                for index in 0..<batch.count {
+                    call.append(
+                        slot: SlotBench.slot, series: first + batch.seriesIndices[index], time: batch.times[index],
+                        value: batch.values[index], receivedAt: batch.receivedAt, position: position + index)
+                }
+                position = position + batch.count
+            }
+            return call
+        }
+
+        @discardableResult mutating func score(_ call: ScoreCall) -> ScoreAnswer {
+            let woven = queue.weave(call, names) { owner.core.series?[$0] }
+            let effects = woven.call.parts.flatMap { owner.handle(.score(.init(1), woven.call, $0)) }
+            var verdicts = VerdictBatch()
+            for verdict in SlotBench.verdicts(effects) { verdicts.append(verdict) }
+            let moved = SlotBench.moved(effects).map { [SlotMove(SlotBench.slot, to: $0)] } ?? []
+            let answer = queue.settle(woven, ScoreAnswer(verdicts: verdicts, moved: moved), now: owner.now)
+            for index in 0..<answer.verdicts.count { stored[call[index]] = answer.verdicts[index] }
+            return answer
+        }
+
+        mutating func logDerived(at time: Instant) {
+            log.append(ReadingBatch(receivedAt: time, readings: queue.takeUnlogged().live))
+        }
+
+        mutating func drain() {
+            score(takeCall())
+            logDerived(at: .distantFuture)
+            score(takeCall())
+        }
+    }
+
+    enum Sender: CaseIterable { case wholeRows, oneByOne, rareOperand }
+
+    private static func series(_ metric: String) -> Series {
+        Series(device: SlotBench.device, metric: Metric(unchecked: metric))
+    }
+
+    /// Three metrics follow one load every half hour, until `a` leaves the others.
+    private static func requests(of sender: Sender, rows: Int, _ random: inout SeededGenerator) -> [ReadingBatch] {
+        var requests: [ReadingBatch] = []
+        for row in 1...rows {
+            let (start, load) = (Instant(microseconds: Int64(row) * 1_800_000_000), 20 + 4 * random.drawUnit())
+            var readings: [Reading] = []
+            for name in ["a", "b", "c"] where sender != .rareOperand || name != "b" || row % 3 == 1 {
+                let offset = sender == .oneByOne ? Int64(random.drawUnit() * 1e6) : 0
+                let fault: Double = name == "a" && row > 140 ? 30 : 0
+                let value = load + fault + random.drawUnit() / 10
+                readings.append(
+                    Reading(series: series(name), time: start.advanced(byMicroseconds: offset), value: value))
+            }
+            for (number, part) in (sender == .oneByOne ? readings.map { [$0] } : [readings]).enumerated() {
+                let receivedAt = start.advanced(byMicroseconds: Int64(number + 1) * 1_000_000)
+                requests.append(ReadingBatch(receivedAt: receivedAt, readings: part))
+            }
+        }
+        return requests
+    }
+
+    /// Load decides how many requests share a call, and when the log takes the derived readings.
+    @Test(arguments: Sender.allCases) func loadChangesNoLiveReadingOrVerdict(sender: Sender) throws {
+        for seed in Depth.seeds(quick: 1, deep: 50) {
+            var random = SeededGenerator(seed: seed)
+            var (idle, busy) = try (Bench(), Bench())
+            for request in Self.requests(of: sender, rows: 150, &random) {
+                idle.log.append(request)
+                idle.drain()
+                busy.log.append(request)
+                if random.drawUnit() < 0.1 { busy.score(busy.takeCall()) }
+                if random.drawUnit() < 0.1 { busy.logDerived(at: request.receivedAt) }
+            }
+            busy.drain()
+            let sums = idle.stored.filter { $0.key.series == Self.series("sum") }.map(\.value.result)
+            #expect(sums.count > 130 && sums.contains(.anomaly), "seed \(seed)")
+            let differences = idle.stored.count { busy.stored[$0.key] != $0.value }
+            #expect([differences, busy.stored.count] == [0, idle.stored.count], "seed \(seed)")
+            #expect(!busy.queue.hasVerdicts)
+        }
+    }
+
+    private func benchWithRows() throws -> Bench {
+        var (bench, random) = (try Bench(), SeededGenerator(seed: 1))
+        bench.log = Self.requests(of: .wholeRows, rows: 5, &random)
+        return bench
+    }
+
+    @Test func neitherARetryNorAFullLogChangesAVerdict() throws {
+        var (plain, troubled) = try (benchWithRows(), benchWithRows())
+        plain.drain()
+        let call = troubled.takeCall()
+        for _ in 0..<2 {
+            troubled.score(call)
+            troubled.logDerived(at: .distantFuture)
+            let refused = troubled.log
+            troubled.score(troubled.takeCall(by: .unclaimed))
+            troubled.log = refused
+            troubled.drain()
+            #expect(troubled.stored == plain.stored)
+        }
+    }
+
+    @Test func aSlotThatHasMovedDerivesNothing() throws {
+        var bench = try benchWithRows()
+        _ = bench.owner.pull(by: Owner(name: "n1", incarnation: 1))
+        let answer = bench.score(bench.takeCall())
+        #expect(answer.moved.count == 1 && bench.stored.isEmpty && !bench.queue.hasUnlogged)
+    }
+
+    @Test func verdictsGoIfTheLogNeverAsksForThem() throws {
+        var bench = try benchWithRows()
+        bench.score(bench.takeCall())
+        for (minutes, isKept) in [(9, true), (20, false)] {
+            bench.queue.tick(Moment(microseconds: Int64(minutes) * 60_000_000))
+            #expect(bench.queue.hasVerdicts == isKept)
+        }
+    }
+}
