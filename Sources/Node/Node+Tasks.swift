@@ -71,6 +71,7 @@ extension Node {
                     await self.scoring.whenLocal { _ = $0.trainingWakes.yield() }
                     // Another node may have trained a metric still learning here, or activated another version.
                     await self.takeModels()
+                    await self.ingest.note(modelsRevision: self.scoring.whenLocal { $0.modelsRevision } ?? nil)
                 }
             }
             guard let orders = await scoring.whenLocal({ $0.trainingOrders }) else { return }

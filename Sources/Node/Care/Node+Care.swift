@@ -129,7 +129,6 @@ extension Node {
                 $0.clock.take(clocks, now: clock.continuousMoment, at: clock.instant)
                 $0.storeFailure = nil
             }
-            if let revision = try? await store.modelsRevision() { await ingest.note(modelsRevision: revision) }
         } catch {
             care.state.withLock { $0.storeFailure = error }
         }

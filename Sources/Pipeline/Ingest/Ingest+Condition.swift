@@ -26,7 +26,9 @@ extension Ingest {
     /// A log that has failed is left to its keeper.
     package var notice: LogNotice? { core.isSound ? core.notice : nil }
 
-    package func note(modelsRevision: UInt64) { training.note(modelsRevision: modelsRevision, now: clock.moment) }
+    package func note(modelsRevision: UInt64?) {
+        if let modelsRevision { training.note(modelsRevision: modelsRevision, now: clock.moment) }
+    }
 
     /// Call this about once a second.
     package func condition() -> NodeCondition {

@@ -39,7 +39,8 @@ extension Scoring {
         for silence in noticed {
             for metric in slots[index].metrics(of: silence.series.device) {
                 let series = Series(device: silence.series.device, metric: metric)
-                slots.row(of: series, isSilent: true, because: silence.cause.reason).map { feed.note(silent: $0) }
+                let row = slots[index].series?.row(of: series, isSilent: true, because: silence.cause.reason)
+                row.map { feed.note(silent: $0) }
             }
         }
     }
@@ -53,7 +54,7 @@ extension Scoring {
                 metadata: ["kept": "\(SilenceLog.endedMax)"])
         }
         guard end.end == end.start, feed.isWatched(clock.moment) else { return }
-        slots.row(of: end.series, isSilent: false).map { feed.note(heardAgain: $0) }
+        slot(of: end.series.device).series?.row(of: end.series, isSilent: false).map { feed.note(heardAgain: $0) }
     }
 
     /// Writes buffered silences to the store. Any that it does not accept are retried in the next flush.
@@ -65,12 +66,10 @@ extension Scoring {
     }
 }
 
-extension [SlotCore] {
+extension SeriesStates {
     /// - Parameter reason: replaces that of the verdict, and becomes the reason of the silence's alarm.
     fileprivate func row(of series: Series, isSilent: Bool, because reason: String? = nil) -> LiveReading? {
-        guard let state = self[Int(Slot(of: series.device).number)].series?[series], let time = state.time else {
-            return nil
-        }
+        guard let state = self[series], let time = state.time else { return nil }
         let last = state.verdict
         let verdict = Verdict(
             result: last.result, score: last.score, model: last.model, isLate: last.isLate,
