@@ -1,5 +1,7 @@
 import Alerting
+import Logging
 import Node
+import Pipeline
 import Platform
 import Ports
 import Synchronization
@@ -61,6 +63,48 @@ extension NodeTests {
             #expect(store.content.withLock { $0.readings.isEmpty })
             store.content.withLock { $0.modelsHang = false }
             try await until { store.content.withLock { $0.readings.count } == 903 }
+        }
+    }
+
+    private func withTwoNodes(
+        store: MemoryStore, telling: AlertSending, _ body: ([String: Node]) async throws -> Void
+    ) async throws {
+        let folders = try [TemporaryFolder(), TemporaryFolder()]
+        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+        var networks: [Node.Networking] = []
+        for (number, folder) in folders.enumerated() {
+            let ports = try await LoopbackPorts.bind("n\(number)", incarnation: 1, version: "test", logger: logger)
+            networks.append(
+                Node.Networking(
+                    transport: ports.transport, system: ports.system, address: ports.address,
+                    seeds: networks.map(\.address), file: FlockFile(dataDirectory: folder.path)))
+        }
+        try await withNode(store: store, folder: folders[0], telling: telling, network: networks[0]) { first in
+            try await withNode(store: store, folder: folders[1], telling: telling, name: "n1", network: networks[1]) {
+                for node in [first, $0] { try await until { await node.cluster().ring.members.count == 2 } }
+                try await body(["n0": first, "n1": $0])
+            }
+        }
+    }
+
+    @Test func aLimitIsToldWhileHistoryWaitsForAnotherNode() async throws {
+        let (store, receiver, now, series) = (MemoryStore(), Receiver(), SystemClock().instant, Self.tank("a"))
+        store.content.withLock { $0.modelsHang = true }
+        var limits = AlertLimits()
+        limits.holdBack = 0
+        try await withTwoNodes(store: store, telling: AlertSending(limits: limits, poster: receiver)) { nodes in
+            let limit = AlarmLimit(id: "l", metric: series.metric, low: nil, high: 8, patience: 0)
+            for node in nodes.values { _ = try await node.put(limit, by: "anna") }
+            let ring = Ring(nodes.keys.sorted().map { Owner(name: $0, incarnation: 1) })
+            let owner = try #require(ring.owner(of: Slot(of: series.device)))
+            let origin = try #require(nodes[owner.name == "n0" ? "n1" : "n0"])
+            try await origin.accept(Self.rows(before: now))
+            try await origin.accept(
+                ReadingBatch(receivedAt: now, readings: [Reading(series: series, time: now, value: 9)]))
+            try await until { receiver.taken.contains { $0.key.alert == .anomaly(of: series, from: now) } }
+            #expect(store.content.withLock { $0.readings.isEmpty })
+            store.content.withLock { $0.modelsHang = false }
+            try await until { store.content.withLock { $0.readings.count } == 601 }
         }
     }
 

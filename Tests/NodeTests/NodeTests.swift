@@ -265,7 +265,8 @@ struct NodeTests {
 
     func withNode(
         store: MemoryStore, folder: TemporaryFolder? = nil, calls: FileCalls = .system,
-        telling: AlertSending = AlertSending(), _ body: (Node) async throws -> Void
+        telling: AlertSending = AlertSending(), name: String = "n0", network: Node.Networking? = nil,
+        _ body: (Node) async throws -> Void
     ) async throws {
         let folder = try folder ?? TemporaryFolder()
         var random = SystemRandomNumberGenerator()
@@ -275,8 +276,8 @@ struct NodeTests {
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let node = Node(
             settings: Node.Settings(
-                name: "n0", httpAddress: "", gossipAddress: "", version: "test", inactiveAfter: .seconds(60)),
-            log: log, store: store, incarnation: 1, telling: telling, logger: logger)
+                name: name, httpAddress: "", gossipAddress: "", version: "test", inactiveAfter: .seconds(60)),
+            log: log, store: store, incarnation: 1, neighbourhood: network, telling: telling, logger: logger)
         let group = ServiceGroup(services: [node], logger: logger)
         try await withThrowingTaskGroup { tasks in
             tasks.addTask { try await group.run() }

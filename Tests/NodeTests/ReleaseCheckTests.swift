@@ -35,9 +35,6 @@ private struct StandIn: Sendable {
     private let overview: (any Sendable)?
 
     private static let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
-    private static let host = "127.0.0.1"
-    /// The TCP port that the system chooses may be in use for UDP.
-    private static let bindTriesMax = 16
 
     var owners: [String] { flock.view.ring.owners.map(\.name).sorted() }
     var failure: String? { flock.failure.withLock { $0 } }
@@ -45,23 +42,15 @@ private struct StandIn: Sendable {
     static func make(_ name: String, _ release: Release, started: UInt64, seed: StandIn? = nil) async throws -> StandIn
     {
         let version = release == .current ? "0.4.0" : "0.1.0"
-        for _ in 0..<bindTriesMax {
-            let system = ClusterActorSystem(node: name, incarnation: started, version: version)
-            let port = UInt16(try await system.listen(host: host, port: 0))
-            let transport = GossipTransport(GossipTransport.Settings(host: host, port: port), keys: nil, logger: logger)
-            guard let address = try? await transport.start() else {
-                await system.shutdown()
-                continue
-            }
-            let id = MemberID(name: name, address: address, incarnation: started)
-            let settings = Flock.Settings(
-                me: id, metadata: MemberMetadata(version: version), seeds: seed.map { [$0.id.address] } ?? [])
-            let flock = Flock(
-                settings: settings, transport: transport, system: system, clock: SystemClock(), logger: logger)
-            let overview = await serve(release, on: system)
-            return StandIn(id: id, flock: flock, system: system, transport: transport, overview: overview)
-        }
-        throw MembershipConflict(description: "no port is free for both TCP and UDP")
+        let ports = try await LoopbackPorts.bind(name, incarnation: started, version: version, logger: logger)
+        let (system, transport) = (ports.system, ports.transport)
+        let id = MemberID(name: name, address: ports.address, incarnation: started)
+        let settings = Flock.Settings(
+            me: id, metadata: MemberMetadata(version: version), seeds: seed.map { [$0.id.address] } ?? [])
+        let flock = Flock(
+            settings: settings, transport: transport, system: system, clock: SystemClock(), logger: logger)
+        let overview = await serve(release, on: system)
+        return StandIn(id: id, flock: flock, system: system, transport: transport, overview: overview)
     }
 
     private static func serve(_ release: Release, on system: ClusterActorSystem) async -> (any Sendable)? {
