@@ -45,6 +45,7 @@ enum CallFuzz: FuzzCheck {
         { check(ForecastReply.self, $0) }, { check(ForecastCall.self, $0) }, { check(CompareCall.self, $0) },
         { check(PeerAlarms.self, $0) }, { check(DetectorCall.self, $0) }, { check(Shipment.self, $0) },
         { check(CopyReceipt.self, $0) }, { check(CopyNews.self, $0) }, { check(SourceCall.self, $0) },
+        { check(MarkCall.self, $0) }, { check(ReportReply.self, $0) },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

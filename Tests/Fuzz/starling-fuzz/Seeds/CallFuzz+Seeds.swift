@@ -65,7 +65,7 @@ extension CallFuzz: Seeded {
     }
 
     /// Each with its place among the checks.
-    private static var copyCalls: [(Int, (String, any WireValue))] {
+    private static var laterCalls: [(Int, (String, any WireValue))] {
         let (log, end) = (LogID(high: 3, low: 4), LogPosition(41))
         let run = WriterRun(writer: WriterID(9), start: .start)
         let source = LogSource(log: log, node: "n0", replaces: log, run: run, earlier: [run])
@@ -80,6 +80,7 @@ extension CallFuzz: Seeded {
         return [
             (27, ("shipment", Shipment(source: source, stored: .start, from: .start, records: records))),
             (28, ("receipt", CopyReceipt(end: end))), (29, ("news", news)),
+            (31, ("mark", MarkCall(node: "n0", count: 7, since: .epoch))),
         ]
     }
 
@@ -98,7 +99,7 @@ extension CallFuzz: Seeded {
             ("device", device), ("instant", Instant(microseconds: 1)), ("score-columns", scoreCall),
             ("rejected", RejectedCall(device: device, limit: 100)), ("rejected-reply", rejected),
         ]
-        let numbered = values.enumerated().map { ($0, $1) } + copyCalls
+        let numbered = values.enumerated().map { ($0, $1) } + laterCalls
         return try numbered.map { kind, value in
             var writer = ByteWriter()
             writer.write(UInt8(kind))
