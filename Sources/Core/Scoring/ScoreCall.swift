@@ -79,6 +79,12 @@ package struct ScoreCall: Hashable, Sendable {
 
     func isDerived(_ index: Int) -> Bool { seriesIndices[index] >= derivedFrom }
 
+    /// Whether two readings of one device are judged together. A row ends with its request, because load decides which
+    /// requests share a call. Derived readings form a row of their own, or they would explain any fault of their operands.
+    func mayShareRow(_ one: Int, _ other: Int) -> Bool {
+        times[one] == times[other] && receivedAt[one] == receivedAt[other] && isDerived(one) == isDerived(other)
+    }
+
     package mutating func markAsHistory(_ index: Int) {
         while history.count <= index { history.append(false) }
         history[index] = true

@@ -43,13 +43,12 @@ struct ContextRow {
 /// Judges each metric by the others of its device (docs/develop/decisions/0053).
 extension SlotCore.Open {
     /// Looks ahead to the end of the row that begins with this reading, so that each of its verdicts knows the whole row.
-    /// Derived readings form a row of their own, or they would explain any fault of their operands.
     mutating func row(from start: Int, of call: ScoreCall, before end: Int, _ models: inout ModelRegistry) -> ContextRow
     {
         var row = ContextRow(end: start)
         var (carrier, isFresh) = (Int?.none, false)
-        let (time, isDerived) = (call.times[start], call.isDerived(start))
-        while row.end < end, call.times[row.end] == time, call.isDerived(row.end) == isDerived {
+        let time = call.times[start]
+        while row.end < end, call.mayShareRow(start, row.end) {
             let (name, value) = (call.series[Int(call.seriesIndices[row.end])], call.values[row.end])
             guard let number = series.number(of: name), let seat = seats[number],
                 carrier ?? Int(seat.carrier) == seat.carrier

@@ -47,8 +47,7 @@ package struct WovenCall: Sendable {
     }
 
     private func endsRow(_ index: Int, in part: ScoreCall.Part) -> Bool {
-        index + 1 == part.readings.upperBound || original.times[index + 1] != original.times[index]
-            || original.receivedAt[index + 1] != original.receivedAt[index]
+        index + 1 == part.readings.upperBound || !original.mayShareRow(index, index + 1)
             || original[index + 1].series.device != original[index].series.device
     }
 

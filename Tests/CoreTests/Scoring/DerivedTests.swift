@@ -61,7 +61,7 @@ struct DerivedTests {
         }
     }
 
-    enum Sender: CaseIterable { case wholeRows, oneByOne, rareOperand }
+    enum Sender: CaseIterable { case wholeRows, oneByOne, oneByOneWithOneTime, rareOperand }
 
     private static func series(_ metric: String) -> Series {
         Series(device: SlotBench.device, metric: Metric(unchecked: metric))
@@ -80,7 +80,8 @@ struct DerivedTests {
                 readings.append(
                     Reading(series: series(name), time: start.advanced(byMicroseconds: offset), value: value))
             }
-            for (number, part) in (sender == .oneByOne ? readings.map { [$0] } : [readings]).enumerated() {
+            let isSplit = sender == .oneByOne || sender == .oneByOneWithOneTime
+            for (number, part) in (isSplit ? readings.map { [$0] } : [readings]).enumerated() {
                 let receivedAt = start.advanced(byMicroseconds: Int64(number + 1) * 1_000_000)
                 requests.append(ReadingBatch(receivedAt: receivedAt, readings: part))
             }
