@@ -65,6 +65,15 @@ struct ListTests {
         {"id":"a","type":"temperature","value":7}|{"id":"a","type":"humidity","value":2}
         {"id":"a","port":1,"t":7}|{"id":"a","port":2,"t":2},{"id":"a","port":1,"t":7}|{"id":"a","port":2,"t":2}
         {"type":"report","t":7},{"type":"report","t":2}|{"type":"alarm","t":7},{"type":"alarm","t":2}
+        {"label":"Cold room","t":7}|{"label":"cold-room","t":7}|{"label":"Cold room","t":7}|{"label":"cold-room","t":7}
+        {"rom":"28-A","label":"x","t":7}|{"rom":"28-A","label":"y","t":7}
+        {"port":1,"devEui":"A","t":7}|{"port":1,"devEui":"B","t":2}
+        {"port":1,"label":"x","t":7}|{"port":1,"label":"y","t":2},{"port":2,"label":"x","t":7}
+        {"port":1,"label":"x","t":2},{"port":2,"label":"y","t":7}|\
+        {"port":1,"label":"w","t":3},{"port":2,"label":"x","t":2},{"port":3,"label":"y","t":7}
+        {"port":1,"label":"x","t":7}|{"port":1,"label":"x","t":7},{"port":2,"label":"x","t":2}|\
+        {"port":1,"label":"y","t":7},{"port":2,"label":"x","t":2}
+        {"port":1,"label":"x","t":7}|{"port":1,"label":"y","t":7}|{"port":1,"label":"x","t":7}
         {"label":"ok","t":7}|{"label":"alarm","t":7}
         {"value":7,"unit":"°C"},{"value":2,"unit":"%"}|{"value":44.6,"unit":"°F"}|{"value":2,"unit":"%"}
         {"value":7,"unit":"°C"}|{"value":7,"unit":"°C"},{"value":2,"unit":"°C"}|{"value":44.6,"unit":"°F"}
@@ -102,6 +111,37 @@ struct ListTests {
         var device = Device()
         #expect(try device.send([#"{"\#(key)":"x","t":7}"#, #"{"\#(key)":"y","t":2}"#]) == ["m.0.t": [7]])
         #expect(device.warned.contains("m.0.t"))
+    }
+
+    /// The second sensor's first list looks like a change of the first sensor.
+    @Test(
+        arguments: stories(
+            """
+            {"port":1,"label":"x","t":7}|{"port":1,"label":"y","t":2}
+            {"port":1,"label":"x","t":7}|{"port":2,"label":"x","t":2}
+            {"port":1,"label":"temp in","value":7}|{"port":1,"label":"temp out","value":2}
+            {"channel":1,"serial":"A","t":7}|{"channel":1,"serial":"B","t":2}
+            {"serial":"A","label":"CO2","value":7}|{"serial":"A","label":"VOC","value":2}
+            {"port":1,"label":"x","s":[{"n":"t","v":7}]}|{"port":1,"label":"y","s":[{"n":"t","v":2}]}
+            """))
+    func sensorsThatTakeTurnsArePartedOnceTheFirstIsBack(lists: [String]) throws {
+        var device = Device()
+        let first = try device.send([lists[0]])
+        try device.send([lists[1]])
+        #expect(device.warned.isSuperset(of: first.keys))
+        #expect(try device.send(lists + lists + lists) == first)
+    }
+
+    @Test(
+        arguments: stories(
+            """
+            {"port":1,"label":"x","kind":"periodic","value":7}|{"port":1,"label":"x","kind":"alarm","value":7}
+            {"channel":1,"label":"open","value":7}|{"channel":1,"label":"closed","value":7}
+            {"port":1,"label":"x","t":7}|{"port":1,"t":7}
+            {"serial":"A","label":"x","t":7}|{"serial":"A","label":"y","t":7}
+            """))
+    func oneSensorMayChangeBackAndForth(lists: [String]) throws {
+        #expect(try homes(lists + lists + lists) == homes([lists[0]]))
     }
 
     /// The usual list comes first, and an odd one second.

@@ -3,7 +3,8 @@ import Telemetry
 /// The paths from which the `Sample.Probe` of a value within a list is made.
 struct EntryPaths {
     private var identity: [String]
-    private var marks: [(path: [String], isShared: Bool)] = []
+    private var marks: [(path: [String], isShared: Bool, detail: String?)] = []
+    private var portCounts: [String: Int] = [:]
     private var (isLabelled, isFirm) = (true, true)
     private var (named, unshifted): ([String]?, [String]?) = (nil, nil)
     private var column: (order: Sample.Probe.Order, first: [String], last: [String]?)?
@@ -22,11 +23,12 @@ struct EntryPaths {
     /// The paths of an entry of the list that these paths lead to.
     func entry(_ own: ListEntries.Identity) -> EntryPaths {
         var entry = EntryPaths(list: identity + keys + [own.text])
-        let outer = marks.last { !$0.isShared }?.path
-        let inner = own.marks.isEmpty && outer != nil ? [(text: own.text, isShared: false)] : own.marks
-        let list = (outer ?? identity) + keys
+        let outer = marks.last { !$0.isShared }
+        let inner = own.marks.isEmpty && outer != nil ? [EntryTraits.Mark(text: own.text)] : own.marks
+        let list = (outer?.path ?? identity) + keys
         // The sign keeps a mark apart from an equal description.
-        entry.marks = inner.map { (list + ["~\($0.text)"], $0.isShared) }
+        entry.marks = inner.map { (list + ["~\($0.text)"], $0.isShared, $0.detail ?? outer?.detail) }
+        entry.portCounts = inner.last?.detail == nil ? portCounts : own.portCounts
         (entry.isLabelled, entry.isFirm) = (isLabelled && own.isLabelled, isFirm && (own.isFirm || !own.isLabelled))
         return entry
     }
@@ -46,7 +48,10 @@ struct EntryPaths {
         func metric(_ path: [String]?) -> Metric? { path.flatMap { sender.metric(at: $0 + keys) } }
         guard let own = metric(identity) else { return nil }
         var probe = Sample.Probe(metric: own, kind: isLabelled ? .labelled : .nameless)
-        probe.marks = marks.compactMap { mark in metric(mark.path).map { .init($0, isShared: mark.isShared) } }
+        probe.marks = marks.compactMap { mark in
+            metric(mark.path).map { .init($0, isShared: mark.isShared, detail: mark.detail) }
+        }
+        probe.portCounts = portCounts
         (probe.isFirm, probe.named, probe.unshifted) = (isFirm, metric(named), metric(unshifted))
         if let column, let first = metric(column.first) {
             probe.column = .init(column.order, first: first, last: metric(column.last))

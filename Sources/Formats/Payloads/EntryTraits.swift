@@ -14,6 +14,13 @@ struct EntryTraits {
         case caption
     }
 
+    /// The texts of a `Sample.Probe.Mark`.
+    struct Mark {
+        var text: String
+        var detail: String?
+        var isShared = false
+    }
+
     /// The keys whose values become part of a metric's name.
     static let sensorKeys = ["id", "sensor_id", "sensor", "name", "channel", "type"]
     /// By keys in lower case and without `_`.
@@ -23,8 +30,9 @@ struct EntryTraits {
         }
         let (things, measures) = ("sensor probe device meter", "param parameter metric point tag object")
         let groups: [(Role, [String])] = [
-            (.serial, "id sensor address addr mac serial serialnumber lsid probe".words + keys(things)),
-            (.channel, "channel ch".words + keys("channel")), (.port, ["port"]),
+            (.serial, "id sensor address addr mac macaddress serial sn lsid probe rom eui deveui".words),
+            (.serial, keys("\(things) serial rom")),
+            (.channel, "channel ch".words + keys("channel")), (.port, ["port"] + keys("port")),
             (.code, "obis register".words + keys(measures)), (.counter, keys("measurement data value")),
             (.quantity, "n key tag variable param parameter metric measurement quantity".words),
             (.quantity, keys("\(measures) measurement data value", "name")),
@@ -35,7 +43,7 @@ struct EntryTraits {
     }()
     /// A number under one of these keys may be a measurement.
     private static let textKeys = Set(
-        "n key label kind tag variable param parameter metric measurement quantity probe".words)
+        "n key label kind tag variable param parameter metric measurement quantity probe sn rom".words)
     private static let bareKeys = Set("v val data reading result measurement".words)
     /// Words that say why or how a value was sent.
     private static let occasions = Set(
@@ -43,6 +51,8 @@ struct EntryTraits {
         report telemetry periodic regular scheduled heartbeat event change alarm alert warning normal ok int integer \
         float double
         """.words)
+    /// Labels that may say how a sensor is, and not which it is.
+    private static let conditions = Set("high low critical error fault".words)
     /// How the names of common quantities begin.
     private static let quantities =
         "temp hum moist press batt volt current power energy flow level light speed distance weight rssi".words
@@ -50,7 +60,9 @@ struct EntryTraits {
     /// All that the entry says about its sensor; nil if that is nothing.
     private(set) var description: String?
     /// The parts by which the sensor is known again when its description changes, the surest first.
-    private(set) var marks: [String] = []
+    private(set) var marks: [Mark] = []
+    /// The label and the port of an entry that may change either.
+    private(set) var plug: (label: String, port: String)?
     /// Whether the mark is an id, which no other sensor takes over.
     private(set) var isFirm = false
     /// Whether the entry has a value whose key does not say what it is.
@@ -80,8 +92,8 @@ struct EntryTraits {
         let unit = isBare || members.count == 2 ? entry["unit"]?.text.map(UnitConversion.base) : nil
         let whole = (traits.map(\.text) + [unit ?? ""]).filter { !$0.isEmpty }.joined(separator: ".")
         findMarks(first: first, isNamed: isNamed)
-        if marks.isEmpty, !whole.isEmpty, isNamed || isBare || unit != nil { marks = [whole] }
-        if !marks.isEmpty { (description, marks) = (Self.bounded(whole), marks.map(Self.bounded)) }
+        if marks.isEmpty, !whole.isEmpty, isNamed || isBare || unit != nil { marks = [Mark(text: Self.bounded(whole))] }
+        if !marks.isEmpty { description = Self.bounded(whole) }
     }
 
     /// Each value of the entry carries the text, so a long one would multiply the work.
@@ -93,6 +105,12 @@ struct EntryTraits {
 
     private static func isOccasion(_ text: String) -> Bool {
         !text.contains(where: \.isNumber) && KeyWords.words(of: text).allSatisfy(occasions.contains)
+    }
+
+    private static func isCondition(_ text: String) -> Bool { conditions.contains(text) || StateWord.isOfPair(text) }
+
+    private static func joined(_ parts: [String]) -> String? {
+        parts.isEmpty ? nil : bounded(parts.joined(separator: "."))
     }
 
     private static func quantity(in text: String) -> String? {
@@ -116,7 +134,8 @@ struct EntryTraits {
         } else if place.isEmpty {
             captions = []
         }
-        var sensors = [place.isEmpty ? captions : place]
+        let labels = captions.map(StateWord.key)
+        var sensors = [place.isEmpty ? labels : place]
         if !name.isEmpty {
             sensors = [name + (isBare ? channel : [])]
             let other = serial.isEmpty ? place : serial + channel
@@ -125,12 +144,22 @@ struct EntryTraits {
         } else if first == "channel" {
             isFirm = serial.isEmpty && (!isBare || !code.isEmpty)
         } else if !serial.isEmpty {
-            (sensors, isFirm) = ([serial + channel], true)
+            // The label of a bare value may be all that says what the sensor measures.
+            (sensors, isFirm) = ([serial + channel], !isBare || !code.isEmpty || labels.isEmpty)
         } else if channel.isEmpty, !port.isEmpty, captions.contains(where: { Self.quantity(in: $0) == nil }) {
-            sensors = [captions, port]
+            sensors = [labels, port]
         } else {
             isFirm = !code.isEmpty
         }
-        marks = sensors.map { ($0 + measure).joined(separator: ".") }.filter { !$0.isEmpty }
+        let details = isFirm ? [] : id + place + labels.filter { !Self.isCondition($0) }
+        marks = sensors.compactMap { sensor in
+            let known = Set(sensor)
+            return Self.joined(sensor + measure).map {
+                Mark(text: $0, detail: Self.joined(details.filter { !known.contains($0) }))
+            }
+        }
+        if sensors.count > 1 || sensors == [port], let label = marks.last?.detail, let port = Self.joined(place) {
+            plug = (label, port)
+        }
     }
 }

@@ -7,7 +7,8 @@ struct ListEntries {
         let text: String
         let isLabelled: Bool
         let isFirm: Bool
-        let marks: [(text: String, isShared: Bool)]
+        let marks: [EntryTraits.Mark]
+        let portCounts: [String: Int]
     }
 
     /// The entries that have one key: the first and the last position, and a hash of who stands where after the first.
@@ -27,6 +28,7 @@ struct ListEntries {
     private var keyCounts: [[String?]: (all: Int, visited: Int)] = [:]
     /// How many entries have each key, by their marks.
     private var markCounts: [[String]: Int] = [:]
+    private let portCounts: [String: Int]
     private let isLog: Bool
 
     /// - Parameter isLog: Whether the entries are past readings of one time. Equal ones are then of one sensor.
@@ -38,14 +40,17 @@ struct ListEntries {
         names = isNamed ? sensors.compactMap(\.self) : nil
         ownNames = sensors.map { $0.flatMap { counts[$0] == 1 ? $0 : nil } }
         traits = zip(items, sensors).map { EntryTraits($0, isNamed: isNamed || isLog && $1 != nil) }
+        portCounts = Dictionary(grouping: traits.compactMap(\.plug), by: \.label).mapValues {
+            Set($0.map(\.port)).count
+        }
         for (index, (item, own)) in zip(items, traits).enumerated() {
             for member in item.members {
                 keyCounts[[own.description, member.key], default: (0, 0)].all += 1
-                for mark in own.marks { markCounts[[mark, member.key], default: 0] += 1 }
+                for mark in own.marks { markCounts[[mark.text, member.key], default: 0] += 1 }
                 var column = columns[member.key] ?? Column(first: index)
                 column.last = index
                 column.digest = FNV1a.hash(
-                    own.marks.last ?? "", seed: column.digest &* 31 &+ UInt64(index - column.first))
+                    own.marks.last?.text ?? "", seed: column.digest &* 31 &+ UInt64(index - column.first))
                 columns[member.key] = column
             }
         }
@@ -60,9 +65,13 @@ struct ListEntries {
         keyCounts[[own.description, key]]?.visited += 1
         let (all, visited) = keyCounts[[own.description, key]] ?? (1, 1)
         let (text, isSingle) = (own.description ?? "entry", all == 1 || isLog)
+        let marks = own.marks.map {
+            EntryTraits.Mark(
+                text: isSingle || visited == 1 ? $0.text : "\($0.text)~\(visited)", detail: $0.detail,
+                isShared: markCounts[[$0.text, key]] != all)
+        }
         return Identity(
             text: isSingle ? text : "\(text)-\(visited)-of-\(all)", isLabelled: own.description != nil,
-            isFirm: own.isFirm && isSingle,
-            marks: own.marks.map { (isSingle || visited == 1 ? $0 : "\($0)~\(visited)", markCounts[[$0, key]] != all) })
+            isFirm: own.isFirm && isSingle, marks: marks, portCounts: portCounts)
     }
 }

@@ -133,7 +133,7 @@ struct PayloadWalk {
         for (index, item) in items.enumerated() {
             guard var moment = moments.removeValue(forKey: time(item)) else { continue }
             let traits = moment.entries.traits[moment.next]
-            let isToldByName = !traits.isBare && traits.marks == [EntryTraits.sensor(of: item) ?? ""]
+            let isToldByName = !traits.isBare && traits.marks.map(\.text) == [EntryTraits.sensor(of: item) ?? ""]
             visit(entry: item, index, at: spot) { key in
                 traits.marks.isEmpty || isToldByName ? nil : moment.entries.identify(key, at: moment.next)
             }

@@ -2,12 +2,13 @@ import Telemetry
 
 /// Keeps a probe with the series in which it began, whatever its position becomes, and keeps other probes out of it.
 ///
-/// A probe's `alias` is its series, and a series' `source` is its probe. A mark's `alias` is the probe that has it.
+/// A probe's `alias` is its series, and a series' `source` is its probe. A mark's `alias` is the probe that has it,
+/// and its `source` is that probe's `detail`.
 struct ProbeSeating {
     /// The sources of a series that one nameless entry fills, and of one that any fills which has its position.
     private static let oneEntry = "a nameless entry"
     private static let anyEntry = "its position"
-    /// The alias of a mark that two entries of one list have had.
+    /// Stands for a mark or a detail that two sensors have had.
     private static let several = "several entries"
 
     private let sample: Sample
@@ -25,14 +26,18 @@ struct ProbeSeating {
         countOrder(&trials, exists)
         for mark in probe.marks where mark.isShared { texts[.alias(mark.metric)] = Self.several }
         if let known = home(of: probe.metric, trials) {
-            for mark in probe.marks where text(.alias(mark.metric)) == nil {
-                texts[.alias(mark.metric)] = probe.metric.text
-            }
+            for mark in probe.marks where text(.alias(mark.metric)) == nil || hasSharedDetail(mark) { claim(mark) }
             if let list, trials.isDisputed(list), known != sample.series.metric { warnOfOrder(known) }
             return known
         }
         for mark in probe.marks {
             guard let former = alias(mark.metric), let known = home(of: former, trials) else { continue }
+            if let other = otherDetail(of: mark) {
+                // The series' own sensor is in this list too, at another port.
+                if probe.portCounts[other] != nil { continue }
+                // A sensor that comes back was neither renamed nor replaced, so two take turns under this mark.
+                if alias(probe.metric) == known { texts[.alias(mark.metric)] = Self.several }
+            }
             if !probe.isFirm {
                 warning = (
                     known,
@@ -82,9 +87,23 @@ struct ProbeSeating {
     private mutating func take(_ metric: Metric, isKept: Bool = false) {
         texts[.alias(probe.metric)] = metric.text
         texts[holderField(of: metric, isKept: isKept)] = source
-        for mark in probe.marks where text(.alias(mark.metric)) != Self.several {
-            texts[.alias(mark.metric)] = probe.metric.text
-        }
+        for mark in probe.marks { claim(mark) }
+    }
+
+    private mutating func claim(_ mark: Sample.Probe.Mark) {
+        guard text(.alias(mark.metric)) != Self.several else { return }
+        texts[.alias(mark.metric)] = probe.metric.text
+        texts[.source(mark.metric)] = hasSharedDetail(mark) ? Self.several : mark.detail
+    }
+
+    private func hasSharedDetail(_ mark: Sample.Probe.Mark) -> Bool {
+        mark.detail.flatMap { probe.portCounts[$0] } ?? 0 > 1
+    }
+
+    /// The detail of the probe that has had the mark so far, if this probe has a different one.
+    private func otherDetail(of mark: Sample.Probe.Mark) -> String? {
+        let held = text(.source(mark.metric))
+        return mark.detail == nil || held == mark.detail || held == Self.several ? nil : held
     }
 
     private func home(of probe: Metric, _ trials: ListTrials) -> Metric? {

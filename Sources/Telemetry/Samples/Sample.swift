@@ -39,8 +39,12 @@ package struct Sample: Hashable, Sendable {
             package let metric: Metric
             /// Whether another entry of the list has it too.
             package let isShared: Bool
+            /// What would tell two sensors with this mark apart, such as the label beside a port.
+            package let detail: String?
 
-            package init(_ metric: Metric, isShared: Bool) { (self.metric, self.isShared) = (metric, isShared) }
+            package init(_ metric: Metric, isShared: Bool, detail: String?) {
+                (self.metric, self.isShared, self.detail) = (metric, isShared, detail)
+            }
         }
 
         package enum Order: Hashable, Sendable {
@@ -70,6 +74,8 @@ package struct Sample: Hashable, Sendable {
         package var marks: [Mark] = []
         /// Whether the marks are ids, so that a change of the rest needs no warning.
         package var isFirm = false
+        /// For each label in the list, the number of ports at which it stands.
+        package var portCounts: [String: Int] = [:]
         /// The sensor's metrics in a list without other kinds of entries: by its name, and by its position.
         package var named: Metric?
         package var unshifted: Metric?
