@@ -78,6 +78,17 @@ struct MapTests {
         #expect(found == blanks)
     }
 
+    /// The first word is a code that the detectors know, or a number from a round that does not count.
+    @Test(arguments: [(0x8000, true), (0x8100, false)] as [(UInt16, Bool)])
+    func onlyAMeasurementLeadsUpToTheEndOfSixteenBits(first: UInt16, isSound: Bool) throws {
+        let now = Moment(microseconds: 0)
+        var poller = Poller(try links(map(#""register":40001,"format":"i16","scale":0.1"#))[0], now: now)
+        var rounds = [first, 0x8001].map { Round(unit: 0, words: [0: [$0]]) }
+        poller.close(&rounds[0], isSound: isSound, now)
+        poller.close(&rounds[1], isSound: true, now)
+        #expect(rounds[1].blanks == [0])
+    }
+
     @Test func aCodeWithoutAWordStillShows() throws {
         #expect(try meaning(#""states":{"0":"off","2":"defrost"}"#, of: 2) == .word("defrost"))
         #expect(try meaning(#""states":"0=off; 2=defrost""#, of: 7) == .word("code 7"))

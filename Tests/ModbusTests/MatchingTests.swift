@@ -54,6 +54,30 @@ struct MatchingTests {
         #expect(try counts(line, addresses: [1])[0] >= 110)
     }
 
+    @Test(arguments: [5, 10, 11] as [UInt8]) func anAnswerBehindAnExceptionPassesForNoOther(code: UInt8) throws {
+        let line = SimulatedLine(.converter)
+        var hasFailed = false
+        line.givingUpCode = code
+        line.fate = { [unowned line] _ in
+            line.time > 10_000_000 && !exchange(&hasFailed, with: true) ? .givenUp(2_500_000) : .answered
+        }
+        #expect(try counts(line).allSatisfy { $0 >= 110 })
+    }
+
+    @Test(arguments: 1...8) func aVoteForgetsItsRepliesWhenTheNodeStandsStill(pause: Int) throws {
+        let line = SimulatedLine(.tcp)
+        var count = 0
+        line.oversleep = {
+            count += 1
+            return count == pause ? 60_000_000 : 0
+        }
+        line.word = { [unowned line] _, _, _ in UInt16(30_000 + line.time / 20_000) }
+        let wire = Wire(try links(map(#""register":"holding:0""#))[0], through: line)
+        let answer = wire.ask(Request(unit: 1, table: .holding, span: 0..<1))
+        let present = UInt16(30_000 + line.time / 20_000)
+        #expect((present - 10...present).contains { answer == .words([$0]) }, "\(answer)")
+    }
+
     @Test func anEchoIsNoAnswerAboutCoils() {
         var framing = Framing(isRTU: true, transaction: 0)
         let echo = framing.bytes(of: Request(unit: 1, table: .coil, span: 768..<792))

@@ -35,7 +35,7 @@ struct PollerTests {
                 switch poller.next(now) {
                 case .wait(let until): now = min(until, end)
                 case .finished(var round):
-                    if exchange(&hasSurplus, with: false) { poller.void(&round, now) }
+                    poller.close(&round, isSound: !exchange(&hasSurplus, with: false), now)
                     health.fault = poller.fault
                     let values = round.values(of: link.units[round.unit])
                     health.note(round, hasReadings: !values.samples.isEmpty)

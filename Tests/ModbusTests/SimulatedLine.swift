@@ -60,6 +60,10 @@ final class SimulatedLine: Channel {
     /// The most bytes that one read gives.
     var pieceMax = 256
     var unitInAnswers: UInt8?
+    /// The exception that goes before an answer whose fate is `givenUp`.
+    var givingUpCode: UInt8 = 11
+    /// For how long the node stands still in a pause.
+    var oversleep: () -> Int64 = { 0 }
     var fate: (Request) -> Fate = { _ in .answered }
     /// A register's present word; nil for a bad address.
     var word: (_ unit: Int, Register.Table, _ address: Int) -> UInt16? = { UInt16(100 * $0 + $2) }
@@ -89,7 +93,7 @@ final class SimulatedLine: Channel {
     }
 
     func sleep(until: Moment) -> Bool {
-        time = max(time, until.microseconds)
+        time = max(time, until.microseconds) + oversleep()
         return true
     }
 
@@ -145,7 +149,7 @@ final class SimulatedLine: Channel {
         case .overtaken(let delay):
             post(answer, at: max(time + max(delay, answerTime), busyUntil[Int(answer[0]), default: 0] + 1))
         case .givenUp(let delay):
-            post([answer[0], answer[1] | 128, 11], at: time + answerTime)
+            post([answer[0], answer[1] | 128, givingUpCode], at: time + answerTime)
             queue(answer, after: answerTime + delay)
         case .hungUp:
             queue(answer, after: answerTime)
@@ -211,7 +215,7 @@ struct SimulatedReader {
             poller.noteAsking(line.now, at: wallClock())
             poller.take(wire.ask(request), line.now, at: wallClock())
         case .finished(var round):
-            if !wire.endRound() { poller.void(&round, line.now) }
+            poller.close(&round, isSound: wire.endRound(), line.now)
             return round
         }
         return nil

@@ -79,7 +79,7 @@ final class LinkThread: Sendable {
                 poller.noteAsking(clock.moment, at: time)
                 poller.take(wire.ask(request), clock.moment, at: time)
             case .finished(var round):
-                if !wire.endRound() { poller.void(&round, clock.moment) }
+                poller.close(&round, isSound: wire.endRound(), clock.moment)
                 let values = round.values(of: link.units[round.unit])
                 state.withLock { [fault = poller.fault] in
                     $0.health.note(round, hasReadings: !values.samples.isEmpty)

@@ -19,6 +19,10 @@ final class Wire {
 
     /// Start bit, data, parity and stop bit.
     private static let characterBits: Int64 = 11
+    /// A request and its answer on a serial line, without the data.
+    private static let framesBytes = 13
+    /// The shortest silence between two frames on a serial line, in microseconds.
+    private static let frameGapMin: Int64 = 1_750
     /// A peer that sends more than this during one wait loses its connection.
     private static let heardBytesMax = 65_536
     /// Over TCP, these unit ids mean the device that has the connection.
@@ -79,7 +83,7 @@ final class Wire {
         defer { pass = Pass() }
         if !pass.shapes.isEmpty, dialogue.hasSlipped || dialogue.hasDrifted || link.address.isRTU && pass.hasLookalikes
         {
-            listen(until: channel.now.advanced(byMicroseconds: min(link.timeout, 2 * dialogue.slowest)))
+            listen(until: channel.now.advanced(byMicroseconds: min(link.timeout, dialogue.surplusTime)))
         }
         dialogues[pass.unit]?.endRound()
         return !pass.hasSurplus
@@ -105,7 +109,8 @@ final class Wire {
     /// - Returns: nil if the dialogue goes on.
     private func exchange(_ sent: Request, _ shape: Shape, for request: Request) -> Answer? {
         let idle = usedAt.map(channel.now.microseconds(since:))
-        let deadline = channel.now.advanced(byMicroseconds: link.timeout + lineTime(ofBytes: 13 + sent.bytesCount))
+        let deadline = channel.now.advanced(
+            byMicroseconds: link.timeout + lineTime(ofBytes: Self.framesBytes + sent.bytesCount))
         dialogue.noteSent(shape, channel.now)
         stranger = nil
         let heard = channel.send(framing.bytes(of: sent)) ? listen(until: deadline, for: shape) : .closed
@@ -115,7 +120,7 @@ final class Wire {
         case .reply(let reply, let following):
             defer { for frame in following { overhear(frame) } }
             if let idle { habit.noteAnswer(afterIdle: idle) }
-            if reply.isFromGateway, case .failed(let reason) = reply.answer(to: sent) {
+            if reply.isInterim, case .failed(let reason) = reply.answer(to: sent) {
                 return dialogue.miss(request, .timeout, reason, now)
             }
             let answer = dialogue.take(reply, for: request, now)
@@ -161,7 +166,7 @@ final class Wire {
     private func overhear(_ frame: Framing.Frame) {
         let unit = sender(of: frame)
         stranger = unit
-        guard !frame.reply.isFromGateway, dialogues[unit]?.overhear(frame.reply, channel.now) == false else { return }
+        guard !frame.reply.isInterim, dialogues[unit]?.overhear(frame.reply, channel.now) == false else { return }
         if unit == pass.unit, !pass.shapes.isEmpty { pass.hasSurplus = true }
     }
 
@@ -179,8 +184,8 @@ final class Wire {
         (isOpen, mayBeDead, usedAt) = (false, false, nil)
     }
 
-    /// The silence that ends a frame on a serial line: 3.5 characters of 11 bits, and at least 1.75 ms.
-    private var frameGap: Int64 { link.address.line == nil ? 0 : max(1_750, lineTime(ofBytes: 7) / 2) }
+    /// The silence that ends a frame on a serial line: 3.5 characters.
+    private var frameGap: Int64 { link.address.line == nil ? 0 : max(Self.frameGapMin, lineTime(ofBytes: 7) / 2) }
 
     private func lineTime(ofBytes count: Int) -> Int64 {
         link.address.line.map { Int64(count) * Self.characterBits * 1_000_000 / Int64($0.baud) } ?? 0

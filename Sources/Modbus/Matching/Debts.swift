@@ -34,7 +34,9 @@ struct Debts: Sendable {
     }
 
     /// Notes that one answer of any shape may soon come unasked.
-    mutating func doubtAll(_ time: Moment) { unknownUntil = time.advanced(byMicroseconds: Self.overtakenMax) }
+    mutating func doubtAll(_ time: Moment) {
+        unknownUntil = max(unknownUntil, time.advanced(byMicroseconds: Self.overtakenMax))
+    }
 
     func doubtsAll(_ now: Moment) -> Bool { now < unknownUntil }
 

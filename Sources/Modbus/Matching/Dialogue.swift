@@ -42,12 +42,16 @@ struct Dialogue: Sendable {
     private static let doubtsMax = 4
     private static let recentMax = 16
     private static let trialAnswersMin = 2
+    /// How much longer than the link's own pauses a busy node may wait during a vote.
+    private static let stallMax: Int64 = 2_000_000
     /// A repeated frame gets the unit's own answer time to arrive, within these bounds.
     private static let gaps: ClosedRange<Int64> = 1_000...50_000
     /// The link waits for the shortest rest, and serves other units during a longer one.
     private static let rests: ClosedRange<Int64> = 250_000...8_000_000
 
     private let lateAnswerTime: Int64
+    /// A longer gap between two requests of a vote shows that the node has stood still, so the replies are outdated.
+    private let voteGapMax: Int64
     private let values: [MappedValue]
     private var debts = Debts()
     private var markers: Markers
@@ -71,7 +75,7 @@ struct Dialogue: Sendable {
     /// Whether unequal replies have won a vote in this round. Any stray then voids the round.
     private(set) var hasDrifted = false
     /// The longest recent time until a reply.
-    private(set) var slowest: Int64 = 0
+    private var slowest: Int64 = 0
     /// Whether an answer has ever been missing, or one too many.
     private(set) var hasSlipped = false
 
@@ -79,8 +83,12 @@ struct Dialogue: Sendable {
     init(unit: Int, on link: Link, start: Moment) {
         values = link.units.filter { $0.id == unit }.flatMap(\.values)
         (lateAnswerTime, markers) = (link.lateAnswerTime, Markers(unit: unit, values: values))
+        voteGapMax = link.pause + link.connectPause + link.lateAnswerTime + Self.stallMax
         if !values.isEmpty { debts.loseTrack(start) }
     }
+
+    /// How soon the true answer follows one that has taken its place.
+    var surplusTime: Int64 { 2 * slowest }
 
     /// Values that leap with each read never win a vote. They need none in two parts, whose answers have other lengths
     /// than the missing ones.
@@ -140,6 +148,7 @@ struct Dialogue: Sendable {
     }
 
     mutating func noteSent(_ shape: Shape, _ now: Moment) {
+        if answeredAt.advanced(byMicroseconds: voteGapMax) < now { dropVote() }
         (turn.sentCount, turn.wasInStep, sentAt) = (turn.sentCount + 1, debts.isInStep, now)
         turn.hasStrayData = false
         previous?.isFollowed = true
@@ -190,7 +199,7 @@ struct Dialogue: Sendable {
             // A gateway may keep the answer that is left over until the next request. Only a marker shows that.
             if turn.mayHaveRepeat, twin != nil, markers.isProved { debts.addUnlessPassed(request.shape, now) }
             if !vote.isUnanimous { hasDrifted = true }
-            if twin != nil { settledAt = now.advanced(byMicroseconds: 2 * slowest) }
+            if twin != nil { settledAt = now.advanced(byMicroseconds: surplusTime) }
             recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
             if case .failed = answer { return answer }
             rest = 0

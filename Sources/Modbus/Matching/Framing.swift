@@ -16,6 +16,8 @@ struct Framing: Sendable {
 
     /// The number of different requests whose echo is known.
     private static let echoesMax = 16
+    /// Bytes within a frame pass for the next one's header if they have one of so many last transaction ids.
+    private static let recentIDsMax = 16
     /// TCP's transaction id, protocol and length.
     private static let headerCount = 6
 
@@ -100,7 +102,7 @@ struct Framing: Sendable {
     private func startsWithHeader(_ bytes: ArraySlice<UInt8>) -> Bool {
         let header = Array(bytes.prefix(Self.headerCount))
         return header.count == Self.headerCount && header[2...4] == [0, 0, 0] && header[5] > 0
-            && transaction &- UInt16(high: header[0], low: header[1]) < Self.echoesMax
+            && transaction &- UInt16(high: header[0], low: header[1]) < Self.recentIDsMax
     }
 
     /// The CRC-16 of Modbus. It is 0 for bytes that end in their own.

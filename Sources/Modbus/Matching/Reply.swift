@@ -9,8 +9,9 @@ struct Reply: Hashable, Sendable {
     let content: Content
 
     var hasData: Bool { if case .data = content { true } else { false } }
-    /// Whether a gateway says that it has given up. The unit may still answer.
-    var isFromGateway: Bool { content == .exception(10) || content == .exception(11) }
+    /// Whether the answer may still follow: a gateway has given up, or the unit has only acknowledged the request.
+    var isInterim: Bool { isFromGateway || content == .exception(5) }
+    private var isFromGateway: Bool { content == .exception(10) || content == .exception(11) }
 
     func fits(_ shape: Shape) -> Bool {
         guard case .data(let bytes) = content, let count = shape.bytesCount else { return function == shape.function }

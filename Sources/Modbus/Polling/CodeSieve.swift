@@ -15,12 +15,10 @@ struct CodeSieve: Sendable {
             guard value.scale != 1 || value.offset != 0, value.blanks.isEmpty else { continue }
             let bits = value.order.bits(of: words)
             let number = value.format.number(of: bits)
-            if value.format.isUsualBlank(bits), ErrorCode.isLeap(to: number, from: measured[index] ?? 0),
-                case .number(let reading, _) = value.meaning(of: words), value.hidesCode(bits, as: reading)
-            {
-                found.insert(index)
-            } else {
+            if !value.format.isUsualBlank(bits) || !ErrorCode.isLeap(to: number, from: measured[index] ?? 0) {
                 measured[index] = number
+            } else if case .number(let reading, _) = value.meaning(of: words), value.hidesCode(bits, as: reading) {
+                found.insert(index)
             }
         }
         return found

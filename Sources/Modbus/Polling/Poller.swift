@@ -2,11 +2,12 @@ import Telemetry
 
 /// Decides what a link asks next. It has no clock and no connection (docs/develop/decisions/0058).
 ///
-///     next ─▶ ask ─▶ take ─▶ next … ─▶ finished ─▶ next ─▶ wait
+///     next ─▶ ask ─▶ take ─▶ next … ─▶ finished ─▶ close ─▶ next ─▶ wait
 struct Poller: Sendable {
     enum Step: Hashable, Sendable {
         /// Call `noteAsking`, perform the request, and pass its answer to `take`.
         case ask(Request)
+        /// Pass the round to `close` before its values are used.
         case finished(Round)
         case wait(until: Moment)
     }
@@ -25,6 +26,8 @@ struct Poller: Sendable {
     /// The pauses before a failing unit, and a link that does not connect, are tried again. In microseconds.
     private static let unitPauseMax: Int64 = 15_000_000
     private static let linkPause: Int64 = 1_000_000
+    /// Each further failure doubles a unit's pause, at most this often.
+    private static let doublingsMax = 8
     /// After a timeout, the units that answer have the link to themselves for this many timeouts.
     private static let timeoutsKeptFree: Int64 = 4
     /// The values of a round share a time while the wall clock stays this near to it, in microseconds.
@@ -65,7 +68,6 @@ struct Poller: Sendable {
             return .ask(request)
         }
         if current.failure == nil { units[index].dueAt = units[index].plannedAt }
-        current.blanks = units[index].sieve.blanks(in: current, of: link.units[index])
         return .finished(current)
     }
 
@@ -107,15 +109,16 @@ struct Poller: Sendable {
             return units[index].dueAt = until
         }
         guard current.failure != nil else { return units[index].failuresCount = 0 }
-        let pause = min(link.lateAnswerTime << min(units[index].failuresCount, 8), Self.unitPauseMax)
+        let pause = min(link.lateAnswerTime << min(units[index].failuresCount, Self.doublingsMax), Self.unitPauseMax)
         units[index].dueAt = now.advanced(byMicroseconds: max(pause, link.lateAnswerTime))
         units[index].failuresCount += 1
         failingMayAskAt = freeUntil
     }
 
-    /// Drops the words of a finished round, and asks for them again soon.
-    mutating func void(_ finished: inout Round, _ now: Moment) {
+    /// Marks the codes for "no value" in a sound round. Any other round loses its words, and the link asks again soon.
+    mutating func close(_ finished: inout Round, isSound: Bool, _ now: Moment) {
         let index = finished.unit
+        if isSound { return finished.blanks = units[index].sieve.blanks(in: finished, of: link.units[index]) }
         units[index].plan.unread(finished)
         units[index].dueAt = min(units[index].dueAt, now.advanced(byMicroseconds: Self.unitPauseMax))
         finished.void()
