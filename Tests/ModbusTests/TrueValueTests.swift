@@ -24,6 +24,14 @@ import Testing
         #expect(plant.faults.isEmpty)
     }
 
+    /// After a request is halved, the only marker that the unit answers looks like the halves.
+    @Test(arguments: [(932_929, 1), (931_360, 3), (933_841, 3)] as [(UInt64, Int)])
+    func anIgnoredMarkerStarvesNoValue(seed: UInt64, blockCount: Int) throws {
+        let plant = SimulatedPlant(seed: seed, blockCount: blockCount)
+        try plant.run()
+        #expect(plant.faults.isEmpty)
+    }
+
     @Test func severalRepeatedFramesShiftNoAnswer() throws {
         let plant = SimulatedPlant(seed: 740_058, blockCount: 1)
         try plant.run()

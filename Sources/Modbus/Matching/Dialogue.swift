@@ -210,7 +210,7 @@ struct Dialogue: Sendable {
     /// Notes that the unit has not replied to what was sent.
     mutating func miss(_ request: Request, _ kind: Miss, _ reason: String, _ now: Moment) -> Answer {
         dropVote()
-        let wasDue = turn.marker == nil || markers.isProved
+        let wasDue = turn.marker.map(markers.proved.contains) ?? true
         if wasDue { conduct.noteMiss(of: turn.marker == nil ? request : nil, now) }
         if let marker = turn.marker {
             markers.note(marker, hasWorked: false)

@@ -12,8 +12,8 @@ struct Markers: Sendable {
 
     /// The most promising first.
     private var all: [Marker] = []
-    /// Whether a marker has ever worked.
-    private(set) var isProved = false
+    /// Those that have ever worked. A unit may answer one marker, and ignore another.
+    private(set) var proved: Set<Marker> = []
 
     /// Values of the map go first. The last resort is the first address of a table that the map does not use, where a
     /// refusal is as good as an answer.
@@ -33,6 +33,8 @@ struct Markers: Sendable {
         }
     }
 
+    var isProved: Bool { !proved.isEmpty }
+
     /// - Returns: nil if the request itself would settle more debts.
     func best(before request: Request, _ debts: Debts) -> Marker? {
         let own = debts.reach(of: request.shape)
@@ -42,11 +44,12 @@ struct Markers: Sendable {
     }
 
     mutating func note(_ marker: Marker, hasWorked: Bool) {
-        if hasWorked { isProved = true } else { all = all.filter { $0 != marker } + [marker] }
+        if hasWorked { proved.insert(marker) } else { all = all.filter { $0 != marker } + [marker] }
     }
 
     func areIgnored(after count: Int, before request: Request) -> Bool {
-        let usable = all.count { $0.shape != request.shape }
-        return count >= (isProved ? Self.ignoredMin.proved : min(usable, Self.ignoredMin.unproved))
+        let usable = all.filter { $0.shape != request.shape }
+        guard proved.isDisjoint(with: usable) else { return count >= Self.ignoredMin.proved }
+        return count >= min(usable.count, Self.ignoredMin.unproved)
     }
 }
