@@ -54,7 +54,11 @@ struct Debts: Sendable {
         guard let last = owed.indices.last else { return }
         owed[last].until = now.advanced(byMicroseconds: Self.overtakenMax)
         owed[last].slowUntil = now.advanced(byMicroseconds: 2 * Self.overtakenMax)
-        guard !isPlainLoss else { return }
+        if !isPlainLoss { noteSlowness() }
+    }
+
+    /// Gives the answers that have timed out their longer time.
+    mutating func noteSlowness() {
         func prolonged(_ debt: Debt) -> Debt { Debt(shape: debt.shape, until: debt.slowUntil ?? debt.until) }
         (owed, overtaken) = (owed.map(prolonged), overtaken.map(prolonged))
     }

@@ -28,6 +28,8 @@ struct Dialogue: Sendable {
         var hasStrayData = false
         /// Whether a reply has equalled the one before it, which was for another request, and has come early.
         var mayHaveRepeat = false
+        /// Whether any reply in a vote has equalled a recent one to another request.
+        var hasTwin = false
         var vote: Vote?
     }
 
@@ -68,7 +70,7 @@ struct Dialogue: Sendable {
     private var isAnswering = false
     private var sentAt = Moment(microseconds: .min)
     private var answeredAt = Moment(microseconds: .min)
-    /// A repeated frame may have agreed in a vote. The true answer then comes by this time, and must meet no request.
+    /// A repeated frame may have counted in a vote. The true answer then comes by this time, and must meet no request.
     private var settledAt = Moment(microseconds: .min)
     /// The pause for a unit that has failed on requests in quick succession.
     private var rest: Int64 = 0
@@ -160,14 +162,15 @@ struct Dialogue: Sendable {
     /// - Returns: nil if it takes further steps.
     mutating func take(_ reply: Reply, for request: Request, _ now: Moment) -> Answer? {
         let isTrusted = turn.wasInStep && turn.marker == nil && debts.isSingle
-        let isEarly = 3 * now.microseconds(since: sentAt) < 2 * slowest
+        let wait = now.microseconds(since: sentAt)
+        let isEarly = 3 * wait < 2 * slowest
         if isEarly, turn.sentCount == 1, previous?.reply == reply, recent.last?.request != request {
             turn.mayHaveRepeat = true
         }
         (previous, isAnswering, answeredAt) = ((reply, false), true, now)
         let twin = recent.last { $0.reply == reply && $0.request != request && sentAt < $0.until }
         // A repeated frame comes early, and so does not show that the unit has become faster.
-        slowest = max(twin == nil ? slowest - slowest / 8 : slowest, now.microseconds(since: sentAt))
+        slowest = max(twin == nil ? slowest - slowest / 8 : slowest, wait)
         debts.pay(with: reply, now)
         conduct.noteAnswer(to: turn.marker == nil ? request : nil)
         if let marker = turn.marker {
@@ -181,6 +184,8 @@ struct Dialogue: Sendable {
         }
         let doubts = debts.doubts(after: sentAt, where: reply.fits) + [twin?.until].compactMap(\.self)
         var vote = turn.vote.take() ?? Vote(on: request, doubts: doubts)
+        vote.noteWait(wait)
+        if twin != nil { turn.hasTwin = true }
         let until = now.advanced(byMicroseconds: Debts.overtakenMax)
         if !reply.hasData, case .failed = reply.answer(to: request) { slowDown() }
         switch vote.add(reply, drifting: conduct.isDisordered(now) ? [] : values) {
@@ -197,9 +202,11 @@ struct Dialogue: Sendable {
             return postponed(request, until: vote.doubts.reduce(until, max))
         case .won(let answer):
             // A gateway may keep the answer that is left over until the next request. Only a marker shows that.
-            if turn.mayHaveRepeat, twin != nil, markers.isProved { debts.addUnlessPassed(request.shape, now) }
+            if turn.mayHaveRepeat, turn.hasTwin, markers.isProved { debts.addUnlessPassed(request.shape, now) }
             if !vote.isUnanimous { hasDrifted = true }
-            if twin != nil { settledAt = now.advanced(byMicroseconds: surplusTime) }
+            // A missing answer may have come in this vote. The one whose place it took is then missing instead.
+            if !vote.isUnanimous, vote.isUneven { debts.noteSlowness() }
+            if turn.hasTwin { settledAt = now.advanced(byMicroseconds: surplusTime) }
             recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
             if case .failed = answer { return answer }
             rest = 0

@@ -14,15 +14,22 @@ struct Vote: Sendable {
 
     /// A number that moves by more than both, before scaling, may have leapt over those between.
     private static let driftMax = (share: 0.125, steps: 32.0)
+    /// By how much the answer times of a steady unit differ on a busy node, in microseconds.
+    private static let jitterMax: Int64 = 50_000
 
     /// For each false reply that may come, until when it may.
     let doubts: [Moment]
     private let request: Request
     private var replies: [Reply] = []
+    private var waits = (shortest: Int64.max, longest: Int64(0))
 
     init(on request: Request, doubts: [Moment]) { (self.request, self.doubts) = (request, doubts) }
 
     var isUnanimous: Bool { replies.allSatisfy { $0 == replies.first } }
+    /// Whether a reply has come at an odd time, as a false one does.
+    var isUneven: Bool { waits.longest - waits.shortest > Self.jitterMax }
+
+    mutating func noteWait(_ wait: Int64) { waits = (min(waits.shortest, wait), max(waits.longest, wait)) }
 
     /// - Parameter values: The unit's values. Without them, only equal replies win.
     mutating func add(_ reply: Reply, drifting values: [MappedValue]) -> Outcome {
