@@ -171,6 +171,7 @@ extension Report {
             case (.strike, let struck?):
                 what = say(
                     "\(struck.count) readings were struck out: \(say.number(struck.low)) to \(say.number(struck.high))")
+            case (.strike, nil): what = say("The readings of the device were struck out")
             case (.deletion, _): what = say("Readings were deleted")
             case (.replacement, _):
                 what = say("The sensor \(entry.device?.text ?? "") was replaced by \(entry.link ?? "")")

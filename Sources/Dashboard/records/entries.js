@@ -33,9 +33,10 @@ export async function withdraw({ kind, id }) {
 }
 
 /** @param {JournalEntry} entry */
-function headOf({ kind, device_id = "", type = "", at = "", from = "", until = "", struck = 0, min = NaN, max = NaN }) {
+function headOf({ kind, device_id = "", type = "", at = "", from = "", to = "", until = "", struck = 0, min = NaN, max = NaN }) {
   if (kind === "note") return when(Date.parse(at));
   if (kind === "work") return t`Planned work from ${when(Date.parse(from))} until ${when(Date.parse(until))}`;
+  if (!type) return t`${[...new Set([from, to].map((end) => moment(Date.parse(end))))].join(t(" to "))}: all readings struck out`;
   const values = [...new Set([min, max])].map((value) => names.value(device_id, type, value)).join(t(" to "));
   return t`${moment(Date.parse(from))}: ${counted(struck, "reading")} struck out, ${values}`;
 }

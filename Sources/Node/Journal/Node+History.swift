@@ -1,6 +1,11 @@
 package import Ports
 package import Telemetry
 
+extension JournalEntry {
+    /// A strike without a metric is about all series of its device.
+    fileprivate func covers(_ other: Metric) -> Bool { metric == nil || metric == other }
+}
+
 /// A series' history as people mean it: with the devices that its own has replaced, and without what is struck out.
 extension Node {
     /// A stretch of the history, and the stored series that has it.
@@ -63,8 +68,7 @@ extension Node {
         asked.device = query.device
         let strikes = Dictionary(grouping: try await store.journal(asked), by: \.device)
         return try await store.anomalies(query).filter { row in
-            strikes[row.series.device]?.contains { $0.metric == row.series.metric && $0.span.contains(row.time) }
-                != true
+            strikes[row.series.device]?.contains { $0.covers(row.series.metric) && $0.span.contains(row.time) } != true
         }
     }
 
@@ -86,8 +90,8 @@ extension Node {
         var (parts, struck, end) = ([Part](), [Range<Instant>](), range.upperBound)
         for series in chain {
             var strikes = JournalQuery(.strike, in: range)
-            (strikes.device, strikes.metric) = (series.device, series.metric)
-            struck += try await store.journal(strikes).map(\.span)
+            (strikes.device, strikes.limit) = (series.device, JournalEntry.countMax)
+            struck += try await store.journal(strikes).filter { $0.covers(series.metric) }.map(\.span)
             var start = min(max(range.lowerBound, try await takeOver(by: series)), end)
             let next = start
             var own: [Part] = []

@@ -5,7 +5,7 @@ package struct JournalEntry: Hashable, Sendable {
     /// Raw values are stored and in the API.
     package enum Kind: String, Sendable, CaseIterable {
         case note
-        /// The readings of a series in the span count nowhere.
+        /// The readings of a series in the span count nowhere. Without a metric, that holds for all series of the device.
         case strike
         case deletion
         /// The alarms of a device or a place are not sent during the span.

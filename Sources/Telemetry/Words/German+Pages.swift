@@ -87,6 +87,7 @@ extension Language {
         "nobody": "niemand",
         "Alarms": "Alarme",
         "Seen by": "Gesehen von",
+        "The readings of the device were struck out": "Die Messwerte des Geräts wurden gestrichen",
         "One reading was struck out: {}": "Ein Messwert wurde gestrichen: {}",
         "{} readings were struck out: {} to {}": "{} Messwerte wurden gestrichen: {} bis {}",
         "Readings were deleted": "Messwerte wurden gelöscht",

@@ -32,6 +32,7 @@ export const exploring = {
   "Saved views": "Gespeicherte Ansichten",
   ": a note on this alarm": ": eine Notiz zu diesem Alarm",
   "Planned work from {} until {}": "Geplante Arbeiten von {} bis {}",
+  "{}: all readings struck out": "{}: alle Messwerte gestrichen",
   "{}: {} struck out, {}": "{}: {} gestrichen, {}",
   "Put back": "Wiederherstellen",
   "End now": "Jetzt beenden",
