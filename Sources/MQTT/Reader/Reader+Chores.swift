@@ -87,7 +87,7 @@ extension Reader {
             else { return }
             let (time, now) = (host.node.receiptTime(), clock.moment)
             let chores = interpreter.sparkplug.chores(mayCommand: interpreter.rules.mayAskForRebirth, at: time, now)
-            sparkplugTroubles = interpreter.sparkplug.troubles
+            sparkplugTroubles = interpreter.sparkplug.troubles + (isJournalFull ? [SparkplugJournal.full] : [])
             for sample in chores.values.samples { presence.hear(sample.series, expiry: nil, receivedAt: time, now) }
             for device in chores.silent { presence.note(device, isOnline: false, at: time) }
             for command in chores.commands {
@@ -102,6 +102,18 @@ extension Reader {
                 }
                 try await Task.sleep(for: Self.sparkplugPeriod)
             }
+        }
+    }
+
+    func strikeOutdated() async {
+        await every(Self.sparkplugPeriod) {
+            guard sparkplugTurn.since != nil, session.pauseReason == nil else { return }
+            let strikes = interpreter.sparkplug.strikes(clock.moment)
+            let count = try await SparkplugJournal.write(strikes, to: host.node, at: clock.instant)
+            // A node whose turn has ended meanwhile must not write over the next reader's state.
+            if sparkplugTurn.since != nil { interpreter.sparkplug.settle(strikes.prefix(count)) }
+            isJournalFull = count < strikes.count
+            if isJournalFull { try await Task.sleep(for: SparkplugJournal.fullPause) }
         }
     }
 

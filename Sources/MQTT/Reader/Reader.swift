@@ -43,6 +43,7 @@ actor Reader {
     var log = TroubleLog()
     var isListening = false
     var sparkplugTroubles: [Trouble] = []
+    var isJournalFull = false
     var sparkplugTurn = SparkplugTurn()
 
     init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost) {
@@ -80,6 +81,7 @@ actor Reader {
             group.addTask { await self.reportSilences() }
             group.addTask { await self.publishProblems() }
             group.addTask { await self.tendSparkplug() }
+            group.addTask { await self.strikeOutdated() }
             await group.next()
             group.cancelAll()
         }

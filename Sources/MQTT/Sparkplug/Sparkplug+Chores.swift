@@ -24,6 +24,11 @@ extension Sparkplug {
     private static let troublesMax = 20
     /// Maximum number of requests for a rebirth in one call of `chores`.
     private static let commandsMax = 10
+    /// About this many strikes are written at a time.
+    private static let strikesMax = 200
+    /// Dead edge nodes are kept only while there are fewer edge nodes than this.
+    private static let deadEdgesMax = edgesMax / 2
+    /// For how long a birth must be missing until that is an alarm, in microseconds.
     private static let patience: Int64 = 60_000_000
 
     /// Call this for each new connection.
@@ -54,7 +59,7 @@ extension Sparkplug {
             }
             size += edge.devices.values.reduce(0) { $0 + $1.size }
             // A dead edge node is kept for its last `bdSeq`, its clock and its pauses, unless it takes the place of a living one.
-            if !edge.devices.isEmpty || edges.count < Self.edgesMax / 2 {
+            if !edge.devices.isEmpty || edge.timeline.unproven.hasDoubts || edges.count < Self.deadEdgesMax {
                 edges[name] = edge
             } else {
                 news.unsaved.insert(name)
@@ -82,6 +87,23 @@ extension Sparkplug {
                     "Values of the Sparkplug edge node \($0) are not stored, because its birth was missed. "
                         + "Add sparkplug-rebirth to the broker's topics, or restart that edge node")
             }
+    }
+
+    /// The readings to strike out. Each strike comes again, also to the next reader, until it is settled.
+    mutating func strikes(_ now: Moment) -> [SparkplugStrike] {
+        var strikes: [SparkplugStrike] = []
+        for name in Array(edges.keys) {
+            edges[name]?.timeline.unproven.collect(into: &strikes, limit: Self.strikesMax, now)
+        }
+        return strikes
+    }
+
+    mutating func settle(_ strikes: some Sequence<SparkplugStrike>) {
+        for strike in strikes {
+            let name = Self.edge(of: strike.device.text)
+            edges[name]?.timeline.unproven.settle(strike)
+            news.unsaved.insert(name)
+        }
     }
 
     // MARK: Records
@@ -146,5 +168,5 @@ extension Sparkplug {
         }
     }
 
-    private func hasRoom(for name: String) -> Bool { edges.count < Self.edgesMax || edges.keys.contains(name) }
+    func hasRoom(for name: String) -> Bool { edges.count < Self.edgesMax || edges.keys.contains(name) }
 }

@@ -46,10 +46,8 @@ struct Sparkplug: Sendable {
     mutating func meaning(of raw: MQTTMessage, at topic: Topic, receivedAt: Instant, _ now: Moment) -> Meaning {
         // Sparkplug forbids retained messages, and one may be of any age.
         guard !raw.isRetained else { return Meaning() }
-        guard
-            var edge = edges.removeValue(forKey: topic.edge)
-                ?? (edges.count < Self.edgesMax ? SparkplugEdge(topic.edge) : nil)
-        else { return Meaning(fault: (.unreadable, Self.full)) }
+        guard hasRoom(for: topic.edge) else { return Meaning(fault: (.unreadable, Self.full)) }
+        var edge = edges.removeValue(forKey: topic.edge) ?? SparkplugEdge(topic.edge)
         defer { if DeviceID(topic.edge) != nil { edges[topic.edge] = edge } }
         edge.resume(after: listening.interruption, &news, now)
         var fault: String?
@@ -70,6 +68,7 @@ struct Sparkplug: Sendable {
             }
         } else {
             edge.passMessage()
+            if !edge.devices.isEmpty { news.unsaved.insert(topic.edge) }
             fault = "group, edge node and device together \(PayloadValues.badDevice)"
         }
         var meaning = exchange(&news.meaning, with: Meaning())

@@ -53,6 +53,9 @@ struct SparkplugClock: Sendable {
     /// Whether the last stamp does not fit the time at which its message came.
     private var isUnsettled: Bool { hasChanged || lag != nil }
 
+    /// Whether the present lag may be a change of the clock.
+    private var isInDoubt: Bool { lag.map { $0.jump != nil || hasMissed } ?? false }
+
     /// Whether times are corrected, or seem wrong.
     var isSuspect: Bool { lead ?? 0 != 0 || isUnsettled }
 
@@ -113,7 +116,7 @@ struct SparkplugClock: Sendable {
         guard !hasChanged else { return false }
         let isBrief = backlog.length <= Self.doubtMax
         let isWithin = backlog.start.microseconds(since: own) <= (isBrief ? Self.tolerance : Self.doubtMax)
-        if !isWithin || lag?.jump != nil { trust = .unproven }
+        if !isWithin || isInDoubt { trust = .unproven }
         return isMeasured || isBrief && (isWithin || late <= Self.doubtMax)
     }
 
@@ -141,10 +144,12 @@ struct SparkplugClock: Sendable {
             return false
         }
         var jump = lag?.jump.flatMap { late > $0 - 2 * Self.tolerance ? $0 : nil }
-        if late - (lag?.amount ?? 0) > Self.doubtMax || !isMeasured { jump = late }
+        // A delay on top of a jump does not explain that jump when it ends.
+        let least = min(jump ?? late, late)
+        if late - (lag?.amount ?? 0) > Self.doubtMax || !isMeasured { jump = least }
         // A queue empties without a pause, so a new lag after one may be the clock's.
         if let lag, abs(late - lag.amount) > Self.tolerance, time.microseconds(since: lag.since) > Self.jitter {
-            jump = late
+            jump = least
         }
         lag = Lag(amount: late, since: time, jump: late > Self.doubtMax || hasChanged ? jump : nil)
         return false
@@ -153,8 +158,7 @@ struct SparkplugClock: Sendable {
     // MARK: In the store
 
     var tree: JSONTree {
-        let isInDoubt = lag.map { $0.jump != nil || hasMissed } ?? false
-        return [
+        [
             "lead": .whole(lead), "last": .whole(last?.microseconds), "earliest": .whole(earliest?.microseconds),
             "trust": .text((isMeasured && isInDoubt ? .unproven : trust).rawValue),
         ]

@@ -1,6 +1,12 @@
 import Formats
 import Telemetry
 
+typealias SparkplugDevices = [DeviceID: SparkplugDevice]
+
+extension SparkplugDevices {
+    var birthsDigest: UInt64 { values.reduce(0) { $0 &+ $1.birth.digest &* (FNV1a.hash($1.id.text) | 1) } }
+}
+
 /// A device, or an edge node with its own metrics. It sends only changes, so the reader repeats what still holds
 /// (docs/develop/decisions/0059).
 struct SparkplugDevice: Sendable {
@@ -50,6 +56,14 @@ struct SparkplugDevice: Sendable {
 
     /// Without a birth, no session is known whose death would end the repetitions.
     var isRepeated: Bool { isSure && !birth.definitions.isEmpty && hasMetrics }
+
+    /// A hash of the values that are held, in any order.
+    var valuesDigest: UInt64 {
+        held.reduce(0) { sum, one in
+            let value = one.value.sample.word.map { FNV1a.hash($0) } ?? one.value.sample.value.bitPattern
+            return sum &+ SeededGenerator.mixed(FNV1a.hash(one.key.text) &+ SeededGenerator.mixed(value))
+        }
+    }
 
     /// - Parameter time: When the message was sent, by the node's clock; nil if that is unknown.
     mutating func read(
@@ -197,7 +211,9 @@ struct SparkplugDevice: Sendable {
     ///   - isConfirmed: Whether the values count as true until the next message.
     mutating func repetitions(proven: Instant?, present: Instant?, isConfirmed: Bool, _ now: Moment) -> [Sample] {
         if repeatAt.map({ $0 <= now }) ?? true {
-            repeatAt = now.advanced(byMicroseconds: Self.repeatPeriod)
+            // The delays of the chores must not add up, because only regular times make one `SparkplugRun`.
+            let delay = now.microseconds(since: repeatAt ?? now)
+            repeatAt = now.advanced(byMicroseconds: Self.repeatPeriod - (delay <= SparkplugRun.roundingMax ? delay : 0))
             let old = now.advanced(byMicroseconds: -Self.repeatPeriod / 2)
             if isRepeated { due.formUnion(held.filter { $0.value.heardAt ?? old <= old }.keys + [Self.lifeMetric]) }
         }

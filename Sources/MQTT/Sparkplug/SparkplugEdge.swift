@@ -14,14 +14,13 @@ struct SparkplugEdge: Sendable {
 
     let name: String
     /// By their ids. The edge node is among them.
-    private(set) var devices: [DeviceID: SparkplugDevice] = [:]
+    private(set) var devices: SparkplugDevices = [:]
     /// The devices that fall silent unless they send. The next reader must know them, also if a birth has left them out.
     var awaited: Set<DeviceID> = []
     var rebirths = SparkplugRebirths()
+    var timeline = SparkplugTimeline()
     private var session = SparkplugSession()
     private var order = SparkplugOrder()
-    private var clock = SparkplugClock()
-    private var unchecked = SparkplugUncheckedTimes()
     /// When the last message was read, and its time. Nil while later ones may have been lost unseen.
     private var confirmed: (at: Moment, time: Instant?)?
     /// The time of the newest reading of the devices that have gone.
@@ -42,7 +41,8 @@ struct SparkplugEdge: Sendable {
         clock.isMeasured && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
     }
 
-    private var lastTime: Instant? { clock.earliest ?? clock.last.map(clock.corrected) }
+    private var clock: SparkplugClock { timeline.clock }
+    private var lastTime: Instant? { timeline.lastTime }
 
     // MARK: Messages
 
@@ -51,7 +51,7 @@ struct SparkplugEdge: Sendable {
         if message.isOfEdge, message.topic.kind == .death { return bury(message, &news, now) }
         rebirths.hear()
         isHeard = true
-        follow(order.take(message, now), &news, now)
+        follow(order.take(message, isOfEndedSession: session.isStale(birth: message, now), now), &news, now)
     }
 
     mutating func takeUnreadable(_ topic: Sparkplug.Topic, of id: DeviceID, _ news: inout SparkplugNews, _ now: Moment)
@@ -61,6 +61,7 @@ struct SparkplugEdge: Sendable {
         guard topic.kind == .data else { return lose(.lostSession, aliases: true, &news, now) }
         order.passOne()
         devices[id]?.forget(now)
+        timeline.unproven.doubt(id)
         rebirths.isWanted = true
         news.warn(.gap, of: [id], after: lastTime)
     }
@@ -78,7 +79,7 @@ struct SparkplugEdge: Sendable {
                 copy?.read(message, at: time, by: clock, into: &news.meaning.values, now)
             case .again(let message, nil): news.leave(.dropped, message, "has come twice")
             case .tooLate(let message):
-                clock.pass(message)
+                timeline.clock.pass(message)
                 news.leave(
                     .unread, message, "has come after later ones: check the way from the edge node to the broker")
             case .gap: lose(.gap, aliases: true, &news, now)
@@ -88,7 +89,7 @@ struct SparkplugEdge: Sendable {
 
     private mutating func read(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
         let (id, kind) = (message.device, message.topic.kind)
-        if kind == .birth, message.isOfEdge {
+        if message.beginsSession {
             for id in watched { expect(id, &news, now) }
             begin(session: message.session, &news, now)
         }
@@ -96,15 +97,7 @@ struct SparkplugEdge: Sendable {
         if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil || mayHaveWrapped {
             lose(.unconfirmed, aliases: false, &news, now)
         }
-        let (former, time) = (clock, message.isPresent ? clock.time(of: message) : nil)
-        if message.isPresent, message.sent != nil {
-            let (since, isNewDoubt) = clock.lastSureTime(after: former)
-            let limit = since?.advanced(byMicroseconds: SparkplugClock.tolerance) ?? .distantPast
-            let ids = isNewDoubt ? Array(devices.keys) : [id]
-            news.warn(.late, of: ids.filter { devices[$0]?.newest ?? limit > limit }, after: since)
-            unchecked.check(message, at: time, clock.finding(after: former), of: devices.keys, &news)
-        }
-        if clock.isSuspect { news.warn(.clock, of: former.isSuspect ? [id] : devices.keys + [id]) }
+        let time = timeline.date(message, among: devices, &news)
         let mayBeDead = session.mayHaveEnded(after: message, at: time)
         if mayBeDead { confirmed = (now, time) } else { confirm(at: time, &news, now) }
         order.remember(message, at: message.isPresent ? time : message.receivedAt)
@@ -122,9 +115,10 @@ struct SparkplugEdge: Sendable {
             ?? SparkplugDevice(
                 id, birth: kind == .birth ? SparkplugBirth(message.payload) : SparkplugBirth(), newest: newest)
         guard news.size - before + device.size <= Sparkplug.sizeMax else {
+            news.leave(.unread, message, "is not read, because \(Sparkplug.full)")
             return news.meaning.fault = (.unreadable, Sparkplug.full)
         }
-        device.read(message, at: time, by: clock, into: &news.meaning.values, now)
+        timeline.read(message, at: time, for: &device, into: &news.meaning.values, now)
         // A whole session may have passed unseen while the device counted as dead.
         if before == 0, past.exists, device.hasMetrics { news.warn(.sessionEnd, of: [id], after: past.end) }
         news.size += device.size - before
@@ -147,6 +141,7 @@ struct SparkplugEdge: Sendable {
     /// `seq` starts again with each birth, and a death has none, so nothing shows a loss just before them.
     private mutating func begin(session new: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
         warn(.sessionEnd, &news)
+        timeline.unproven.doubtAll(unlessReborn: true)
         past = (session.hasBegun || lastTime != nil, lastTime)
         news.changed.formUnion(devices.keys)
         newest = devices.values.reduce(newest) { max($0, $1.newest) }
@@ -159,6 +154,7 @@ struct SparkplugEdge: Sendable {
         if session.isStale(will: will.session, now) { return rebirths.wantSignOfLife() }
         follow(order.endSession(), &news, now)
         session.end(with: will, last: clock.last)
+        timeline.unproven.noteDeath(at: will.receivedAt)
         if let death = will.session, let birth = session.number, death != birth {
             doubt(&news, now) { _ in true }
             return lose(.lostSession, aliases: true, &news, now)
@@ -191,7 +187,8 @@ struct SparkplugEdge: Sendable {
         _ warning: SparkplugNews.Warning, aliases: Bool, _ news: inout SparkplugNews, _ now: Moment
     ) {
         warn(warning, &news)
-        clock.missMessages()
+        timeline.clock.missMessages()
+        timeline.unproven.doubtAll(unlessReborn: warning != .gap)
         news.unsaved.insert(name)
         for id in Array(devices.keys) {
             devices[id]?.forget(now)
@@ -234,8 +231,7 @@ struct SparkplugEdge: Sendable {
         for id in awaited { expect(id, &news, now) }
         guard !devices.isEmpty || !awaited.isEmpty else { return }
         suspend(&news, now)
-        // A reader that has crashed may have stored readings after its last saved state.
-        unchecked.include(from: clock.earliest, to: interruption?.end, of: devices.keys)
+        timeline.resume(after: interruption, with: devices)
         if interruption?.length ?? .max > Self.interruptionMax { doubt(&news, now) { _ in true } }
         if exchange(&isTorn, with: false) || interruption == nil { lose(.lostSession, aliases: true, &news, now) }
     }
@@ -254,8 +250,12 @@ struct SparkplugEdge: Sendable {
         let present = order.hasGap || quiet ?? .max < patience ? nil : time
         let proven = quiet ?? .max < SparkplugDevice.repeatPeriod / 2 ? confirmed?.time : nil
         for id in Array(devices.keys) where news.meaning.samples.count < PayloadValues.samplesMax {
-            news.meaning.values.samples +=
-                devices[id]?.repetitions(proven: proven, present: present, isConfirmed: confirmed != nil, now) ?? []
+            guard var device = devices.removeValue(forKey: id) else { continue }
+            let isUnproven = timeline.repeatValues(
+                of: &device, proven: proven, present: present, isConfirmed: confirmed != nil,
+                into: &news.meaning.values, now)
+            devices[id] = device
+            if isUnproven { news.unsaved.insert(name) }
         }
     }
 
@@ -271,15 +271,11 @@ struct SparkplugEdge: Sendable {
         (session, isResumed) = (SparkplugSession(number: tree["bdSeq"]?.bits), false)
     }
 
-    private var birthsDigest: UInt64 {
-        devices.values.reduce(0) { $0 &+ $1.birth.digest &* (FNV1a.hash($1.id.text) | 1) }
-    }
-
     /// The values and their `seq` are one record, because they are true only together.
     var state: String {
         let tree: JSONTree = [
-            "order": order.tree, "clock": clock.tree, "births": .whole(isTorn ? nil : birthsDigest),
-            "awaited": .array(awaited.map { .text($0.text) }), "death": session.deathTree, "unchecked": unchecked.tree,
+            "order": order.tree, "times": timeline.tree, "births": .whole(isTorn ? nil : devices.birthsDigest),
+            "awaited": .array(awaited.map { .text($0.text) }), "death": session.deathTree,
             "values": .object(devices.values.map { JSONTree.Member(key: $0.id.text, value: $0.valuesTree) }),
         ]
         return tree.json
@@ -287,10 +283,9 @@ struct SparkplugEdge: Sendable {
 
     /// Call this after the records of the devices are adopted.
     mutating func adopt(state tree: JSONTree) {
-        (order, clock, isResumed) = (SparkplugOrder(tree["order"]), SparkplugClock(tree["clock"]), false)
+        (order, timeline, isResumed) = (SparkplugOrder(tree["order"]), SparkplugTimeline(tree["times"]), false)
         session.adopt(death: tree["death"])
-        unchecked = SparkplugUncheckedTimes(tree["unchecked"])
-        isTorn = !devices.isEmpty && tree["births"]?.bits != birthsDigest
+        isTorn = !devices.isEmpty && tree["births"]?.bits != devices.birthsDigest
         awaited = Set((tree["awaited"]?.elements ?? []).compactMap { $0.text.flatMap { DeviceID($0) } })
         for member in tree["values"]?.members ?? [] {
             guard let id = DeviceID(member.key) else { continue }

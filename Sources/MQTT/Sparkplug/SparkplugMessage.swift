@@ -12,6 +12,7 @@ struct SparkplugMessage: Sendable {
     let backlog: SparkplugListening.Absence?
 
     var isOfEdge: Bool { topic.device == topic.edge }
+    var beginsSession: Bool { isOfEdge && topic.kind == .birth }
 
     /// Whether the message says something about the present.
     var isPresent: Bool { topic.kind != .data || payload.items.isEmpty || payload.items.contains { !$0.isHistorical } }

@@ -21,9 +21,8 @@ struct SparkplugOrder: Sendable {
         /// The sender's times of the messages on both sides.
         let stamps: (from: Instant, to: Instant)
 
-        func fits(_ seq: UInt8, sent: Instant) -> Bool {
-            seq &- first < count && stamps.from <= sent && sent <= stamps.to
-        }
+        func covers(_ sent: Instant) -> Bool { stamps.from <= sent && sent <= stamps.to }
+        func fits(_ seq: UInt8, sent: Instant) -> Bool { seq &- first < count && covers(sent) }
     }
 
     /// For how long a skipped `seq` may still come, in microseconds.
@@ -34,6 +33,10 @@ struct SparkplugOrder: Sendable {
     private static let reach: UInt8 = 32
     private static let waitingBytesMax = 16 << 10
     private static let holesMax = 8
+    /// By how many microseconds a birth can be overtaken. An older one is from a sender that was reset.
+    private static let overtakingMax: Int64 = 300_000_000
+    /// After this many unseen messages, half of its numbers, `seq` may have gone around.
+    private static let wrapMin: UInt8 = 128
 
     private var next: UInt8?
     /// Some senders give all messages the same `seq`, or none.
@@ -58,16 +61,17 @@ struct SparkplugOrder: Sendable {
 
     var hasGap: Bool { !waiting.isEmpty }
 
-    /// Whether `seq` may have gone once around by that time: the recent pace gives at least half of its 256 numbers.
+    /// Whether `seq` may have gone once around by that time, at the recent pace.
     func mayHaveWrapped(by time: Instant) -> Bool {
         guard recent.count == Self.reach, let first = recent.first?.time, let last = recent.last?.time else {
             return false
         }
-        return time.microseconds(since: last) / Int64(128 / Self.reach) > last.microseconds(since: first)
+        return time.microseconds(since: last) / Int64(Self.wrapMin / Self.reach) > last.microseconds(since: first)
     }
 
-    mutating func take(_ message: SparkplugMessage, _ now: Moment) -> [Step] {
-        let (isBirth, sent) = (message.isOfEdge && message.topic.kind == .birth, message.sent)
+    /// - Parameter isOfEndedSession: Whether the message has a `bdSeq` that says so.
+    mutating func take(_ message: SparkplugMessage, isOfEndedSession: Bool, _ now: Moment) -> [Step] {
+        let (isBirth, sent) = (message.beginsSession, message.sent)
         if message.payload.seq != next, isBirth ? sent != nil : isCounting, case let digest = message.digest,
             let first = recent.last(where: { $0.digest == digest })
         {
@@ -75,20 +79,19 @@ struct SparkplugOrder: Sendable {
             return [.again(message, first.time)]
         }
         let repeated = repeatedBirth.take()
-        if isBirth { return begin(with: message) }
+        if isBirth { return take(birth: message, isOfEndedSession: isOfEndedSession) }
         guard let seq = message.payload.seq else { return [accept(message)] }
         if let repeated, seq != next, repeated.payload.seq == seq &- 1, waiting[seq] == nil {
             return begin(with: repeated) + read(from: message)
         }
+        if next == nil { noteHole(from: 0, count: seq, before: message) }
         guard let due = next, isCounting || seq != due &- 1 else { return read(from: message) }
         let age = age(of: message)
-        // The birth may have overtaken a message of the session before, even one with the birth's own stamp.
-        if let sent, let span = birth.sent?.microseconds(since: sent), (0...Self.timeout).contains(span),
-            span > 0 ? seq != due || seq == birth.formerNext : seq != due && age > 0
-        {
-            return [.tooLate(message)]
-        }
+        // If its `seq` is due, the message may also be a change by a clock that was set back.
+        if precedesBirth(message, seq: seq) { return (seq == due ? [.gap] : []) + [.tooLate(message)] }
         isCounting = true
+        // Once the clock has been set back, a straggler seems to come from the future.
+        if age < -SparkplugClock.doubtMax, fitsHole(message, seq: seq) { return take(stray: message, seq: seq, now) }
         if seq == due, age <= SparkplugClock.tolerance || !mayBeSkipped(message, seq: seq) {
             return read(from: message)
         }
@@ -102,6 +105,27 @@ struct SparkplugOrder: Sendable {
         return giveUp() + skip(to: message)
     }
 
+    /// The birth may have overtaken a message of the session before, even one with the birth's own stamp.
+    private func precedesBirth(_ message: SparkplugMessage, seq: UInt8) -> Bool {
+        guard let sent = message.sent, let span = birth.sent?.microseconds(since: sent),
+            (0...Self.timeout).contains(span)
+        else { return false }
+        guard span > 0 else { return seq != next && age(of: message) > 0 }
+        // Without a stamp of its own, a message has the time of a capture, which can precede the birth.
+        return seq != next || seq == birth.formerNext || message.payload.time != nil && fitsHole(message, seq: seq)
+    }
+
+    /// A birth was overtaken if it is older than the last message of a living session, and either its time is that of
+    /// missing messages or its `bdSeq` has ended. Any other old stamp is taken for a clock that was set back.
+    private mutating func take(birth message: SparkplugMessage, isOfEndedSession: Bool) -> [Step] {
+        let steps = giveUp()
+        guard next != nil, let sent = message.sent, sent != birth.sent,
+            (1...Self.overtakingMax).contains(age(of: message)),
+            isOfEndedSession || holes.contains(where: { $0.covers(sent) })
+        else { return steps + begin(with: message) }
+        return steps + [.gap, .tooLate(message)]
+    }
+
     private func age(of message: SparkplugMessage) -> Int64 {
         message.sent.flatMap { last?.microseconds(since: $0) } ?? 0
     }
@@ -109,12 +133,17 @@ struct SparkplugOrder: Sendable {
     /// A skipped message may still come, and its `seq` may fit by chance. A gap can hide a birth, and so any `seq`.
     private func mayBeSkipped(_ message: SparkplugMessage, seq: UInt8) -> Bool {
         if let skippedAt, message.receivedAt.microseconds(since: skippedAt) <= Self.strayTime { return true }
+        return fitsHole(message, seq: seq)
+    }
+
+    private func fitsHole(_ message: SparkplugMessage, seq: UInt8) -> Bool {
         guard message.isPresent, let sent = message.sent else { return false }
         return holes.contains { $0.fits(seq, sent: sent) }
     }
 
     private mutating func noteHole(from first: UInt8?, count: UInt8, before message: SparkplugMessage) {
-        guard let first, let last, let sent = message.sent else { return }
+        guard let first, let sent = message.sent else { return }
+        let last = last ?? sent.advanced(byMicroseconds: -Self.timeout)
         holes = holes.suffix(Self.holesMax - 1) + [Hole(first: first, count: count, stamps: (last, sent))]
     }
 

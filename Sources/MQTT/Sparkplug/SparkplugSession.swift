@@ -31,6 +31,11 @@ struct SparkplugSession: Sendable {
         return isOfThePast && now.microseconds(since: begunAt) < Self.staleWillTime
     }
 
+    /// Whether the message is a birth whose `bdSeq` comes before that of the present session.
+    func isStale(birth: SparkplugMessage, _ now: Moment) -> Bool {
+        birth.beginsSession && isStale(will: birth.session, now)
+    }
+
     /// - Parameter last: The sender's time of the last message that was read.
     mutating func end(with will: SparkplugMessage, last: Instant?) {
         death = (will.receivedAt, will.session, [will.sent, last].compactMap(\.self).max())
@@ -40,7 +45,7 @@ struct SparkplugSession: Sendable {
     /// begins, so only a new birth or a clearly later time rules that out.
     mutating func mayHaveEnded(after message: SparkplugMessage, at time: Instant?) -> Bool {
         guard let death else { return false }
-        if message.isOfEdge, message.topic.kind == .birth {
+        if message.beginsSession {
             // Some senders give all their sessions the same `bdSeq`.
             let age = message.sent.flatMap { death.stamp?.microseconds(since: $0) } ?? 0
             if message.session == death.number, (1...Self.overtakingMax).contains(age) { return true }

@@ -57,6 +57,9 @@ extension Language {
             "Prüfen Sie den Datenträger, und löschen Sie diesen Ordner, wenn die Seite „System“ keine verwaisten Messwerte zeigt",
         "Values of the Sparkplug edge node {} are not stored, because its birth was missed":
             "Werte des Sparkplug-Edge-Nodes {} werden nicht gespeichert, weil seine Anmeldung (Birth) verpasst wurde",
+        "Outdated Sparkplug values stay in the history, because too many were struck out":
+            "Veraltete Sparkplug-Werte bleiben im Verlauf, weil zu viele gestrichen wurden",
+        "Check the connections and clocks of the edge nodes": "Prüfen Sie die Verbindungen und Uhren der Edge-Nodes",
         "Add sparkplug-rebirth to the broker's topics, or restart that edge node":
             "Ergänzen Sie sparkplug-rebirth in den Topics des Brokers, oder starten Sie diesen Edge-Node neu",
         "The Modbus link {} is not read, so its devices are not watched":

@@ -59,6 +59,19 @@ extension Serial {
             #expect(try node.get("/anomalies").text.ranges(of: #""reason":"reported offline""#).count == 2)
         }
 
+        @Test func aDeathStrikesTheRepetitionsThatNothingHasProved() throws {
+            let node = try NodeProcess.ready(at: Nodes.place(in: TemporaryFolder(), ["--mqtt", broker.address]))
+            try node.reader()
+            let edge = try edge()
+            func count() throws -> Int {
+                try node.get("/history?device_id=\(Self.tank)&type=Inputs/volts").text.ranges(of: "229.01").count
+            }
+            try node.wait(for: "a repetition") { try count() >= 2 }
+            edge.process.kill()
+            try node.wait(for: "the strike") { try count() == 1 }
+            #expect(try node.get("/history/strike?device_id=\(Self.tank)").text.contains("lost or late"))
+        }
+
         @Test func aMissedBirthIsAskedForOnlyIfThatIsAllowed() throws {
             let (edge, folder) = (try edge(), try TemporaryFolder())
             var node = try NodeProcess.ready(at: Nodes.place(in: folder, ["--mqtt", broker.address]))

@@ -2,11 +2,13 @@ import Formats
 import MQTTCore
 import Telemetry
 
+@testable import MQTT
+
 /// Compares what a reader has stored with the true state of the edge node. It sees nothing of the reader's own state.
 struct SparkplugJudge {
     /// The reasons for which a reader gets the same messages as from an edge node for which the reading is true.
     enum Excuse: String {
-        /// A change is lost or stuck before the broker, and no later message has come. A warning must follow.
+        /// A change is lost or stuck before the broker, and no later message comes until the run ends.
         case unseenChange
         /// The clock has changed since the last prompt messages, and this one was delayed too.
         case unseenClock
@@ -47,6 +49,7 @@ struct SparkplugJudge {
     /// The start of the minute in which a reader is hearing the edge node, and the whole minutes so far.
     private var hearingSince: Int?
     private var heardMinutes: [ClosedRange<Int>] = []
+    private var strikes: [SparkplugStrike] = []
     private var signs = SparkplugSigns()
     private var seemingQueue = SparkplugSeemingQueue()
     private var missedBirth: Int?
@@ -116,6 +119,14 @@ struct SparkplugJudge {
         }
     }
 
+    mutating func note(_ new: [SparkplugStrike]) { strikes += new }
+
+    private func isStruck(_ reading: Reading) -> Bool {
+        strikes.contains {
+            $0.span.contains(Instant(microseconds: reading.time)) && reading.series.hasPrefix("\($0.device) ")
+        }
+    }
+
     func verdict(on edge: SimulatedEdge, isHarmless: Bool, isClockRight: Bool) -> Verdict {
         var verdict = Verdict(counts: ["readings": readings.count, "values": edge.truths.count])
         let slack = isClockRight ? Self.slack.rightClock : Self.slack.wrongClock
@@ -123,7 +134,9 @@ struct SparkplugJudge {
             let truth = edge.truths[reading.value]
             let isNamed = truth.series == reading.series
             let error = max(truth.from - reading.seconds, reading.seconds - truth.until) - slack
-            if isNamed, error <= 0 { continue }
+            let (isTrue, isStruck) = (isNamed && error <= 0, isStruck(reading))
+            if isStruck { verdict.counts[isTrue ? "struckThoughTrue" : "struckAndWrong", default: 0] += 1 }
+            if isTrue { continue }
             let isUnseen =
                 isNamed && reading.seconds > truth.until && reading.hidden?.at ?? .max <= truth.until
                 && isCalledOutdated(reading, since: truth.until)
@@ -133,8 +146,11 @@ struct SparkplugJudge {
             }
             let birth = isWarned == true ? Excuse.unseenBirth : nil
             let queue = isNamed && isCalledShifted(reading, from: truth, by: error) ? Excuse.seemedQueued : nil
-            if let excuse = isUnseen ? .unseenChange : isShifted ? .unseenClock : birth ?? queue {
-                verdict.counts[excuse.rawValue, default: 0] += 1
+            // A strike mends only what the reader could not know, because limits have seen the reading by then.
+            let isLast = isUnseen && last?.number ?? 0 < reading.hidden?.number ?? 0
+            if isUnseen, isStruck { continue }
+            if let excuse = isLast ? .unseenChange : isShifted ? .unseenClock : birth ?? queue {
+                if !isStruck { verdict.counts[excuse.rawValue, default: 0] += 1 }
             } else {
                 verdict.faults.append(
                     "at \(reading.storedAt): \(reading.series) is stored for \(reading.seconds) with \(truth)")
@@ -185,6 +201,10 @@ struct SparkplugJudge {
     /// A value that is not stored needs a sign on its own device, once its message or a later one has arrived.
     private func findMissing(of truths: [SimulatedEdge.Truth], isHarmless: Bool, _ verdict: inout Verdict) {
         let stored = Set(readings.map(\.value))
+        // A strike is its own sign.
+        let struck = stored.subtracting(readings.filter { !isStruck($0) }.map(\.value))
+        verdict.counts["missingByStrike"] = struck.count
+        if isHarmless, !struck.isEmpty { verdict.faults.append("all readings of \(struck.count) values are struck") }
         for message in sent {
             let missing = message.values.filter { !stored.contains($0) }
             guard let series = missing.first.map({ truths[$0].series }) else { continue }

@@ -122,6 +122,9 @@ struct SparkplugWorld {
     private mutating func read() {
         let chores = reader.sparkplug.chores(mayCommand: mayAsk, at: time, moment)
         judge.note(chores.values, silent: chores.silent, at: now)
+        let strikes = reader.sparkplug.strikes(moment)
+        judge.note(strikes)
+        reader.sparkplug.settle(strikes)
         // Not every request is answered.
         if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 { edge.sendBirths() }
         save(isFinal: false)
