@@ -45,6 +45,15 @@ struct MatchingTests {
         #expect(counts.dropFirst(isWholeUnit ? 2 : 1).allSatisfy { $0 >= 10 }, "\(counts)")
     }
 
+    /// The backlog holds a read of register 5, a marker, and more such reads.
+    @Test func aFormerReadersMarkerProvesNothing() throws {
+        let line = SimulatedLine(.converter)
+        line.answerTime = 400_000
+        line.connect()
+        for function in [3, 2, 3, 3, 3, 3, 3] as [UInt8] { _ = line.send([0, 0, 0, 0, 0, 6, 1, function, 0, 5, 0, 1]) }
+        #expect(try counts(line, addresses: [1])[0] >= 90)
+    }
+
     @Test(arguments: SimulatedLine.Way.allCases) func echoesRepeatsAndStrayBytesCostLittle(way: SimulatedLine.Way)
         throws
     {

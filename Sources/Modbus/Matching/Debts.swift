@@ -15,6 +15,7 @@ struct Debts: Sendable {
     /// How late an answer may be that others overtake, in microseconds. A slow unit gets twice as long.
     static let overtakenMax: Int64 = 5_000_000
     private static let countMax = 64
+    private static let proofsMin = 2
 
     /// In the order of their requests.
     private var owed: [Debt] = []
@@ -22,10 +23,22 @@ struct Debts: Sendable {
     /// Whether `owed` lists all debts. It lacks those to the link's former reader.
     private var isComplete = true
     private var unknownUntil = Moment(microseconds: .min)
+    /// What `unknownUntil` becomes if such an answer may have displaced another.
+    private var unknownSlowUntil = Moment(microseconds: .min)
+    /// How many more proofs in a row must show that no former reader's backlog is left. It may hold that reader's markers.
+    private var proofsOwed = 0
 
     /// Whether the unit has answered, or passed over, every request.
     var isInStep: Bool { isComplete && owed.isEmpty }
     var isSingle: Bool { isComplete && owed.count == 1 }
+    /// Whether the unit has answered, or passed over, this reader's requests.
+    var hasPassedOwn: Bool { owed.isEmpty }
+
+    /// Notes that another reader may have had the link until then.
+    mutating func inherit(at time: Moment) {
+        loseTrack(time)
+        proofsOwed = Self.proofsMin
+    }
 
     /// Notes that the unit may owe answers to requests which somebody else has sent until then.
     mutating func loseTrack(_ time: Moment) {
@@ -36,6 +49,7 @@ struct Debts: Sendable {
     /// Notes that one answer of any shape may soon come unasked.
     mutating func doubtAll(_ time: Moment) {
         unknownUntil = max(unknownUntil, time.advanced(byMicroseconds: Self.overtakenMax))
+        unknownSlowUntil = max(unknownSlowUntil, time.advanced(byMicroseconds: 2 * Self.overtakenMax))
     }
 
     func doubtsAll(_ now: Moment) -> Bool { now < unknownUntil }
@@ -51,14 +65,21 @@ struct Debts: Sendable {
     mutating func addUnlessPassed(_ shape: Shape, _ now: Moment) { owed.append(Debt(shape: shape, until: now)) }
 
     mutating func noteTimeout(isPlainLoss: Bool, _ now: Moment) {
+        if proofsOwed > 0 { proofsOwed = Self.proofsMin }
         guard let last = owed.indices.last else { return }
         owed[last].until = now.advanced(byMicroseconds: Self.overtakenMax)
         owed[last].slowUntil = now.advanced(byMicroseconds: 2 * Self.overtakenMax)
         if !isPlainLoss { noteSlowness() }
     }
 
+    /// Notes that a doubted answer may have come in a vote. The one whose place it took is then missing instead.
+    mutating func noteDisplacement() {
+        unknownUntil = unknownSlowUntil
+        noteSlowness()
+    }
+
     /// Gives the answers that have timed out their longer time.
-    mutating func noteSlowness() {
+    private mutating func noteSlowness() {
         func prolonged(_ debt: Debt) -> Debt { Debt(shape: debt.shape, until: debt.slowUntil ?? debt.until) }
         (owed, overtaken) = (owed.map(prolonged), overtaken.map(prolonged))
     }
@@ -79,12 +100,17 @@ struct Debts: Sendable {
         return isOwed || isOvertaken
     }
 
-    mutating func passOverAll(_ now: Moment) { pass(over: owed.count, now) }
+    mutating func passOverAll(_ now: Moment) {
+        proofsOwed = 0
+        pass(over: owed.count, now)
+    }
 
     private mutating func pass(over count: Int, _ now: Moment) {
         overtaken = (overtaken + owed.prefix(count)).filter { now < $0.until }.suffix(Self.countMax)
         owed.removeFirst(count)
-        if owed.isEmpty { isComplete = true }
+        guard owed.isEmpty else { return }
+        proofsOwed = max(0, proofsOwed - 1)
+        isComplete = proofsOwed == 0
     }
 
     /// How many debts an answer of this shape would pass over.

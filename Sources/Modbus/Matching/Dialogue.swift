@@ -86,7 +86,7 @@ struct Dialogue: Sendable {
         values = link.units.filter { $0.id == unit }.flatMap(\.values)
         (lateAnswerTime, markers) = (link.lateAnswerTime, Markers(unit: unit, values: values))
         voteGapMax = link.pause + link.connectPause + link.lateAnswerTime + Self.stallMax
-        if !values.isEmpty { debts.loseTrack(start) }
+        if !values.isEmpty { debts.inherit(at: start) }
     }
 
     /// How soon the true answer follows one that has taken its place.
@@ -174,7 +174,7 @@ struct Dialogue: Sendable {
         debts.pay(with: reply, now)
         conduct.noteAnswer(to: turn.marker == nil ? request : nil)
         if let marker = turn.marker {
-            markers.note(marker, hasWorked: debts.isInStep)
+            markers.note(marker, hasWorked: debts.hasPassedOwn)
         } else if markers.areIgnored(after: trial.ignoredCount, before: request) {
             trial.answersCount += 1
         }
@@ -204,8 +204,7 @@ struct Dialogue: Sendable {
             // A gateway may keep the answer that is left over until the next request. Only a marker shows that.
             if turn.mayHaveRepeat, turn.hasTwin, markers.isProved { debts.addUnlessPassed(request.shape, now) }
             if !vote.isUnanimous { hasDrifted = true }
-            // A missing answer may have come in this vote. The one whose place it took is then missing instead.
-            if !vote.isUnanimous, vote.isUneven { debts.noteSlowness() }
+            if !vote.isUnanimous, vote.isUneven { debts.noteDisplacement() }
             if turn.hasTwin { settledAt = now.advanced(byMicroseconds: surplusTime) }
             recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
             if case .failed = answer { return answer }
