@@ -54,6 +54,21 @@ struct MatchingTests {
         #expect(try counts(line, addresses: [1])[0] >= 90)
     }
 
+    /// The unit ignores markers. A stray answer hides that the gateway falls one behind.
+    @Test func aTrialBringsOutAKeptAnswer() throws {
+        let line = SimulatedLine(.converter)
+        var count = 0
+        line.ignoresBadAddresses = true
+        line.word = { $1 == .holding ? UInt16(100 * $0 + $2) : nil }
+        line.fate = { [unowned line] request in
+            count += 1
+            guard count == 3 else { return .answered }
+            line.addForeignRead(request, at: line.time)
+            return .kept
+        }
+        #expect(try counts(line).allSatisfy { $0 >= 90 })
+    }
+
     @Test(arguments: SimulatedLine.Way.allCases) func echoesRepeatsAndStrayBytesCostLittle(way: SimulatedLine.Way)
         throws
     {

@@ -43,8 +43,11 @@ struct Debts: Sendable {
     /// Notes that the unit may owe answers to requests which somebody else has sent until then.
     mutating func loseTrack(_ time: Moment) {
         isComplete = false
+        restartProofs()
         doubtAll(time)
     }
+
+    private mutating func restartProofs() { if proofsOwed > 0 { proofsOwed = Self.proofsMin } }
 
     /// Notes that one answer of any shape may soon come unasked.
     mutating func doubtAll(_ time: Moment) {
@@ -57,7 +60,8 @@ struct Debts: Sendable {
     mutating func add(_ shape: Shape, _ now: Moment) {
         let debt = Debt(shape: shape, until: now.advanced(byMicroseconds: Self.overtakenMax))
         // One more stands for the unknown debts, so that only an answer of another shape settles them.
-        owed += !isComplete && owed.isEmpty ? [debt, debt] : [debt]
+        let hasFirstProof = (1..<Self.proofsMin).contains(proofsOwed)
+        owed += !isComplete && owed.isEmpty && !hasFirstProof ? [debt, debt] : [debt]
         if owed.count > Self.countMax { (owed, isComplete) = (owed.suffix(Self.countMax), false) }
     }
 
@@ -65,7 +69,7 @@ struct Debts: Sendable {
     mutating func addUnlessPassed(_ shape: Shape, _ now: Moment) { owed.append(Debt(shape: shape, until: now)) }
 
     mutating func noteTimeout(isPlainLoss: Bool, _ now: Moment) {
-        if proofsOwed > 0 { proofsOwed = Self.proofsMin }
+        restartProofs()
         guard let last = owed.indices.last else { return }
         owed[last].until = now.advanced(byMicroseconds: Self.overtakenMax)
         owed[last].slowUntil = now.advanced(byMicroseconds: 2 * Self.overtakenMax)

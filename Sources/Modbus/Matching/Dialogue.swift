@@ -34,9 +34,13 @@ struct Dialogue: Sendable {
     }
 
     /// How a unit that ignores markers shows that it is in step: it answers twice, and then sends nothing for a while.
+    /// One more marker in that time brings out an answer that a gateway has kept.
     private struct Trial {
         var ignoredCount = 0
         var answersCount = 0
+        var hasLastMarker = false
+
+        var hasAnswers: Bool { answersCount >= trialAnswersMin }
     }
 
     private static let sentMax = 12
@@ -118,7 +122,9 @@ struct Dialogue: Sendable {
         var readyAt = turn.sentCount < Self.sentMax ? now : now.advanced(byMicroseconds: lateAnswerTime)
         // With a second master the line is never quiet, and the doubts never run out.
         let isShared = conduct.isShared(now)
-        if trial.answersCount >= Self.trialAnswersMin {
+        let needsMarker = trial.hasAnswers && !isShared && !isTrialBrief && !trial.hasLastMarker && !debts.isInStep
+        turn.marker = needsMarker ? markers.best(before: request, debts) : nil
+        if trial.hasAnswers, turn.marker == nil {
             if needsQuiet || !isShared && !isTrialBrief {
                 readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: max(Debts.overtakenMax, lateAnswerTime)))
             }
@@ -129,7 +135,6 @@ struct Dialogue: Sendable {
         }
         let isResting = rest > Self.rests.lowerBound && !isShared
         if isResting { readyAt = max(readyAt, answeredAt.advanced(byMicroseconds: rest)) }
-        turn.marker = nil
         if debts.isInStep {
             trial = Trial()
             let doubts = debts.doubts(after: now) { $0 == request.shape || isResting }
@@ -175,6 +180,7 @@ struct Dialogue: Sendable {
         conduct.noteAnswer(to: turn.marker == nil ? request : nil)
         if let marker = turn.marker {
             markers.note(marker, hasWorked: debts.hasPassedOwn)
+            if trial.hasAnswers { trial = Trial() }
         } else if markers.areIgnored(after: trial.ignoredCount, before: request) {
             trial.answersCount += 1
         }
@@ -202,7 +208,9 @@ struct Dialogue: Sendable {
             return postponed(request, until: vote.doubts.reduce(until, max))
         case .won(let answer):
             // A gateway may keep the answer that is left over until the next request. Only a marker shows that.
-            if turn.mayHaveRepeat, turn.hasTwin, markers.isProved { debts.addUnlessPassed(request.shape, now) }
+            if turn.mayHaveRepeat, turn.hasTwin, markers.isProved || !vote.isUnanimous {
+                debts.addUnlessPassed(request.shape, now)
+            }
             if !vote.isUnanimous { hasDrifted = true }
             if !vote.isUnanimous, vote.isUneven { debts.noteDisplacement() }
             if turn.hasTwin { settledAt = now.advanced(byMicroseconds: surplusTime) }
@@ -221,6 +229,7 @@ struct Dialogue: Sendable {
         if let marker = turn.marker {
             markers.note(marker, hasWorked: false)
             if !turn.hasStrayData { trial.ignoredCount += 1 }
+            trial.hasLastMarker = trial.hasAnswers
         } else {
             trial = Trial()
         }

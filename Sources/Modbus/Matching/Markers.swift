@@ -44,7 +44,9 @@ struct Markers: Sendable {
     }
 
     mutating func note(_ marker: Marker, hasWorked: Bool) {
-        if hasWorked { proved.insert(marker) } else { all = all.filter { $0 != marker } + [marker] }
+        let others = all.filter { $0 != marker }
+        all = hasWorked ? [marker] + others : others + [marker]
+        if hasWorked { proved.insert(marker) }
     }
 
     func areIgnored(after count: Int, before request: Request) -> Bool {
