@@ -14,7 +14,8 @@ struct MatchingTests {
     {
         var readsCount = 0
         if changes {
-            line.word = { unit, _, address in
+            line.word = { [unowned line] unit, table, address in
+                guard table == .holding || !line.ignoresBadAddresses else { return nil }
                 readsCount += 1
                 return UInt16(readsCount % 59 * 1_000 + 100 * unit + address)
             }
@@ -59,14 +60,13 @@ struct MatchingTests {
         let line = SimulatedLine(.converter)
         var count = 0
         line.ignoresBadAddresses = true
-        line.word = { $1 == .holding ? UInt16(100 * $0 + $2) : nil }
         line.fate = { [unowned line] request in
             count += 1
             guard count == 3 else { return .answered }
             line.addForeignRead(request, at: line.time)
             return .kept
         }
-        #expect(try counts(line).allSatisfy { $0 >= 90 })
+        #expect(try counts(line, changes: true).allSatisfy { $0 >= 90 })
     }
 
     @Test(arguments: SimulatedLine.Way.allCases) func echoesRepeatsAndStrayBytesCostLittle(way: SimulatedLine.Way)

@@ -18,8 +18,9 @@ import Testing
     }
 
     /// The wall clock steps during a vote. In the second seed, each split vote leaves a doubt for the next.
-    /// In the last four, a false reply is outvoted, and the answer whose place it took comes after the vote.
-    @Test(arguments: [950, 296, 934_587, 938_270, 938_294, 942_806] as [UInt64]) func votesOnDriftingValuesStayMended(
+    /// In the last five, a false reply is outvoted, and the answer whose place it took comes after the vote.
+    @Test(arguments: [950, 296, 625, 934_587, 938_270, 938_294, 942_806] as [UInt64])
+    func votesOnDriftingValuesStayMended(
         seed: UInt64
     ) throws {
         let plant = SimulatedPlant(seed: seed, blockCount: 1, drifts: true)

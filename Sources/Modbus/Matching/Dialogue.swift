@@ -74,7 +74,7 @@ struct Dialogue: Sendable {
     private var isAnswering = false
     private var sentAt = Moment(microseconds: .min)
     private var answeredAt = Moment(microseconds: .min)
-    /// A repeated frame may have counted in a vote. The true answer then comes by this time, and must meet no request.
+    /// A false reply may have counted in a vote. The true answer then comes by this time, and must meet no request.
     private var settledAt = Moment(microseconds: .min)
     /// The pause for a unit that has failed on requests in quick succession.
     private var rest: Int64 = 0
@@ -212,8 +212,8 @@ struct Dialogue: Sendable {
                 debts.addUnlessPassed(request.shape, now)
             }
             if !vote.isUnanimous { hasDrifted = true }
-            if !vote.isUnanimous, vote.isUneven { debts.noteDisplacement() }
-            if turn.hasTwin { settledAt = now.advanced(byMicroseconds: surplusTime) }
+            if vote.hasOddReply { debts.noteDisplacement() }
+            if turn.hasTwin || vote.hasOddReply { settledAt = now.advanced(byMicroseconds: surplusTime) }
             recent = recent.filter { $0.request != request }.suffix(Self.recentMax - 1) + [(request, reply, until)]
             if case .failed = answer { return answer }
             rest = 0

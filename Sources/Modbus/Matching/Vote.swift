@@ -26,8 +26,8 @@ struct Vote: Sendable {
     init(on request: Request, doubts: [Moment]) { (self.request, self.doubts) = (request, doubts) }
 
     var isUnanimous: Bool { replies.allSatisfy { $0 == replies.first } }
-    /// Whether a reply has come at an odd time, as a false one does.
-    var isUneven: Bool { waits.longest - waits.shortest > Self.jitterMax }
+    /// Whether the replies differ and one has come at an odd time, as a false one does.
+    var hasOddReply: Bool { !isUnanimous && waits.longest - waits.shortest > Self.jitterMax }
 
     mutating func noteWait(_ wait: Int64) { waits = (min(waits.shortest, wait), max(waits.longest, wait)) }
 
