@@ -33,6 +33,7 @@ interface JournalEntry {
   alarm?: string;
   at?: string;
   from?: string;
+  to?: string;
   until?: string;
   text?: string;
   note?: string;
