@@ -15,9 +15,11 @@
 #include <type_traits>
 #include <utility>
 
-// BoringSSL's files spend half of their time on its public headers, which this one includes.
+// BoringSSL's files spend most of their time on its own headers, which these three include.
 #if __has_include(<CNIOBoringSSL_ssl.h>)
 #include <CNIOBoringSSL_ssl.h>
+#include <../crypto/x509/internal.h>
+#include <../ssl/internal.h>
 #ifndef RAND_bytes
 #error "BoringSSL's functions would lose their prefix; see clang.cfg"
 #endif
