@@ -27,7 +27,8 @@ let sanitizers = ["-sanitize=fuzzer,address"]
 /// program, and so the libraries that it has compiled.
 let fuzzedName = Dictionary(
     uniqueKeysWithValues: [
-        "Telemetry", "Detection", "Ports", "Core", "Reports", "Alerting", "Upkeep", "MQTTCore", "Platform", "Formats",
+        "Telemetry", "Detection", "Ports", "Plant", "Core", "Reports", "Alerting", "Upkeep", "MQTTCore", "Platform",
+        "Formats",
         "Messages", "Blocks", "Transport", "HTTPServer", "CSimdjson",
     ].map { ($0, "Fuzzed\($0)") })
 let aliases = fuzzedName.filter { $0.key != "CSimdjson" }.sorted(by: <).flatMap { ["-module-alias", "\($0)=\($1)"] }
@@ -48,7 +49,7 @@ let testedInside: Set = [
 /// The targets that do no work for each reading, and Modbus, whose machines answer slowly. The scripts in `cluster` build
 /// them without the optimiser, except for packages (decision 39).
 let besideReadings: Set = [
-    "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup",
+    "Alerting", "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Plant", "Reports", "SQL", "Setup",
     "Upkeep", "starling",
 ]
 /// The targets that mostly hand on whole batches. Those scripts build them with less inlining, which saves a fifth of the time.
@@ -132,6 +133,7 @@ let pure: [Target] = [
     core("Telemetry"),
     core("Detection", ["Telemetry", numerics]),
     core("Ports", ["Telemetry"]),
+    core("Plant", ["Ports"]),
     core("Core", ["Ports", "Detection"]),
     core("Reports", ["Ports"]),
     core("Alerting", ["Core", "Reports"]),
@@ -154,10 +156,10 @@ let drivers: [Target] = [
     library("InputFiles", ["Formats", "CWorkbook"]),
     library("HTTPClient", ["Platform", "CCurl"]),
     library("Gate", ["Ports", "Platform", "Formats", logging, metrics, lifecycle]),
-    library("Setup", ["Gate"]),
+    library("Setup", ["Gate", "Plant"]),
     library("Pipeline", ["Upkeep", "Formats", "Transport", metrics]),
-    library("Node", ["Pipeline", "Alerting", "Messages", "HTTPClient", "CCurl"]),
-    library("SQL", ["Ports"]),
+    library("Node", ["Pipeline", "Plant", "Alerting", "Messages", "HTTPClient", "CCurl"]),
+    library("SQL", ["Plant"]),
     library("Store", ["SQL", "Platform", "Blocks", "CDatabases", logging]),
     library("Lease", ["Ports", "Platform", "CDatabases", nioCore, nioPosix, nioSSL, nioTLS]),
     library("HTTPServer", ["Gate", httpTypes, nioCore, nioPosix, nioHTTP1, nioSSL]),
@@ -206,8 +208,9 @@ let testTools: [Target] = [
     program("starling-bench", ["Node", "Harness", "Simulation", "CDatabases", argumentParser], in: "Tests"),
     program("starling-campaign", ["Campaign", argumentParser], in: "Tests"),
     kit("Depth", []),
-    kit("APIKit", ["HTTPAPI"]),
-    kit("StoreKit", ["Store", "Lease", "Upkeep", "Alerting", "Harness", "Depth"]),
+    kit("PlantKit", ["Plant"]),
+    kit("APIKit", ["HTTPAPI", "PlantKit"]),
+    kit("StoreKit", ["Store", "PlantKit", "Lease", "Upkeep", "Alerting", "Harness", "Depth"]),
     // The tests that use it run the built program. With STARLING_ONLY, run `swift build --product starling` first.
     kit("ProgramKit", ["Harness", "Blocks", "CDatabases"]),
 ]
@@ -216,14 +219,15 @@ let quickTests: [Target] = [
     tests("TelemetryTests", ["Telemetry"]),
     tests("DetectionTests", ["Detection", "Depth"], resources: [.copy("Released")]),
     tests("CoreTests", ["Simulation", "Depth"]),
+    tests("PlantModelTests", ["PlantKit"]),
     tests("EvaluationTests", ["Evaluation"]),
     tests("SimulationTests", ["Simulation", "Depth"]),
     tests("PlatformTests", ["Platform"]),
     tests("FormatsTests", ["Messages", "Depth"], resources: [.copy("Models/Parity")]),
     tests("BlocksTests", ["Blocks", "Depth"]),
     tests("TransportTests", ["Transport", "Depth"]),
-    tests("GateTests", ["Setup"]),
-    tests("NodeTests", ["Node", "Harness", "Simulation", "Depth", nioSSL]),
+    tests("GateTests", ["Setup", "PlantKit"]),
+    tests("NodeTests", ["Node", "PlantKit", "Harness", "Simulation", "Depth", nioSSL]),
     tests("StoreTests", ["StoreKit", nioEmbedded]),
     tests("HTTPAPITests", ["APIKit"]),
     tests("MQTTCoreTests", ["Simulation", "Depth"]),

@@ -46,7 +46,7 @@ extension AlertCore {
         }
     }
 
-    private func isUngrouped(_ device: DeviceID) -> Bool { names.stamp != nil && names.peers[device] == nil }
+    private func isUngrouped(_ device: DeviceID) -> Bool { names.isKnown && names.peers[device] == nil }
 }
 
 extension PeerGroup.Kind {

@@ -29,7 +29,7 @@ package struct AlertFilter: Hashable, Sendable {
         let device = episode.series.device
         return refusal(
             of: episode.kind.isOfDevice ? names.subject(ofAlarm: device) : .init(device), episode.metrics,
-            knowsPlaces: names.stamp != nil)
+            knowsPlaces: names.isKnown)
     }
 
     /// Where the places or a device's metrics are unknown, an extra message is better than a missed one.

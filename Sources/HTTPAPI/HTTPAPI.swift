@@ -2,6 +2,7 @@ package import Gate
 package import HTTPServer
 package import Logging
 import NIOCore
+package import Plant
 package import Ports
 
 /// A node's HTTP API, implemented on top of a `NodeService`.
@@ -14,14 +15,16 @@ package struct HTTPAPI: Sendable {
 
     /// - Parameter metrics: The process's metrics registry, rendered at `/metrics`.
     package init(
-        node: any NodeService, settings: HTTPSettings, metrics: PrometheusMetrics, logger: Logger
+        node: any NodeService, plant: any PlantService, settings: HTTPSettings, metrics: PrometheusMetrics,
+        logger: Logger
     ) throws(HTTPAPIError) {
         let files = try DashboardFiles(chartFolder: settings.chartFolder, logger: logger)
-        self.init(node: node, settings: settings, files: files, metrics: metrics, logger: logger)
+        self.init(node: node, plant: plant, settings: settings, files: files, metrics: metrics, logger: logger)
     }
 
     package init(
-        node: any NodeService, settings: HTTPSettings, files: DashboardFiles, metrics: PrometheusMetrics,
+        node: any NodeService, plant: any PlantService, settings: HTTPSettings, files: DashboardFiles,
+        metrics: PrometheusMetrics,
         logger: Logger
     ) {
         self.settings = settings
@@ -33,7 +36,7 @@ package struct HTTPAPI: Sendable {
             gatekeeper: Gatekeeper(keys: settings.keys, grants: settings.setup), isTLS: settings.certificates != nil,
             proxy: settings.signOnProxy, routesForPlaces: RouteTable.forPlaces)
         let handlers = Handlers(
-            node: node, sink: sink, files: files, registry: metrics, settings: settings,
+            node: node, plant: plant, sink: sink, files: files, registry: metrics, settings: settings,
             permits: StreamPermits(limit: settings.streamsMax, factory: metrics),
             authenticator: authenticator, logger: logger)
         frontDoor = FrontDoor(

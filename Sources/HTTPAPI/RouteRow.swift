@@ -6,15 +6,25 @@ import Ports
 struct RouteRow: Sendable {
     typealias Handler = @Sendable (Handlers) -> (Call) async throws -> Answer
 
+    /// What a request changes. The dry run of a change of the set-up shows nothing of its answer, which can have secrets.
+    enum Effect { case plant, setup }
+
     struct Action: Sendable {
         let operation: Route.Operation
         /// Nil for readings, which the server takes itself.
         let handler: Handler?
+        var effect: Effect?
 
         static let readings = Self(operation: Route.Operation(.post, .ingest, takesReadings: true), handler: nil)
 
         static func on(_ method: HTTPRequest.Method, _ scope: Scope?, _ handler: @escaping Handler) -> Self {
             Self(operation: Route.Operation(method, scope), handler: handler)
+        }
+
+        static func edit(_ effect: Effect, _ method: HTTPRequest.Method, _ scope: Scope, _ handler: @escaping Handler)
+            -> Self
+        {
+            Self(operation: Route.Operation(method, scope), handler: handler, effect: effect)
         }
     }
 
@@ -29,5 +39,5 @@ struct RouteRow: Sendable {
         self.actions = actions
     }
 
-    func handler(of method: HTTPRequest.Method) -> Handler? { actions.first { $0.operation.method == method }?.handler }
+    func action(of method: HTTPRequest.Method) -> Action? { actions.first { $0.operation.method == method } }
 }

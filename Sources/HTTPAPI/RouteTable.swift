@@ -52,14 +52,15 @@ enum RouteTable {
     private static let ofDevices: [Row] = [
         Row("/devices", .on(.get, .read, Handlers.getDevices)),
         Row(
-            "/devices/{device_id}", .on(.get, .read, Handlers.getDevice), .on(.patch, .operate, Handlers.patchDevice),
+            "/devices/{device_id}", .on(.get, .read, Handlers.getDevice),
+            .edit(.plant, .patch, .operate, Handlers.patchDevice),
             .on(.delete, .admin, Handlers.deleteDevice)),
-        Row("/devices/{device_id}/metrics/{type}", .on(.patch, .operate, Handlers.patchMetric)),
+        Row("/devices/{device_id}/metrics/{type}", .edit(.plant, .patch, .operate, Handlers.patchMetric)),
         Row("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
         Row("/devices/{device_id}/retire", .on(.post, .admin, Handlers.postRetire)),
         Row("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
-        Row("/devices/{device_id}/replace", .on(.post, .operate, Handlers.postReplace)),
-        Row("/names", .on(.get, .read, Handlers.getNames), .on(.post, .operate, Handlers.postNames)),
+        Row("/devices/{device_id}/replace", .edit(.plant, .post, .operate, Handlers.postReplace)),
+        Row("/names", .on(.get, .read, Handlers.getNames), .edit(.plant, .post, .operate, Handlers.postNames)),
         Row("/roles", .on(.get, .read, Handlers.getRoles)),
         Row("/audit", .on(.get, .read, Handlers.getAudit)),
         Row("/prune", .on(.get, .read, Handlers.getPrune)),
@@ -81,9 +82,13 @@ enum RouteTable {
         Row("/alarms/{id...}/accept", .on(.post, .operate, Handlers.postAccept)),
         Row("/alarms/{id...}/reopen", .on(.post, .operate, Handlers.postReopen)),
         Row("/limits", .on(.get, .read, Handlers.getLimits)),
-        Row("/limits/{id}", .on(.put, .operate, Handlers.putLimit), .on(.delete, .operate, Handlers.deleteLimit)),
+        Row(
+            "/limits/{id}", .edit(.plant, .put, .operate, Handlers.putLimit),
+            .edit(.plant, .delete, .operate, Handlers.deleteLimit)),
         Row("/protection", .on(.get, .read) { GetProtection(handlers: $0).answer }),
-        Row("/mute", .on(.post, .admin, Handlers.postMute), .on(.delete, .admin, Handlers.deleteMute)),
+        Row(
+            "/mute", .edit(.plant, .post, .admin, Handlers.postMute),
+            .edit(.plant, .delete, .admin, Handlers.deleteMute)),
         Row("/mutes", .on(.get, .read, Handlers.getMutes)),
         Row("/receivers", .on(.get, .read, Handlers.getReceivers)),
         Row("/seen/{token}", as: .link, .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen)),
@@ -95,35 +100,39 @@ enum RouteTable {
         Row("/history/strike/{id}", .on(.delete, .operate, Handlers.deleteStrike)),
         Row("/notes", .on(.get, .read, Handlers.getNotes), .on(.post, .operate, Handlers.postNote)),
         Row("/notes/{id}", .on(.delete, .operate, Handlers.deleteNote)),
-        Row("/work", .on(.get, .read, Handlers.getWork), .on(.post, .operate, Handlers.postWork)),
-        Row("/work/{id}", .on(.delete, .operate, Handlers.deleteWork)),
+        Row("/work", .on(.get, .read, Handlers.getWork), .edit(.plant, .post, .operate, Handlers.postWork)),
+        Row("/work/{id}", .edit(.plant, .delete, .operate, Handlers.deleteWork)),
         Row("/views", .on(.get, .read, Handlers.getViews), .on(.post, .operate, Handlers.postView)),
         Row("/views/{id}", .on(.delete, .operate, Handlers.deleteView)),
     ]
 
     private static let ofSetup: [Row] = [
         Row(
-            "/receivers/{name}", .on(.put, .admin, Handlers.putReceiver), .on(.delete, .admin, Handlers.deleteReceiver)),
+            "/receivers/{name}", .edit(.setup, .put, .admin, Handlers.putReceiver),
+            .edit(.setup, .delete, .admin, Handlers.deleteReceiver)),
         Row("/receivers/{name}/test", .on(.post, .admin, Handlers.postReceiverTest)),
         Row(
-            "/broker", .on(.get, .admin, Handlers.getBroker), .on(.put, .admin, Handlers.putBroker),
-            .on(.delete, .admin, Handlers.deleteBroker)),
+            "/broker", .on(.get, .admin, Handlers.getBroker), .edit(.setup, .put, .admin, Handlers.putBroker),
+            .edit(.setup, .delete, .admin, Handlers.deleteBroker)),
         Row("/broker/test", .on(.post, .admin, Handlers.postBrokerTest)),
         Row(
-            "/modbus/links", .on(.get, .admin, Handlers.getModbusLinks), .on(.post, .admin, Handlers.postModbusLinks),
-            .on(.delete, .admin, Handlers.deleteModbusLink)),
+            "/modbus/links", .on(.get, .admin, Handlers.getModbusLinks),
+            .edit(.setup, .post, .admin, Handlers.postModbusLinks),
+            .edit(.setup, .delete, .admin, Handlers.deleteModbusLink)),
         Row("/modbus/probe", .on(.post, .admin, Handlers.postModbusProbe)),
         Row("/import", as: .upload, .on(.post, .admin, Handlers.postImport)),
         Row("/import/announce", .on(.post, .ingest) { ImportRoutes(handlers: $0).announce }),
         Row("/import/undo", .on(.post, .admin) { ImportRoutes(handlers: $0).undo }),
-        Row("/people", .on(.get, .admin, Handlers.getPeople), .on(.post, .admin, Handlers.postPerson)),
-        Row("/people/{name}", .on(.patch, .admin, Handlers.patchPerson), .on(.delete, .admin, Handlers.deletePerson)),
-        Row("/people/{name}/invitation", .on(.post, .admin, Handlers.postReset)),
-        Row("/people/{name}/sessions", .on(.delete, .admin, Handlers.deleteSessions)),
+        Row("/people", .on(.get, .admin, Handlers.getPeople), .edit(.setup, .post, .admin, Handlers.postPerson)),
+        Row(
+            "/people/{name}", .edit(.setup, .patch, .admin, Handlers.patchPerson),
+            .edit(.setup, .delete, .admin, Handlers.deletePerson)),
+        Row("/people/{name}/invitation", .edit(.setup, .post, .admin, Handlers.postReset)),
+        Row("/people/{name}/sessions", .edit(.setup, .delete, .admin, Handlers.deleteSessions)),
         // The link's secret stands in for a key.
         Row("/invitation/{token}", .on(.get, nil, Handlers.getInvitation), .on(.post, nil, Handlers.postInvitation)),
-        Row("/keys", .on(.get, .admin, Handlers.getKeys), .on(.post, .admin, Handlers.postKey)),
-        Row("/keys/{name}", .on(.delete, .admin, Handlers.deleteKey)),
+        Row("/keys", .on(.get, .admin, Handlers.getKeys), .edit(.setup, .post, .admin, Handlers.postKey)),
+        Row("/keys/{name}", .edit(.setup, .delete, .admin, Handlers.deleteKey)),
     ]
 
     private static let ofModels: [Row] = [

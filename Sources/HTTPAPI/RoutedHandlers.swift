@@ -8,10 +8,14 @@ struct RoutedHandlers: Endpoints {
     let handlers: Handlers
 
     func answer(_ call: Call, at route: Route, by method: HTTPRequest.Method) async throws -> Answer {
-        guard let handler = RouteTable.rows[route]?.handler(of: method) else { throw Problem.unknownPath }
+        guard let action = RouteTable.rows[route]?.action(of: method), let handler = action.handler else {
+            throw Problem.unknownPath
+        }
         var handlers = handlers
         if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
-        let answer = try await handler(handlers)(call)
+        let answer =
+            if let effect = action.effect { try await ChangeRequest(call, handlers).answer(with: handler, effect) } else
+            { try await handler(handlers)(call) }
         // Whoever hears that a change is made must also hear if the store loses it.
         if method != .get, method != .head { await handlers.settings.witness?.save() }
         return answer

@@ -2,6 +2,7 @@ import Detection
 import Distributed
 import Logging
 import Pipeline
+import Plant
 import Platform
 import Ports
 import Synchronization
@@ -10,6 +11,7 @@ import Telemetry
 /// Startup and shutdown.
 extension Node {
     func begin() async {
+        await plantKeeper.begin()
         await takeLocalCopy()
         await openCopies()
         setState(.starting("asking the store"))
@@ -60,10 +62,9 @@ extension Node {
         do {
             let flock = try await store.prepare()
             await loadModels(try await store.models())
-            try await noteIfReplaced(by: flock)
-            try? await takeNames()
+            noteIfReplaced(by: flock)
             try await takeLinkKey()
-            await takeLimits()
+            try? await plantKeeper.book.sync()
             await askStore()
             remember(flock)
             return flock
@@ -72,8 +73,7 @@ extension Node {
         }
     }
 
-    /// A store that has never had names gets those of this node's copy, because limits depend on their places.
-    private func noteIfReplaced(by flock: FlockID) async throws(StoreError) {
+    private func noteIfReplaced(by flock: FlockID) {
         guard let old = neighbourhood?.file.flock, old != flock else { return }
         logger.warning(
             "the store has changed: this node will join the new store's flock at its next start",
@@ -82,8 +82,6 @@ extension Node {
             in: .store,
             "The store of node \(settings.name) is empty or another one than before, so the earlier history is missing. "
                 + "Unless you meant this, stop the nodes and run 'starling restore' with a backup")
-        guard !names.entries.isEmpty, try await store.nameStamp().revision == 0 else { return }
-        _ = try await store.rename(NameChange(restoring: names, by: copyAuthor))
     }
 
     private func remember(_ flock: FlockID) {
@@ -205,13 +203,4 @@ extension Node {
     }
 
     static let handOverLook = Duration.milliseconds(20)
-}
-
-extension NameChange {
-    fileprivate init(restoring names: NameCatalogue, by author: String) {
-        let values = Dictionary(grouping: names.entries, by: \.device).mapValues { entries in
-            Dictionary(entries.map { ($0.field, $0.value) }) { first, _ in first }
-        }
-        self.init(by: .person(author), values)
-    }
 }

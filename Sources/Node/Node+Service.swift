@@ -79,7 +79,7 @@ extension Node: NodeService {
         guard let time = try await Eraser(store, storeGuard).delete(device, isKnown: isKnown) else { return false }
         await forget([Tombstone(device: device, time: time)])
         await forgetRejected(device)
-        try? await takeNames()
+        _ = try? await plantKeeper.freshPlant()
         // Sweep only after notifying the owners, so that further readings count as a new device's.
         await store.sweep(for: Self.sweepOnDelete)
         return true

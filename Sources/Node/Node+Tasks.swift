@@ -15,9 +15,8 @@ extension Node {
             group.addTask { await self.handSlotsOver() }
             group.addTask { await self.flushLatest() }
             group.addTask { await self.trainModels() }
-            group.addTask { await self.watchLimits() }
             group.addTask { await self.storeFaults() }
-            group.addTask { await self.keepCopies() }
+            group.addTask { await self.keepFaults() }
             group.addTask { await self.comparePeers() }
             group.addTask { await Deriver(node: self).storeDerived() }
             group.addTask { await Deriver(node: self).deriveLate() }

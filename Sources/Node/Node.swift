@@ -30,8 +30,10 @@ package final class Node: Service {
         package var wallClock = LocalClock.utc
         /// How long until a steady low-priority alarm is accepted as normal; nil means never.
         package var acceptAfter: Duration?
-        /// Where the node keeps its copy of the limits and the names; nil for nowhere.
+        /// Where the node keeps its copy of the plant; nil for nowhere.
         package var dataDirectory: String?
+        /// Reads the document in which 0.3 kept its copy of the set-up.
+        package var setupFacts: @Sendable (String) -> [Fact]? = { _ in nil }
         /// The file of an embedded store, and the name of the machine, whose disks and nodes belong together.
         package var storeFile: String?
         package var machine = "this machine"
@@ -119,8 +121,9 @@ package final class Node: Service {
     let incidentNews = Mutex<[AnomalyEpisode]>([])
     let fills: StoreFallback
     let latestCache = Mutex(LatestCache())
-    let catalogue = Mutex(NameCatalogue())
-    let watching = Mutex(Watching())
+    package let plantKeeper: PlantKeeper
+    /// The key that signs the links in messages.
+    let linkKey = Mutex<String?>(nil)
     let localCopy: LocalCopy?
     let rejected: Rejected
     let sourceBoard = SourceBoard()
@@ -181,6 +184,7 @@ package final class Node: Service {
         (self.scoring, self.ingest) = (scoring, ingest)
         keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
+        plantKeeper = PlantKeeper(settings, store: store.plant, scoring: scoring, peers: peers, logger: logger)
         fills = StoreFallback(store)
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
         owner = Owner(name: settings.name, incarnation: incarnation)
@@ -226,7 +230,7 @@ package final class Node: Service {
             group.addTask { await self.runAlerts() }
             group.addTask { await self.runCare() }
             group.addTask { await self.watchIncidents() }
-            group.addTask { await self.watchNames() }
+            group.addTask { await self.plantKeeper.run() }
             group.addTask { await self.fills.run() }
             group.addTask { await self.storeLeaveNotices() }
             group.addTask { await self.runCopies() }

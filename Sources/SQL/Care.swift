@@ -10,13 +10,6 @@ extension SQLStore {
             return clocks
         }
     }
-
-    package func removedLimits(among ids: [String]) async throws(StoreError) -> Set<String> {
-        try await read("reading which limits were removed", on: .search) { connection in
-            let sql = "SELECT reason FROM audit WHERE decision = '\(AuditRow.Decision.limit.rawValue)'"
-            return Set(try connection.select(sql, []) { AlarmLimit.removed(by: $0.text(0)) }).intersection(ids)
-        }
-    }
 }
 
 extension StoreTrouble {

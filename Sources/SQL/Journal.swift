@@ -34,6 +34,22 @@ package enum JournalTable {
         return ("journal", "withdrawn", script)
     }
 
+    static func insert(_ entry: JournalEntry, _ connection: some SQLConnection) throws {
+        let (readings, remark) = (entry.readings, entry.remark)
+        try connection.run(
+            """
+            INSERT INTO journal (\(columns))
+            VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16) ON CONFLICT DO NOTHING
+            """,
+            [
+                .text(entry.id), .text(entry.kind.rawValue), .text(entry.device?.text), .text(entry.metric?.text),
+                .text(entry.place), .text(entry.link), .time(entry.span.lowerBound), .time(entry.span.upperBound),
+                .int64(readings.map { Int64($0.count) }), .double(readings?.low), .double(readings?.high),
+                .text(remark.by), .time(remark.at), .text(remark.note), .text(entry.withdrawal?.by),
+                .time(entry.withdrawal?.at),
+            ])
+    }
+
     static func row(_ row: some SQLRow) -> JournalEntry? {
         guard let kind = JournalEntry.Kind(rawValue: row.text(1)) else { return nil }
         var entry = JournalEntry(kind, Alarm.Remark(by: row.text(11), at: row.time(12), note: row.text(13)))
@@ -73,18 +89,7 @@ extension SQLStore {
             guard try connection.int64("SELECT count(*) FROM journal") ?? 0 < JournalEntry.countMax else {
                 return false
             }
-            let (readings, remark) = (entry.readings, entry.remark)
-            try connection.run(
-                """
-                INSERT INTO journal (\(JournalTable.columns))
-                VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, NULL, NULL) ON CONFLICT DO NOTHING
-                """,
-                [
-                    .text(entry.id), .text(entry.kind.rawValue), .text(entry.device?.text), .text(entry.metric?.text),
-                    .text(entry.place), .text(entry.link), .time(entry.span.lowerBound), .time(entry.span.upperBound),
-                    .int64(readings.map { Int64($0.count) }), .double(readings?.low), .double(readings?.high),
-                    .text(remark.by), .time(remark.at), .text(remark.note),
-                ])
+            try JournalTable.insert(entry, connection)
             return true
         }
     }

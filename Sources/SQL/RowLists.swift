@@ -5,6 +5,12 @@ extension SQLValue {
     /// Any number of rows of text as one argument, for `SQLDialect.rows`. It is JSON, which both databases read.
     static func rows(_ rows: [[String]]) -> SQLValue { .text(json(rows)) }
 
+    /// The same, for as many statements as the rows need.
+    static func parts(of all: [[String]]) -> [SQLValue] {
+        let size = SQLLimits.factsPerStatement
+        return stride(from: 0, to: all.count, by: size).map { rows(Array(all[$0...].prefix(size))) }
+    }
+
     static func json(_ rows: [[String]]) -> String {
         var json = JSONWriter()
         json.array(rows) { json, row in json.array(row) { $0.value($1) } }

@@ -12,7 +12,7 @@ package enum SQLLimits {
     /// Folding the pending counts rewrites the row of every active series. A large fleet leaves that to its commits, which
     /// do it less often.
     package static func mayFoldCounts(flushing rows: Int) -> Bool { rows <= flushRowsPerTransaction }
-    static let namesPerStatement = 5_000
+    static let factsPerStatement = 5_000
     /// Maximum number of ticks deleted per call.
     static let forgottenTicksMax: Int64 = 10_000
     /// The rows kept in `audit`, the excess tolerated before the oldest are deleted, and the rows deleted per call.

@@ -1,12 +1,13 @@
 import Foundation
 import Gate
+import Plant
 import Platform
 import Ports
 package import Telemetry
 
 /// Somebody who signs in with a name and a password.
-package struct Person: Hashable, Sendable, Codable {
-    package enum Role: String, Hashable, Sendable, Codable, CaseIterable {
+package struct Person: Hashable, Sendable {
+    package enum Role: String, Hashable, Sendable, CaseIterable {
         case viewer, `operator`, administrator
 
         var scope: Scope {
@@ -70,8 +71,8 @@ extension Setup {
     }
 
     func index(ofPerson name: String) -> Int? {
-        let name = Self.folded(name)
-        return people.firstIndex { Self.folded($0.name) == name }
+        let name = SetupKind.folded(name)
+        return people.firstIndex { SetupKind.folded($0.name) == name }
     }
 
     func index(ofInvitation secret: String, at now: Instant) -> Int? {

@@ -4,28 +4,28 @@ package import Telemetry
 
 /// What administrators have set up on the page: people, keys for devices, receivers, the broker and Modbus links. It
 /// holds no secret in the clear.
-package struct Setup: Hashable, Sendable, Codable {
+package struct Setup: Hashable, Sendable {
     /// A key that senders use.
-    package struct DeviceKey: Hashable, Sendable, Codable {
+    package struct DeviceKey: Hashable, Sendable {
         package let name: String
         /// Patterns of the devices that it may send for. Empty means all.
         package let devices: [String]
         package let token: Token
     }
 
-    package struct Receiver: Hashable, Sendable, Codable {
+    package struct Receiver: Hashable, Sendable {
         package let name: String
         var address: SealedText
         package let rules: [String]
     }
 
-    package struct Broker: Hashable, Sendable, Codable {
+    package struct Broker: Hashable, Sendable {
         var address: SealedText
         package let topics: [String]
     }
 
     /// See `ModbusEntry`.
-    struct Link: Hashable, Sendable, Codable {
+    struct Link: Hashable, Sendable {
         let address: String
         let map: String
     }
@@ -51,7 +51,6 @@ package struct Setup: Hashable, Sendable, Codable {
         let until: Instant
     }
 
-    static let knownVersion = 3
     package static let peopleMax = 200
     package static let keysMax = 500
     package static let receiversMax = 32
@@ -61,20 +60,11 @@ package struct Setup: Hashable, Sendable, Codable {
     /// Maximum size of an address, and of all rules or topics together.
     static let textBytesMax = 4_096
 
-    /// A node changes no set-up of a later version, because it would drop what it does not know.
-    var version = Self.knownVersion
-    /// Random, and the same in all revisions. It tells an older revision from the set-up of another flock.
-    var origin = ""
     package var people: [Person] = []
     package var keys: [DeviceKey] = []
     package var receivers: [Receiver] = []
     package var broker: Broker?
-    /// Nil if there are none, as in all set-ups before version 3.
-    var links: [Link]?
-    /// The revision in which each person, key, receiver, broker and link was last changed or removed. Signing in is no change.
-    var changedIn: [String: Int64] = [:]
-    /// Removals up to this revision are no longer in `changedIn`.
-    var forgottenThrough = Int64.min
+    var links: [Link] = []
 
     package init() {}
 
@@ -111,12 +101,5 @@ package struct Setup: Hashable, Sendable, Codable {
             )
         }
         return name
-    }
-
-    /// A phone capitalises the first letter by itself, so case does not count. Nor do characters that nobody sees.
-    static func folded(_ name: String) -> String {
-        String(name.unicodeScalars.filter { !$0.properties.isDefaultIgnorableCodePoint }).split(
-            whereSeparator: \.isWhitespace
-        ).joined(separator: " ").lowercased()
     }
 }

@@ -21,7 +21,7 @@ extension SetupBook {
             throw .invalid(
                 field: "topics", reason: "must be at most \(Setup.topicsMax) of \(Setup.textBytesMax) bytes in all")
         }
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             let (known, isNew) = (brokerEntry(of: setup), setup.broker == nil)
             guard let address = address ?? known?.address else {
                 throw isNew ? .unknown(Self.noBroker) : .conflict(Self.locked)
@@ -31,25 +31,25 @@ extension SetupBook {
             guard entry != known else { return nil }
             try broker.check(entry)
             setup.broker = Setup.Broker(address: try seal(address, of: Self.brokerOwner), topics: entry.topics)
-            return "\(author): \(isNew ? "connected" : "changed") the MQTT broker"
+            return "\(isNew ? "connected" : "changed") the MQTT broker"
         }
     }
 
     package func removeBroker(by author: String) async throws(SetupError) {
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             guard setup.broker.take() != nil else {
                 throw broker.facts?.isFixed == true
                     ? .conflict("the node's settings (--mqtt) set the broker: remove it there")
                     : .unknown(Self.noBroker)
             }
-            return "\(author): removed the MQTT broker"
+            return "removed the MQTT broker"
         }
     }
 
     /// - Returns: Why the broker cannot be read; nil if it has accepted the login.
     package func testBroker() async throws(SetupError) -> String? {
         // Another node may have changed the broker a moment ago.
-        _ = try? await read()
+        _ = try? await current()
         if let brokerTrouble { return brokerTrouble }
         guard broker.facts != nil else { throw .unknown(Self.noBroker) }
         return await broker.test()

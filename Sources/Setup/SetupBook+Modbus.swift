@@ -13,35 +13,35 @@ extension SetupBook: SourceSetup {
     package func putLinks(_ map: [UInt8], checkedBy modbus: any ModbusControl, by author: String)
         async throws(SetupError)
     {
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             let new = try modbus.entries(in: map, beside: setup.modbusLinks).map {
                 Setup.Link(address: $0.id, map: $0.map)
             }
             let ids = Set(new.map(\.address))
-            setup.allLinks = (setup.allLinks.filter { !ids.contains($0.address) } + new).sorted {
+            setup.links = (setup.links.filter { !ids.contains($0.address) } + new).sorted {
                 $0.address < $1.address
             }
-            guard setup.allLinks.reduce(0, { $0 + $1.map.utf8.count }) <= Self.mapsBytesMax else {
+            guard setup.links.reduce(0, { $0 + $1.map.utf8.count }) <= Self.mapsBytesMax else {
                 throw .conflict(
                     "the maps would exceed \(Self.mapsBytesMax >> 20) MiB: give large ones to the nodes with --modbus")
             }
             let named =
                 new.count <= Self.auditedLinksMax ? new.map(\.address).joined(separator: ", ") : "\(new.count) links"
-            return "\(author): set the Modbus map of \(named)"
+            return "set the Modbus map of \(named)"
         }
     }
 
     package func removeLink(_ id: String, by author: String) async throws(SetupError) {
-        try await change { setup throws(SetupError) in
-            guard let index = setup.allLinks.firstIndex(where: { $0.address == id }) else {
+        try await change(by: author) { setup throws(SetupError) in
+            guard let index = setup.links.firstIndex(where: { $0.address == id }) else {
                 throw .unknown("no link that was set up here has this id: /modbus/links lists them")
             }
-            setup.allLinks.remove(at: index)
-            return "\(author): removed the Modbus link \(id)"
+            setup.links.remove(at: index)
+            return "removed the Modbus link \(id)"
         }
     }
 }
 
 extension Setup {
-    package var modbusLinks: [ModbusEntry] { allLinks.map { ModbusEntry(id: $0.address, map: $0.map) } }
+    package var modbusLinks: [ModbusEntry] { links.map { ModbusEntry(id: $0.address, map: $0.map) } }
 }

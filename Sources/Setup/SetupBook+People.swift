@@ -1,4 +1,5 @@
 import Gate
+import Plant
 import Platform
 package import Ports
 import Synchronization
@@ -16,7 +17,7 @@ extension SetupBook {
         async throws(SetupError) -> String
     {
         let (name, secret) = (try Setup.name(name), Self.newSecret())
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             guard setup.index(ofPerson: name) == nil else {
                 throw .conflict("somebody has this name already: choose another, or give that person a new link")
             }
@@ -26,7 +27,7 @@ extension SetupBook {
             var person = Person(name: name, role: role, invitation: invitation(secret))
             try person.set(role, places: places)
             setup.people.append(person)
-            return "\(author): invited \(name) as \(person.rights)"
+            return "invited \(name) as \(person.rights)"
         }
         return secret
     }
@@ -35,9 +36,9 @@ extension SetupBook {
     /// - Returns: The secret of a new invitation's link.
     package func reset(_ name: String, by author: String) async throws(SetupError) -> String {
         let secret = Self.newSecret()
-        try await changePerson(name) { person in
+        try await changePerson(name, by: author) { person in
             (person.password, person.sessions, person.invitation) = (nil, [], invitation(secret))
-            return "\(author): reset the password of \(person.name)"
+            return "reset the password of \(person.name)"
         }
         return secret
     }
@@ -46,31 +47,33 @@ extension SetupBook {
     package func set(_ role: Person.Role?, places: [String]?, of name: String, by author: String)
         async throws(SetupError)
     {
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             let index = try setup.known(name)
             if let role, role != .administrator { try setup.checkStepDown(of: index, by: author) }
             try setup.people[index].set(role, places: places)
-            return "\(author): made \(setup.people[index].name) \(setup.people[index].rights)"
+            return "made \(setup.people[index].name) \(setup.people[index].rights)"
         }
     }
 
     package func endSessions(of name: String, by author: String) async throws(SetupError) {
-        try await changePerson(name) { person in
+        try await changePerson(name, by: author) { person in
             person.sessions = []
-            return "\(author): signed \(person.name) out everywhere"
+            return "signed \(person.name) out everywhere"
         }
     }
 
     package func removePerson(_ name: String, by author: String) async throws(SetupError) {
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             let index = try setup.known(name)
             try setup.checkStepDown(of: index, by: author)
-            return "\(author): removed \(setup.people.remove(at: index).name)"
+            return "removed \(setup.people.remove(at: index).name)"
         }
     }
 
-    private func changePerson(_ name: String, _ edit: (inout Person) -> String) async throws(SetupError) {
-        try await change { setup throws(SetupError) in
+    private func changePerson(_ name: String, by author: String, _ edit: (inout Person) -> String)
+        async throws(SetupError)
+    {
+        try await change(by: author) { setup throws(SetupError) in
             let index = try setup.known(name)
             return edit(&setup.people[index])
         }
@@ -93,7 +96,7 @@ extension SetupBook {
     /// - Returns: The secret of the session.
     package func accept(invitation: String, password: String) async throws(SetupError) -> String {
         let unknown = SetupError.unknown("this link was used already, or has expired")
-        guard setup.index(ofInvitation: invitation, at: clock.instant) != nil else { throw unknown }
+        guard let name = setup.person(invitedBy: invitation, at: clock.instant)?.name else { throw unknown }
         guard password.count >= Self.passwordLengthMin, password.utf8.count <= Self.passwordBytesMax else {
             throw .invalid(
                 field: "password",
@@ -103,15 +106,13 @@ extension SetupBook {
         }
         guard let hash = try await slowly({ PasswordHash(of: password) }) else { throw .wait(seconds: 1) }
         let secret = Self.newSecret()
-        var name = ""
-        try await change { setup throws(SetupError) in
+        try await change(by: name) { setup throws(SetupError) in
             guard let index = setup.index(ofInvitation: invitation, at: clock.instant) else { throw unknown }
             (setup.people[index].password, setup.people[index].invitation) = (hash, nil)
             setup.people[index].signIn(with: secret, at: clock.instant)
-            name = setup.people[index].name
-            return "\(name): accepted the invitation"
+            return "accepted the invitation"
         }
-        state.withLock { [name] in $0.brake.forget(Setup.folded(name)) }
+        state.withLock { $0.brake.forget(SetupKind.folded(name)) }
         await waitForOtherNodes()
         return secret
     }
@@ -119,7 +120,7 @@ extension SetupBook {
     /// - Returns: The secret of a new session; nil if the name or the password is wrong.
     package func signIn(_ name: String, password: String) async throws(SetupError) -> String? {
         guard name.utf8.count <= 2 * KeyEntry.nameBytesMax else { return nil }
-        let (folded, setup) = (Setup.folded(name), setup)
+        let (folded, setup) = (SetupKind.folded(name), setup)
         if let wait = state.withLock({ $0.brake.begin(folded, now: clock.moment) }) {
             throw .wait(seconds: Int(wait / 1_000_000) + 1)
         }
@@ -127,7 +128,7 @@ extension SetupBook {
         guard try await slowly({ hash.matches(password) }) else { return nil }
         state.withLock { $0.brake.forget(folded) }
         var secret: String?
-        try await change { setup throws(SetupError) in
+        try await change(by: nil) { setup throws(SetupError) in
             secret = nil
             // An administrator may have reset the password meanwhile.
             guard let index = setup.index(ofPerson: name), setup.people[index].password == hash else { return nil }
@@ -144,7 +145,7 @@ extension SetupBook {
     package func signOut(_ secret: String) async throws(SetupError) {
         let digest = KeyDigest(of: secret)
         guard key(with: digest)?.isOfPerson == true else { return }
-        try await change { setup throws(SetupError) in
+        try await change(by: nil) { setup throws(SetupError) in
             for index in setup.people.indices { setup.people[index].sessions.removeAll { $0.digest == digest.text } }
             return nil
         }

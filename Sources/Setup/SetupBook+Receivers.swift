@@ -24,7 +24,7 @@ extension SetupBook {
             throw .invalid(
                 field: "rules", reason: "must be at most \(Setup.rulesMax) rules of \(Setup.textBytesMax) bytes in all")
         }
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             let (known, index) = (entries(of: setup), setup.receivers.firstIndex { $0.name == name })
             guard let address = address ?? known.first(where: { $0.name == name })?.address else {
                 throw index == nil
@@ -39,25 +39,25 @@ extension SetupBook {
             try receivers.check(entry, beside: known.filter { $0.name != name })
             let new = Setup.Receiver(name: name, address: try seal(address, of: name), rules: entry.rules)
             if let index { setup.receivers[index] = new } else { setup.receivers.append(new) }
-            return "\(author): \(index == nil ? "added" : "changed") the receiver \(name)"
+            return "\(index == nil ? "added" : "changed") the receiver \(name)"
         }
     }
 
     package func removeReceiver(_ name: String, by author: String) async throws(SetupError) {
-        try await change { setup throws(SetupError) in
+        try await change(by: author) { setup throws(SetupError) in
             guard let index = setup.receivers.firstIndex(where: { $0.name == name }) else {
                 throw receivers.isFixed(name)
                     ? .conflict("the node's settings (--webhook) set this receiver: remove it there")
                     : .unknown("no receiver has this name: /receivers lists all")
             }
             setup.receivers.remove(at: index)
-            return "\(author): removed the receiver \(name)"
+            return "removed the receiver \(name)"
         }
     }
 
     package func testReceiver(_ name: String) async throws(SetupError) -> ReceiverTest {
         // Another node may have changed the receiver a moment ago. Without the store, the copy is what alarms go by.
-        _ = try? await read()
+        _ = try? await current()
         if let reason = receiverTroubles[name] { return ReceiverTest(.unanswered(reason: reason)) }
         guard let test = await receivers.test(name) else {
             throw .unknown("no receiver has this name: /receivers lists all")

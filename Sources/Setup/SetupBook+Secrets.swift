@@ -32,7 +32,7 @@ extension SetupBook {
     func completeSeals() async throws(SetupError) {
         let hasSecrets = !entries(of: setup).isEmpty || brokerEntry(of: setup) != nil
         guard hasSecrets, let keys = try? keys.keys(.sealing) else { return }
-        try await change { setup throws(SetupError) in
+        try await change(by: nil) { setup throws(SetupError) in
             let addresses = Dictionary(entries(of: setup).map { ($0.name, $0.address) }) { first, _ in first }
             for (index, one) in setup.receivers.enumerated() {
                 guard let address = addresses[one.name] else { continue }

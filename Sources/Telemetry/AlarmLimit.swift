@@ -21,7 +21,7 @@ package struct AlarmLimit: Hashable, Sendable {
     package let patience: Int64
     package let priority: AlarmPriority
 
-    package static let countMax = 1_000
+    package static let countMax = 50_000
     package static let idBytesMax = 64
     package static let patienceUsual: Int64 = 60_000_000
     package static let patienceMax: Int64 = 7 * 86_400_000_000

@@ -1,13 +1,13 @@
 /// Compares strings by their UTF-8 bytes, eight at a time, because sorting names dominates the cost of listing a fleet.
-enum ByteOrder {
-    static func precedes(_ one: String, _ other: String) -> Bool {
+package enum ByteOrder {
+    package static func precedes(_ one: String, _ other: String) -> Bool {
         withBytes(of: one, other) { one, other in
             guard let place = firstDifference(one, other) else { return one.count < other.count }
             return one[place] < other[place]
         } ?? one.utf8.lexicographicallyPrecedes(other.utf8)
     }
 
-    static func areEqual(_ one: String, _ other: String) -> Bool {
+    package static func areEqual(_ one: String, _ other: String) -> Bool {
         // Copies of one string have the same bits, and so do equal strings of up to 15 bytes.
         if unsafeBitCast(one, to: (Int, Int).self) == unsafeBitCast(other, to: (Int, Int).self) { return true }
         guard one.utf8.count == other.utf8.count else { return false }

@@ -54,20 +54,6 @@ extension FakeNode {
         return now.limits
     }
 
-    func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool {
-        if let error = now.storeError { throw error }
-        guard now.limits.count < now.mutesMax else { return false }
-        change { $0.limits = ($0.limits.filter { $0.id != limit.id } + [limit]).sorted { $0.id < $1.id } }
-        return true
-    }
-
-    func removeLimit(_ id: String, by name: String) async throws(StoreError) -> Bool {
-        if let error = now.storeError { throw error }
-        let existed = now.limits.contains { $0.id == id }
-        change { $0.limits.removeAll { $0.id == id } }
-        return existed
-    }
-
     func relearn(_ device: DeviceID, _ metric: Metric?, by name: String) async throws(StoreError) -> Bool {
         if let error = now.storeError { throw error }
         return now.rows.contains { $0.device == device }
@@ -75,25 +61,6 @@ extension FakeNode {
 }
 
 extension FakeNode {
-    func mute(_ scope: Mute.Scope, for length: Int64?, reason: String, by name: String) async throws(StoreError)
-        -> Mute?
-    {
-        if let error = now.storeError { throw error }
-        guard now.mutes.count < now.mutesMax else { return nil }
-        let mute = Mute(
-            scope: scope, since: Self.start, until: length.map { Self.start.advanced(byMicroseconds: $0) },
-            reason: reason)
-        change { $0.mutes = $0.mutes.filter { $0.scope != scope } + [mute] }
-        return mute
-    }
-
-    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
-        if let error = now.storeError { throw error }
-        let existed = now.mutes.contains { $0.scope == scope }
-        change { $0.mutes.removeAll { $0.scope == scope } }
-        return existed
-    }
-
     func mutes() async throws(StoreError) -> [Mute] {
         if let error = now.storeError { throw error }
         return now.mutes

@@ -27,8 +27,9 @@ final class FakeNode: NodeService {
         var anomalies: [AnomalyEpisode] = []
         var anomalyQueries: [AnomalyQuery] = []
         var rows: [DeviceRow] = []
-        var names = NameCatalogue().applying([], reaching: NameStamp(revision: 0, digest: 0))
-        var nameEntries: [NameEntry] = []
+        var names = NameCatalogue().applying([])
+        var facts: [Fact] = []
+        var changes: [PlantChange] = []
         var deleted: [DeviceID] = []
         var restored: [DeviceID] = []
         var audit: [AuditRow] = []
@@ -41,7 +42,6 @@ final class FakeNode: NodeService {
         var health = FlockHealth([])
         var isClockBehind = false
         var limits: [AlarmLimit] = []
-        var mutesMax = 100
         var storeError: StoreError?
         var storeTroubles: [StoreTrouble] = []
         var models: [ModelRow] = []

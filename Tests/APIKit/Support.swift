@@ -17,7 +17,7 @@ func makeAPI(
     var settings = HTTPSettings(host: "127.0.0.1", port: 0)
     change(&settings)
     return HTTPAPI(
-        node: node, settings: settings, files: try files.get(),
+        node: node, plant: node, settings: settings, files: try files.get(),
         metrics: PrometheusMetrics(help: HTTPAPI.metricsHelp), logger: logger)
 }
 

@@ -254,7 +254,8 @@ import Testing
     @Test func anAddressThatIsTakenIsSaidInWords() async throws {
         try await withServer(try makeAPI(FakeNode())) { port, _ in
             let second = HTTPAPI(
-                node: FakeNode(), settings: HTTPSettings(host: "127.0.0.1", port: port), files: try sharedFiles.get(),
+                node: FakeNode(), plant: FakeNode(), settings: HTTPSettings(host: "127.0.0.1", port: port),
+                files: try sharedFiles.get(),
                 metrics: PrometheusMetrics(), logger: quietLogger)
             await #expect {
                 try await second.makeService().run()

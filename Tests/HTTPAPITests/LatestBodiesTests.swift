@@ -23,7 +23,7 @@ import Testing
             }
             if round == 20 {
                 let name = NameEntry(DeviceID(unchecked: "d10500"), .name, "Tank")
-                names = names.applying([name], reaching: NameStamp(revision: 1, digest: 1))
+                names = names.applying([name])
             }
             let devices = values.enumerated().compactMap { index, value in
                 value.map { LatestDevice("d\(10_000 + index)", [LatestMetric("t", $0)]) }

@@ -30,7 +30,7 @@ import Testing
                 }
             }
             let places = [devices[0], devices[1_100]].map { NameEntry($0, .place, "Barn/North") }
-            state.names = state.names.applying(places, reaching: NameStamp(revision: 1, digest: 1))
+            state.names = state.names.applying(places)
         }
     }
 

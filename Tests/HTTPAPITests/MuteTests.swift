@@ -60,7 +60,11 @@ import Testing
         try expectProblem(try await answer(node, .post, "/mute", body: "{}"), .unsupportedMediaType)
         let big = "{\"reason\":\"\(String(repeating: "x", count: 20_000))\"}"
         try expectProblem(try await Self.post(node, big), .contentTooLarge)
-        node.change { $0.mutesMax = 0 }
+        node.change {
+            $0.mutes = (0..<Mute.countMax).map {
+                Mute(scope: .init(device: DeviceID("\($0)")), since: .epoch, until: nil, reason: "")
+            }
+        }
         try expectProblem(try await Self.post(node, "{}"), .badRequest)
         try expectProblem(try await answer(node, .get, "/mute"), .methodNotAllowed)
         node.change { $0.storeError = StoreError(.unavailable, "away") }

@@ -2,7 +2,7 @@ import Foundation
 import Gate
 import HTTPAPI
 import HTTPTypes
-import Logging
+import PlantKit
 import Ports
 import Setup
 import Synchronization
@@ -13,21 +13,6 @@ import Testing
 
 /// What people, and keys that were made on the page, may do on every route.
 @Suite struct PeopleAccessTests {
-    private final class Store: SetupStore {
-        let row = Mutex<StoredSetup?>(nil)
-        let isReachable = true
-
-        func setup(known: StoredSetup?) -> StoredSetup? { row.withLock { $0 } }
-
-        func replace(setup old: Int64?, with new: StoredSetup, reason: String?) -> Bool {
-            row.withLock { row in
-                guard row?.revision == old else { return false }
-                row = new
-                return true
-            }
-        }
-    }
-
     private struct NoBroker: BrokerControl {
         let facts: BrokerFacts? = nil
 
@@ -43,10 +28,9 @@ import Testing
         func test(_ name: String) -> ReceiverTest? { nil }
     }
 
-    private static func book(_ store: Store = Store()) -> SetupBook {
+    private static func book(_ store: MemoryPlant = MemoryPlant()) -> SetupBook {
         SetupBook(
-            store: store, receivers: NoReceivers(), broker: NoBroker(), keys: SetupKeys { _ in [] }, path: nil,
-            logger: Logger(label: "test"))
+            plant: BareNode(store), receivers: NoReceivers(), broker: NoBroker(), keys: SetupKeys { _ in [] })
     }
 
     private static let password = "correct horse"
@@ -85,7 +69,7 @@ import Testing
     }
 
     @Test func anInvitationWorksOnceAndExpires() async throws {
-        let store = Store()
+        let store = MemoryPlant()
         let (one, other) = (Self.book(store), Self.book(store))
         let link = try await one.invite("Anna", as: .viewer, by: "root")
         let until = try #require(try await other.current().people.first?.invitation?.until)
@@ -95,7 +79,7 @@ import Testing
         async let first = try? one.accept(invitation: link, password: Self.password)
         async let second = try? other.accept(invitation: link, password: "another password")
         #expect(await [first, second].count { $0 != nil } == 1, "on two nodes at the same time")
-        let document = try #require(store.setup(known: nil)).document
+        let document = "\(try store.news(after: 0).1)"
         #expect(!document.contains(link) && !document.contains(Self.password) && !document.contains("another password"))
     }
 

@@ -4,6 +4,7 @@ import Gate
 import HTTPAPI
 import HTTPTypes
 import NIOCore
+import PlantKit
 import Ports
 import Telemetry
 import Testing

@@ -7,9 +7,7 @@ extension MemoryStore {
         var alarms: [AlertID: Alarm] = [:]
         var alerts: [AlertID: Alert] { alarms.mapValues(\.alert) }
         var deliveries: [AlertDelivery.Key: AlertDelivery] = [:]
-        var mutes: [Mute.Scope: Mute] = [:]
         var notes: [String] = []
-        var limits: [String: AlarmLimit] = [:]
         var faults: [AlertID: (fault: AnomalyEpisode, isTaken: Bool)] = [:]
     }
 
@@ -151,38 +149,6 @@ extension MemoryStore {
                 $0.state == .pending && $0.created > time && targets.contains($0.key.target)
             }
             return Array(all.sorted { ($0.created, $0.key) < ($1.created, $1.key) }.prefix(limit))
-        }
-    }
-
-    func mute(_ mute: Mute, by name: String) async throws(StoreError) -> Bool {
-        try keep { tables in
-            tables.mutes[mute.scope] = mute
-            return true
-        }
-    }
-
-    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
-        try keep { $0.mutes.removeValue(forKey: scope) != nil }
-    }
-
-    func limits() async throws(StoreError) -> [AlarmLimit] {
-        try keep { $0.limits.values.sorted { $0.id < $1.id } }
-    }
-
-    func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool {
-        try keep { tables in
-            tables.limits[limit.id] = limit
-            return true
-        }
-    }
-
-    func removeLimit(_ id: String, by name: String) async throws(StoreError) -> Bool {
-        try keep { $0.limits.removeValue(forKey: id) != nil }
-    }
-
-    func mutes() async throws(StoreError) -> [Mute] {
-        try keep { tables in
-            tables.mutes.values.sorted { ($0.until ?? .distantFuture) < ($1.until ?? .distantFuture) }
         }
     }
 }

@@ -109,11 +109,9 @@ extension MemoryStore: KeepStore {
     func keptDevices(limit: Int) async throws(StoreError) -> [DeviceID] { [] }
 }
 
-/// Its clock is the machine's, and it keeps no audit of limits.
+/// Its clock is the machine's.
 extension MemoryStore: CareStore {
     func clocks() async throws(StoreError) -> StoreClocks {
         try prune { _ in StoreClocks(time: SystemClock().instant, steady: nil) }
     }
-
-    func removedLimits(among ids: [String]) async throws(StoreError) -> Set<String> { [] }
 }

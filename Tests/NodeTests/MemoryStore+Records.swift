@@ -1,4 +1,6 @@
+import PlantKit
 import Ports
+import Synchronization
 import Telemetry
 
 extension MemoryStore: RecordStore {
@@ -11,15 +13,12 @@ extension MemoryStore: RecordStore {
     }
 }
 
-extension MemoryStore: SetupStore {
-    func setup(known: StoredSetup?) async throws(StoreError) -> StoredSetup? { try access { $0.setup } }
-
-    func replace(setup old: Int64?, with new: StoredSetup, reason: String?) async throws(StoreError) -> Bool {
-        try access { content in
-            guard content.setup == nil || content.setup?.revision == old else { return false }
-            content.setup = new
-            return true
+extension MemoryStore: PlantHolding {
+    var plant: any PlantStore {
+        settings.fail { [weak self] in
+            self?.content.withLock { $0.isAway } == false ? nil : StoreError(.unavailable, "away")
         }
+        return settings
     }
 }
 

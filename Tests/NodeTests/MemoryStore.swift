@@ -1,12 +1,11 @@
+import PlantKit
 import Ports
 import Simulation
 import Synchronization
 import Telemetry
 
 /// An in-memory store that can simulate outages and lose the reply to a successful commit.
-final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, AlertStore, LimitStore, FaultStore,
-    NameStore
-{
+final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, AlertStore, FaultStore {
     struct Content: Sendable {
         var flock = FlockID(high: 1, low: 2)
         var rows: [LogID: Checkpoint] = [:]
@@ -14,13 +13,10 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var latest: [Series: LatestRow] = [:]
         var models: [Metric: [ModelRow]] = [:]
         var modelsRevision: UInt64 = 1
-        var setup: StoredSetup?
         var shadowScores: [ShadowScore] = []
         var tombstones: [DeviceID: Instant] = [:]
         var deletions: Int64 = 0
         var silences: [Series: [Silence]] = [:]
-        /// Every entry ever written; its position is its revision.
-        var names: [NameEntry] = []
         var sourceRecords: [SourceRecord.Key: String] = [:]
         var journal: [JournalEntry] = []
         var isAway = false
@@ -36,6 +32,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
     }
 
     let content = Mutex(Content())
+    let settings = MemoryPlant()
     let kind = StoreKind(name: "memory", timescale: .none)
     let continuity: (any ContinuityStore)? = nil
     var isReachable: Bool { content.withLock { !$0.isAway } }

@@ -1,6 +1,8 @@
 import Alerting
 import Core
 import Node
+import Plant
+import PlantKit
 import Platform
 import Ports
 import Synchronization
@@ -110,9 +112,13 @@ extension NodeTests {
             }
             let query = AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)
             #expect(try await node.anomalies(query).map(\.id) == [incident.id])
-            let mute = try await node.mute(Mute.Scope(device: DeviceID("d")), for: 60_000_000, reason: "r", by: "anna")
-            #expect(try await node.mutes() == [try #require(mute)])
-            #expect(try await node.unmute(Mute.Scope(device: DeviceID("d")), by: "anna"))
+            let now = node.receiptTime()
+            let mute = Mute(
+                scope: .init(device: DeviceID("d")), since: now, until: now.advanced(byMicroseconds: 60_000_000),
+                reason: "r")
+            try await node.plantKeeper.edit { $0.put(mute) }
+            #expect(try await node.mutes() == [mute])
+            #expect(try await node.plantKeeper.edit { $0.remove(mute.key) })
         }
     }
 }

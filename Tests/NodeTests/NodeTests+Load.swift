@@ -2,6 +2,7 @@ import Alerting
 import Logging
 import Node
 import Pipeline
+import PlantKit
 import Platform
 import Ports
 import Synchronization
@@ -56,7 +57,7 @@ extension NodeTests {
         try await withNode(store: store, telling: AlertSending(limits: limits, poster: receiver)) { node in
             try await Self.deriveSum(on: node)
             let limit = AlarmLimit(id: "l", metric: Self.tank(metric).metric, low: nil, high: 8, patience: 0)
-            _ = try await node.put(limit, by: "anna")
+            _ = try await node.plantKeeper.put(limit, by: "anna")
             try await node.accept(Self.rows(before: now))
             try await node.accept(ReadingBatch(receivedAt: now, readings: live))
             try await until { receiver.taken.contains { $0.key.alert == .anomaly(of: Self.tank(metric), from: now) } }
@@ -94,7 +95,7 @@ extension NodeTests {
         limits.holdBack = 0
         try await withTwoNodes(store: store, telling: AlertSending(limits: limits, poster: receiver)) { nodes in
             let limit = AlarmLimit(id: "l", metric: series.metric, low: nil, high: 8, patience: 0)
-            for node in nodes.values { _ = try await node.put(limit, by: "anna") }
+            for node in nodes.values { _ = try await node.plantKeeper.put(limit, by: "anna") }
             let ring = Ring(nodes.keys.sorted().map { Owner(name: $0, incarnation: 1) })
             let owner = try #require(ring.owner(of: Slot(of: series.device)))
             let origin = try #require(nodes[owner.name == "n0" ? "n1" : "n0"])

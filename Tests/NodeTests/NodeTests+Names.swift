@@ -1,4 +1,5 @@
 import Node
+import PlantKit
 import Ports
 import Synchronization
 import Telemetry

@@ -80,7 +80,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         switch condition {
         case .priorities(let priorities): return priorities.contains(alert.priority)
         case .only(let selector):
-            if let device, selector.places == nil || names.stamp != nil,
+            if let device, selector.places == nil || names.isKnown,
                 !selector.covers(names.subject(ofAlarm: device))
             {
                 return false
@@ -93,7 +93,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
 
     /// What to tell an administrator if the rule names a place in which no device is.
     package func doubt(names: NameCatalogue) -> String? {
-        guard let places = selector?.places, names.stamp != nil,
+        guard let places = selector?.places, names.isKnown,
             places.contains(where: { place in !names.places.contains { place.contains($0.value) } })
         else { return nil }
         return "'\(description)' names a place that no device has: check its spelling"

@@ -30,21 +30,6 @@ extension PlaceView {
         return try await node.rename(change)
     }
 
-    func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool {
-        guard owns(limit), try await ownsLimit(limit.id) else { throw Self.refused }
-        return try await node.put(limit, by: name)
-    }
-
-    func removeLimit(_ id: String, by name: String) async throws(StoreError) -> Bool {
-        guard try await ownsLimit(id) else { throw Self.refused }
-        return try await node.removeLimit(id, by: name)
-    }
-
-    /// True also if there is no limit with this id.
-    func ownsLimit(_ id: String) async throws(StoreError) -> Bool {
-        try await node.limits().allSatisfy { $0.id != id || owns($0) }
-    }
-
     // MARK: Refused
 
     var brokerListener: BrokerListener? { nil }
@@ -66,8 +51,6 @@ extension PlaceView {
     func prunePlan(limit: Int) throws(StoreError) -> PrunePlan { throw Self.refused }
     func approvePruning(_: String?) throws(StoreError) -> Waiting? { throw Self.refused }
     func setKept(_: Bool, _: [DeviceID]?, by: String) throws(StoreError) -> [DeviceID] { throw Self.refused }
-    func mute(_: Mute.Scope, for: Int64?, reason: String, by: String) throws(StoreError) -> Mute? { throw Self.refused }
-    func unmute(_: Mute.Scope, by: String) throws(StoreError) -> Bool { throw Self.refused }
 
     private static let noModels = ModelRefusal.notFound("a person of some places has no models")
 

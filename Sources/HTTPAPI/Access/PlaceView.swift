@@ -33,8 +33,8 @@ final class PlaceView: NodeService {
     var names: NameCatalogue {
         let all = node.names
         if let known = visible.withLock({ $0 }), known.digest == all.digest { return known.names }
-        guard let stamp = all.stamp else { return all }
-        let names = NameCatalogue().applying(all.entries.filter { has(all.places[$0.device]) }, reaching: stamp)
+        guard all.isKnown else { return all }
+        let names = NameCatalogue().applying(all.entries.filter { has(all.places[$0.device]) })
         visible.withLock { $0 = (all.digest, names) }
         return names
     }
@@ -220,9 +220,10 @@ final class PlaceView: NodeService {
 
     /// Whether a change concerns only these places' devices, and moves none out of them.
     func owns(_ change: NameChange) -> Bool {
-        change.devices.allSatisfy { has($0) }
-            && change.values.values.joined().allSatisfy { field, text in
-                if case .roleRule = field { false } else { field != .place || has(Place(text)) }
-            }
+        change.devices.allSatisfy { has($0) } && change.values.values.joined().allSatisfy { allows($0.key, $0.value) }
+    }
+
+    func allows(_ field: NameField, _ text: String) -> Bool {
+        if case .roleRule = field { false } else { field != .place || has(Place(text)) }
     }
 }

@@ -31,7 +31,7 @@ struct GetProtection {
 
     /// Without all names and devices, a limit that works would look idle.
     private func survey(_ node: any NodeService) async throws(Problem) -> (Protection, [LatestDevice]) {
-        guard node.names.stamp != nil else { throw .namesUnread }
+        guard node.names.isKnown else { throw .namesUnread }
         var all = LatestQuery()
         all.all = true
         let latest = await node.latest(all)

@@ -4,6 +4,7 @@ import HTTPServer
 import HTTPTypes
 import Logging
 import NIOCore
+import Plant
 import Ports
 import Telemetry
 
@@ -13,6 +14,8 @@ import Telemetry
 package struct Handlers: Sendable {
     /// For a person of some places, a `PlaceView` of the node.
     var node: any NodeService
+    /// It shows all places. `ChangeRequest` checks what a person of some places edits.
+    let plant: any PlantService
     let sink: Sink
     let files: DashboardFiles
     let registry: PrometheusMetrics

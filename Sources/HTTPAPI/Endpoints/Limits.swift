@@ -1,6 +1,7 @@
 import Gate
 import HTTPServer
 import HTTPTypes
+import Plant
 import Ports
 import Telemetry
 
@@ -27,16 +28,8 @@ extension Handlers {
             JSONObject(
                 body, members: ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"],
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
-        try await permit { view throws(StoreError) in try await view.ownsLimit(id) && view.owns(limit) }
-        let isTaken: Bool
-        do {
-            isTaken = try await node.put(limit, by: call.caller.name)
-        } catch {
-            throw problem(of: error)
-        }
-        guard isTaken else {
-            throw Problem(kind: .conflict, detail: "there are \(AlarmLimit.countMax) limits already: remove some")
-        }
+        try await permit { $0.owns(limit) }
+        try await plant.change(by: call.caller.name) { try $0.put(limit) }
         var json = JSONWriter()
         json.write(limit, covers: await covers(of: [limit])[id] ?? 0)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
@@ -44,14 +37,11 @@ extension Handlers {
 
     func deleteLimit(_ call: Call) async throws -> Answer {
         let id = try Self.limitID(of: call)
-        try await permit { view throws(StoreError) in try await view.ownsLimit(id) }
-        let existed: Bool
-        do {
-            existed = try await node.removeLimit(id, by: call.caller.name)
-        } catch {
-            throw problem(of: error)
+        try await plant.change(by: call.caller.name) { draft in
+            guard draft.remove(FactKey(AlarmLimit.kind, id)) else {
+                throw Problem.notFound("there is no such limit: /limits lists the existing ones")
+            }
         }
-        guard existed else { throw Problem.notFound("there is no such limit: /limits lists the existing ones") }
         return Answer(.noContent)
     }
 

@@ -2,6 +2,7 @@ import Gate
 import HTTPServer
 import HTTPTypes
 import NIOCore
+import Plant
 import Ports
 import Telemetry
 
@@ -12,13 +13,14 @@ extension Handlers {
             call.headers[.contentEncoding].map({ MediaType.isEssence("identity", of: $0) }) ?? true
         else { throw Problem(kind: .mediaType, detail: "send uncompressed application/json") }
         let request = try MuteRequest(try await muteBody(call))
-        let mute: Mute?
-        do {
-            mute = try await node.mute(request.scope, for: request.length, reason: request.reason, by: call.caller.name)
-        } catch {
-            throw problem(of: error)
+        let now = node.receiptTime()
+        let mute = Mute(
+            scope: request.scope, since: now, until: request.length.map(now.advanced), reason: request.reason)
+        try await plant.change(by: call.caller.name) { draft in
+            guard draft.put(mute) else {
+                throw Problem.badRequest("there are \(Mute.countMax) mutes already: lift some")
+            }
         }
-        guard let mute else { throw Problem.badRequest("there are \(Mute.countMax) mutes already: lift some") }
         var json = JSONWriter()
         json.write(mute)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
@@ -34,14 +36,10 @@ extension Handlers {
     func deleteMute(_ call: Call) async throws -> Answer {
         let query = try call.query()
         let scope = Mute.Scope(device: try query.device(), metric: try query.metric())
-        let existed: Bool
-        do {
-            existed = try await node.unmute(scope, by: call.caller.name)
-        } catch {
-            throw problem(of: error)
-        }
-        guard existed else {
-            throw Problem.notFound("no mute matches this device and type: /mutes lists the active ones")
+        try await plant.change(by: call.caller.name) { draft in
+            guard draft.remove(scope.key) else {
+                throw Problem.notFound("no mute matches this device and type: /mutes lists the active ones")
+            }
         }
         return Answer(.noContent)
     }

@@ -10,7 +10,7 @@ import Telemetry
 extension Handlers {
     func getNames(_ call: Call) async throws -> Answer {
         let names = node.names
-        guard names.stamp != nil else { throw Problem.namesUnread }
+        guard names.isKnown else { throw Problem.namesUnread }
         var filter = try NameFilter(try call.query(), names: names)
         if try call.wantsCSV() {
             let devices = try await knownAndNamed(names).sorted { $0.key < $1.key }
@@ -38,10 +38,9 @@ extension Handlers {
         let isDryRun = try call.query().flag("dry_run")
         let body = try await body(call, of: Self.sheetTypes, bytesMax: HTTPLimits.bodyBytesMax)
         let sheet = try NameSheet(Array(body.readableBytesView), by: .person(call.caller.name))
-        var change = sheet.change
-        change.isDryRun = isDryRun
+        let change = sheet.change
         let unknown = change.devices.subtracting(try await knownDevices().keys)
-        try await rename(change)
+        let after = try await rename(change)
         var json = JSONWriter()
         json.object { json in
             json.key("devices")
@@ -54,22 +53,10 @@ extension Handlers {
             json.array(sheet.ignored) { $0.value($1) }
             guard isDryRun else { return }
             json.key("preview")
-            let (devices, after) = preview(of: change)
-            json.array(devices) { $0.write(namesOf: $1, in: after) }
+            let before = node.names
+            let altered = change.devices.filter { before[$0] != after[$0] }
+            json.array(altered.sorted().prefix(HTTPLimits.sheetPreviewMax)) { $0.write(namesOf: $1, in: after) }
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
-    }
-
-    /// The first devices that a person's change would alter, as they would be afterwards.
-    private func preview(of change: NameChange) -> (devices: [DeviceID], after: NameCatalogue) {
-        let before = node.names
-        guard let stamp = before.stamp else { return ([], before) }
-        let removed = change.relabelled.flatMap { device in
-            before[device].labels.keys.map { NameEntry(device, .label($0), "") }
-        }
-        let given = change.values.flatMap { device, fields in fields.map { NameEntry(device, $0.key, $0.value) } }
-        let after = before.applying(removed + given, reaching: stamp)
-        let altered = change.devices.filter { before[$0] != after[$0] }
-        return (Array(altered.sorted().prefix(HTTPLimits.sheetPreviewMax)), after)
     }
 }

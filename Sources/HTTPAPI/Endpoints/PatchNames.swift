@@ -1,6 +1,7 @@
 import Gate
 import HTTPServer
 import HTTPTypes
+import Plant
 import Ports
 import Telemetry
 
@@ -26,9 +27,9 @@ extension Handlers {
             values.merge(try Self.values(of: fields, in: labels)) { $1 }
         }
         change.values[device] = values
-        try await rename(change)
+        let names = try await rename(change)
         var json = JSONWriter()
-        json.write(namesOf: device, in: node.names)
+        json.write(namesOf: device, in: names)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -42,11 +43,11 @@ extension Handlers {
             of: [("name", .metricName(metric)), ("unit", .unit(metric)), ("role", role)], in: patch)
         values[.valid(metric)] = try Self.validRange(in: patch)
         values[.formula(metric)] = try await formula(of: Series(device: device, metric: metric), in: patch)
-        try await rename(NameChange(by: .person(call.caller.name), [device: values]))
+        let names = try await rename(NameChange(by: .person(call.caller.name), [device: values]))
         var json = JSONWriter()
         json.object { json in
             json.member("device_id", device.text)
-            json.writeSettings(of: Series(device: device, metric: metric), in: node.names)
+            json.writeSettings(of: Series(device: device, metric: metric), in: names)
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
@@ -92,11 +93,19 @@ extension Handlers {
         return formula.text
     }
 
-    func rename(_ change: NameChange) async throws(Problem) {
+    /// - Returns: The names afterwards.
+    @discardableResult
+    func rename(_ change: NameChange) async throws -> NameCatalogue {
         try await permit { $0.owns(change) }
-        let outcome: NameChange.Outcome
-        do { outcome = try await node.rename(change) } catch { throw problem(of: error) }
-        switch outcome {
+        do {
+            return try await plant.change(by: change.author.name) { try Self.rename(change, in: &$0) }.plant.names
+        } catch let error as StoreError {
+            throw problem(of: error)
+        }
+    }
+
+    static func rename(_ change: NameChange, in draft: inout PlantDraft) throws(Problem) {
+        switch draft.rename(change) {
         case .done: return
         case .tooManyLabels(let device):
             throw .badRequest("\(device) would have more than \(NameLimits.labelsMax) labels: remove some first")

@@ -7,7 +7,7 @@ import Telemetry
 extension Handlers {
     func getRoles(_: Call) throws(Problem) -> Answer {
         let names = node.names
-        guard names.stamp != nil else { throw .namesUnread }
+        guard names.isKnown else { throw .namesUnread }
         var json = JSONWriter()
         json.array(names.roles.rules) { json, rule in
             json.object {

@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPTypes
+import Plant
 import Ports
 import Telemetry
 
@@ -46,12 +47,14 @@ extension Handlers {
             throw Problem.notFound("there is no such device: /devices lists the known ones")
         }
         try await permit { $0.has(new) }
-        if let refusal = try await asking({ () async throws(StoreError) in try await node.replace(old, by: new, remark)
-        }) {
-            throw Problem(kind: .conflict, detail: refusal)
+        let draft = try await plant.change(by: remark.by) { try $0.replace(old, by: new) }
+        if !draft.isDryRun, !draft.edits.isEmpty {
+            var entry = JournalEntry(.replacement, remark)
+            (entry.device, entry.link) = (old, new.text)
+            _ = try await node.add(entry)
         }
         var json = JSONWriter()
-        json.write(namesOf: new, in: node.names)
+        json.write(namesOf: new, in: draft.plant.names)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 }

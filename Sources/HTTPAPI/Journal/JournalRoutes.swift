@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPTypes
+import Plant
 import Ports
 import Telemetry
 
@@ -119,23 +120,35 @@ extension Handlers {
         .epoch..<max(.epoch, node.receiptTime().advanced(byMicroseconds: HTTPLimits.recordAheadMax))
     }
 
-    func added(_ entry: JournalEntry) async throws(Problem) -> Answer {
+    func added(_ entry: JournalEntry) async throws -> Answer {
         guard recordableTimes.contains(entry.span.lowerBound) else {
-            throw .badRequest("give a time after 1970 and at most a year ahead")
+            throw Problem.badRequest("give a time after 1970 and at most a year ahead")
         }
         try await permit { $0.owns(entry) }
         if let device = entry.device, node.names[device].isEmpty,
             try await asking({ () async throws(StoreError) in try await node.device(device) }) == nil
         {
-            throw .notFound("there is no such device: /devices lists the known ones")
+            throw Problem.notFound("there is no such device: /devices lists the known ones")
         }
-        guard let added = try await asking({ () async throws(StoreError) in try await node.add(entry) }) else {
+        guard let added = try await add(entry) else {
             throw Problem(
                 kind: .conflict, detail: "the journal holds \(JournalEntry.countMax) entries: delete unused devices")
         }
         var json = JSONWriter()
         json.write(added)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    /// Work holds alarms back, so it is a setting of the plant.
+    private func add(_ entry: JournalEntry) async throws -> JournalEntry? {
+        guard entry.kind == .work else {
+            return try await asking { () async throws(StoreError) in try await node.add(entry) }
+        }
+        guard plant.plant.facts.count(of: Work.kind).present < JournalEntry.countMax else { return nil }
+        var (work, random) = (Work(entry), SystemRandomNumberGenerator())
+        work.entry.id = JournalEntry.id(using: &random)
+        try await plant.change(by: entry.remark.by) { $0.set(work) }
+        return work.entry
     }
 
     /// A device's entries include those of its place and of the devices that it has replaced.
@@ -162,16 +175,20 @@ extension Handlers {
         return answer
     }
 
-    func withdraw(_ kind: JournalEntry.Kind, _ call: Call) async throws(Problem) -> Answer {
+    func withdraw(_ kind: JournalEntry.Kind, _ call: Call) async throws -> Answer {
         var query = JournalQuery(kind)
         query.id = String(call.parameter)
         guard let entry = try await asking({ () async throws(StoreError) in try await node.journal(query) }).first
         else {
-            throw .notFound("there is no such \(kind.rawValue), or it was taken back already")
+            throw Problem.notFound("there is no such \(kind.rawValue), or it was taken back already")
         }
         let author = try call.author(try call.query().text("by"))
         try await permit { $0.owns(entry) }
-        try await asking { () async throws(StoreError) in try await node.withdraw(entry, by: author) }
+        if kind == .work {
+            try await plant.change(by: author) { $0.withdraw(work: entry.id) }
+        } else {
+            try await asking { () async throws(StoreError) in try await node.withdraw(entry, by: author) }
+        }
         return Answer(.noContent)
     }
 }

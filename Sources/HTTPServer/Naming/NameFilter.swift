@@ -24,7 +24,7 @@ package struct NameFilter: Sendable {
         }
         selector = Selector(places: given("place").map { [Place($0)] }, labels: labels)
         if selector == Selector(), words.isEmpty { return nil }
-        guard names.stamp != nil else { throw .namesUnread }
+        guard names.isKnown else { throw .namesUnread }
     }
 
     /// Whether a device without any names can match, by its id or its metrics.

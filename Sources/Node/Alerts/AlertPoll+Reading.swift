@@ -1,4 +1,5 @@
 import Alerting
+import Plant
 import Ports
 import Telemetry
 
@@ -9,12 +10,12 @@ extension AlertPoll {
     ///   - givenUpAfter: Maximum age of a delivery that is still sent, in microseconds.
     ///   - typed: Adds their devices' metrics to silences.
     mutating func read(
-        from store: any Store, at now: Instant, names: NameCatalogue, targets: [String], givenUpAfter: Int64,
+        from store: any Store, at now: Instant, plant: PlantState, targets: [String], givenUpAfter: Int64,
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
-        mutes = try await store.mutes()
+        mutes = plant.mutes(at: .distantPast)
         shelvings = try await store.shelvings(at: now, limit: Node.shelvingsMax)
-        shelvings += try await store.journal(.work(at: now)).shelvings(at: now, names)
+        shelvings += plant.shelvings(at: now)
         let rows = Request.rowsMax
         faults = try await store.newFaults(limit: Request.faultsMax)
         if !targets.isEmpty {

@@ -4,6 +4,7 @@ import CoreMetrics
 import Detection
 import Logging
 import Pipeline
+import Plant
 import Platform
 import Ports
 import Telemetry
@@ -31,8 +32,7 @@ actor Alerts {
         var note: @Sendable (_ isWorking: Bool) -> Void
         var activeDevices: @Sendable () async -> Int
         var subscribe: @Sendable (any LiveSink) -> Void
-        var names: @Sendable () -> NameCatalogue
-        var limits: @Sendable () -> LimitIndex
+        var plant: any PlantService
         /// The address that acknowledges the alarm of a message, if the node can make one.
         var link: @Sendable (AlertDelivery) -> String?
         var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
@@ -203,7 +203,8 @@ actor Alerts {
     // MARK: Driving the core
 
     private func step(_ event: AlertCore.Event) {
-        (core.names, core.valueLimits) = (node.names(), node.limits())
+        let plant = node.plant.plant
+        (core.names, core.valueLimits) = (plant.names, plant.limitIndex)
         for effect in core.handle(event, now: node.clock.moment, at: node.clock.instant) {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))
@@ -262,7 +263,8 @@ actor Alerts {
         var look = AlertPoll(request)
         do {
             try await look.read(
-                from: node.store, at: node.clock.instant, names: node.names(), targets: poster.targets.map(\.id),
+                from: node.store, at: node.clock.instant, plant: node.plant.freshPlant(),
+                targets: poster.targets.map(\.id),
                 givenUpAfter: deliveriesSent
             ) { await typed($0) }
         } catch {

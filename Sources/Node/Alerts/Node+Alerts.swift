@@ -7,7 +7,7 @@ package import Ports
 import Synchronization
 import Telemetry
 
-/// This node's part in alerts and mutes.
+/// This node's part in alerts.
 extension Node {
     /// The owner of this slot sends alerts. While nodes disagree on the ring, two may send the same alerts with the
     /// same ids.
@@ -43,7 +43,7 @@ extension Node {
                     peerNews: { await self.peerNews($0) }, compose: { try? await self.compose($0, $1) },
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
-                    names: { self.names }, limits: { self.valueLimits }, link: { self.link(for: $0) },
+                    plant: plantKeeper, link: { self.link(for: $0) },
                     audience: telling.audience, storeGuard: storeGuard),
                 seed: random.next(), logger: logger)
             await alerts.run()
@@ -65,26 +65,6 @@ extension Node {
             statuses.reduce(0) { $0 + (owners.contains($1.key) ? $1.value.devices : 0) }
         }
         return others + (await scoring.whenLocal { $0.devicesCount } ?? 0)
-    }
-
-    // MARK: Mutes
-
-    package func mute(
-        _ scope: Mute.Scope, for length: Int64?, reason: String, by name: String
-    ) async throws(StoreError) -> Mute? {
-        let now = clock.instant
-        let mute = Mute(
-            scope: scope, since: now, until: length.map { now.advanced(byMicroseconds: $0) }, reason: reason)
-        return try await store.mute(mute, by: name) ? mute : nil
-    }
-
-    package func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool {
-        try await store.unmute(scope, by: name)
-    }
-
-    package func mutes() async throws(StoreError) -> [Mute] {
-        let now = clock.instant
-        return try await store.mutes().filter { $0.isInForce(at: now) }
     }
 
     // MARK: Fleet incidents in the live feed

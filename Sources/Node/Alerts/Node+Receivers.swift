@@ -1,4 +1,5 @@
 import Alerting
+import Plant
 import Platform
 package import Ports
 import Synchronization
@@ -27,7 +28,7 @@ extension Node {
         guard !alerting.targets.isEmpty, !alarms.isEmpty else { return alarms }
         let told = Dictionary(
             grouping: try await store.deliveries(of: alarms.flatMap { [$0.id] + $0.twins }), by: \.key.alert)
-        let (mutes, names, now) = (try await store.mutes(), names, clock.instant)
+        let (mutes, names, now) = (try await plantKeeper.freshPlant().mutes(at: .distantPast), names, clock.instant)
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
         let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
         var causes: [Alert] = []
@@ -53,13 +54,13 @@ extension Node {
 
     func link(for delivery: AlertDelivery) -> String? {
         guard !delivery.key.event.isEnd, let base = telling.publicURL, let priority = delivery.priority,
-            let key = watching.withLock({ $0.linkKey })
+            let key = linkKey.withLock({ $0 })
         else { return nil }
         return base + "/seen/" + LinkToken(delivery.key, priority).text(signedWith: key)
     }
 
     package func link(_ token: String) async throws(StoreError) -> SeenLink? {
-        guard let key = watching.withLock({ $0.linkKey }) else {
+        guard let key = linkKey.withLock({ $0 }) else {
             throw StoreError(.unavailable, "the key for links is not read yet")
         }
         return LinkToken(token, signedWith: key).flatMap { token in

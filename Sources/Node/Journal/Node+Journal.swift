@@ -2,13 +2,13 @@ import Core
 import Detection
 import Distributed
 import Pipeline
+import Plant
 import Platform
 package import Ports
 import Telemetry
 
 /// Keeps the journal, and acts on its entries. Any node does so through the store.
 extension Node {
-    private static let idBytes = 8
     private static let restudyPage = 5_000
     private static let adoptPatience = Duration.seconds(3)
     private static let retirePeriod = Duration.seconds(10)
@@ -19,7 +19,8 @@ extension Node {
 
     package func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         var entry = entry
-        entry.id = HexText.text(of: (0..<Self.idBytes).map { _ in UInt8.random(in: .min ... .max) })
+        var random = SystemRandomNumberGenerator()
+        entry.id = JournalEntry.id(using: &random)
         guard try await store.add(entry) else { return nil }
         try await restudy(after: entry)
         return entry
@@ -32,7 +33,7 @@ extension Node {
 
     /// The shelvings that planned work amounts to.
     func plannedWork(at now: Instant) async throws(StoreError) -> [Shelving] {
-        try await store.journal(.work(at: now)).shelvings(at: now, names)
+        try await plantKeeper.freshPlant().shelvings(at: now)
     }
 
     /// Has the owner of a struck series replace its detector by one that has seen only the readings that count.

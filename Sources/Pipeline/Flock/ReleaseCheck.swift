@@ -6,7 +6,7 @@ package import Transport
 /// Their hellos and their gossip are those of 0.3. Only their calls differ, so silence never counts against a node.
 package enum ReleaseCheck {
     /// What 0.1, 0.2 and 0.3 all call themselves.
-    static let ambiguousVersion = "0.1.0"
+    package static let ambiguousVersion = "0.1.0"
     /// The number of `Overview.report`, which came with 0.3 and changes nothing.
     static let tellingCall: UInt16 = 7
 

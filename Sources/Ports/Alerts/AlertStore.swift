@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// Stores alerts, operator actions, pending deliveries and mutes.
+/// Stores alerts, operator actions and pending deliveries.
 package protocol AlertStore: Sendable {
     /// Stores a change in one transaction. An existing alert is merged with its row (`Alert.joined`) and keeps its fate
     /// and operator actions; its `rev` increases if the priority or device count rises. An existing delivery has its
@@ -46,16 +46,6 @@ package protocol AlertStore: Sendable {
 
     /// The flock's key for signing links. The first proposal becomes the key.
     func linkKey(proposing key: String) async throws(StoreError) -> String
-
-    /// Adds a mute, or replaces the one with the same scope, and writes an audit row. Deletes expired mutes.
-    /// - Returns: false if there are too many mutes.
-    func mute(_ mute: Mute, by name: String) async throws(StoreError) -> Bool
-
-    /// - Returns: false if there is no such mute.
-    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool
-
-    /// All mutes, including expired ones, ordered by end time with open-ended mutes last.
-    func mutes() async throws(StoreError) -> [Mute]
 }
 
 /// Stores the faults of watched series: each time that a limit was broken or such a series fell silent
@@ -74,19 +64,6 @@ package protocol FaultStore: Sendable {
 
     /// Records that alarms have taken these faults. Each call also deletes a batch of expired ones.
     func markTaken(_ faults: [AnomalyEpisode], at time: Instant) async throws(StoreError)
-}
-
-/// Stores the alarm limits that operators set.
-package protocol LimitStore: Sendable {
-    /// All limits, ordered by id.
-    func limits() async throws(StoreError) -> [AlarmLimit]
-
-    /// Adds a limit, or replaces the one with the same id, and writes an audit row.
-    /// - Returns: false if there are too many limits.
-    func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool
-
-    /// - Returns: false if there is no such limit.
-    func removeLimit(_ id: String, by name: String) async throws(StoreError) -> Bool
 }
 
 /// Alert retention periods, shared by all stores.

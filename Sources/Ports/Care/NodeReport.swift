@@ -59,9 +59,6 @@ package protocol CareStore: Sendable {
     var continuity: (any ContinuityStore)? { get }
 
     func clocks() async throws(StoreError) -> StoreClocks
-
-    /// The ids among these that the audit shows an operator to have removed.
-    func removedLimits(among ids: [String]) async throws(StoreError) -> Set<String>
 }
 
 package struct StoreClocks: Hashable, Sendable {

@@ -54,6 +54,10 @@ package struct JournalEntry: Hashable, Sendable {
         id = ""
     }
 
+    package static func id(using random: inout some RandomNumberGenerator) -> String {
+        HexText.text(of: withUnsafeBytes(of: random.next()) { Array($0) })
+    }
+
     /// Its device, or else the devices of its place.
     package var selector: Selector {
         if let device { return Selector(devices: [GlobPattern(literal: device.text)]) }
@@ -81,10 +85,6 @@ package struct JournalQuery: Hashable, Sendable {
     package init(_ kinds: JournalEntry.Kind..., in range: Range<Instant>? = nil) {
         self.kinds = Set(kinds)
         if let range { (from, to) = (range.lowerBound, range.upperBound) }
-    }
-
-    package static func work(at now: Instant) -> JournalQuery {
-        JournalQuery(.work, in: now..<now.advanced(byMicroseconds: 1))
     }
 
     package func admits(_ entry: JournalEntry) -> Bool {

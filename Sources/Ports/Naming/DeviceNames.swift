@@ -33,7 +33,7 @@ package struct DeviceNames: Hashable, Sendable {
     package var successor: Succession? { notes[.successor].flatMap(Succession.init) }
 
     /// What a new sensor takes over. The rest describes the old sender.
-    var settings: [NameField: String] {
+    package var settings: [NameField: String] {
         let own = fields.compactMap { field, text in notes[field] == nil ? text.map { (field, $0) } : nil }
         return Dictionary(own) { first, _ in first }
     }

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// A node's copy of all names (docs/develop/decisions/0032).
+/// All names of the plant, in the form that serves each reading (docs/develop/decisions/0032).
 package struct NameCatalogue: Hashable, Sendable {
     package private(set) var devices = DeviceMap<DeviceNames>()
     package private(set) var places = DeviceMap<Place>()
@@ -13,8 +13,10 @@ package struct NameCatalogue: Hashable, Sendable {
     package private(set) var statesCount = 0
     /// The sum of the entries' digests. Equal catalogues have the same on every node.
     package private(set) var digest: UInt64 = 0
-    /// The state of the store that this copy has reached; nil until the store has answered once.
-    package private(set) var stamp: NameStamp?
+    /// The number of texts.
+    package private(set) var count = 0
+    /// False until the node has the plant from its disk, its store or a peer.
+    package private(set) var isKnown = false
 
     package init() {}
 
@@ -50,14 +52,16 @@ package struct NameCatalogue: Hashable, Sendable {
         }
     }
 
-    package func applying(_ entries: [NameEntry], reaching stamp: NameStamp) -> NameCatalogue {
+    package func applying(_ entries: [NameEntry]) -> NameCatalogue {
         var next = self
-        next.stamp = stamp
+        next.isKnown = true
         var rules = Dictionary(roles.rules.map { ([$0.devices.text, $0.metrics.text], $0) }) { first, _ in first }
         for entry in entries {
             var names = next.devices.removeValue(forKey: entry.device) ?? DeviceNames()
             let old = names.set(entry.field, to: entry.value.isEmpty ? nil : entry.value)
             next.digest &+= entry.digest &- NameEntry(entry.device, entry.field, old ?? "").digest
+            let growth = (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
+            next.count += growth
             switch entry.field {
             case .place: next.places[entry.device] = names.place.map(Place.init)
             case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
@@ -66,7 +70,7 @@ package struct NameCatalogue: Hashable, Sendable {
                 var own = next.formulas[entry.device] ?? [:]
                 own[metric] = Formula(entry.value)
                 next.formulas[entry.device] = own.isEmpty ? nil : own
-            case .state: next.statesCount += (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
+            case .state: next.statesCount += growth
             case .role(let metric), .presetRole(let metric):
                 next.roles.set(
                     chosen: names.text(.role(metric)).flatMap(SeriesRole.init),

@@ -7,23 +7,23 @@ package struct NameChange: Sendable {
         case person(String)
         /// The devices themselves. They change only what no person has set or removed.
         case discovery
+
+        package var name: String? { if case .person(let name) = self { name } else { nil } }
     }
 
     package enum Outcome: Hashable, Sendable {
         case done
         case tooManyLabels(DeviceID)
-        /// The store would hold more than `entriesMax`.
+        /// The plant would hold more than `entriesMax`.
         case full
     }
 
-    /// What a store writes for a change.
+    /// The entries that a change sets.
     package struct Plan: Sendable {
         package var outcome = Outcome.done
         package var entries: [NameEntry] = []
         /// How many more texts there are afterwards; negative if there are fewer.
         package var growth = 0
-        /// What to add to `NameStamp.digest`.
-        package var digest: UInt64 = 0
     }
 
     package let author: Author
@@ -31,8 +31,6 @@ package struct NameChange: Sendable {
     package var values: [DeviceID: [NameField: String]]
     /// The devices that lose every label that `values` does not give them.
     package var relabelled: Set<DeviceID> = []
-    /// Whether the store only checks the change.
-    package var isDryRun = false
     package var entriesMax = NameLimits.entriesMax
 
     package init(by author: Author, _ values: [DeviceID: [NameField: String]] = [:]) {
@@ -62,25 +60,10 @@ package struct NameChange: Sendable {
                 fields[field] = entry
                 plan.entries.append(entry)
                 plan.growth += (value.isEmpty ? 0 : 1) - (old.value.isEmpty ? 0 : 1)
-                plan.digest &+= entry.digest &- old.digest
             }
             let labels = fields.values.count { $0.field.isLabel && !$0.value.isEmpty }
             guard labels <= NameLimits.labelsMax else { return Plan(outcome: .tooManyLabels(device)) }
         }
         return plan
-    }
-
-    /// The audit row of a person's change; nil for discovery.
-    package func audit(of plan: Plan) -> (device: DeviceID?, reason: String)? {
-        guard case .person(let name) = author else { return nil }
-        let devices = Set(plan.entries.map(\.device))
-        guard devices.count == 1 else { return (nil, "\(name): changed the names of \(devices.count) devices") }
-        let changes = plan.entries.map { entry in
-            let field = entry.field.stored.field + (entry.field.metric.map { " of \($0)" } ?? "")
-            return entry.value.isEmpty ? "\(field) is removed" : "\(field) is \"\(entry.value)\""
-        }
-        let listed = changes.sorted().prefix(NameLimits.auditedMax)
-        let more = changes.count > listed.count ? " and \(changes.count - listed.count) more" : ""
-        return (devices.first, "\(name): \(listed.joined(separator: ", "))\(more)")
     }
 }

@@ -117,7 +117,7 @@ package struct NameEntry: Hashable, Sendable {
         self.isDiscovered = isDiscovered
     }
 
-    /// The entry's share of `NameStamp.digest`. The sum is stored: never change this hash.
+    /// The entry's share of `NameCatalogue.digest`. The sum is stored: never change this hash.
     package var digest: UInt64 {
         guard !value.isEmpty else { return 0 }
         let (metric, field) = field.stored
@@ -135,6 +135,4 @@ package enum NameLimits {
     package static let labelsMax = 32
     /// Maximum number of names, places, labels, units, roles and states in all. Every node holds them in memory.
     package static let entriesMax = 500_000
-    /// Maximum number of changed fields that an audit row spells out.
-    static let auditedMax = 8
 }

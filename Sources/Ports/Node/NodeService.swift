@@ -98,24 +98,9 @@ package protocol NodeService: ModelService, OperatorService, NameService, CareSe
     /// This node's copy of the limits, which needs no store.
     var valueLimits: LimitIndex { get }
 
-    /// Adds a limit, or replaces the one with the same id. It reaches all nodes within seconds.
-    /// - Returns: false if there are too many limits.
-    func put(_ limit: AlarmLimit, by name: String) async throws(StoreError) -> Bool
-
-    /// - Returns: false if there is no such limit.
-    func removeLimit(_ id: String, by name: String) async throws(StoreError) -> Bool
-
     /// Discards the baseline of a device, or of one of its metrics, after it was replaced, repaired or moved.
     /// - Returns: false if no node knows the device.
     func relearn(_ device: DeviceID, _ metric: Metric?, by name: String) async throws(StoreError) -> Bool
-
-    /// Mutes alerts in `scope` for `length` microseconds, or until unmuted. Replaces a mute with the same scope.
-    /// - Returns: nil if there are too many mutes.
-    func mute(_ scope: Mute.Scope, for length: Int64?, reason: String, by name: String) async throws(StoreError)
-        -> Mute?
-
-    /// - Returns: false if there is no such mute.
-    func unmute(_ scope: Mute.Scope, by name: String) async throws(StoreError) -> Bool
 
     /// The mutes in force, ordered by end time with open-ended mutes last.
     func mutes() async throws(StoreError) -> [Mute]

@@ -1,3 +1,3 @@
 /// The protocols that a store implements.
-package typealias Store = ReadingStore & PruneStore & KeepStore & SilenceStore & ModelStore & AlertStore & LimitStore
-    & FaultStore & NameStore & RecordStore & CareStore & SetupStore & JournalStore
+package typealias Store = ReadingStore & PruneStore & KeepStore & SilenceStore & ModelStore & AlertStore
+    & FaultStore & RecordStore & CareStore & PlantHolding & JournalStore

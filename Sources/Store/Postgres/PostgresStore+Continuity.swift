@@ -5,6 +5,7 @@ import Telemetry
 
 extension PostgresStore: ContinuingStore {
     package var continuity: (any ContinuityStore)? { SQLContinuity(self) }
+    package var plant: any PlantStore { SQLPlant(self) }
 
     func forgetCaches() {
         stepsCount.add(1, ordering: .relaxed)

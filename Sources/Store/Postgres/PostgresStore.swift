@@ -9,8 +9,8 @@ package import Telemetry
 ///
 /// Each workload has its own connection and thread, so that none blocks another: commits, flushes of `latest`, upkeep
 /// (deletions, migrations, models), history, anomalies, the pruner, and all other reads.
-package final class PostgresStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, RecordStore,
-    CareStore, SetupStore, JournalStore
+package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultStore, RecordStore,
+    CareStore, PlantHolding, JournalStore
 {
     private struct State {
         var opened: PostgresOpening.Opened?

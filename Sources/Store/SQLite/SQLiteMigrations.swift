@@ -290,6 +290,6 @@ enum SQLiteMigrations {
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition,
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
         LimitTable.states, ReadingTables.addition, SetupTable.addition, JournalTable.addition(.sqlite),
-        StoreProof.addition(.sqlite), ImportTable.addition(.sqlite),
+        StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
     ]
 }

@@ -4,6 +4,7 @@ import Telemetry
 
 extension SQLiteStore: ContinuingStore {
     package var continuity: (any ContinuityStore)? { SQLContinuity(self) }
+    package var plant: any PlantStore { SQLPlant(self) }
 
     /// A file is restored only while no node has it open, so the caches are younger than any step back.
     func forgetCaches() {}

@@ -9,8 +9,8 @@ package import Telemetry
 ///
 /// One connection writes and a few read. Write-ahead logging keeps them from blocking each other, and
 /// `synchronous=FULL` makes commits durable. `FairWriteLock` serializes the writes of different nodes.
-package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, LimitStore, FaultStore, NameStore, RecordStore,
-    CareStore, SetupStore, JournalStore
+package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStore, RecordStore,
+    CareStore, PlantHolding, JournalStore
 {
     private struct State {
         var readers: SQLiteReaders?

@@ -11,6 +11,7 @@ import Node
 import Pipeline
 import Platform
 import Ports
+import SQL
 import ServiceLifecycle
 import Store
 import Telemetry
@@ -48,12 +49,12 @@ enum NodeAssembly {
             settings: nodeSettings(settings, at: neighbourhood, version: version), log: log, store: store,
             incarnation: incarnation, neighbourhood: neighbourhood, scheduling: scheduling, telling: telling,
             logger: logger)
-        let setup = SetupAssembly.book(
-            settings, store: store, receivers: receivers, broker: inputs.broker, logger: logger)
+        let setup = SetupAssembly.book(settings, plant: node.plantKeeper, receivers: receivers, broker: inputs.broker)
         let door = try HTTPAssembly.door(
             settings, setup: setup, modbus: inputs.modbus, store: store, witness: node.storeGuard?.witness,
             logger: logger)
-        let http = try HTTPAPI(node: node, settings: door.settings, metrics: metrics, logger: logger)
+        let http = try HTTPAPI(
+            node: node, plant: node.plantKeeper, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)
         let fetching = SourceService(
             inputs.sources + [http.sink.namesakes], node: node, store: store, sink: http.sink, setup: setup,
@@ -97,6 +98,7 @@ enum NodeAssembly {
             name: settings.name, httpAddress: "\(http)", gossipAddress: "\(neighbourhood.address)",
             version: version, inactiveAfter: settings.inactiveAfter)
         node.dataDirectory = settings.dataDirectory
+        node.setupFacts = ReleasedSetup.facts
         node.acceptAfter = settings.acceptAfter
         node.wallClock = LocalClock(settings.timeZone)
         node.limits.backlogReadingsMax = backlogReadingsMax

@@ -1,5 +1,5 @@
 import Foundation
-import Logging
+import Plant
 import Platform
 import Ports
 import Setup
@@ -10,15 +10,9 @@ enum SetupAssembly {
     private static let secretBytesMax = 1_024
 
     static func book(
-        _ settings: NodeSettings, store: any SetupStore, receivers: any ReceiverControl, broker: any BrokerControl,
-        logger: Logger
-    )
-        -> SetupBook
-    {
-        SetupBook(
-            store: store, receivers: receivers, broker: broker, keys: keys(settings),
-            path: settings.dataDirectory + "/setup",
-            logger: logger)
+        _ settings: NodeSettings, plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl
+    ) -> SetupBook {
+        SetupBook(plant: plant, receivers: receivers, broker: broker, keys: keys(settings))
     }
 
     /// Nodes on several machines share the cluster key. Those of one machine may have none, and share a file instead.

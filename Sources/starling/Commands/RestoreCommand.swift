@@ -10,8 +10,8 @@ struct RestoreCommand: AsyncParsableCommand {
         abstract: "Puts a backup into a store of the same kind.",
         discussion: """
             No node may use the store meanwhile. A PostgreSQL database must be empty, and needs pg_restore and psql. \
-            The command never deletes data. At their start, nodes repeat the deletions that people made after the \
-            backup. To get that data back, first remove the folder 'deletions' from every data folder.
+            The command never deletes data. At their start, nodes repeat the deletions and settings that people made after \
+            the backup. To prevent that, first remove the folder 'deeds' and the file 'plant' from every data folder.
 
             Examples:
               sudo systemctl stop starling && sudo starling restore starling.backup --replace
@@ -49,7 +49,7 @@ struct RestoreCommand: AsyncParsableCommand {
         }
         StandardOutput.put("\(file) is restored. Start the nodes.")
         StandardOutput.put(
-            "They repeat the deletions made since the backup, unless you first remove 'deletions' from their data folders."
+            "They repeat later deletions and settings, unless you first remove 'deeds' and 'plant' from their data folders."
         )
     }
 }

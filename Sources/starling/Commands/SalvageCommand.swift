@@ -26,6 +26,8 @@ struct SalvageCommand: AsyncParsableCommand {
     /// What a person loses with the tables that hold more than bookkeeping.
     private static let contents: [String: String] = [
         "limits": "value limits; nodes set them again from their copies", "device_names": "names, places and units",
+        "plant_facts": "settings; nodes set them again from their copies", "plant_changes": "the list of changes",
+        "plant_edits": "earlier values of settings",
         "alerts": "alarms", "deliveries": "what receivers were told", "mutes": "mutes", "audit": "the audit log",
         "models": "trained models; nodes train new ones", "latest": "last values and what is usual",
         "silences": "past silences", "setup": "people, keys and receivers; nodes set them again from their copies",

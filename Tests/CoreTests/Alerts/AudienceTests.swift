@@ -72,7 +72,7 @@ import Testing
     func aRuleAdmitsOrHoldsBack(rule: String, offsetHours: Int64, isSent: Bool) {
         var bench = Self.sender(rule, offsetHours: offsetHours)
         let place = NameEntry(DeviceID(unchecked: "tank 1"), .place, "Barn/North")
-        bench.core.names = NameCatalogue().applying([place], reaching: NameStamp(revision: 1, digest: 1))
+        bench.core.names = NameCatalogue().applying([place])
         bench.give(.heard([AlertBench.episode("tank 1", 0)]))
         #expect(Self.run(&bench, for: 60).contains { $0.key.target == "p" } == isSent)
     }

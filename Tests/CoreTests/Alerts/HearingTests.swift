@@ -11,7 +11,7 @@ import Testing
         [
             NameEntry(device, .name, "Milk tank"), NameEntry(device, .place, "Barn/North"),
             NameEntry(device, .predecessor, "1 old"),
-        ], reaching: NameStamp(revision: 1, digest: 0))
+        ])
 
     private static let cases: [([String], [String])] = [
         (["only device Milk tank"], []), (["only device old"], []), (["only type t"], []), (["only place barn"], []),

@@ -196,7 +196,7 @@ import Upkeep
             BodyText(bench.answerPosts()).text.contains("gives 62 % less than its 10 peers: 380, where they have 1000")
         )
         #expect(bench.core.peerAlarms(of: .labelled) == [alarm] && bench.core.peerAlarms(of: .family) == [])
-        bench.core.names = NameCatalogue().applying([], reaching: NameStamp(revision: 1, digest: 0))
+        bench.core.names = NameCatalogue().applying([])
         bench.answerLook()
         bench.wait(31)
         bench.answerLook()

@@ -11,7 +11,7 @@ import Testing
         succession.isTakenOver = hasReported
         let entry = NameEntry(silence.series.device, .successor, succession.text)
         #expect(
-            NameCatalogue().applying([entry], reaching: NameStamp(revision: 1, digest: 1)).expects(silence)
+            NameCatalogue().applying([entry]).expects(silence)
                 == hasReported)
     }
 

@@ -19,7 +19,7 @@ struct DerivedTests {
         init() throws {
             let sum = try #require(Formula(.sum, of: [series("a").metric, series("b").metric]))
             let entry = NameEntry(SlotBench.device, .formula(series("sum").metric), sum.text)
-            names = NameCatalogue().applying([entry], reaching: NameStamp(revision: 1, digest: 0))
+            names = NameCatalogue().applying([entry])
             let model = try #require(owner.models.model(for: SlotBench.metric))
             for name in ["a", "b", "c", "sum"] { owner.models.activate(model, for: series(name).metric) }
             owner.open()

@@ -1,5 +1,6 @@
 import Alerting
 import Logging
+import PlantKit
 import Platform
 import Ports
 import Synchronization
@@ -24,7 +25,7 @@ import Testing
             activeDevices: {
                 for await _ in examined {}
                 return 700
-            }, subscribe: { _ in }, names: { NameCatalogue() }, limits: { LimitIndex() }, link: { _ in nil },
+            }, subscribe: { _ in }, plant: BareNode(store.plant), link: { _ in nil },
             audience: { ([], []) })
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let alerts = Alerts(settings: settings, poster: NodeTests.Receiver(), node: node, seed: 1, logger: logger)

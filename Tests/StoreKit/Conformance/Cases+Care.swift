@@ -1,3 +1,4 @@
+import PlantKit
 import Ports
 import Telemetry
 import Testing
@@ -121,6 +122,7 @@ extension ConformanceCase {
             _ = try await store.put(limit, by: "anna (the key)")
         }
         _ = try await store.removeLimit("goes", by: "anna (the key)")
-        #expect(try await store.removedLimits(among: ["stays", "goes", "unknown"]) == ["goes"])
+        #expect(
+            try await store.plant.news(after: 0).1.facts.filter { $0.value.isRemoved }.map(\.key.subject) == ["goes"])
     }
 }

@@ -1,4 +1,6 @@
 import Core
+import Plant
+import PlantKit
 import Ports
 import Telemetry
 import Testing
@@ -26,33 +28,35 @@ extension ConformanceCase {
     }
 
     /// Also checks that following gives the same as reading everything, and that the stored digest is right.
-    private static func catalogue(_ store: any Store, from known: NameCatalogue = NameCatalogue()) async throws
-        -> NameCatalogue
-    {
-        let next = try await store.updated(known)
-        #expect(try await store.updated(NameCatalogue()) == next)
-        #expect(next.digest == next.stamp?.digest)
-        return next
+    private static func catalogue(_ store: any Store, from node: BareNode? = nil) async throws -> NameCatalogue {
+        let (head, whole) = try await store.plant.news(after: 0)
+        let next = try await (node ?? BareNode(store.plant)).freshPlant()
+        #expect(PlantState(whole.facts).names == next.names && next.facts.digest == head.digest)
+        return next.names
     }
 
     private static func namesFollowed(_ store: any Store) async throws {
         let (metric, key) = (Metric(unchecked: "t"), LabelKey(unchecked: "line"))
         try await name(store, [.name: "خزان", .place: "Hall 1", .label(key): "007", .unit(metric): "°C"])
-        let first = try await catalogue(store)
+        let node = BareNode(store.plant)
+        let first = try await catalogue(store, from: node)
         #expect(first[tank].name == "خزان" && first[tank].labels == [key: "007"])
         #expect(first[tank].metrics[metric]?.unit == "°C")
         for _ in 0..<2 { try await name(store, [.name: "خزان", .place: ""]) }
-        #expect(try await store.names(after: 1) == [NameEntry(tank, .place, "")])
-        #expect(try await catalogue(store, from: first)[tank].place == nil)
+        #expect(try await store.plant.news(after: 1).1.facts.map { NameEntry($0) } == [NameEntry(tank, .place, "")])
+        #expect(try await catalogue(store, from: node)[tank].place == nil)
         let audit = try await store.audit(limit: 9)
         #expect(audit.map(\.decision) == [.name, .name] && audit.first?.reason == "anna: place is removed")
         // A node is ahead of the store after a backup was restored.
-        let ahead = first.applying([NameEntry(tank, .name, "lost")], reaching: NameStamp(revision: 9, digest: 9))
-        #expect(try await catalogue(store, from: ahead)[tank].name == "خزان")
+        var ahead = node.disk
+        let lost = NameEntry(tank, .name, "lost")
+        (ahead.facts, ahead.sequence) = (ahead.facts + [Fact(lost.key, lost.factValue, version: .max)], 9)
+        try await BareNode(store.plant, disk: ahead).freshPlant()
+        #expect(try await catalogue(store, from: node)[tank].name == "lost")
         try await name(store, [:]) { change in
             for number in 0..<5_001 { change.values[DeviceID(unchecked: "\(number)")] = [.name: "n"] }
         }
-        #expect(try await catalogue(store, from: first).devices.count == 5_002)
+        #expect(try await catalogue(store, from: node).devices.count == 5_002)
     }
 
     private static func namesDiscovered(_ store: any Store) async throws {
@@ -66,29 +70,34 @@ extension ConformanceCase {
 
     private static func namesRefused(_ store: any Store) async throws {
         try await name(store, [.name: "a"])
-        let before = try await catalogue(store)
+        let node = BareNode(store.plant)
+        let before = try await catalogue(store, from: node)
         var fields: [NameField: String] = [.name: "b"]
         for number in 0...NameLimits.labelsMax { fields[.label(LabelKey(unchecked: "\(number)"))] = "x" }
         #expect(try await name(store, fields) == .tooManyLabels(tank))
         #expect(try await name(store, [.place: "p"]) { $0.entriesMax = 1 } == .full)
-        #expect(try await name(store, [.place: "p"]) { $0.isDryRun = true } == .done)
+        try await node.edit {
+            $0.set(NameEntry(tank, .place, "p"))
+            $0.isDryRun = true
+        }
         #expect(try await catalogue(store) == before)
         #expect(try await name(store, [.name: "", .place: "p"]) { $0.entriesMax = 1 } == .done)
-        #expect(try await store.names(after: 0) == [NameEntry(tank, .place, "p")])
-        #expect(try await catalogue(store, from: before)[tank].name == nil)
+        #expect(try await catalogue(store).entries == [NameEntry(tank, .place, "p")])
+        #expect(try await catalogue(store, from: node)[tank].name == nil)
     }
 
     private static func namesDeleted(_ store: any Store) async throws {
         let series = ["deleted", "pruned", "kept"].map { Make.series($0) }
         try await store.append(series.map { Make.reading($0, 0) })
         for device in series.map(\.device) + [tank] { try await name(store, [.name: "n"], of: device) }
-        let before = try await catalogue(store)
+        let node = BareNode(store.plant)
+        try await node.freshPlant()
         _ = try await store.delete(series[0].device)
         _ = try await store.delete(tank, isKnown: true)
         let silent = try await store.silentDevices(heardThrough: .distantFuture, limit: 9)
         let token = try await store.elect("n0")
         _ = try await store.delete(silent.filter { $0.device == series[1].device }, reason: "silent", token)
-        #expect(try await catalogue(store, from: before).devices.map(\.key) == [series[2].device])
+        #expect(try await catalogue(store, from: node).devices.map(\.key) == [series[2].device])
     }
 
     private static func selected(_ store: any Store) async throws {

@@ -60,5 +60,5 @@ struct ConformanceCase: Sendable, CustomTestStringConvertible {
         + models + naming
         + concurrency + elections + runs + silent + pruned + retention + silences + alerts + alarms + reach + mutes
         + names
-        + mqtt + setup + care + spans + journal + imports
+        + mqtt + plant + care + spans + journal + imports
 }

@@ -13,6 +13,7 @@ enum PostgresMigrations {
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
         "faults", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
+        "plant_head", "plant_facts", "plant_changes", "plant_edits", "released_writes",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -281,6 +282,6 @@ enum PostgresMigrations {
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLDialect.postgres.faultTables,
         JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states, SetupTable.addition,
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
-        ImportTable.addition(.postgres),
+        ImportTable.addition(.postgres), PlantSchema.addition(.postgres),
     ]
 }

@@ -30,7 +30,9 @@ struct ReadingInserts {
         self.connection = connection
         self.reasons = reasons
         one = try connection.statement(Self.oneSQL)
-        let hasTriggers = try connection.int64("SELECT COUNT(*) FROM sqlite_master WHERE type = 'trigger'") != 0
+        let hasTriggers =
+            try connection.int64("SELECT COUNT(*) FROM sqlite_master WHERE type = 'trigger' AND tbl_name = 'readings'")
+            != 0
         many = hasTriggers ? nil : try connection.statement(Self.manySQL)
     }
 

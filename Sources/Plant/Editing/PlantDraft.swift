@@ -1,0 +1,64 @@
+package import Ports
+package import Telemetry
+
+/// Why a change was not made. The words say what to do next.
+package enum PlantRefusal: Error, Hashable, Sendable {
+    case unknown(String)
+    case conflict(String)
+}
+
+/// A change in the making. Its `plant` shows each edit at once, and nobody else sees any before all are stored.
+package struct PlantDraft: Sendable {
+    package let before: PlantState
+    package private(set) var plant: PlantState
+    /// Nil for what has no history: announcements, sessions and seals.
+    package let author: String?
+    package let time: Instant
+    /// Whether nodes of 0.3 are in the flock.
+    package let hasOlderNodes: Bool
+    /// See `PlantChange`.
+    package var since: Instant
+    package var reason = ""
+    var undoes: PlantChange.ID?
+    package var isDryRun = false
+    /// Whether the edit has checked the author's rights itself, because it reaches further than they could by hand.
+    package var isVouchedFor = false
+    private var touched: Set<FactKey> = []
+
+    package init(of plant: PlantState, by author: String?, at time: Instant, hasOlderNodes: Bool = false) {
+        (before, self.plant, self.author) = (plant, plant, author)
+        (self.time, since, self.hasOlderNodes) = (time, time, hasOlderNodes)
+    }
+
+    package mutating func set(_ setting: some PlantSetting) { set([setting.key: setting.factValue]) }
+
+    /// - Returns: false if there is no such setting.
+    @discardableResult
+    package mutating func remove(_ key: FactKey) -> Bool {
+        defer { set([key: .removed]) }
+        return !plant[key].isRemoved
+    }
+
+    package mutating func set(_ values: [FactKey: FactValue]) {
+        let facts = values.compactMap { plant[$0.key] == $0.value ? nil : plant.successor(of: $0.key, $0.value) }
+        touched.formUnion(facts.map(\.key))
+        plant.merge(facts)
+    }
+
+    /// In no order.
+    package var edits: [PlantChange.Edit] {
+        keys.map { PlantChange.Edit($0, from: before[$0].withoutSecret, to: plant[$0].withoutSecret) }
+    }
+
+    var keys: [FactKey] { touched.filter { before[$0] != plant[$0] } }
+
+    /// What to store, as the change with this id.
+    package func parcel(as id: PlantChange.ID) -> PlantParcel {
+        let facts = keys.map { before.successor(of: $0, plant[$0], atLeast: author == nil ? 0 : id) }
+        guard let author, !facts.isEmpty else { return PlantParcel(facts) }
+        var change = PlantChange(id, at: time, by: author)
+        (change.since, change.reason, change.undoes) = (since, reason, undoes)
+        change.edits = edits.filter { $0.key != .origin }
+        return PlantParcel(facts, changes: [change])
+    }
+}

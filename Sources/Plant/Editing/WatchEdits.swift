@@ -1,0 +1,55 @@
+package import Ports
+package import Telemetry
+
+/// The edits of names, limits, mutes and work.
+extension PlantDraft {
+    /// A node of 0.3 reads no more limits than these.
+    private static let olderLimitsMax = 1_000
+
+    /// Edits nothing unless the outcome is `done`.
+    package mutating func rename(_ change: NameChange) -> NameChange.Outcome {
+        var change = change
+        if change.author == .discovery, let places = PlaceTree(ifMovedIn: plant) {
+            for (device, fields) in change.values { change.values[device]?[.place] = fields[.place].map(places.today) }
+        }
+        let known = change.devices.flatMap { plant.facts.all(of: NameEntry.kind, about: $0.text) }
+        let plan = change.plan(over: known.compactMap { NameEntry($0) })
+        guard plan.growth <= 0 || plant.names.count <= change.entriesMax - plan.growth else { return .full }
+        set(Dictionary(plan.entries.map { ($0.key, $0.factValue) }) { $1 })
+        return plan.outcome
+    }
+
+    package mutating func put(_ limit: AlarmLimit) throws(PlantRefusal) {
+        let count = plant.facts.count(of: AlarmLimit.kind).present
+        guard plant.limit(limit.id) != nil || count < (hasOlderNodes ? Self.olderLimitsMax : AlarmLimit.countMax) else {
+            throw .conflict(
+                "there are \(count) limits already: remove some" + (hasOlderNodes ? ", or upgrade all nodes" : ""))
+        }
+        set(limit)
+    }
+
+    /// Replaces the mute of the same scope, and removes those that are over.
+    /// - Returns: false if there are too many.
+    package mutating func put(_ mute: Mute) -> Bool {
+        let all = plant.mutes.values
+        guard all.count(where: { $0.isInForce(at: mute.since) }) < Mute.countMax else { return false }
+        for old in all where !old.isInForce(at: mute.since) { remove(old.key) }
+        set(mute)
+        return true
+    }
+
+    /// The work stays on record, with its first withdrawal.
+    package mutating func withdraw(work id: String) {
+        guard var work = Work(plant.facts[FactKey(Work.kind, id)]), work.entry.withdrawal == nil else { return }
+        work.entry.withdrawal = Alarm.Remark(by: author ?? "", at: time, note: "")
+        set(work)
+    }
+}
+
+extension PlantService {
+    package func apply(_ names: NameChange) async throws -> NameChange.Outcome {
+        var outcome = NameChange.Outcome.done
+        try await change(by: names.author.name) { outcome = $0.rename(names) }
+        return outcome
+    }
+}

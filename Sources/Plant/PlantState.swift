@@ -1,0 +1,98 @@
+package import Ports
+package import Telemetry
+
+/// All that holds in the plant: the facts, and the forms in which a node reads them often (docs/develop/decisions/0064).
+package struct PlantState: Sendable {
+    package private(set) var facts = FactTable()
+    package private(set) var names = NameCatalogue()
+    package private(set) var limitIndex = LimitIndex()
+    private var limitsByID: [String: AlarmLimit] = [:]
+    private(set) var mutes: [FactKey: Mute] = [:]
+    private var work: [String: JournalEntry] = [:]
+    /// How many devices have each path, as it is spelled.
+    private(set) var paths: [String: Int] = [:]
+
+    /// The plant of a node that has heard of it from nowhere yet.
+    package init() {}
+
+    package init(_ facts: [Fact]) { merge(facts) }
+
+    package var isKnown: Bool { names.isKnown }
+
+    package subscript(key: FactKey) -> FactValue { facts[key]?.value ?? .removed }
+
+    /// Ordered by key.
+    package func all<Setting: PlantSetting>(_: Setting.Type) -> [Setting] {
+        facts.all(of: Setting.kind).filter { !$0.value.isRemoved }.sorted { $0.key < $1.key }.compactMap { Setting($0) }
+    }
+
+    package func limit(_ id: String) -> AlarmLimit? { limitsByID[id] }
+    package var limits: [AlarmLimit] { limitsByID.keys.sorted().compactMap(limit) }
+
+    /// Ordered by their end, with the endless ones last.
+    package func mutes(at time: Instant) -> [Mute] {
+        mutes.values.filter { $0.isInForce(at: time) }.sorted {
+            ($0.until ?? .distantFuture, $0.key) < ($1.until ?? .distantFuture, $1.key)
+        }
+    }
+
+    /// What planned work holds back at this time.
+    package func shelvings(at time: Instant) -> [Shelving] {
+        work.values.filter { $0.span.contains(time) }.sorted { $0.id < $1.id }.shelvings(at: time, names)
+    }
+
+    /// The plant before some changes, without its secrets. What senders have announced has no history, and stays.
+    /// - Parameter changes: All since that time, newest first.
+    package func before(_ changes: [PlantChange]) -> PlantState {
+        var past = self
+        let oldest = Dictionary(changes.flatMap(\.edits).map { ($0.key, $0.old) }) { $1 }
+        past.merge(oldest.map { successor(of: $0.key, $0.value) })
+        return past
+    }
+
+    func successor(of key: FactKey, _ value: FactValue, atLeast version: Int64 = 0) -> Fact {
+        Fact(key, value, after: facts[key], atLeast: version)
+    }
+
+    /// - Returns: The facts that were news.
+    @discardableResult
+    package mutating func merge(_ offered: [Fact]) -> [Fact] {
+        let sweep = facts[.sweep]
+        let news = facts.merge(offered)
+        if facts[.sweep] != sweep, isKnown { facts.forgetRemoved(of: NameEntry.kind) }
+        var entries: [NameEntry] = []
+        for fact in news {
+            switch fact.key.kind {
+            case NameEntry.kind: if let entry = NameEntry(fact.key, fact.value) { entries.append(entry) }
+            case AlarmLimit.kind: set(AlarmLimit(fact), as: fact.key.subject)
+            case Mute.kind: mutes[fact.key] = Mute(fact)
+            case Work.kind: work[fact.key.subject] = Work(fact).flatMap { $0.entry.withdrawal == nil ? $0.entry : nil }
+            default: break
+            }
+        }
+        if !entries.isEmpty || !isKnown { take(entries) }
+        return news
+    }
+
+    private mutating func set(_ limit: AlarmLimit?, as id: String) {
+        if let old = exchange(&limitsByID[id], with: limit) { limitIndex.remove(old) }
+        if let limit { limitIndex.add(limit) }
+    }
+
+    private mutating func take(_ entries: [NameEntry]) {
+        let old = names
+        names = old.applying(entries)
+        limitIndex.places = names.places
+        for device in Set(entries.filter { $0.field == .place }.map(\.device)) {
+            if let path = old[device].place { paths[path] = paths[path].flatMap { $0 > 1 ? $0 - 1 : nil } }
+            if let path = names[device].place { paths[path, default: 0] += 1 }
+        }
+    }
+}
+
+extension Fact {
+    /// A fact that outdates `old`. Without a `version` it does so by the least, and yields to any person's change of `old`.
+    package init(_ key: FactKey, _ value: FactValue, after old: Fact?, atLeast version: Int64 = 0) {
+        self.init(key, value, version: max(version, min(old?.version ?? 0, .max - 1) + 1))
+    }
+}

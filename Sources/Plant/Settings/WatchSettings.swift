@@ -1,0 +1,103 @@
+package import Ports
+package import Telemetry
+
+extension NameEntry: PlantSetting {
+    package static let kind = "name"
+
+    package var key: FactKey {
+        let (metric, field) = field.stored
+        return FactKey(Self.kind, device.text, metric: metric, field: field)
+    }
+
+    /// A text that a person has removed stays as an empty one, so that no announcement brings it back.
+    package var factValue: FactValue { FactValue([(isDiscovered ? "announced" : "text", value)]) }
+
+    /// A removed value gives an entry without a text.
+    package init?(_ key: FactKey, _ value: FactValue) {
+        guard let field = NameField(metric: key.metric, field: key.field) else { return nil }
+        let member = value.members.first
+        self.init(DeviceID(unchecked: key.subject), field, member?.text ?? "", isDiscovered: member?.name != "text")
+    }
+}
+
+extension AlarmLimit: PlantSetting {
+    package static let kind = "limit"
+
+    package var key: FactKey { FactKey(Self.kind, id) }
+
+    package var factValue: FactValue {
+        let members: [(String, String?)] = [
+            ("type", metric.text), ("devices", devices.text), ("place", place), ("low", low?.description),
+            ("high", high?.description), ("hysteresis", hysteresis?.description), ("patience", "\(patience)"),
+            ("priority", priority.name),
+        ]
+        return FactValue(members + states.map { ("is", $0) })
+    }
+
+    package init?(_ key: FactKey, _ value: FactValue) {
+        guard let metric = value["type"].flatMap({ Metric($0) }) else { return nil }
+        let priority = value["priority"]
+        self.init(
+            id: key.subject, metric: metric, devices: GlobPattern(escaped: value["devices"] ?? "*"),
+            place: value["place"], low: value.number("low"), high: value.number("high"), states: value.list("is"),
+            hysteresis: value.number("hysteresis"), patience: value.whole("patience") ?? Self.patienceUsual,
+            priority: AlarmPriority.allCases.first { $0.name == priority } ?? .medium)
+    }
+}
+
+extension Mute.Scope {
+    package var key: FactKey { FactKey(Mute.kind, device?.text ?? "", metric: metric?.text ?? "") }
+
+    init(_ key: FactKey) { self.init(device: DeviceID(key.subject), metric: Metric(key.metric)) }
+}
+
+extension Mute: PlantSetting {
+    package static let kind = "mute"
+
+    package var key: FactKey { scope.key }
+
+    package var factValue: FactValue {
+        FactValue([("since", since.member), ("until", until?.member), ("reason", reason)])
+    }
+
+    package init?(_ key: FactKey, _ value: FactValue) {
+        guard let since = value.time("since") else { return nil }
+        self.init(scope: Scope(key), since: since, until: value.time("until"), reason: value["reason"] ?? "")
+    }
+}
+
+/// Planned work. The journal shows it among its other entries.
+package struct Work: PlantSetting {
+    package static let kind = "work"
+
+    package var entry: JournalEntry
+
+    package init(_ entry: JournalEntry) { self.entry = entry }
+
+    package var key: FactKey { FactKey(Self.kind, entry.id) }
+
+    package var factValue: FactValue {
+        FactValue([
+            ("device_id", entry.device?.text), ("place", entry.place), ("from", entry.span.lowerBound.member),
+            ("until", entry.span.upperBound.member), ("by", entry.remark.by), ("written", entry.remark.at.member),
+            ("note", entry.remark.note), ("withdrawn_by", entry.withdrawal?.by),
+            ("withdrawn", entry.withdrawal?.at.member),
+        ])
+    }
+
+    package init?(_ key: FactKey, _ value: FactValue) {
+        guard let from = value.time("from"), let until = value.time("until"), let written = value.time("written")
+        else { return nil }
+        entry = JournalEntry(.work, Alarm.Remark(by: value["by"] ?? "", at: written, note: value["note"] ?? ""))
+        (entry.id, entry.place, entry.span) = (key.subject, value["place"], from..<max(from, until))
+        entry.device = value["device_id"].map(DeviceID.init(unchecked:))
+        entry.withdrawal = value.time("withdrawn").map {
+            Alarm.Remark(by: value["withdrawn_by"] ?? "", at: $0, note: "")
+        }
+    }
+}
+
+extension Instant {
+    /// The text that `FactValue.time` reads.
+    package var member: String { "\(microseconds)" }
+}

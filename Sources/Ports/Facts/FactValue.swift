@@ -1,0 +1,76 @@
+package import Telemetry
+
+/// The members of a setting, each on a line `name=text`. A list repeats its name.
+package struct FactValue: ByteText {
+    package typealias Member = (name: String, text: String)
+
+    package let text: String
+
+    package static let removed = FactValue(unchecked: "")
+    /// The member that no history keeps.
+    package static let secret = "secret"
+
+    private static let feed = UInt8(ascii: "\n")
+    private static let backslash = UInt8(ascii: "\\")
+    /// The bytes that are written as a backslash and a letter. PostgreSQL stores no NUL.
+    private static let escapes: [(byte: UInt8, letter: UInt8)] = [
+        (feed, UInt8(ascii: "n")), (0, UInt8(ascii: "0")), (backslash, backslash),
+    ]
+
+    package init(unchecked text: String) { self.text = text }
+
+    /// Leaves out the members without a text.
+    package init(_ members: [(name: String, text: String?)]) {
+        var bytes: [UInt8] = []
+        for case (let name, let text?) in members {
+            if !bytes.isEmpty { bytes.append(Self.feed) }
+            bytes += name.utf8
+            bytes.append(UInt8(ascii: "="))
+            for byte in text.utf8 {
+                let letter = Self.escapes.first { $0.byte == byte }?.letter
+                if letter != nil { bytes.append(Self.backslash) }
+                bytes.append(letter ?? byte)
+            }
+        }
+        text = String(decoding: bytes, as: UTF8.self)
+    }
+
+    package var isRemoved: Bool { text.isEmpty }
+
+    package var members: [Member] {
+        var members: [Member] = []
+        var (name, bytes, isEscaped): (String?, [UInt8], Bool) = (nil, [], false)
+        bytes.reserveCapacity(text.utf8.count)
+        func taken() -> String {
+            defer { bytes.removeAll(keepingCapacity: true) }
+            return String(decoding: bytes, as: UTF8.self)
+        }
+        for byte in text.utf8 {
+            if exchange(&isEscaped, with: false) {
+                bytes.append(Self.escapes.first { $0.letter == byte }?.byte ?? byte)
+            } else if byte == Self.feed {
+                members.append((name.take() ?? "", taken()))
+            } else if byte == UInt8(ascii: "="), name == nil {
+                name = taken()
+            } else if byte == Self.backslash {
+                isEscaped = true
+            } else {
+                bytes.append(byte)
+            }
+        }
+        if let name { members.append((name, taken())) }
+        return members
+    }
+
+    package subscript(name: String) -> String? { list(name).first }
+    package func list(_ name: String) -> [String] { members.filter { $0.name == name }.map(\.text) }
+    package func number(_ name: String) -> Double? { self[name].flatMap { Double($0) } }
+    package func whole(_ name: String) -> Int64? { self[name].flatMap { Int64($0) } }
+    package func time(_ name: String) -> Instant? { whole(name).map(Instant.init(microseconds:)) }
+
+    /// - Parameter text: Gives the new text of a member, or nil to leave it out.
+    package func mapped(_ text: (Member) -> String?) -> FactValue { FactValue(members.map { ($0.name, text($0)) }) }
+
+    /// The value as history keeps it: an empty member shows that there was a secret.
+    package var withoutSecret: FactValue { mapped { $0.name == Self.secret ? "" : $0.text } }
+}

@@ -1,0 +1,60 @@
+import Plant
+package import Ports
+import Telemetry
+
+/// The plant in either database.
+package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
+    /// Enough transactions to take over all names that a release can hold.
+    private static var adoptionsMax: Int { 1_000 }
+
+    private let store: Base
+
+    package init(_ store: Base) { self.store = store }
+
+    package var isReachable: Bool { store.isReachable }
+
+    package func news(after sequence: Int64) async throws(StoreError) -> (PlantHead, PlantParcel) {
+        for _ in 0..<Self.adoptionsMax {
+            let found = try await store.read("reading the plant", on: sequence == 0 ? .search : .short) {
+                try PlantRows($0).news(after: sequence)
+            }
+            if let found { return found }
+            try await store.write("taking over the settings of an earlier release") { connection in
+                var rows = try PlantRows(locking: connection)
+                try rows.write(try ReleasedWrites(rows: rows).take())
+            }
+        }
+        throw StoreError(.unavailable, "another program keeps writing settings into the store")
+    }
+
+    package func commit(_ parcel: PlantParcel, at clock: PlantChange.ID, replacing: Int64) async throws(StoreError)
+        -> PlantHead?
+    {
+        try await store.write("changing the plant") { connection in
+            var rows = try PlantRows(locking: connection)
+            let old = try rows.facts(parcel.facts.map(\.key))
+            guard rows.head.clock == clock, old.digest == replacing, try !rows.hasReleasedWrites() else { return nil }
+            try rows.write(parcel, over: old)
+            try ReleasedTables(rows: rows).mirror(parcel, over: old)
+            return rows.head
+        }
+    }
+
+    package func merge(_ parcel: PlantParcel) async throws(StoreError) {
+        try await store.write("completing the plant") { connection in
+            var rows = try PlantRows(locking: connection)
+            try rows.recount()
+            guard !parcel.isEmpty else { return }
+            try rows.write(try ReleasedWrites(rows: rows).take())
+            let old = try rows.facts(parcel.facts.map(\.key))
+            let changes = try ChangeRows(connection: connection).lacking(parcel.changes)
+            let lost = PlantParcel(old.lacking(parcel.facts), changes: changes)
+            try rows.write(lost, over: old)
+            try ReleasedTables(rows: rows).mirror(lost, over: old)
+        }
+    }
+
+    package func changes(_ query: ChangeQuery) async throws(StoreError) -> [PlantChange] {
+        try await store.read("reading the plant's changes", on: .search) { try ChangeRows(connection: $0).read(query) }
+    }
+}
