@@ -19,36 +19,47 @@ extension Node {
         let isPrepared = flock != nil
         if let neighbourhood {
             flock = flock ?? neighbourhood.file.flock
-            if flock == nil, !neighbourhood.seeds.isEmpty { flock = await waitForFlock() }
+            if !isPrepared || !names.isKnown, !neighbourhood.seeds.isEmpty { flock = await waitForPlant(of: flock) }
         }
         if let flock {
-            belong(to: flock)
+            await belong(to: flock)
             setState(.starting("joining the flock"))
         }
         if neighbourhood == nil || flock == nil, await adopt(Ring([owner])) { await open() }
         if !isPrepared { await prepareStoreLater() }
     }
 
-    /// Waits for the cluster id, which joining requires. Times out, since a lone node is better than none.
-    private func waitForFlock() async -> FlockID? {
-        setState(.starting("waiting for the store to learn which flock to join"))
+    /// Waits for the plant and for the cluster id, which joining requires. If no peer has them, a lone node is better than none.
+    private func waitForPlant(of known: FlockID?) async -> FlockID? {
+        setState(.starting("waiting for the store or a peer to give this node its limits and its flock"))
         let end = clock.moment.advanced(byMicroseconds: Self.flockPatience.microseconds)
-        while clock.moment < end, (try? await Task.sleep(for: Self.preparePeriod)) != nil {
-            if let flock = await prepareStore() { return flock }
-        }
-        return nil
+        var flock = known
+        repeat {
+            let outcome = await plantKeeper.askPeers()
+            if case .taken(let theirs) = outcome { flock = flock ?? theirs }
+            if flock == nil || !names.isKnown { flock = await prepareStore() ?? flock }
+            if (flock != nil && names.isKnown) || (outcome == .nobodyHasOne && clock.moment >= end) { break }
+        } while (try? await Task.sleep(for: Self.preparePeriod)) != nil
+        return flock
     }
 
     /// Retries preparing a store that was unreachable at startup. Accepting and scoring do not wait for it.
     private func prepareStoreLater() async {
         while (try? await Task.sleep(for: Self.preparePeriod)) != nil {
-            guard let flock = await prepareStore() else { continue }
-            belong(to: flock)
+            guard let flock = await prepareStore() else {
+                if flockID.withLock({ $0 }) == nil, let theirs = await plantKeeper.courier.flock {
+                    await belong(to: theirs)
+                }
+                continue
+            }
+            await belong(to: flock)
             return
         }
     }
 
-    private func belong(to flock: FlockID) {
+    private func belong(to flock: FlockID) async {
+        remember(flock)
+        await plantKeeper.courier.belong(to: flock)
         flockID.withLock { $0 = flock }
         flockIDsInput.yield(flock)
     }

@@ -88,7 +88,7 @@ package final class Node: Service {
     package static let drainTimeout = Duration.seconds(3)
     /// How long a leaver waits for its slots to be taken over once everything is stored.
     package static let handOverTimeout = Duration.milliseconds(1_500)
-    /// How long a joining node with no saved cluster id waits for the store to supply one.
+    /// How long a joining node with no saved cluster id waits for the store or a peer to supply one.
     package static let flockPatience = Duration.seconds(10)
 
     /// The number of anomalous readings that `/anomalies` reads per requested episode.
@@ -184,7 +184,8 @@ package final class Node: Service {
         (self.scoring, self.ingest) = (scoring, ingest)
         keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
-        plantKeeper = PlantKeeper(settings, store: store.plant, scoring: scoring, peers: peers, logger: logger)
+        plantKeeper = PlantKeeper(
+            settings, store: store.plant, scoring: scoring, peers: peers, neighbourhood, logger: logger)
         fills = StoreFallback(store)
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
         owner = Owner(name: settings.name, incarnation: incarnation)
@@ -197,10 +198,10 @@ package final class Node: Service {
         let (schedulers, farewells) = (SchedulerHolder(), LeaveNotices())
         (self.schedulers, self.farewells) = (schedulers, farewells)
         care = CareBoard(node: settings.name)
-        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper, storeGuard] in
+        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper, storeGuard, plantKeeper] in
             Overview(
                 actorSystem: system, rejected: rejected, sources: sourceBoard, care: care, keeper: keeper,
-                storeGuard: storeGuard
+                storeGuard: storeGuard, give: { await plantKeeper.courier.answer($0) }
             ) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count

@@ -99,6 +99,16 @@ import Testing
         #expect(Self.longTypes.check(sizes) == [])
     }
 
+    /// A call without a number works on its own node, and fails towards every other.
+    @Test func everyCallBetweenNodesHasANumber() throws {
+        let table = try Repository.read("Sources/Pipeline/Calls/WireCalls.swift")
+        let lines = sources.filter { $0.target == "Pipeline" }.flatMap(\.codeLines).filter {
+            $0.contains("distributed func ")
+        }
+        let names = lines.compactMap { $0.prefix { $0 != "(" }.split(separator: " ").last }
+        #expect(names.count > 20 && names.filter { !table.contains("$0.\($0)(") } == [])
+    }
+
     private static let toolsFolder = "tools"
 
     /// Shell scripts, by path.

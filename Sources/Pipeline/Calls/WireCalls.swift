@@ -27,6 +27,10 @@ extension Scoring: WireActor {
             WireCall(12, "compare") { try await $0.compare(CompareCall([])) },
             WireCall(13, "peerAlarms") { _ = try await $0.peerAlarms(PeerAlarms(.family, [])) },
             WireCall(14, "preview") { try await $0.preview(empty) },
+            WireCall(15, "adopt") {
+                let series = Series(device: DeviceID(unchecked: "-"), metric: Metric(unchecked: "-"))
+                _ = try await $0.adopt(DetectorCall(series, DetectorState()))
+            },
         ]
     }
 }
@@ -56,6 +60,7 @@ extension Overview: WireActor {
             },
             WireCall(11, "consult") { _ = try await $0.consult(SourceCall(source: "", text: "")) },
             WireCall(12, "objects") { _ = try await $0.objects(MarkCall(node: "", count: 0, since: .epoch)) },
+            WireCall(PlantCall.number, "plant") { _ = try await $0.plant(PlantCall(offset: nil)) },
         ]
     }
 }

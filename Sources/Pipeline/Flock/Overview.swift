@@ -14,6 +14,7 @@ package distributed actor Overview {
     private let care: CareBoard
     private let keeper: Keeper
     private let storeGuard: StoreGuard?
+    private let give: @Sendable (PlantCall) async -> PlantPage
     private let hear: @Sendable (LeaveNotice) -> Void
 
     /// - Parameters:
@@ -21,7 +22,8 @@ package distributed actor Overview {
     ///   - hear: records a leaving node's notice.
     package init(
         actorSystem: ClusterActorSystem, rejected: Rejected, sources: SourceBoard, care: CareBoard, keeper: Keeper,
-        storeGuard: StoreGuard? = nil, answer: @escaping @Sendable () async -> NodeStatus,
+        storeGuard: StoreGuard? = nil, give: @escaping @Sendable (PlantCall) async -> PlantPage,
+        answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
         self.actorSystem = actorSystem
@@ -32,6 +34,7 @@ package distributed actor Overview {
         self.care = care
         self.keeper = keeper
         self.storeGuard = storeGuard
+        self.give = give
         self.hear = hear
     }
 
@@ -63,6 +66,8 @@ package distributed actor Overview {
     package distributed func objects(_ call: MarkCall) async throws -> Flag {
         Flag(try await storeGuard?.objects(to: call) ?? false)
     }
+
+    package distributed func plant(_ call: PlantCall) async throws -> PlantPage { await give(call) }
 
     /// Records the notice of a node that is leaving with unstored readings in its log.
     package distributed func remember(_ word: LeaveNotice) async throws -> Flag {

@@ -1,3 +1,4 @@
+package import Core
 import Distributed
 package import Ports
 package import Transport
@@ -24,6 +25,12 @@ package struct Peers: Sendable {
 
     package func overview(of owner: Owner) throws -> Overview {
         try Overview.resolve(id: id(of: owner, Role.overview), using: system)
+    }
+
+    /// Works before this node is a member.
+    package func ask(_ call: PlantCall, at address: MemberAddress) async throws -> PlantPage {
+        let peer = Peer(name: Peer.anyName, incarnation: 0, host: address.host, port: address.port)
+        return try await system.ask(call: PlantCall.number, of: Role.overview, call, at: peer)
     }
 
     private func id(of owner: Owner, _ role: String) -> ClusterActorID {

@@ -56,16 +56,23 @@ struct PlantRows<Connection: SQLConnection> {
         return table
     }
 
+    private var isOfSetup: String {
+        "kind IN (\(SetupKind.allCases.map { "'\($0.rawValue)'" }.joined(separator: ", ")))"
+    }
+
+    mutating func forgetSetup() throws {
+        try connection.run("DELETE FROM plant_facts WHERE \(isOfSetup)", [])
+        try recount()
+    }
+
     func factsOfSetup() throws -> [Fact] {
-        let kinds = SetupKind.allCases.map { "'\($0.rawValue)'" }.joined(separator: ", ")
-        let sql = "SELECT \(PlantSchema.key), value, version FROM plant_facts WHERE kind IN (\(kinds)) ORDER BY 1, 2"
+        let sql = "SELECT \(PlantSchema.key), value, version FROM plant_facts WHERE \(isOfSetup) ORDER BY 1, 2"
         return try connection.select(sql, []) { $0.fact }
     }
 
-    /// - Parameter old: What the store has of the parcel's keys, if the caller has read that.
-    mutating func write(_ parcel: PlantParcel, over old: FactTable? = nil) throws {
+    /// - Parameter old: What the store has of the parcel's keys.
+    mutating func write(_ parcel: PlantParcel, over old: FactTable) throws {
         guard !parcel.isEmpty else { return }
-        let old = try old ?? facts(parcel.facts.map(\.key))
         head.sequence &+= 1
         head.clock = parcel.changes.reduce(head.clock) { max($0, $1.id) }
         for fact in parcel.facts { head.digest &+= fact.digest - (old[fact.key]?.digest ?? 0) }

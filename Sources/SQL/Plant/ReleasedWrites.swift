@@ -4,12 +4,12 @@ import Telemetry
 
 /// Turns what others have written into the tables of earlier releases into facts. That also migrates a released store.
 struct ReleasedWrites<Connection: SQLConnection> {
-    let rows: PlantRows<Connection>
+    private(set) var rows: PlantRows<Connection>
 
     private var connection: Connection { rows.connection }
 
     /// Takes a batch of the noted writes off their list. What a released store held counts as first values, and is no change.
-    func take() throws -> PlantParcel {
+    mutating func take() throws {
         let id = connection.dialect == .sqlite ? "rowid" : "ctid"
         let noted = try connection.select(
             """
@@ -34,7 +34,7 @@ struct ReleasedWrites<Connection: SQLConnection> {
             parcel.facts.append(Fact(key, fact.value, after: old[key], atLeast: version))
         }
         if !change.edits.isEmpty { parcel.changes = [change] }
-        return parcel
+        try rows.write(parcel, over: old)
     }
 
     /// Announcements, sessions and what goes with a deleted device have no history.
@@ -47,7 +47,7 @@ struct ReleasedWrites<Connection: SQLConnection> {
     }
 
     /// What the released tables hold for these keys. The key `origin` stands for the whole set-up.
-    private func found(_ keys: [FactKey]) throws -> [Fact] {
+    private mutating func found(_ keys: [FactKey]) throws -> [Fact] {
         var values = Dictionary(keys.filter { $0 != .origin }.map { ($0, FactValue.removed) }) { $1 }
         func read<Setting: PlantSetting>(_ columns: String, from table: String, _ row: (Connection.Row) -> Setting?)
             throws
@@ -70,10 +70,12 @@ struct ReleasedWrites<Connection: SQLConnection> {
         return values.map { Fact($0.key, $0.value, version: 0) } + (keys.contains(.origin) ? try setup() : [])
     }
 
-    /// A document that cannot be read removes nothing.
-    private func setup() throws -> [Fact] {
+    /// A document that cannot be read removes nothing. One that somebody has deleted counts as lost, as it did in 0.3:
+    /// nodes with a copy write it back, and a copy of the store for staging stays without it.
+    private mutating func setup() throws -> [Fact] {
         let document = try connection.select("SELECT document FROM setup", []) { $0.text(0) }.first
-        guard let facts = document.map(ReleasedSetup.facts(in:)) ?? [] else { return [] }
+        if document == nil { try rows.forgetSetup() }
+        guard let facts = document.flatMap(ReleasedSetup.facts(in:)) else { return [] }
         let listed = Set(facts.map(\.key))
         let gone = try rows.factsOfSetup().filter { !listed.contains($0.key) }
         return facts + gone.map { Fact($0.key, .removed, version: 0) }

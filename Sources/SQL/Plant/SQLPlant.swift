@@ -20,8 +20,8 @@ package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
             }
             if let found { return found }
             try await store.write("taking over the settings of an earlier release") { connection in
-                var rows = try PlantRows(locking: connection)
-                try rows.write(try ReleasedWrites(rows: rows).take())
+                var writes = ReleasedWrites(rows: try PlantRows(locking: connection))
+                try writes.take()
             }
         }
         throw StoreError(.unavailable, "another program keeps writing settings into the store")
@@ -44,13 +44,16 @@ package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
         try await store.write("completing the plant") { connection in
             var rows = try PlantRows(locking: connection)
             try rows.recount()
-            guard !parcel.isEmpty else { return }
-            try rows.write(try ReleasedWrites(rows: rows).take())
+            // The node offers its copy again once those writes are taken over.
+            guard !parcel.isEmpty, try !rows.hasReleasedWrites() else { return }
             let old = try rows.facts(parcel.facts.map(\.key))
             let changes = try ChangeRows(connection: connection).lacking(parcel.changes)
             let lost = PlantParcel(old.lacking(parcel.facts), changes: changes)
             try rows.write(lost, over: old)
             try ReleasedTables(rows: rows).mirror(lost, over: old)
+            guard !lost.facts.isEmpty else { return }
+            let reason = "a node's copy: the store had lost settings, which are set again"
+            try connection.audit(.setup, job: AuditRow.operatorJob, reason, nil)
         }
     }
 

@@ -29,14 +29,30 @@ extension ClusterActorSystem {
         return false
     }
 
+    /// Calls a node that need not be a member, and may be of any flock.
+    package func ask<Reply: WireValue>(call number: UInt16, of role: String, _ argument: some WireValue, at peer: Peer)
+        async throws -> Reply
+    {
+        var arguments = ByteWriter()
+        try argument.encode(into: &arguments)
+        let request = RequestBytes.encode(role: role, number: number, arguments: arguments)
+        let answer = try await callOnce(peer, request, within: Self.deadline)
+        guard answer.kind == .reply else { throw FailureBytes.decode(answer.payload, from: peer.description) }
+        return try ByteReader.read(all: Array(answer.payload.readableBytesView)) { reader throws(FormatError) in
+            try Reply(decoding: &reader)
+        }
+    }
+
     /// Uses a connection of its own, whose failure is neither logged nor counted here.
-    private func callOnce(_ peer: Peer, _ request: ByteBuffer) async throws -> PeerMessage {
+    private func callOnce(_ peer: Peer, _ request: ByteBuffer, within patience: Duration = knockTime) async throws
+        -> PeerMessage
+    {
         let quiet = TransportContext(
             node: node, incarnation: incarnation, version: shared.version, flock: nil, keys: shared.keys,
             settings: shared.settings, logger: Logger(label: "starling.knock") { _ in SwiftLogNoOpLogHandler() })
         let handle = PeerHandle(peer, quiet, loop: MultiThreadedEventLoopGroup.singleton.next())
         defer { handle.onLoop { $0.endForGood(.stopped) } }
-        return try await handle.call(0, request, within: Self.knockTime)
+        return try await handle.call(0, request, within: patience)
     }
 }
 

@@ -31,9 +31,9 @@ package struct StepAlarm: Hashable, Sendable {
         let start = step.from == .epoch ? "the time of that state" : clock.minute(of: step.from)
         var words =
             "The store has gone back to an earlier state, as after a failover or a restored backup. "
-            + "Names, notes, changes of limits and other settings, and seen marks on alarms may be gone if they were "
+            + "Notes, strikes and seen marks on alarms may be gone if they were "
             + "made between \(start) and \(end): check them and enter them again. "
-            + "The nodes repeat deletions and store the readings in their logs again; a stopped node does so when it starts. "
+            + "The nodes repeat settings and deletions and store the readings in their logs again; a stopped node does so when it starts. "
         if step.lost > 0 {
             words += "The store has lost \(step.lost) readings of that span which no log holds. "
             words += "Import them again if their source still has them. "

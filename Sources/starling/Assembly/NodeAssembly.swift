@@ -59,7 +59,9 @@ enum NodeAssembly {
         let fetching = SourceService(
             inputs.sources + [http.sink.namesakes], node: node, store: store, sink: http.sink, setup: setup,
             logger: logger)
-        let parts: [(any TroubleSource)?] = [http.sink.admission, door.settings.certificates, care, fetching, setup]
+        let parts: [(any TroubleSource)?] = [
+            http.sink.admission, door.settings.certificates, care, fetching, setup, node.plantKeeper,
+        ]
         for part in parts.compactMap(\.self) { node.watch(part) }
         if isDamaged {
             node.noteLoss(

@@ -78,7 +78,7 @@ extension Serial {
         @Test func aStoreThatBeganAnewGetsItBack() throws {
             try run { try $1.must("PUT", "/receivers/phone", #"{"address":"http://127.0.0.1:9/phone"}"#) }
             let place = try Nodes.place(in: folder)
-            let copy = URL(filePath: place.dataFolder + "/setup")
+            let copy = URL(filePath: place.dataFolder + "/plant")
             let old = try Data(contentsOf: copy)
             try FileManager.default.removeItem(at: copy)
             try Database(place.database).execute("DELETE FROM setup")

@@ -45,7 +45,8 @@ extension ConformanceCase {
             try await node.edit(by: "ben") { $0.set(Shift("early", place: "Shed")) }
             #expect(
                 try await store.audit(limit: 9).map(\.reason) == [
-                    "ben: set the shift early", "anna: set the shift late",
+                    "ben: set the shift early", "a node's copy: the store had lost settings, which are set again",
+                    "anna: set the shift late",
                 ])
             var query = ChangeQuery(limit: 1)
             query.subjects = ["late"]

@@ -45,7 +45,9 @@ enum CallFuzz: FuzzCheck {
         { check(ForecastReply.self, $0) }, { check(ForecastCall.self, $0) }, { check(CompareCall.self, $0) },
         { check(PeerAlarms.self, $0) }, { check(DetectorCall.self, $0) }, { check(Shipment.self, $0) },
         { check(CopyReceipt.self, $0) }, { check(CopyNews.self, $0) }, { check(SourceCall.self, $0) },
-        { check(MarkCall.self, $0) }, { check(ReportReply.self, $0) },
+        { check(MarkCall.self, $0) }, { check(ReportReply.self, $0) }, { check(PlantCall.self, $0) },
+        { check(PlantPage.self, $0) },
+        { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try PlantParcel(decoding: &reader) } },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

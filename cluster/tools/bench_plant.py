@@ -1,0 +1,109 @@
+#!/usr/bin/env python3
+"""Measures what the size of a plant costs: the start of a node, and an edit's way to another node.
+
+Two nodes share an embedded store. Each device reports once, and has a name and a place. The list of changes is filled by SQL.
+"""
+
+import argparse
+import contextlib
+import functools
+import json
+import shutil
+import sqlite3
+import statistics
+import time
+from collections.abc import Callable
+
+from live.node import Node, free_port, temporary_node
+from live.waiting import wait_until
+
+EXAMPLES = """examples:
+  cluster/tools/bench_plant.py --program .build/release/starling
+  cluster/tools/bench_plant.py --program .build/release/starling --devices 10000 --places 500 --limits 500 --changes 100000
+"""
+BATCH, EDITS = 10_000, 7
+
+
+def place(number: int, options: argparse.Namespace) -> str:
+    return f"Region {number % options.places % 10}/Shop {number % options.places}"
+
+
+def fill(node: Node, options: argparse.Namespace) -> None:
+    node.ask("PUT", "/receivers/phone", json.dumps({"address": node.url + "/nowhere"}).encode())
+    for number in range(options.limits):
+        limit = {"type": "t", "place": place(number, options), "high": 8}
+        node.ask("PUT", f"/limits/l{number}", json.dumps(limit).encode())
+    for first in range(0, options.devices, BATCH):
+        numbers = range(first, min(first + BATCH, options.devices))
+        rows = "".join(f"d{number},Fridge {number},{place(number, options)}\n" for number in numbers)
+        node.ask("POST", "/names", f"device_id,name,place\n{rows}".encode(), "text/csv")
+        readings = [{"device_id": f"d{number}", "metrics": [{"type": "t", "value": 4}]} for number in numbers]
+        node.wait_for("the readings were refused", "POST", "/data", json.dumps(readings).encode())
+    wait_until("all is stored", lambda: not json.loads(node.ask("GET", "/cluster"))["ledger"]["pending"])
+
+
+def add_history(store: str, options: argparse.Namespace) -> None:
+    with contextlib.closing(sqlite3.connect(store)) as database, database:
+        ids = range(1, options.changes + 1)
+        database.executemany("INSERT INTO plant_changes VALUES (?, 0, 'bench', 0, '', NULL, 1, 1)", zip(ids))
+        database.executemany(
+            "INSERT INTO plant_edits VALUES ('name', ?, '', 'name', 'text=a', 'text=b', ?)",
+            ((f"d{change % options.devices}", change) for change in ids),
+        )
+
+
+def seconds(work: Callable[[], object]) -> float:
+    begun = time.monotonic()
+    work()
+    return time.monotonic() - begun
+
+
+def start(node: Node) -> None:
+    node.start()
+    wait_until("the node is ready", lambda: node.ask("GET", "/readyz"))
+
+
+def edit(node: Node, other: Node, path: str, body: dict[str, str]) -> None:
+    """Returns when the other node shows the new text for the first device. It answers that from its memory."""
+    node.ask("PATCH", path, json.dumps(body).encode())
+    text = next(iter(body.values())).encode()
+    wait_until("the other node has the edit", lambda: text in other.ask("GET", "/devices/d0"))
+
+
+def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
+    home = place(0, options)
+    home_id = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == home)
+    for what, path, member, text in (
+        ("a device is moved", "/devices/d0", "place", f"{home}/Corner"),
+        ("a place is renamed", f"/places/{home_id}", "name", "Store"),
+    ):
+        times = [seconds(functools.partial(edit, node, other, path, {member: f"{text} {n}"})) for n in range(EDITS)]
+        print(f"{what}: on both nodes in {statistics.median(times):.2f} s, at most {max(times):.2f} s")
+    print(f"the changes of a device: {seconds(lambda: node.ask('GET', '/changes?device_id=d1')):.2f} s")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(
+        description=__doc__, epilog=EXAMPLES, formatter_class=argparse.RawDescriptionHelpFormatter
+    )
+    parser.add_argument("--program", required=True, help="the starling program")
+    for name, count in ("devices", 100_000), ("places", 5_000), ("limits", 5_000), ("changes", 1_000_000):
+        parser.add_argument(f"--{name}", type=int, default=count, help=f"their number (default: {count})")
+    options = parser.parse_args()
+    gossip = f"127.0.0.1:{free_port()}"
+    with temporary_node(options.program, [f"--gossip={gossip}"], None) as node:
+        print(f"the set-up: {seconds(lambda: fill(node, options)):.1f} s")
+        node.stop()
+        store = f"{node.folder}/s.db"
+        add_history(store, options)
+        print(f"a start with a copy: {seconds(lambda: start(node)):.2f} s")
+        node.stop()
+        shutil.rmtree(f"{node.folder}/data")
+        print(f"a start with an empty disk: {seconds(lambda: start(node)):.2f} s")
+        flags = ["--name=other", f"--join={gossip}", f"--store=sqlite:{store}", f"--lease=file:{node.folder}/lease"]
+        with temporary_node(options.program, flags, None) as other:
+            measure_edits(node, other, options)
+
+
+if __name__ == "__main__":
+    main()
