@@ -28,17 +28,17 @@ struct StatusCommand: AsyncParsableCommand {
 
     func run() async throws {
         let flock = try await NodeClient.fetch("/cluster", from: url)
-        var receivers: [ReceiverText] = []
+        let receivers: Result<[ReceiverText], any Error>
+        do { receivers = .success(try await NodeClient.list("/receivers", from: url)) } catch {
+            receivers = .failure(error)
+        }
         var checks = [
             StatusCheck(try NodeClient.decode(MemberTable.self, flock, from: url)),
             StatusCheck(try NodeClient.decode(StatusCheck.Flock.self, flock, from: url).store),
             await check("alarms") { StatusCheck(alarms: try await NodeClient.list("/alarms", from: url)) },
-            await check("receivers") {
-                receivers = try await NodeClient.list("/receivers", from: url)
-                return StatusCheck(receivers: receivers)
-            },
+            await check("receivers") { StatusCheck(receivers: try receivers.get()) },
         ]
-        if let protection = await protection(hasReceivers: !receivers.isEmpty) { checks.append(protection) }
+        if let protection = await protection(receivers) { checks.append(protection) }
         let failed = checks.filter { !$0.isWell }.map(\.name)
         if json {
             StandardOutput.put(exactly: StatusCheck.json(checks))
@@ -51,7 +51,7 @@ struct StatusCommand: AsyncParsableCommand {
     }
 
     /// - Returns: nil for a node of 0.3, which cannot tell.
-    private func protection(hasReceivers: Bool) async -> StatusCheck? {
+    private func protection(_ receivers: Result<[ReceiverText], any Error>) async -> StatusCheck? {
         do {
             let (status, body) = try await NodeClient.get("/protection", from: url)
             guard status != 404 else { return nil }
@@ -60,8 +60,7 @@ struct StatusCommand: AsyncParsableCommand {
             guard !devices.isEmpty else {
                 return StatusCheck(name: "protection", isWell: true, text: "no device has reported yet")
             }
-            return StatusCheck(
-                try NodeClient.decode(StatusCheck.Protection.self, body, from: url), hasReceivers: hasReceivers)
+            return try StatusCheck(NodeClient.decode(StatusCheck.Protection.self, body, from: url), receivers)
         } catch {
             return StatusCheck(name: "protection", isWell: false, text: "unknown: \(error)")
         }
@@ -156,7 +155,8 @@ extension StatusCheck {
     }
 
     /// A plant without any receiver is watched on the page, and the line of the receivers says so.
-    init(_ protection: Protection, hasReceivers: Bool) {
+    init(_ protection: Protection, _ receivers: Result<[ReceiverText], any Error>) throws {
+        let hasReceivers = try !receivers.get().isEmpty
         let faults = protection.gaps.filter(\.fault)
         let idle = faults.filter { $0.what == "idle_limit" }.compactMap(\.limit)
         let unheard = faults.filter { hasReceivers && $0.what == "nobody" }.compactMap {

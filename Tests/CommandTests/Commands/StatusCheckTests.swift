@@ -13,6 +13,16 @@ import Testing
         #expect(alarms("open", "open", "unseen").text.hasPrefix("2 open, 1 unseen (Tank)"))
     }
 
+    @Test func protectionIsUnknownIfTheReceiversAre() throws {
+        let unheard = StatusCheck.Protection(gaps: [
+            .init(what: "nobody", device_id: "t3", device_name: nil, limit: nil, fault: true)
+        ])
+        let phone = ReceiverText(name: "phone", form: "ntfy", state: "ok", waiting: 0, last_error: nil)
+        #expect(try StatusCheck(unheard, .success([])).isWell)
+        #expect(try !StatusCheck(unheard, .success([phone])).isWell)
+        #expect(throws: Failure.self) { try StatusCheck(unheard, .failure(Failure("status 503"))) }
+    }
+
     @Test func troublesAreNamed() throws {
         #expect(!StatusCheck(.init(kind: "postgres", reachable: false, trouble: nil)).isWell)
         let full = StatusCheck(.init(kind: "sqlite", reachable: true, trouble: ["the disk is full"]))
