@@ -10,10 +10,10 @@ extension DetectorTrainer {
 }
 
 extension ScoreCall {
-    /// Whether a row begins here that needs an awaited model. A row is a run of one device's readings with one time.
+    /// Whether a row begins here that needs an awaited model.
     func beginsAwaitedRow(at start: Int, _ models: ModelRegistry) -> Bool {
         func name(_ index: Int) -> Series { series[Int(seriesIndices[index])] }
-        func isInRow(_ index: Int) -> Bool { times[index] == times[start] && name(index).device == name(start).device }
+        func isInRow(_ index: Int) -> Bool { mayShareRow(start, index) && name(index).device == name(start).device }
         guard start == 0 || !isInRow(start - 1) else { return false }
         return (start..<count).prefix(while: isInRow).contains {
             models.awaited.contains(models.modelName(of: name($0).metric))
