@@ -199,10 +199,10 @@ extension Node {
         async let left: Void = flock?.leave() ?? ()
         async let released: Void = schedulers.scheduler?.leave() ?? ()
         await ingest.drain()
-        await left
-        await released
+        _ = await (left, released)
         await waitForTakeovers()
         await waitForHandOver()
+        await ingest.drain()  // The slots have derived readings until they left.
     }
 
     private func waitForHandOver() async {

@@ -18,8 +18,7 @@ extension Node {
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepFaults() }
             group.addTask { await self.comparePeers() }
-            group.addTask { await Deriver(node: self).storeDerived() }
-            group.addTask { await Deriver(node: self).deriveLate() }
+            group.addTask { await Deriver.run(on: self) }
             group.addTask { await self.retireReplaced() }
         }
     }

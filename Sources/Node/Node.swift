@@ -185,7 +185,7 @@ package final class Node: Service {
         keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
         plantKeeper = PlantKeeper(
-            settings, store: store.plant, scoring: scoring, peers: peers, neighbourhood, logger: logger)
+            settings, store: store.plant, roles: (ingest, scoring), peers: peers, neighbourhood, logger: logger)
         fills = StoreFallback(store)
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
         owner = Owner(name: settings.name, incarnation: incarnation)

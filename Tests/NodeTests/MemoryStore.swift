@@ -165,7 +165,15 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
 
     func history(
         of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
-    ) async throws(StoreError) -> [HistoryPoint] { [] }
+    ) async throws(StoreError) -> [HistoryPoint] {
+        let points = try access { content in
+            content.readings.filter { $0.key.series == series && from <= $0.key.time && $0.key.time < to }.map {
+                HistoryPoint(time: $0.key.time, value: $0.key.value, score: $0.value.score, result: $0.value.result)
+            }
+        }
+        let rest = points.filter { point in after.map { ($0.time, $0.value) < (point.time, point.value) } ?? true }
+        return Array(rest.sorted { ($0.time, $0.value) < ($1.time, $1.value) }.prefix(limit))
+    }
 
     func deletePart(of choice: ReadingChoice) -> DeletedPart? { nil }
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] { [] }

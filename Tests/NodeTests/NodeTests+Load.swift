@@ -139,4 +139,58 @@ extension NodeTests {
         }
         #expect(outcomes[0].count { outcomes[1][$0.key] != $0.value } == 0)
     }
+
+    /// A slow node has the whole import in its log before the store has any of it.
+    @Test(arguments: [false, true]) func timingChangesNoVerdictIfOneSeriesFollowsTheOther(isLive: Bool) async throws {
+        let now = SystemClock().instant
+        let rows = Self.rows(before: now)
+        let (a, b) = ((0..<300).map { rows[2 * $0] }, (0..<300).map { rows[2 * $0 + 1] })
+        let live = ["a", "b"].map { Reading(series: Self.tank($0), time: now, value: 0.5) }
+        let requests = (isLive ? [live] : []) + [a, Array(b[..<200]), Array(b[200...])] + (isLive ? [] : [live])
+        var outcomes: [[Reading: Verdict]] = []
+        for isSlow in [false, true] {
+            let store = MemoryStore()
+            store.content.withLock { $0.modelsHang = isSlow }
+            try await withNode(store: store) { node in
+                try await Self.deriveSum(on: node)
+                for readings in requests {
+                    try await node.accept(ReadingBatch(receivedAt: now, readings: readings).markedAsHistory())
+                    if !isSlow { try await until { await node.cluster().ledger.pending == 0 } }
+                }
+                store.content.withLock { $0.modelsHang = false }
+                try await until { await node.cluster().ledger.pending == 0 }
+            }
+            outcomes.append(store.content.withLock { $0.readings })
+        }
+        let sums = zip(a, b).map { Reading(series: Self.tank("sum"), time: $0.time, value: $0.value + $1.value) }
+        #expect(sums.count { outcomes[1][$0] != nil } == 300)
+        #expect(outcomes.map(\.count) == [903, 903])
+        #expect(outcomes[0].count { outcomes[1][$0.key] != $0.value } == 0)
+    }
+
+    @Test func historyOfOperandsDoesNotWaitForAStoreThatIsAway() async throws {
+        let (store, rows) = (MemoryStore(), Self.rows(before: SystemClock().instant))
+        try await withNode(store: store) { node in
+            try await Self.deriveSum(on: node)
+            store.content.withLock { $0.isAway = true }
+            for part in [0..<5, 5..<10] { try await node.accept(rows.slice(part)) }
+            try await until { await node.cluster().ledger.accepted == 15 }
+            store.content.withLock { $0.isAway = false }
+        }
+    }
+
+    /// The node stops right after each request.
+    @Test func neitherAStartNorAStopLosesADerivedReading() async throws {
+        let (store, folder, now) = (MemoryStore(), try TemporaryFolder(), SystemClock().instant)
+        let later = now.advanced(byMicroseconds: 1_000_000)
+        for (metrics, time) in [(["a"], now), (["b"], now), (["a", "b"], later)] {
+            try await withNode(store: store, folder: folder) { node in
+                try await Self.deriveSum(on: node)
+                let readings = metrics.map { Reading(series: Self.tank($0), time: time, value: 1) }
+                try await node.accept(ReadingBatch(receivedAt: time, readings: readings))
+            }
+        }
+        let sums = store.content.withLock { $0.readings.keys.filter { $0.series == Self.tank("sum") } }
+        #expect(sums.map(\.time).sorted() == [now, later])
+    }
 }

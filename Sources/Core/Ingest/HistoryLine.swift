@@ -22,6 +22,7 @@ struct HistoryLine: Hashable, Sendable {
     /// Each device's newest entry in the line. The entries before `front` have left.
     private var newest: [DeviceID: LogPosition] = [:]
     private var front = LogPosition.start
+    var operands = OperandOrder()
 
     /// An owner drops the verdicts that it has cached for an origin's earlier positions, so the line has its own origin.
     static func origin(of log: LogID) -> LogID { LogID(high: ~log.high, low: log.low) }
@@ -103,6 +104,7 @@ struct HistoryLine: Hashable, Sendable {
         }
         let own = all.filter { waits[Int(batch.seriesIndices[Int($0)])] }
         if !own.isEmpty { chunks.append(Chunk(position: position, readings: own, isHistory: batch.holdsHistory)) }
+        if !own.isEmpty { operands.enter(own, of: entry) }
         readingsCount += own.count
         let others = all.filter { !waits[Int(batch.seriesIndices[Int($0)])] }
         return others.isEmpty ? nil : Chunk(position: position, readings: others)
@@ -116,6 +118,7 @@ struct HistoryLine: Hashable, Sendable {
             left.append(first)
             replaceFirst(with: [])
         }
+        if let first { operands.forget(before: first.position) }
         if let first { front = first.position } else { forgetChunks() }
         return left
     }
@@ -130,5 +133,8 @@ struct HistoryLine: Hashable, Sendable {
         readingsCount += chunk.readings.count
     }
 
-    mutating func forgetChunks() { (chunks, begun, readingsCount, newest, front) = ([], [], 0, [:], .start) }
+    mutating func forgetChunks() {
+        (chunks, begun, readingsCount, newest, front) = ([], [], 0, [:], .start)
+        operands.forgetAll()
+    }
 }

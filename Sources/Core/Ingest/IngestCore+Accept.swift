@@ -5,7 +5,7 @@ package import Telemetry
 extension IngestCore {
     mutating func offer(_ offer: Offer, _ now: Moment, _ effects: inout [Effect]) {
         if let failure { return effects.append(.refuse([offer.request], .logFailed(failure))) }
-        if isDraining { return effects.append(.refuse([offer.request], .draining)) }
+        if isDraining, offer.verdicts == nil { return effects.append(.refuse([offer.request], .draining)) }
         if copying.policy == .two, lacksCopy(now: now) {
             return effects.append(.refuse([offer.request], .noCopy(retryAfterSeconds: limits.busyRetryAfterSeconds)))
         }
@@ -45,13 +45,11 @@ extension IngestCore {
         let offers = verdictsAlone ? [] : takeOffers()
         standingSince = phase == .running ? waitingSince.first : nil
         guard !offers.isEmpty || (!verdictRecords.isEmpty && now >= verdictsHeldUntil) else { return }
-        var readings: [(position: LogPosition, batch: ReadingBatch)] = []
+        var readings: [Offer.Piece] = []
         var next = end
         for offer in offers {
-            for batch in offer.batch.cut(limits.recordReadingsMax) {
-                readings.append((next, batch))
-                next = next + batch.count
-            }
+            offer.cut(limits.recordReadingsMax, at: next, into: &readings)
+            next = next + offer.batch.count
         }
         appendsCount += 1
         let started = Append(
@@ -91,8 +89,9 @@ extension IngestCore {
         (verdictsAlone, verdictFailures) = (false, 0)
         markLogged(done.verdicts)
         // A keeper may have stored them already.
-        for (position, batch) in done.readings where position + batch.count > stored {
-            enter(IngestEntry(position: position, readings: batch, since: now), now)
+        for piece in done.readings where piece.position + piece.batch.count > stored {
+            enter(piece.entry(since: now), now)
+            if let verdicts = piece.verdicts { verdictRecords.append(.verdicts(piece.position, verdicts)) }
         }
         guard !done.requests.isEmpty else { return }
         let count = done.readings.reduce(0) { $0 + $1.batch.count }
@@ -167,13 +166,5 @@ extension IngestCore.AppendFailure {
         case .refused(let message): .unfit(message)
         case .failed(let message): .logFailed(message)
         }
-    }
-}
-
-extension ReadingBatch {
-    /// The batch in pieces of at most `readingsMax`.
-    func cut(_ readingsMax: Int) -> [ReadingBatch] {
-        guard count > readingsMax else { return [self] }
-        return stride(from: 0, to: count, by: readingsMax).map { slice($0..<min($0 + readingsMax, count)) }
     }
 }

@@ -15,7 +15,7 @@ extension IngestCore {
     mutating func enter(_ entry: IngestEntry, _ now: Moment) {
         window.append(entry)
         unscoredReadings += entry.unscoredCount
-        guard let live = history.enter(entry) else { return }
+        guard !entry.isComplete, let live = history.enter(entry) else { return }
         for (place, chunk) in divide(live, entry, now) { wait(chunk, at: place) }
     }
 

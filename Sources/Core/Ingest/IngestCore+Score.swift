@@ -30,6 +30,7 @@ extension IngestCore {
         place(history.advance(in: window), now)
         let others = queues.values.map(\.chunks) + calls.values.map(\.chunks) + [held, ownerless]
         guard let first = history.first, let index = window.index(at: first.position),
+            history.operands.isReady(first.position, in: self),
             others.allSatisfy({ $0.first?.position ?? first.position >= first.position }),
             case let parts = divide(first, window[index], now), case .owner(let owner)? = parts.first?.place,
             queues[owner]?.heldUntil ?? now <= now

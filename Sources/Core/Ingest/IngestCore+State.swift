@@ -37,23 +37,13 @@ extension IngestCore {
         case rehearsing
     }
 
-    /// A client's batch before its append.
-    package struct Offer: Hashable, Sendable {
-        package let request: RequestID
-        package let batch: ReadingBatch
-        /// Whether history waits for room in the `HistoryLine`.
-        let isPaced: Bool
-
-        package init(request: RequestID, batch: ReadingBatch, isPaced: Bool = true) {
-            (self.request, self.batch, self.isPaced) = (request, batch, isPaced)
-        }
-    }
+    package typealias Offer = IngestOffer
 
     /// The append that is outstanding.
     struct Append: Hashable, Sendable {
         let number: AppendNumber
         let requests: [RequestID]
-        let readings: [(position: LogPosition, batch: ReadingBatch)]
+        let readings: [IngestOffer.Piece]
         let verdicts: [LogRecord]
         let end: LogPosition
         var isWritten = false
@@ -95,6 +85,8 @@ extension IngestCore {
         waiting.isEmpty && !history.hasOffers && append == nil && !phase.isRetiring
             && (checkpoint.map { end <= $0.position } ?? (end == .start))
     }
+
+    package mutating func use(_ names: NameCatalogue) { history.operands.use(names) }
 
     package var isStoreReachable: Bool {
         switch store {

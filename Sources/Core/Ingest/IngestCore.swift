@@ -172,9 +172,7 @@ package struct IngestCore: Hashable, Sendable {
         isOwn = takeover == nil
         copying = Copying(policy: copies)
         stored = log.base
-        self.log = log.id
-        base = log.base
-        end = log.end
+        (self.log, base, end) = (log.id, log.base, log.end)
         storeRetryDelay = limits.storeRetryFirst
     }
 

@@ -67,6 +67,8 @@ package struct IngestLimits: Hashable, Sendable {
     package var historyHeldFor: Int64 = 5_000_000
     /// History leaves the other half of the room for unscored readings to live ones.
     var historyBacklogMax: Int { scoringReadingsMax / 2 }
+    /// History stops waiting for the store once this many scored readings are in memory.
+    var heldBehindHistoryMax: Int { storingReadingsMax + historyBacklogMax }
     /// After this many microseconds a sender of history is refused. A proxy such as nginx gives up after a minute.
     package var historyHeldMax: Int64 = 50_000_000
     /// Scoring has stalled if a live reading has waited for this node's own verdict for this many microseconds.

@@ -12,12 +12,6 @@ package struct Derivation: Sendable {
         var interval: Int64 = 0
     }
 
-    /// The late operands of one time with which a call has ended. The next call may bring the others.
-    struct OpenRow: Sendable {
-        fileprivate let time: Instant
-        fileprivate let values: [Metric: Double]
-    }
-
     struct Result: Sendable {
         let reading: Reading
         let isHistory: Bool
@@ -28,10 +22,10 @@ package struct Derivation: Sendable {
     /// An operand's place in its formula, and the index of its reading in the call.
     private typealias Arrival = (place: Int, index: Int)
 
-    private(set) var openRows: [Series: OpenRow] = [:]
     private(set) var results: [Result] = []
     /// The times of readings that came after newer ones of another operand. Only the store has their partners.
     private(set) var late: [Series: ClosedRange<Instant>] = [:]
+    private(set) var seams: [Series: DerivedSeam] = [:]
 
     /// Operands belong together if one comes within this part of its own pause after the others.
     fileprivate static let togetherPart = 0.6
@@ -41,7 +35,8 @@ package struct Derivation: Sendable {
     /// Call it before the call is scored.
     /// - Parameter newest: What the owner knows of a series.
     init(
-        _ call: ScoreCall, _ names: NameCatalogue, after open: [Series: OpenRow] = [:], newest: (Series) -> SeriesState?
+        _ call: ScoreCall, _ names: NameCatalogue, stored: StoredOperands = StoredOperands(),
+        newest: (Series) -> SeriesState?
     ) {
         let isWanted = call.series.map { names.formulas[$0.device] != nil }
         var indices: [Series: [Int]] = [:]
@@ -63,14 +58,15 @@ package struct Derivation: Sendable {
                 var states = operands.map { newest($0) ?? SeriesState() }
                 var known = states.map(Operand.init)
                 let result = Self.result(of: formula, device, names)
+                let (partners, first) = (operands.map { stored[$0] }, results.count)
                 for request in Self.requests(of: arrivals, in: call) {
                     derive(
-                        series, from: request, of: call, known: &known, operands: formula.operands,
-                        open: openRows[series] ?? open[series], result: result)
+                        series, from: request, of: call, known: &known, stored: partners, result: result)
                     for (place, index) in request where !call.isHistory(index) {
                         known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
                     }
                 }
+                seams[series] = DerivedSeam(newest(series), before: results[first...].lazy.map(\.reading.time))
             }
         }
     }
@@ -112,18 +108,16 @@ package struct Derivation: Sendable {
 
     private mutating func derive(
         _ series: Series, from arrivals: [Arrival], of call: ScoreCall, known: inout [Operand?],
-        operands: [Metric], open: OpenRow?, result: ([Double]) -> Double?
+        stored: [[Instant: Double]], result: ([Double]) -> Double?
     ) {
         var after = 0
         for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
         {
-            var own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
-            if let open, open.time == time {
-                for (place, metric) in operands.enumerated() { own[place] = own[place] ?? open.values[metric] }
-            }
+            let own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
             let before = own.keys.compactMap { known[$0]?.time }.max()
-            let values = known.indices.compactMap {
-                own[$0] ?? known[$0].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
+            let values = known.indices.compactMap { place -> Double? in
+                if let exact = own[place] ?? stored[place][time] { return exact }
+                return known[place].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
             }
             for (place, value) in own where known[place]?.time ?? .distantPast < time {
                 known[place] = Operand(
@@ -132,8 +126,6 @@ package struct Derivation: Sendable {
             }
             if values.count < known.count, known.allSatisfy({ $0?.time ?? .distantPast >= time }) {
                 late[series] = min(late[series]?.lowerBound ?? time, time)...max(late[series]?.upperBound ?? time, time)
-                let given = Dictionary(own.map { (operands[$0.key], $0.value) }) { $1 }
-                if call.isHistory(row[0].index) { openRows[series] = OpenRow(time: time, values: given) }
             }
             guard values.count == known.count, let value = result(values) else { continue }
             let reading = Reading(series: series, time: time, value: value)

@@ -1,89 +1,64 @@
-package import Ports
+import Ports
 package import Telemetry
 
-/// The derived readings on their way through their owner's log.
-///
-/// Their place in that log depends on timing. The owner therefore scores them right after their operands, and
-/// keeps the verdicts here until the log asks for them.
+/// The derived readings on their way into their owner's log, with their verdicts, and the work that needs the store.
 package struct DerivedQueue: Sendable {
+    package typealias Judged = (reading: Reading, verdict: Verdict)
+
     /// The readings that wait for the log, and the series of those that found no room.
     package struct Unlogged: Sendable {
-        package fileprivate(set) var live: [Reading] = []
-        package fileprivate(set) var history: [Reading] = []
-        package fileprivate(set) var lost: Set<Series> = []
-    }
+        package var live: [Judged] = []
+        package var history: [Judged] = []
+        package var lost: Set<Series> = []
 
-    private struct Kept: Sendable {
-        let verdict: Verdict
-        let since: Moment
-        /// How often the reading is on its way.
-        var count = 0
+        package init() {}
+
+        fileprivate var count: Int { live.count + history.count }
     }
 
     private static let readingsMax = 1_000_000
-    /// Verdicts and open rows stay for at least this many microseconds, and as long after derived history.
-    private static let keptFor = SeriesPast.keptFor
+    /// An answer waits for this many microseconds, because a crowded log may itself wait for that answer.
+    private static let answerWaitMax: Int64 = 1_000_000
+    /// After one has waited in vain, none waits for this many microseconds.
+    private static let hurryFor: Int64 = 30_000_000
 
     private var unlogged = Unlogged()
     private var late: [Series: ClosedRange<Instant>] = [:]
-    private var verdicts: [Reading: Kept] = [:]
-    /// The series that may have `verdicts`.
-    private var awaited: Set<Series> = []
-    private var openRows: [Series: Derivation.OpenRow] = [:]
-    private var sweepAt = Moment(microseconds: .min)
+    private var seams: [Series: DerivedSeam] = [:]
+    private var hurriesUntil = Moment(microseconds: .min)
+    /// How many readings have entered the queue, and how many of them are logged or reported as lost.
+    package private(set) var addedCount = 0
+    package private(set) var doneCount = 0
 
     package init() {}
 
-    package var hasVerdicts: Bool { !verdicts.isEmpty }
-    package var hasUnlogged: Bool { !unlogged.live.isEmpty || !unlogged.history.isEmpty }
-
-    /// Score the result's `call` in place of this one, and pass the answer to `settle`.
-    /// - Parameter newest: What the owner knows of a series.
-    package func weave(_ call: ScoreCall, _ names: NameCatalogue, newest: (Series) -> SeriesState?) -> WovenCall {
-        var known: [Int: Verdict] = [:]
-        if hasVerdicts, case let isAwaited = call.series.map(awaited.contains) {
-            for index in 0..<call.count where isAwaited[Int(call.seriesIndices[index])] {
-                known[index] = verdicts[call[index]]?.verdict
-            }
-        }
-        return WovenCall(call, adding: Derivation(call, names, after: openRows, newest: newest), without: known)
-    }
+    package var hasUnlogged: Bool { unlogged.count > 0 }
 
     /// - Returns: The answer for the origin.
-    package mutating func settle(_ woven: WovenCall, _ answer: ScoreAnswer, now: Moment) -> ScoreAnswer {
-        let (made, original) = (woven.made, woven.original)
-        late.merge(made.late) { min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound) }
-        openRows.merge(made.openRows) { $1 }
-        if !made.openRows.isEmpty || made.results.contains(where: \.isHistory)
-            || woven.known.keys.contains(where: original.isHistory)
-        {
-            sweepAt = now.advanced(byMicroseconds: Self.keptFor)
-        }
-        // Readings that the log has refused come without a writer, and will come again.
-        for reading in woven.known.keys.map({ original[$0] }) where original.writer != .unclaimed {
-            verdicts[reading]?.count -= 1
-            if verdicts[reading]?.count == 0 { verdicts[reading] = nil }
-        }
-        return woven.unweave(answer) { add(woven.call[$0], $1, isHistory: woven.call.isHistory($0), now) }
+    package mutating func settle(_ woven: WovenCall, _ answer: ScoreAnswer) -> ScoreAnswer {
+        late.merge(woven.made.late) { min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound) }
+        seams.merge(woven.made.seams) { first, next in first.gap == nil ? next : first }
+        return woven.unweave(answer) { add((woven.call[$0], $1), isHistory: woven.call.isHistory($0)) }
     }
 
-    private mutating func add(_ reading: Reading, _ verdict: Verdict, isHistory: Bool, _ now: Moment) {
-        guard unlogged.live.count + unlogged.history.count < Self.readingsMax else {
-            return _ = unlogged.lost.insert(reading.series)
-        }
-        if isHistory { unlogged.history.append(reading) } else { unlogged.live.append(reading) }
-        guard verdicts.count < Self.readingsMax else { return }
-        verdicts[reading, default: Kept(verdict: verdict, since: now)].count += 1
-        awaited.insert(reading.series)
+    private mutating func add(_ judged: Judged, isHistory: Bool) {
+        guard unlogged.count < Self.readingsMax else { return _ = unlogged.lost.insert(judged.reading.series) }
+        if isHistory { unlogged.history.append(judged) } else { unlogged.live.append(judged) }
+        addedCount += 1
     }
 
+    /// Whether an answer still waits for its derived readings. If the owner dies meanwhile, the origin sends the operands again.
+    /// - Parameter count: The `addedCount` after its call.
+    package mutating func holdsAnswer(through count: Int, since: Moment, now: Moment) -> Bool {
+        guard doneCount < count, hurriesUntil <= now else { return false }
+        if now.microseconds(since: since) < Self.answerWaitMax { return true }
+        hurriesUntil = now.advanced(byMicroseconds: Self.hurryFor)
+        return false
+    }
+
+    /// Pass the result to `finish` afterwards.
     package mutating func takeUnlogged() -> Unlogged { exchange(&unlogged, with: Unlogged()) }
+    package mutating func finish(_ taken: Unlogged) { doneCount += taken.count }
     package mutating func takeLate() -> [Series: ClosedRange<Instant>] { exchange(&late, with: [:]) }
-
-    package mutating func tick(_ now: Moment) {
-        guard sweepAt <= now else { return }
-        sweepAt = now.advanced(byMicroseconds: Self.keptFor)
-        verdicts = verdicts.filter { now.microseconds(since: $0.value.since) < Self.keptFor }
-        (awaited, openRows) = (Set(verdicts.keys.map(\.series)), [:])
-    }
+    package mutating func takeSeams() -> [Series: DerivedSeam] { exchange(&seams, with: [:]) }
 }

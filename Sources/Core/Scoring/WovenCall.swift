@@ -1,20 +1,19 @@
-import Ports
-import Telemetry
+package import Ports
+package import Telemetry
 
-/// A call as its owner scores it. Each derived reading follows the row of its operands, and is left out when the log
-/// brings it back.
+/// A call as its owner scores it. Each derived reading follows the row of its operands.
 package struct WovenCall: Sendable {
     package private(set) var call: ScoreCall
-    let original: ScoreCall
+    private let original: ScoreCall
     let made: Derivation
-    /// The verdicts of the readings that are left out, by their indices in `original`.
-    let known: [Int: Verdict]
 
-    private var isUnchanged: Bool { made.results.isEmpty && known.isEmpty }
-
-    init(_ original: ScoreCall, adding made: Derivation, without known: [Int: Verdict]) {
-        (call, self.original, self.made, self.known) = (original, original, made, known)
-        guard !isUnchanged else { return }
+    /// Score `call` in place of the original, and pass the answer to `DerivedQueue.settle`.
+    /// - Parameter newest: What the owner knows of a series.
+    package init(
+        _ original: ScoreCall, _ names: NameCatalogue, stored: StoredOperands, newest: (Series) -> SeriesState?
+    ) {
+        (call, self.original, made) = (original, original, Derivation(original, names, stored: stored, newest: newest))
+        guard !made.results.isEmpty else { return }
         call = ScoreCall(origin: original.origin, writer: original.writer, number: original.number)
         call.reserve(original.count + made.results.count)
         _ = call.add(series: original.series)
@@ -24,10 +23,8 @@ package struct WovenCall: Sendable {
         for part in original.parts {
             call.note(moves: original.moves(of: part.slot), of: part.slot)
             for index in part.readings {
-                if known[index] == nil {
-                    append(original[index], as: original.seriesIndices[index], at: index, in: part.slot)
-                    if original.isHistory(index) { call.markAsHistory(call.count - 1) }
-                }
+                append(original[index], as: original.seriesIndices[index], at: index, in: part.slot)
+                if original.isHistory(index) { call.markAsHistory(call.count - 1) }
                 while let next = waiting.first, next.after <= index, endsRow(index, in: part) {
                     let number = numbers[next.reading.series] ?? call.add(series: [next.reading.series])
                     numbers[next.reading.series] = number
@@ -54,19 +51,17 @@ package struct WovenCall: Sendable {
     /// Turns the answer to `call` into that to `original`. A slot that has moved leaves its formulas to its new owner.
     /// - Parameter derived: Takes the index in `call` and the verdict of each derived reading.
     func unweave(_ answer: ScoreAnswer, derived: (Int, Verdict) -> Void) -> ScoreAnswer {
-        guard !isUnchanged else { return answer }
+        guard !made.results.isEmpty else { return answer }
         let moved = Set(answer.moved.map(\.slot))
-        func scored(_ call: ScoreCall) -> [Int] { call.parts.filter { !moved.contains($0.slot) }.flatMap(\.readings) }
-        var sent: ArraySlice<Verdict> = []
-        for (index, place) in zip(scored(call), 0..<answer.verdicts.count) {
+        let scored = call.parts.filter { !moved.contains($0.slot) }.flatMap(\.readings)
+        var verdicts = VerdictBatch()
+        for (index, place) in zip(scored, 0..<answer.verdicts.count) {
             if call.isDerived(index) {
                 derived(index, answer.verdicts[place])
             } else {
-                sent.append(answer.verdicts[place])
+                verdicts.append(answer.verdicts[place])
             }
         }
-        var verdicts = VerdictBatch()
-        for index in scored(original) { verdicts.append(known[index] ?? sent.popFirst() ?? .unscored) }
         return ScoreAnswer(verdicts: verdicts, moved: answer.moved)
     }
 }

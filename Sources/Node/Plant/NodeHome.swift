@@ -21,16 +21,17 @@ final class NodeHome: PlantHome {
     private let failedAt = Mutex<Moment?>(nil)
     private let queue = SerialQueue("plant")
     private let clock = SystemClock()
-    private let scoring: Scoring
+    private let roles: (ingest: Ingest, scoring: Scoring)
     private let peers: Peers
     private let logger: Logger
 
     init(
-        _ plant: PlantState, file: PlantFile?, released: ReleasedCopies?, scoring: Scoring, peers: Peers, logger: Logger
+        _ plant: PlantState, file: PlantFile?, released: ReleasedCopies?, roles: (Ingest, Scoring), peers: Peers,
+        logger: Logger
     ) {
         present = Mutex(plant)
         disk = Mutex((file, released))
-        (self.scoring, self.peers, self.logger) = (scoring, peers, logger)
+        (self.roles, self.peers, self.logger) = (roles, peers, logger)
     }
 
     var time: Instant { clock.instant }
@@ -48,12 +49,13 @@ final class NodeHome: PlantHome {
         // Readers must not wait while the former plant is freed.
         _ = present.withLock { exchange(&$0, with: copy.plant) }
         await queue.run { [self] in observers.withLock { for observer in $0 { observer(copy.plant, kinds) } } }
-        if kinds?.allSatisfy({ SetupKind(rawValue: $0) != nil }) != true { await instructScoring() }
+        if kinds?.allSatisfy({ SetupKind(rawValue: $0) != nil }) != true { await instructRoles() }
         await queue.run { [self] in save(copy, news) }
     }
 
-    func instructScoring() async {
-        await scoring.whenLocal { [self] scoring in
+    func instructRoles() async {
+        await roles.ingest.use { [self] in present.withLock { $0.names } }
+        await roles.scoring.whenLocal { [self] scoring in
             let plant = present.withLock { $0 }
             guard plant.isKnown else { return }
             scoring.use(plant.names)

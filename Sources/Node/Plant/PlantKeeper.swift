@@ -28,7 +28,7 @@ package final class PlantKeeper: PlantService {
 
     /// Reads the copy in the data folder, so that keys, receivers and limits work from the first request on.
     init(
-        _ settings: Node.Settings, store: any PlantStore, scoring: Scoring, peers: Peers,
+        _ settings: Node.Settings, store: any PlantStore, roles: (Ingest, Scoring), peers: Peers,
         _ neighbourhood: Node.Networking?, logger: Logger
     ) {
         var file = settings.dataDirectory.map { PlantFile(path: $0 + "/plant") }
@@ -36,7 +36,7 @@ package final class PlantKeeper: PlantService {
         let saved = PlantCopy([released?.read()].compactMap(\.self) + (file?.read() ?? []))
         if file?.isDamaged == true { LocalCopy.warn(ofUnreadable: "plant", logger) }
         (self.store, node, self.peers, self.neighbourhood) = (store, settings.name, peers, neighbourhood)
-        home = NodeHome(saved.plant, file: file, released: released, scoring: scoring, peers: peers, logger: logger)
+        home = NodeHome(saved.plant, file: file, released: released, roles: roles, peers: peers, logger: logger)
         book = PlantBook(store: store, home: home, saved: saved, seed: .random(in: .min ... .max))
         courier = PlantCourier(book: book, peers: peers, flock: neighbourhood?.file.flock)
     }
@@ -65,7 +65,7 @@ package final class PlantKeeper: PlantService {
         }
     }
 
-    func begin() async { await home.instructScoring() }
+    func begin() async { await home.instructRoles() }
 
     /// Asks the members, or the seeds while there are none.
     @discardableResult

@@ -23,7 +23,7 @@ package actor Ingest {
     let copying: Copying
     /// Nil for the copy of a peer's log.
     let watch: StoreWatch?
-    private var requests: [IngestCore.RequestID: (batch: ReadingBatch, answer: @Sendable (AcceptError?) -> Void)] = [:]
+    private var requests: [IngestCore.RequestID: (offer: IngestOffer, answer: @Sendable (AcceptError?) -> Void)] = [:]
     private var requestsCount: UInt64 = 0
     /// Bounded by the core, which has at most one append, read and commit in flight, and one call per owner.
     private let orders: AsyncStream<IngestCore.Effect>
@@ -129,21 +129,22 @@ package actor Ingest {
 
     /// Returns when the batch is synced to this node's disk, and to a peer's if `--copies` asks for that. The node's own
     /// readings come this way, and their history does not wait for room: what they are derived from has waited.
-    package func accept(_ batch: ReadingBatch) async throws(AcceptError) {
+    package func accept(_ batch: ReadingBatch, verdicts: VerdictBatch? = nil) async throws(AcceptError) {
         guard !isStopped else { throw .draining }
         let refusal = await withCheckedContinuation { continuation in
-            step(.offered([enter(batch, isPaced: false) { continuation.resume(returning: $0) }]))
+            step(.offered([enter(batch, verdicts, isPaced: false) { continuation.resume(returning: $0) }]))
         }
         if let refusal { throw refusal }
     }
 
     private func enter(
-        _ batch: ReadingBatch, isPaced: Bool = true, answer: @escaping @Sendable (AcceptError?) -> Void
+        _ batch: ReadingBatch, _ verdicts: VerdictBatch?, isPaced: Bool,
+        answer: @escaping @Sendable (AcceptError?) -> Void
     ) -> IngestCore.Offer {
         requestsCount += 1
-        let request = IngestCore.RequestID(requestsCount)
-        requests[request] = (batch, answer)
-        return IngestCore.Offer(request: request, batch: batch, isPaced: isPaced)
+        let offer = IngestOffer(request: .init(requestsCount), batch: batch, verdicts: verdicts, isPaced: isPaced)
+        requests[offer.request] = (offer, answer)
+        return offer
     }
 
     /// Batches queued for this actor, so that one wake-up handles them all.
@@ -180,21 +181,20 @@ package actor Ingest {
     }
 
     private func takeOffers() {
-        let offers = inbox.withLock { inbox in
-            defer { inbox.offers = [] }
-            return inbox.offers
-        }
+        let offers = inbox.withLock { exchange(&$0.offers, with: []) }
         guard !isStopped else {
             for offer in offers { offer.answer(.draining) }
             return
         }
-        if !offers.isEmpty { step(.offered(offers.map { enter($0.batch, answer: $0.answer) })) }
+        if !offers.isEmpty { step(.offered(offers.map { enter($0.batch, nil, isPaced: true, answer: $0.answer) })) }
     }
 
     /// - Parameter newest: called on the actor, so that concurrent callers cannot restore an older ring.
     package func adopt(_ newest: @Sendable () -> Ring) {
         step(.ring(newest()))
     }
+
+    package func use(_ names: @Sendable () -> NameCatalogue) { core.use(names()) }
 
     /// An upper bound of the age of the oldest unstored reading, in microseconds.
     package func backlog() -> Int64 {
@@ -286,7 +286,8 @@ package actor Ingest {
             guard let request = requests.removeValue(forKey: id) else { continue }
             request.answer(refusal)
             switch refusal {
-            case .diskFull, .logFull, .logFailed, .noCopy: unloggedInput.yield(request.batch)
+            case .diskFull, .logFull, .logFailed, .noCopy:
+                if request.offer.verdicts == nil { unloggedInput.yield(request.offer.batch) }
             case nil, .overloaded, .draining, .unfit: break
             }
         }

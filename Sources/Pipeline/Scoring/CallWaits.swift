@@ -1,6 +1,6 @@
 import Core
 
-/// The calls that wait for first models or stored states. Each looks again when it is woken.
+/// The calls that wait for first models, stored states or the log. Each looks again when it is woken.
 struct CallWaits {
     /// Live readings stop waiting once training has lasted this many ticks, because limits must be judged even if the
     /// store hangs. That is three seconds, and more on a machine that stalls.

@@ -66,7 +66,7 @@ extension Scoring {
         while waits.mayWait(call), !models.awaited.isDisjoint(with: names) { try await pause() }
     }
 
-    private func pause() async throws(ScoringError) {
+    func pause() async throws(ScoringError) {
         guard !isStopped, !Task.isCancelled else { throw .stopped }
         await withCheckedContinuation { waits.add($0) }
     }

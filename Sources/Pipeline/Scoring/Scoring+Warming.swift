@@ -118,7 +118,6 @@ extension Scoring {
             tickFrom = (tickFrom + 1) % slots.count
         }
         show(standing: lookout.tick(models.limits, now: clock.moment, at: clock.instant) { slot(of: $0) })
-        derived.tick(clock.moment)
         forgetUnaskedRows()
         waits.tick(isTraining: !models.awaited.isEmpty)
         resumeOpenWaiters()

@@ -63,9 +63,8 @@ package distributed actor Scoring {
     var silences = SilenceLog()
     package var faults = FaultLog()
     var names = NameCatalogue()
-    package var derived = DerivedQueue()
+    package var deriving = Deriving()
     var lookout = Lookout()
-    package let derivedOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     var families = PeerWatch(.family)
     var labelled = PeerWatch(.labelled)
     /// Increases with every event that may change the result of `latest`.
@@ -106,7 +105,7 @@ package distributed actor Scoring {
     /// A reading after its metric's training set waits for the first model, while other calls go on.
     package distributed func score(_ call: ScoreCall) async throws -> ScoreReply {
         if !call.history.isEmpty { try await prepare(forHistory: call) }
-        return ScoreReply(try await names.formulas.isEmpty && !derived.hasVerdicts ? judge(call) : judgeAndDerive(call))
+        return ScoreReply(try await names.formulas.isEmpty ? judge(call) : Deriving.score(call, on: self))
     }
 
     func judge(_ call: ScoreCall) async throws -> ScoreAnswer {

@@ -13,7 +13,7 @@ struct DerivedTests {
         var queue = DerivedQueue()
         var log: [ReadingBatch] = []
         var stored: [Reading: Verdict] = [:]
-        private let names: NameCatalogue
+        let names: NameCatalogue
         private var position = LogPosition.start
 
         init() throws {
@@ -25,8 +25,8 @@ struct DerivedTests {
             owner.open()
         }
 
-        mutating func takeCall(by writer: WriterID = WriterID(1)) -> ScoreCall {
-            var call = ScoreCall(origin: SlotBench.origin, writer: writer, number: CallNumber(position.readings))
+        mutating func takeCall() -> ScoreCall {
+            var call = ScoreCall(origin: SlotBench.origin, writer: WriterID(1), number: CallNumber(position.readings))
             for batch in exchange(&log, with: []) {
                 let first = call.add(series: batch.series)
                 for index in 0..<batch.count {
@@ -40,24 +40,25 @@ struct DerivedTests {
         }
 
         @discardableResult mutating func score(_ call: ScoreCall) -> ScoreAnswer {
-            let woven = queue.weave(call, names) { owner.core.series?[$0] }
+            let woven = WovenCall(call, names, stored: StoredOperands()) { owner.core.series?[$0] }
             let effects = woven.call.parts.flatMap { owner.handle(.score(.init(1), woven.call, $0)) }
             var verdicts = VerdictBatch()
             for verdict in SlotBench.verdicts(effects) { verdicts.append(verdict) }
             let moved = SlotBench.moved(effects).map { [SlotMove(SlotBench.slot, to: $0)] } ?? []
-            let answer = queue.settle(woven, ScoreAnswer(verdicts: verdicts, moved: moved), now: owner.now)
+            let answer = queue.settle(woven, ScoreAnswer(verdicts: verdicts, moved: moved))
             for index in 0..<answer.verdicts.count { stored[call[index]] = answer.verdicts[index] }
             return answer
         }
 
-        mutating func logDerived(at time: Instant) {
-            log.append(ReadingBatch(receivedAt: time, readings: queue.takeUnlogged().live))
+        mutating func logDerived() {
+            let taken = queue.takeUnlogged()
+            for (reading, verdict) in taken.live { stored[reading] = verdict }
+            queue.finish(taken)
         }
 
         mutating func drain() {
             score(takeCall())
-            logDerived(at: .distantFuture)
-            score(takeCall())
+            logDerived()
         }
     }
 
@@ -99,14 +100,14 @@ struct DerivedTests {
                 idle.drain()
                 busy.log.append(request)
                 if random.drawUnit() < 0.1 { busy.score(busy.takeCall()) }
-                if random.drawUnit() < 0.1 { busy.logDerived(at: request.receivedAt) }
+                if random.drawUnit() < 0.1 { busy.logDerived() }
             }
             busy.drain()
             let sums = idle.stored.filter { $0.key.series == Self.series("sum") }.map(\.value.result)
             #expect(sums.count > 130 && sums.contains(.anomaly), "seed \(seed)")
             let differences = idle.stored.count { busy.stored[$0.key] != $0.value }
             #expect([differences, busy.stored.count] == [0, idle.stored.count], "seed \(seed)")
-            #expect(!busy.queue.hasVerdicts)
+            #expect(busy.queue.doneCount == busy.queue.addedCount)
         }
     }
 
@@ -116,16 +117,12 @@ struct DerivedTests {
         return bench
     }
 
-    @Test func neitherARetryNorAFullLogChangesAVerdict() throws {
+    @Test func aRetryChangesNoVerdict() throws {
         var (plain, troubled) = try (benchWithRows(), benchWithRows())
         plain.drain()
         let call = troubled.takeCall()
         for _ in 0..<2 {
             troubled.score(call)
-            troubled.logDerived(at: .distantFuture)
-            let refused = troubled.log
-            troubled.score(troubled.takeCall(by: .unclaimed))
-            troubled.log = refused
             troubled.drain()
             #expect(troubled.stored == plain.stored)
         }
@@ -138,12 +135,74 @@ struct DerivedTests {
         #expect(answer.moved.count == 1 && bench.stored.isEmpty && !bench.queue.hasUnlogged)
     }
 
-    @Test func verdictsGoIfTheLogNeverAsksForThem() throws {
+    @Test func anAnswerWaitsForTheLogButNotForLong() throws {
         var bench = try benchWithRows()
         bench.score(bench.takeCall())
-        for (minutes, isKept) in [(9, true), (20, false)] {
-            bench.queue.tick(Moment(microseconds: Int64(minutes) * 60_000_000))
-            #expect(bench.queue.hasVerdicts == isKept)
+        func holds(since: Int64, at second: Int64) -> Bool {
+            bench.queue.holdsAnswer(
+                through: 5, since: Moment(microseconds: since * 1_000_000),
+                now: Moment(microseconds: second * 1_000_000))
         }
+        let held = [holds(since: 0, at: 0), holds(since: 0, at: 1), holds(since: 2, at: 2), holds(since: 40, at: 40)]
+        #expect(held == [true, false, false, true])
+        bench.logDerived()
+        #expect(!holds(since: 40, at: 40))
+    }
+
+    @Test func aNewOwnerNotesOneSeam() throws {
+        var (old, new) = try (benchWithRows(), Bench())
+        let requests = old.log
+        old.log.removeLast(3)
+        old.drain()
+        new.owner.core = SlotCore(slot: SlotBench.slot)
+        new.owner.open(old.owner.core.takeChanged(atMost: 10))
+        var covered: [[Int]] = []
+        for request in requests[3...] {
+            new.log = [request]
+            new.drain()
+            covered += new.queue.takeSeams().values.map { seam in
+                requests.indices.filter { seam.gap?.contains(requests[$0].times[0]) == true }
+            }
+        }
+        #expect(covered == [[2]])
+    }
+
+    @Test(arguments: [1, 1_000]) func partnersAreFoundInASeriesOfAnyDensity(step: Int64) throws {
+        var bench = try Bench()
+        let times = (1...50).map { Instant(microseconds: $0 * step) }
+        bench.log = [
+            ReadingBatch(
+                receivedAt: .epoch, readings: times.map { Reading(series: Self.series("b"), time: $0, value: 0) })
+        ]
+        var call = bench.takeCall()
+        call.markAsHistory(0)
+        var (stored, count) = (StoredOperands(for: call, bench.names), 0)
+        while let next = stored.next {
+            count += next.limit
+            stored.take(
+                (next.from.microseconds...).prefix(next.limit).map {
+                    HistoryPoint(time: Instant(microseconds: $0), value: Double($0), score: 0, result: .normal)
+                })
+        }
+        let woven = WovenCall(call, bench.names, stored: stored) { _ in nil }
+        #expect(woven.call.values.filter { $0 > 0 } == times.map { Double($0.microseconds) })
+        #expect(count < 1_000)
+    }
+
+    /// Each request has one reading, and two requests share each time. Only the second needs the model.
+    @Test func aCallWaitsForAFirstModelBetweenRequestsWithOneTime() throws {
+        var bench = try Bench()
+        bench.log = (1...600).map { (number: Int64) in
+            let name = Self.series(number % 2 == 0 ? "fresh" : "c")
+            let reading = Reading(
+                series: name, time: Instant(microseconds: (number + 1) / 2 * 60_000_000), value: Double(number % 7))
+            return ReadingBatch(receivedAt: reading.time.advanced(byMicroseconds: number), readings: [reading])
+        }
+        let call = bench.takeCall()
+        var (models, count) = (bench.owner.models, 0)
+        _ = bench.owner.core.scoreIfOpen(
+            call, call.parts[0], now: Moment(microseconds: 0), models: &models, awaitsModels: true
+        ) { _ in count += 1 }
+        #expect(count == 2 * 256 + 1)
     }
 }

@@ -39,14 +39,18 @@ extension Serial {
             let plant = try await Plant(isLive: true)
             try #require(try plant.ask("PUT", "/limits/frozen", #"{"type":"frozen*","high":-15,"for":"0s"}"#) < 300)
             try #require(try plant.ask("PUT", "/limits/chilled", #"{"type":"air","high":7,"for":"30m"}"#) < 300)
+            let formula = #"{"formula":{"operation":"difference","of":["flow","back"]}}"#
+            try #require(try plant.ask("PATCH", "/devices/boiler/metrics/spread", formula) < 300)
             let bodies = stride(from: 0, to: Self.rowsCount, by: Self.rowsPerRequest).map { first in
-                let rows = (first..<first + Self.rowsPerRequest).flatMap { messages(of: $0, from: start, plant) }
+                let rows = (first..<first + Self.rowsPerRequest).flatMap {
+                    messages(of: $0, from: start, plant) + boiler(at: $0, from: start, plant)
+                }
                 return "[" + rows.joined(separator: ",") + "]"
             }
             let slowest = try send(bodies, to: plant, busyLoops: busyLoops)
             print("beside \(busyLoops) busy loops, a broken limit was told within \(slowest)")
             var outcome = Outcome()
-            for (device, types) in Self.devices {
+            for (device, types) in Self.devices + [("boiler", ["flow", "back", "spread"])] {
                 for type in types {
                     let text = try plant.node.get("/history?device_id=\(device)&type=\(type)&format=csv&from=0").text
                     let rows = text.split(whereSeparator: \.isNewline).dropFirst()
@@ -72,6 +76,17 @@ extension Serial {
                     return #"{"type":"\#(type)","value":\#(((4 + fault + plant.noise()) * 100).rounded() / 100)}"#
                 }.joined(separator: ",")
                 return #"{"device_id":"\#(device.0)","timestamp":\#(start + row * Self.step),"metrics":[\#(metrics)]}"#
+            }
+        }
+
+        /// The first half of the import brings one operand of the boiler's formula, and the second half the other.
+        private func boiler(at row: Int, from start: Int, _ plant: Plant) -> [String] {
+            [2 * row, 2 * row + 1].map { index in
+                let (type, time) = (
+                    index < Self.rowsCount ? "flow" : "back", start + index % Self.rowsCount * Self.step
+                )
+                let value = ((500..<510).contains(index) ? 70 : 50) + plant.noise()
+                return #"{"device_id":"boiler","timestamp":\#(time),"metrics":[{"type":"\#(type)","value":\#(value)}]}"#
             }
         }
 

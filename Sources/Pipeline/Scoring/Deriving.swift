@@ -1,0 +1,47 @@
+package import Core
+import Distributed
+import Platform
+package import Ports
+package import Telemetry
+
+/// Drives an owner's formulas: scores a call with the readings that follow from it, and queues those for the node's log.
+package struct Deriving: Sendable {
+    /// Gives the first stored readings of a series from a time on, at most so many.
+    package typealias Page = @Sendable (Series, Instant, Int) async throws -> [HistoryPoint]
+
+    package var queue = DerivedQueue()
+    /// The node sets it while it runs.
+    package var page: Page?
+    /// Signals the node to log the queue. Repeated signals are coalesced.
+    package let orders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+    static func score(_ call: ScoreCall, on owner: isolated Scoring) async throws -> ScoreAnswer {
+        var stored = StoredOperands(for: call, owner.names)
+        // If the store fails, the rows count as late and are joined when it is back.
+        while let next = stored.next, owner.store.isReachable,
+            let points = try? await owner.deriving.page?(next.series, next.from, next.limit)
+        {
+            stored.take(points)
+        }
+        // A row may have begun in the state that its slot is waiting for.
+        for slot in Set(call.series.map(\.device).filter { owner.names.formulas[$0] != nil }.map(Slot.init(of:))) {
+            while case .warming = owner.slots[Int(slot.number)].state { try await owner.pause() }
+        }
+        let woven = WovenCall(call, owner.names, stored: stored) { owner.slot(of: $0.device).series?[$0] }
+        let scored = try await owner.judge(woven.call)
+        let answer = owner.deriving.queue.settle(woven, scored)
+        guard answer.verdicts.count < scored.verdicts.count else { return answer }
+        owner.deriving.orders.continuation.yield()
+        let (count, clock, since) = (owner.deriving.queue.addedCount, owner.clock, owner.clock.moment)
+        while owner.deriving.queue.holdsAnswer(through: count, since: since, now: clock.moment) {
+            try await owner.pause()
+        }
+        return answer
+    }
+
+    /// Releases the answers that have waited for these readings.
+    package static func finish(_ taken: DerivedQueue.Unlogged, on owner: isolated Scoring) {
+        owner.deriving.queue.finish(taken)
+        owner.waits.wake()
+    }
+}

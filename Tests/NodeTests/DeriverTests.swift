@@ -1,0 +1,191 @@
+import Core
+import Distributed
+import Logging
+import Platform
+import Ports
+import Synchronization
+import Telemetry
+import Testing
+import Transport
+
+@testable import Node
+@testable import Pipeline
+
+@Suite(.timeLimit(.minutes(5))) struct DeriverTests {
+    /// A log and a store that fail as often as they are told, with pauses that take no time.
+    private final class Bench: Sendable {
+        struct State {
+            var stored = readings("a", 1...9) + readings("b", 1...9)
+            /// They reach the store during the second wait for it.
+            var underWay: [Reading] = []
+            var logged: [Reading] = []
+            var rejections: [Rejection] = []
+            var (refusals, readFailures, marks) = (0, 0, 0)
+            var (isStopping, isBehind, isPeerBehind) = (false, false, false)
+        }
+
+        let state: Mutex<State>
+
+        init(_ change: (inout State) -> Void) {
+            var first = State()
+            change(&first)
+            state = Mutex(first)
+        }
+
+        var logged: [Reading] { state.withLock { $0.logged } }
+        var reasons: [String] { state.withLock { $0.rejections.map { "\($0.field) \($0.reason)" } } }
+
+        var deriver: Deriver {
+            Deriver(
+                accept: { batch, _ in
+                    try self.state.withLock { state in
+                        state.refusals -= 1
+                        guard state.refusals < 0 else { throw AcceptError.logFull(retryAfterSeconds: 1) }
+                        state.logged += (0..<batch.count).map { batch[$0] }
+                    }
+                }, receipt: { .epoch }, pause: { self.state.withLock { !$0.isStopping } },
+                reject: { rejections in self.state.withLock { $0.rejections += rejections } })
+        }
+
+        var join: LateJoin {
+            LateJoin(deriver: deriver, names: { names }, read: read) {
+                self.state.withLock { $0.marks += 1 }
+                return { asksPeers in self.state.withLock { !$0.isBehind && !(asksPeers && $0.isPeerBehind) } }
+            }
+        }
+
+        private func read(_ series: Series, from: Instant, limit: Int) throws -> [HistoryPoint] {
+            try state.withLock { state in
+                state.readFailures -= 1
+                guard state.readFailures < 0 else { throw StoreError(.unavailable, "away") }
+                let all = (state.stored + state.logged + (state.marks > 1 ? state.underWay : [])).filter {
+                    $0.series == series
+                }
+                guard !all.isEmpty else { throw StoreError(.unknownSeries, "unknown") }
+                return all.filter { $0.time >= from }.sorted { $0.time < $1.time }.prefix(limit).map {
+                    HistoryPoint(time: $0.time, value: $0.value, score: 0, result: .normal)
+                }
+            }
+        }
+    }
+
+    private static let sum = series("sum")
+    private static let late = [sum: time(1)...time(9)]
+    private static let names = NameCatalogue().applying(
+        [
+            NameEntry(
+                sum.device, .formula(sum.metric),
+                Formula(.sum, of: [series("a").metric, series("b").metric])?.text ?? "")
+        ],
+        reaching: NameStamp(revision: 1, digest: 0))
+
+    private static func series(_ metric: String) -> Series {
+        Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: metric))
+    }
+
+    private static func time(_ second: Int64) -> Instant { Instant(microseconds: second * 1_000_000) }
+
+    private static func readings(_ metric: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0) -> [Reading] {
+        seconds.map {
+            Reading(
+                series: series(metric), time: time($0).advanced(byMicroseconds: offset), value: metric == "sum" ? 2 : 1)
+        }
+    }
+
+    @Test(arguments: [(39, false, true), (40, false, false), (1, true, false)])
+    func aRefusedReadingIsOfferedAgainOrReported(refusals: Int, isStopping: Bool, isLogged: Bool) async {
+        let bench = Bench { ($0.refusals, $0.isStopping) = (refusals, isStopping) }
+        var queue = DerivedQueue.Unlogged()
+        queue.live = Self.readings("sum", 1...2).map { ($0, .learning) }
+        queue.lost = [Self.series("crowded")]
+        await bench.deriver.log(queue)
+        #expect(bench.logged.count == (isLogged ? 2 : 0))
+        let lost = isLogged ? ["crowded"] : ["sum", "crowded"]
+        #expect(bench.reasons == lost.map { "\($0) was not derived, because the node's log had no room" })
+    }
+
+    @Test func lateOperandsAreJoinedInSpiteOfPassingFaults() async {
+        let bench = Bench { ($0.refusals, $0.readFailures, $0.isPeerBehind) = (39, 39, true) }
+        await bench.join.derive(Self.late, [:])
+        #expect(bench.logged == Self.readings("sum", 1...9) && bench.reasons == [])
+    }
+
+    enum Fault: CaseIterable { case fullLog, storeAway, storeBehind, noPartners, stop }
+
+    @Test(arguments: Fault.allCases) func aLastingFaultIsReported(fault: Fault) async {
+        let bench = Bench {
+            switch fault {
+            case .fullLog: $0.refusals = .max
+            case .storeAway: $0.readFailures = .max
+            case .storeBehind: $0.isBehind = true
+            case .noPartners: $0.stored = Self.readings("a", 1...9)
+            case .stop: $0.isStopping = true
+            }
+        }
+        await bench.join.derive(Self.late, [:])
+        #expect(bench.logged == [])
+        #expect(bench.reasons.map { $0.hasSuffix(fault == .fullLog ? "no room" : "in time") } == [true])
+    }
+
+    @Test func whatTheOwnerHasDerivedIsNotRepeated() async {
+        let bench = Bench {
+            $0.stored += Self.readings("sum", 1...3)
+            $0.underWay = Self.readings("sum", 4...8)
+        }
+        await bench.join.derive(Self.late, [:])
+        #expect(bench.logged == Self.readings("sum", [9]))
+    }
+
+    /// The new owner's state ends at second 6, and its first reading is that of second 9.
+    @Test(arguments: [(0, 0), (0, 3), (0, 7), (300, 0), (300, 7)]) func aReadingThatASeamLacksIsDerivedOrShown(
+        offset: Int64, lost: Int64
+    ) async {
+        let bench = Bench {
+            $0.stored = Self.readings("a", 1...9, offset: -offset) + Self.readings("b", 1...9)
+            $0.stored += Self.readings("sum", (1...9).filter { $0 != lost })
+        }
+        await bench.join.derive([:], [Self.sum: DerivedSeam(last: Self.time(6), first: Self.time(9), interval: 0)])
+        let isDerived = lost == 7 && offset == 0
+        #expect(bench.logged == Self.readings("sum", isDerived ? [7] : []))
+        #expect(bench.reasons.map { $0.hasPrefix("sum lacks") } == (isDerived || lost == 0 ? [] : [true]))
+    }
+
+    @Test func aRowGoesOnInASlotThatWarmsUp() async throws {
+        let (store, system) = (MemoryStore(), ClusterActorSystem(node: "n0", incarnation: 1))
+        let scoring = system.start(Peers.Role.scoring) {
+            Scoring(
+                store: store, clock: SystemClock(), inactiveAfter: .seconds(60), logger: Logger(label: "test"),
+                actorSystem: system)
+        }
+        let slot = Slot(of: Self.sum.device)
+        let calls = ["a", "b"].map { metric in
+            var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))
+            let series = call.add(series: [Self.series(metric)])
+            call.append(
+                slot: slot, series: series, time: Self.time(1), value: 1, receivedAt: Self.time(1), position: .start)
+            return call
+        }
+        let derived = try await scoring.whenLocal { owner in
+            owner.use(Self.names)
+            for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] { _ = owner.handle(event, in: slot) }
+            _ = try await owner.score(calls[0])
+            let rows = owner.slots[Int(slot.number)].takeChanged(atMost: 1)
+            owner.slots[Int(slot.number)] = SlotCore(slot: slot)
+            _ = owner.handle(.owned(from: nil), in: slot)
+            // The actor runs this task once the call waits.
+            let node = Task {
+                for effect in owner.handle(.warmed(rows, []), in: slot) { owner.perform(effect) }
+                owner.waits.wake()
+                for await _ in owner.deriving.orders.stream { break }
+                let taken = owner.deriving.queue.takeUnlogged()
+                Deriving.finish(taken, on: owner)
+                return taken.live.map(\.reading)
+            }
+            _ = try await owner.score(calls[1])
+            #expect(owner.deriving.queue.doneCount == 1, "the answer waits for the log")
+            node.cancel()
+            return await node.value
+        }
+        #expect(derived == Self.readings("sum", [1]))
+    }
+}
