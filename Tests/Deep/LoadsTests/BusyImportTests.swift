@@ -39,6 +39,10 @@ extension Serial {
             let plant = try await Plant(isLive: true)
             try #require(try plant.ask("PUT", "/limits/frozen", #"{"type":"frozen*","high":-15,"for":"0s"}"#) < 300)
             try #require(try plant.ask("PUT", "/limits/chilled", #"{"type":"air","high":7,"for":"30m"}"#) < 300)
+            // A formula needs known operands, so the boiler's first row comes ahead.
+            let ahead = [0, Self.rowsCount / 2].map { boiler(at: $0, from: start, plant)[0] }.joined(separator: ",")
+            try #require(try plant.ask("POST", "/data?history=true", "[\(ahead)]") == 202)
+            _ = try plant.node.waitForLedger { $0.pending == 0 }
             let formula = #"{"formula":{"operation":"difference","of":["flow","back"]}}"#
             try #require(try plant.ask("PATCH", "/devices/boiler/metrics/spread", formula) < 300)
             let bodies = stride(from: 0, to: Self.rowsCount, by: Self.rowsPerRequest).map { first in
@@ -85,7 +89,7 @@ extension Serial {
                 let (type, time) = (
                     index < Self.rowsCount ? "flow" : "back", start + index % Self.rowsCount * Self.step
                 )
-                let value = ((500..<510).contains(index) ? 70 : 50) + plant.noise()
+                let value = ((500..<510).contains(index) ? 70 : 50) + (time == start ? 0 : plant.noise())
                 return #"{"device_id":"boiler","timestamp":\#(time),"metrics":[{"type":"\#(type)","value":\#(value)}]}"#
             }
         }
