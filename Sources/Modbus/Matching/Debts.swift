@@ -4,12 +4,27 @@ import Telemetry
 ///
 /// An answer may be late by any time. Only once the unit has answered a later request does the debt run out.
 struct Debts: Sendable {
+    private struct Term {
+        /// Until when an answer may come although later ones have overtaken it.
+        private(set) var until: Moment
+        /// What `until` becomes if the unit turns out to be slow.
+        private var slowUntil: Moment
+
+        init(until time: Moment) { (until, slowUntil) = (time, time) }
+
+        mutating func renew(_ time: Moment) {
+            until = max(until, time.advanced(byMicroseconds: overtakenMax))
+            slowUntil = max(slowUntil, time.advanced(byMicroseconds: 2 * overtakenMax))
+        }
+
+        var prolonged: Term { Term(until: slowUntil) }
+    }
+
     private struct Debt {
         let shape: Shape
-        /// Until when the answer may come although later ones have overtaken it.
-        var until: Moment
-        /// What `until` becomes if the unit turns out to be slow.
-        var slowUntil: Moment?
+        var term: Term
+
+        var until: Moment { term.until }
     }
 
     /// How late an answer may be that others overtake, in microseconds. A slow unit gets twice as long.
@@ -22,9 +37,8 @@ struct Debts: Sendable {
     private var overtaken: [Debt] = []
     /// Whether `owed` lists all debts. It lacks those to the link's former reader.
     private var isComplete = true
-    private var unknownUntil = Moment(microseconds: .min)
-    /// What `unknownUntil` becomes if such an answer may have displaced another.
-    private var unknownSlowUntil = Moment(microseconds: .min)
+    /// The term of one answer of any shape.
+    private var unknown = Term(until: Moment(microseconds: .min))
     /// How many more proofs in a row must show that no former reader's backlog is left. It may hold that reader's markers.
     private var proofsOwed = 0
 
@@ -50,15 +64,12 @@ struct Debts: Sendable {
     private mutating func restartProofs() { if proofsOwed > 0 { proofsOwed = Self.proofsMin } }
 
     /// Notes that one answer of any shape may soon come unasked.
-    mutating func doubtAll(_ time: Moment) {
-        unknownUntil = max(unknownUntil, time.advanced(byMicroseconds: Self.overtakenMax))
-        unknownSlowUntil = max(unknownSlowUntil, time.advanced(byMicroseconds: 2 * Self.overtakenMax))
-    }
+    mutating func doubtAll(_ time: Moment) { unknown.renew(time) }
 
-    func doubtsAll(_ now: Moment) -> Bool { now < unknownUntil }
+    func doubtsAll(_ now: Moment) -> Bool { now < unknown.until }
 
     mutating func add(_ shape: Shape, _ now: Moment) {
-        let debt = Debt(shape: shape, until: now.advanced(byMicroseconds: Self.overtakenMax))
+        let debt = Debt(shape: shape, term: Term(until: now.advanced(byMicroseconds: Self.overtakenMax)))
         // One more stands for the unknown debts, so that only an answer of another shape settles them.
         let hasFirstProof = (1..<Self.proofsMin).contains(proofsOwed)
         owed += !isComplete && owed.isEmpty && !hasFirstProof ? [debt, debt] : [debt]
@@ -66,25 +77,27 @@ struct Debts: Sendable {
     }
 
     /// Adds a debt that leaves no doubt once the unit has answered a later request.
-    mutating func addUnlessPassed(_ shape: Shape, _ now: Moment) { owed.append(Debt(shape: shape, until: now)) }
+    mutating func addUnlessPassed(_ shape: Shape, _ now: Moment) {
+        owed.append(Debt(shape: shape, term: Term(until: now)))
+    }
 
     mutating func noteTimeout(isPlainLoss: Bool, _ now: Moment) {
         restartProofs()
         guard let last = owed.indices.last else { return }
-        owed[last].until = now.advanced(byMicroseconds: Self.overtakenMax)
-        owed[last].slowUntil = now.advanced(byMicroseconds: 2 * Self.overtakenMax)
+        owed[last].term = Term(until: now)
+        owed[last].term.renew(now)
         if !isPlainLoss { noteSlowness() }
     }
 
     /// Notes that a doubted answer may have come in a vote. The one whose place it took is then missing instead.
     mutating func noteDisplacement() {
-        unknownUntil = unknownSlowUntil
+        unknown = unknown.prolonged
         noteSlowness()
     }
 
     /// Gives the answers that have timed out their longer time.
     private mutating func noteSlowness() {
-        func prolonged(_ debt: Debt) -> Debt { Debt(shape: debt.shape, until: debt.slowUntil ?? debt.until) }
+        func prolonged(_ debt: Debt) -> Debt { Debt(shape: debt.shape, term: debt.term.prolonged) }
         (owed, overtaken) = (owed.map(prolonged), overtaken.map(prolonged))
     }
 
@@ -100,7 +113,7 @@ struct Debts: Sendable {
     mutating func payLate(with reply: Reply, _ now: Moment) -> Bool {
         let isOwed = owed.contains { reply.fits($0.shape) }
         let isOvertaken = overtaken.contains { now < $0.until && reply.fits($0.shape) }
-        if isComplete, !isOvertaken, unknownUntil <= now { pay(with: reply, now) }
+        if isComplete, !isOvertaken, unknown.until <= now { pay(with: reply, now) }
         return isOwed || isOvertaken
     }
 
@@ -128,6 +141,6 @@ struct Debts: Sendable {
 
     /// For each overtaken answer of such a shape that may come after `time`, until when it may.
     func doubts(after time: Moment, where fits: (Shape) -> Bool) -> [Moment] {
-        ([unknownUntil] + overtaken.filter { fits($0.shape) }.map(\.until)).filter { time < $0 }
+        ([unknown.until] + overtaken.filter { fits($0.shape) }.map(\.until)).filter { time < $0 }
     }
 }
