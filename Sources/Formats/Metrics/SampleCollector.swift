@@ -14,6 +14,9 @@ struct SampleCollector {
     var sender: [String: String] = [:]
     private let namedTags: [String]
     private let merges: MergeWatch?
+    /// What the `MergeWatch` hears when the body ends, and the label that the sources come from.
+    private var heard: [(source: UInt64, series: Int)] = []
+    private var senderLabel: String?
     private var textBytes = 0
     /// The series for which the flock has no room, as indices of device and metric. They count towards the body's limit.
     private var roomless: Set<SIMD2<Int>> = []
@@ -76,10 +79,9 @@ struct SampleCollector {
             roomless.insert(SIMD2(deviceIndex, metricIndex))
             return .bad(field: "series", reason: readings.gate.noRoom, name)
         }
-        if let (label, value) = sender.first,
-            let warning = merges?.note([(FNV1a.hash(value), number)], of: readings.series, differingIn: label).first
-        {
-            readings.warn(warning)
+        if let (label, value) = sender.first {
+            heard.append((FNV1a.hash(value), number))
+            senderLabel = label
         }
         return .series(number, name, placed?.placement.conversion)
     }
@@ -121,5 +123,10 @@ struct SampleCollector {
         readings.reject(index, field, reason: reason, of: device)
     }
 
-    consuming func finish() -> ParsedReadings { readings.finish() }
+    consuming func finish() -> ParsedReadings {
+        for warning in merges?.note(heard, of: readings.series, differingIn: senderLabel) ?? [] {
+            readings.warn(warning)
+        }
+        return readings.finish()
+    }
 }
