@@ -132,8 +132,18 @@ extension Report {
             + (remark.note.isEmpty ? "" : ": " + remark.note)
     }
 
+    /// Only the texts that Starling itself has written are translated.
     private func signed(_ entry: JournalEntry, _ say: Language) -> String {
-        signed(entry.remark, say) + (entry.withdrawal.map { "\n" + say("Taken back by \(signed($0, say))") } ?? "")
+        let text =
+            switch entry.kind {
+            case .strike where entry.metric == nil:
+                say("Sparkplug messages may have been lost or late, so these values may have been outdated")
+            case .note where !entry.span.isEmpty:
+                say("The clock of the edge node seems to have changed, so readings in this span may have wrong times")
+            default: entry.remark.note
+            }
+        return signed(Alarm.Remark(by: entry.remark.by, at: entry.remark.at, note: text), say)
+            + (entry.withdrawal.map { "\n" + say("Taken back by \(signed($0, say))") } ?? "")
     }
 
     private func list(_ title: String, _ headings: [String], _ rows: [[String]], _ say: Language) -> Document.Table {
@@ -171,7 +181,7 @@ extension Report {
             case (.strike, let struck?):
                 what = say(
                     "\(struck.count) readings were struck out: \(say.number(struck.low)) to \(say.number(struck.high))")
-            case (.strike, nil): what = say("The readings of the device were struck out")
+            case (.strike, nil): what = say("The repeated values of the device were struck out")
             case (.deletion, _): what = say("Readings were deleted")
             case (.replacement, _):
                 what = say("The sensor \(entry.device?.text ?? "") was replaced by \(entry.link ?? "")")

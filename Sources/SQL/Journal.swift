@@ -50,6 +50,21 @@ package enum JournalTable {
             ])
     }
 
+    static func selection(_ query: JournalQuery) -> (text: String, values: [SQLValue]) {
+        var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit), .int64(Int64(query.offset))]
+        let kinds = query.kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
+        var filters = values.add(filters: ["device": query.device?.text, "id": query.id, "author": query.author])
+        if let metric = query.metric {
+            values.append(.text(metric.text))
+            filters += " AND (metric = $\(values.count) OR metric IS NULL AND kind = 'strike')"
+        }
+        let text = """
+            SELECT \(columns) FROM journal WHERE kind IN (\(kinds)) AND finish >= $1 AND start < $2\(filters)
+            \(query.withWithdrawn ? "" : "AND withdrawn IS NULL") ORDER BY start DESC, written DESC, id LIMIT $3 OFFSET $4
+            """
+        return (text, values)
+    }
+
     static func row(_ row: some SQLRow) -> JournalEntry? {
         guard let kind = JournalEntry.Kind(rawValue: row.text(1)) else { return nil }
         var entry = JournalEntry(kind, Alarm.Remark(by: row.text(11), at: row.time(12), note: row.text(13)))
@@ -71,16 +86,8 @@ extension SQLStore {
     package func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
         try await read("reading the journal") { connection in
             guard !query.kinds.isEmpty else { return [] }
-            var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit)]
-            let kinds = query.kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
-            let filters = values.add(filters: [
-                "device": query.device?.text, "metric": query.metric?.text, "id": query.id,
-            ])
-            return try connection.select(
-                """
-                SELECT \(JournalTable.columns) FROM journal WHERE kind IN (\(kinds)) AND finish >= $1 AND start < $2\(filters)
-                \(query.withWithdrawn ? "" : "AND withdrawn IS NULL") ORDER BY start DESC, written DESC, id LIMIT $3
-                """, values, JournalTable.row)
+            let (text, values) = JournalTable.selection(query)
+            return try connection.select(text, values, JournalTable.row)
         }
     }
 

@@ -2,7 +2,9 @@ import Ports
 import Telemetry
 
 extension FakeNode {
-    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] { now.journal.filter(query.admits) }
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
+        Array(now.journal.filter(query.admits).dropFirst(query.offset))
+    }
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         var entry = entry

@@ -1,4 +1,5 @@
 import Formats
+import Ports
 import Telemetry
 import Testing
 
@@ -21,14 +22,14 @@ struct SparkplugStrikeTests {
         return bench
     }
 
-    private func struck(_ bench: inout Bench) -> [ClosedRange<Int64>] {
-        func second(_ time: Instant) -> Int64 { time.microseconds(since: Interpreter.receivedAt) / 1_000_000 }
+    private func struck(_ bench: inout Bench, _ kind: JournalEntry.Kind = .strike) -> [ClosedRange<Int64>] {
+        func second(_ time: Instant) -> Int64 { (time.microseconds(since: Interpreter.receivedAt) + 500) / 1_000_000 }
         return (0..<20).flatMap { _ in
             bench.wait(1)
-            let strikes = bench.reader.sparkplug.strikes(bench.now)
-            #expect(bench.reader.sparkplug.strikes(bench.now) == strikes, "a failed write must lose none")
+            let strikes = bench.reader.sparkplug.corrections(bench.now)
+            #expect(bench.reader.sparkplug.corrections(bench.now) == strikes, "a failed write must lose none")
             bench.reader.sparkplug.settle(strikes)
-            return strikes.map { second($0.span.lowerBound)...second($0.span.upperBound) }
+            return strikes.filter { $0.kind == kind }.map { second($0.span.lowerBound)...second($0.span.upperBound) }
         }
     }
 
@@ -38,7 +39,7 @@ struct SparkplugStrikeTests {
         if changesReader { try bench.changeReader(after: 1, isFinal: false) }
         bench.seq += lost
         bench.send("NDATA", value(3, at: 100))
-        #expect(struck(&bench) == (lost == 0 ? [] : [30...90]))
+        #expect(struck(&bench) == (lost == 0 ? [] : [30...(changesReader ? 101 : 90)]))
     }
 
     @Test(arguments: [2, 3] as [UInt64]) func aBirthWithTheSameValuesConfirmsThem(born: UInt64) throws {
@@ -47,18 +48,78 @@ struct SparkplugStrikeTests {
         #expect(struck(&bench) == (born == 2 ? [] : [30...90]))
     }
 
-    @Test func theStrikesOfADeathOutlastTheReaderAndLeaveRoomForHistory() throws {
+    @Test func theStrikesOfADeathOutlastTheReader() throws {
         var bench = try steady(for: 310)
         bench.send("NDEATH", value(0, at: 0))
         try bench.changeReader(after: 1)
-        let singles = stride(from: Int64(150), through: 300, by: 30).map { $0...$0 }
-        #expect(struck(&bench) == [30...120] + singles)
+        #expect(struck(&bench) == [30...300])
     }
 
     @Test func strikesSpareLateChanges() throws {
         var bench = try steady(for: 130)
-        for time: Int64 in [10, 70, 100, 130] { bench.send("NDATA", value(3, at: time)) }
-        #expect(struck(&bench) == [30...60, 90...90, 120...120])
+        let changes = [10, 60, 100, 130].flatMap { bench.send("NDATA", value(3, at: $0)).samples.compactMap(\.time) }
+        #expect(!changes.isEmpty && !changes.contains { SparkplugRun(at: $0).isPresumed })
+        #expect(struck(&bench) == [30...120])
+    }
+
+    @Test func aSlightlyLateChangeProvesTheTimeBeforeIt() throws {
+        var bench = try steady(for: 125)
+        bench.send("NDATA", value(3, at: 110))
+        #expect(struck(&bench) == [116...120])
+    }
+
+    @Test(arguments: ["death", "birth", "lost session", "gap while away", "gap"])
+    func onlyAnUnexplainedGapReachesBeyondTheKeepAlive(event: String) throws {
+        var bench = try steady(for: 910)
+        if event == "death" { bench.send("NDEATH", value(0, at: 0)) }
+        if event == "birth" { bench.send("NBIRTH", value(3, at: 910)) }
+        if event.contains(" ") { try bench.changeReader(after: 3_600, hasSession: event != "lost session") }
+        bench.seq += 1
+        if event.contains("gap") { bench.send("NDATA", value(3, at: bench.seconds)) }
+        #expect(struck(&bench) == [(event == "gap" ? 30 : 301)...900])
+    }
+
+    @Test(arguments: [(1, "DDATA", false), (2, "DDATA", true), (1, "NDATA", true)] as [(UInt64, String, Bool)])
+    func aBirthClosesAGapUnlessAChangeCanHaveBeenUndone(lost: UInt64, next: String, isStruck: Bool) throws {
+        var bench = try steady(for: 100)
+        bench.seq += lost
+        bench.send(next, value(2, at: 100))
+        bench.wait(6)
+        bench.send("NBIRTH", value(2, at: 106))
+        #expect(struck(&bench) == (isStruck ? [30...90] : []))
+    }
+
+    @Test(arguments: [0, 1] as [UInt64]) func theNextReaderDoubtsWhatACrashedOneHasNotSaved(lost: UInt64) throws {
+        var bench = try steady(for: 5)
+        try bench.changeReader(after: 95, isFinal: false)
+        bench.seq += lost
+        bench.send("NDATA", value(3, at: 100))
+        #expect(struck(&bench) == (lost == 0 ? [] : [6...100]))
+    }
+
+    @Test func theNoteOfWrongTimesOutlastsTheReader() throws {
+        var bench = try steady(for: 5)
+        try bench.changeReader(after: 195)
+        bench.send("NDATA", value(3, at: 100))
+        bench.wait(20)
+        bench.send("NDATA", value(4, at: 120))
+        try bench.changeReader(after: 1, isFinal: false)
+        #expect(struck(&bench, .note).map { $0.contains(100) && $0.contains(200) } == [true])
+    }
+
+    @Test(arguments: [true, false]) func olderRecordsGiveNoWrongTime(hasState: Bool) throws {
+        var bench = try steady(for: 0)
+        var stored = bench.reader.sparkplug.takeRecords(isFinal: true, bench.now)
+        let state = try #require(stored.states["g/e"].flatMap { JSONTree(json: $0) })
+        let flat = state.members.flatMap { $0.key == "times" ? $0.value.members : [$0] }
+        // Release 0.3 saves only births.
+        if hasState { stored.states["g/e"] = JSONTree.object(flat).json } else { stored.states = [:] }
+        (bench.reader, bench.seconds) = (try Interpreter(), 200)
+        bench.reader.sparkplug.adopt(stored)
+        bench.reader.sparkplug.resume(hasSession: true, at: bench.time, bench.now)
+        let times = bench.send("NDATA", value(3, at: 100)).samples.map(\.time)
+        #expect(times == (hasState ? [Interpreter.receivedAt.advanced(byMicroseconds: 100_000_000)] : []))
+        #expect(struck(&bench) == [])
     }
 
     @Test func aStragglerThatPassedForAChangedClockIsStruck() throws {

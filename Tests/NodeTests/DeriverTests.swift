@@ -76,8 +76,7 @@ import Transport
             NameEntry(
                 sum.device, .formula(sum.metric),
                 Formula(.sum, of: [series("a").metric, series("b").metric])?.text ?? "")
-        ],
-        reaching: NameStamp(revision: 1, digest: 0))
+        ])
 
     private static func series(_ metric: String) -> Series {
         Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: metric))

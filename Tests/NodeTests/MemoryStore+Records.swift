@@ -24,7 +24,7 @@ extension MemoryStore: PlantHolding {
 
 extension MemoryStore: JournalStore {
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
-        try access { $0.journal.filter(query.admits) }
+        try access { Array($0.journal.filter(query.admits).dropFirst(query.offset)) }
     }
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {

@@ -32,11 +32,26 @@ export async function withdraw({ kind, id }) {
   await journal.refresh();
 }
 
+/** @param {string[]} ends */
+function spanOf(...ends) {
+  return [...new Set(ends.map((end) => moment(Date.parse(end))))].join(t(" to "));
+}
+
+/**
+ * Only the texts that Starling itself has written are translated.
+ * @param {JournalEntry} entry
+ */
+function textOf({ kind, type, to, text, note, reason }) {
+  if (kind === "strike" && !type) return t("Sparkplug messages may have been lost or late, so these values may have been outdated");
+  if (kind === "note" && to) return t("The clock of the edge node seems to have changed, so readings in this span may have wrong times");
+  return text ?? note ?? reason;
+}
+
 /** @param {JournalEntry} entry */
 function headOf({ kind, device_id = "", type = "", at = "", from = "", to = "", until = "", struck = 0, min = NaN, max = NaN }) {
-  if (kind === "note") return when(Date.parse(at));
+  if (kind === "note") return to ? spanOf(at, to) : when(Date.parse(at));
   if (kind === "work") return t`Planned work from ${when(Date.parse(from))} until ${when(Date.parse(until))}`;
-  if (!type) return t`${[...new Set([from, to].map((end) => moment(Date.parse(end))))].join(t(" to "))}: all readings struck out`;
+  if (!type) return t`${spanOf(from, to)}: repeated values struck out`;
   const values = [...new Set([min, max])].map((value) => names.value(device_id, type, value)).join(t(" to "));
   return t`${moment(Date.parse(from))}: ${counted(struck, "reading")} struck out, ${values}`;
 }
@@ -54,7 +69,7 @@ export function entryItem(entry, shown = "") {
     device,
     about ? element("bdi", { text: about }) : null,
     may("operate") ? element("button.link", { type: "button", text: undo, data: { act: "withdraw" }, on: { click: () => withdraw(entry) } }) : null,
-    element("p.entry-text", {}, element("bdi", { text: entry.text ?? entry.note ?? entry.reason }), element("span.quiet", {}, " – ", ...(by === NAMELESS ? [] : [element("bdi", { text: by }), ", "]), when(Date.parse(written)))),
+    element("p.entry-text", {}, element("bdi", { text: textOf(entry) }), element("span.quiet", {}, " – ", ...(by === NAMELESS ? [] : [element("bdi", { text: by }), ", "]), when(Date.parse(written)))),
   );
 }
 

@@ -206,7 +206,7 @@ extension JSONWriter {
             )
             let own: KeyValuePairs<String, String?> =
                 switch entry.kind {
-                case .note: ["at": from, "text": text, "alarm": entry.link]
+                case .note: ["at": from, "to": entry.span.isEmpty ? nil : to, "text": text, "alarm": entry.link]
                 case .strike, .deletion: ["from": from, "to": to, "reason": text]
                 case .work: ["from": from, "until": to, "note": text]
                 case .replacement: ["at": from, "replaced_by": entry.link, "note": text]

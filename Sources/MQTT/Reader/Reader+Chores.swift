@@ -108,11 +108,11 @@ extension Reader {
     func strikeOutdated() async {
         await every(Self.sparkplugPeriod) {
             guard sparkplugTurn.since != nil, session.pauseReason == nil else { return }
-            let strikes = interpreter.sparkplug.strikes(clock.moment)
-            let count = try await SparkplugJournal.write(strikes, to: host.node, at: clock.instant)
+            let corrections = interpreter.sparkplug.corrections(clock.moment)
+            let count = try await SparkplugJournal.write(corrections, to: host.node, at: clock.instant)
             // A node whose turn has ended meanwhile must not write over the next reader's state.
-            if sparkplugTurn.since != nil { interpreter.sparkplug.settle(strikes.prefix(count)) }
-            isJournalFull = count < strikes.count
+            if sparkplugTurn.since != nil { interpreter.sparkplug.settle(corrections.prefix(count)) }
+            isJournalFull = count < corrections.count
             if isJournalFull { try await Task.sleep(for: SparkplugJournal.fullPause) }
         }
     }

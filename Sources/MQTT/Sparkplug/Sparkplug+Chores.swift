@@ -24,8 +24,8 @@ extension Sparkplug {
     private static let troublesMax = 20
     /// Maximum number of requests for a rebirth in one call of `chores`.
     private static let commandsMax = 10
-    /// About this many strikes are written at a time.
-    private static let strikesMax = 200
+    /// Maximum number of corrections that are written at a time.
+    private static let correctionsMax = 200
     /// Dead edge nodes are kept only while there are fewer edge nodes than this.
     private static let deadEdgesMax = edgesMax / 2
     /// For how long a birth must be missing until that is an alarm, in microseconds.
@@ -38,7 +38,7 @@ extension Sparkplug {
         for name in Array(edges.keys) {
             edges[name]?.disconnect()
             // The next connection will have a session again, so this cannot wait.
-            if !hasSession { edges[name]?.resume(after: nil, &news, now) }
+            if !hasSession { edges[name]?.resume(listening, &news, now) }
         }
     }
 
@@ -46,10 +46,10 @@ extension Sparkplug {
     mutating func chores(mayCommand: Bool, at time: Instant, _ now: Moment) -> Chores {
         var (chores, size) = (Chores(), 0)
         let mayHaveOverflowed = listening.tick(at: time, now)
-        let present = listening.backlog == nil ? Instant(microseconds: time.microseconds / 1_000 * 1_000) : nil
+        let present = listening.backlog == nil ? SparkplugRun.time(at: time) : nil
         for name in edges.keys.sorted() {
             guard var edge = edges.removeValue(forKey: name) else { continue }
-            edge.resume(after: listening.interruption, &news, now)
+            edge.resume(listening, &news, now)
             if mayHaveOverflowed, !edge.isFresh(at: time) { edge.suspend(&news, now) }
             edge.chores(at: present, &news, now)
             if mayCommand, !listening.isStarting, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
@@ -59,7 +59,7 @@ extension Sparkplug {
             }
             size += edge.devices.values.reduce(0) { $0 + $1.size }
             // A dead edge node is kept for its last `bdSeq`, its clock and its pauses, unless it takes the place of a living one.
-            if !edge.devices.isEmpty || edge.timeline.unproven.hasDoubts || edges.count < Self.deadEdgesMax {
+            if !edge.devices.isEmpty || edge.timeline.hasCorrections || edges.count < Self.deadEdgesMax {
                 edges[name] = edge
             } else {
                 news.unsaved.insert(name)
@@ -89,19 +89,19 @@ extension Sparkplug {
             }
     }
 
-    /// The readings to strike out. Each strike comes again, also to the next reader, until it is settled.
-    mutating func strikes(_ now: Moment) -> [SparkplugStrike] {
-        var strikes: [SparkplugStrike] = []
+    /// What the journal lacks. Each correction comes again, also to the next reader, until it is settled.
+    mutating func corrections(_ now: Moment) -> [SparkplugCorrection] {
+        var corrections: [SparkplugCorrection] = []
         for name in Array(edges.keys) {
-            edges[name]?.timeline.unproven.collect(into: &strikes, limit: Self.strikesMax, now)
+            edges[name]?.timeline.collect(into: &corrections, limit: Self.correctionsMax, now)
         }
-        return strikes
+        return corrections
     }
 
-    mutating func settle(_ strikes: some Sequence<SparkplugStrike>) {
-        for strike in strikes {
-            let name = Self.edge(of: strike.device.text)
-            edges[name]?.timeline.unproven.settle(strike)
+    mutating func settle(_ corrections: some Sequence<SparkplugCorrection>) {
+        for correction in corrections {
+            let name = Self.edge(of: correction.device.text)
+            edges[name]?.timeline.settle(correction)
             news.unsaved.insert(name)
         }
     }
@@ -135,7 +135,10 @@ extension Sparkplug {
             written.states = now
         }
         news.unsaved.subtract(names)
-        for name in names { stored.states[name] = edges[name]?.state ?? "" }
+        for name in names {
+            edges[name]?.timeline.unsaved.savedAt = isFinal ? nil : max(listening.last, listening.connectedAt)
+            stored.states[name] = edges[name]?.state ?? ""
+        }
         let unwritten = listening.last.microseconds(since: written.listening)
         if isFinal || !names.isEmpty || news.size > 0 && unwritten >= Self.listeningPeriod {
             written.listening = listening.last

@@ -49,7 +49,7 @@ struct Sparkplug: Sendable {
         guard hasRoom(for: topic.edge) else { return Meaning(fault: (.unreadable, Self.full)) }
         var edge = edges.removeValue(forKey: topic.edge) ?? SparkplugEdge(topic.edge)
         defer { if DeviceID(topic.edge) != nil { edges[topic.edge] = edge } }
-        edge.resume(after: listening.interruption, &news, now)
+        edge.resume(listening, &news, now)
         var fault: String?
         if let id = DeviceID(topic.device) {
             do throws(MetricsFault) {

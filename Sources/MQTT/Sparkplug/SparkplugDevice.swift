@@ -20,6 +20,8 @@ struct SparkplugDevice: Sendable {
     /// How often values are repeated, in microseconds. With the half for which a fresh one is not, that is less than the
     /// shortest silence.
     static let repeatPeriod: Int64 = 30_000_000
+    /// How late a repetition may be without moving the next one, in microseconds.
+    private static let delayMax: Int64 = 2_000_000
     /// The reading that says that a device lives while none of its values is known.
     static let lifeMetric = Metric(unchecked: "sparkplug_online")
     /// How far a change may be moved to stand behind the reading before it, in microseconds.
@@ -211,9 +213,9 @@ struct SparkplugDevice: Sendable {
     ///   - isConfirmed: Whether the values count as true until the next message.
     mutating func repetitions(proven: Instant?, present: Instant?, isConfirmed: Bool, _ now: Moment) -> [Sample] {
         if repeatAt.map({ $0 <= now }) ?? true {
-            // The delays of the chores must not add up, because only regular times make one `SparkplugRun`.
+            // The delays of the chores must not add up.
             let delay = now.microseconds(since: repeatAt ?? now)
-            repeatAt = now.advanced(byMicroseconds: Self.repeatPeriod - (delay <= SparkplugRun.roundingMax ? delay : 0))
+            repeatAt = now.advanced(byMicroseconds: Self.repeatPeriod - (delay <= Self.delayMax ? delay : 0))
             let old = now.advanced(byMicroseconds: -Self.repeatPeriod / 2)
             if isRepeated { due.formUnion(held.filter { $0.value.heardAt ?? old <= old }.keys + [Self.lifeMetric]) }
         }

@@ -61,6 +61,7 @@ struct SparkplugEdge: Sendable {
         guard topic.kind == .data else { return lose(.lostSession, aliases: true, &news, now) }
         order.passOne()
         devices[id]?.forget(now)
+        timeline.unproven.noteChange(of: id)
         timeline.unproven.doubt(id)
         rebirths.isWanted = true
         news.warn(.gap, of: [id], after: lastTime)
@@ -82,7 +83,9 @@ struct SparkplugEdge: Sendable {
                 timeline.clock.pass(message)
                 news.leave(
                     .unread, message, "has come after later ones: check the way from the edge node to the broker")
-            case .gap: lose(.gap, aliases: true, &news, now)
+            case .missing(let isSingle):
+                timeline.noteGap(isSingle: isSingle, isExplained: confirmed == nil)
+                lose(.gap, aliases: true, &news, now)
             }
         }
     }
@@ -91,10 +94,12 @@ struct SparkplugEdge: Sendable {
         let (id, kind) = (message.device, message.topic.kind)
         if message.beginsSession {
             for id in watched { expect(id, &news, now) }
+            timeline.unproven.doubtAll(fault: message.sent.map(clock.corrected) ?? .distantFuture, unlessReborn: true)
             begin(session: message.session, &news, now)
         }
         let mayHaveWrapped = order.mayHaveWrapped(by: message.sent.map(clock.corrected) ?? message.receivedAt)
-        if confirmed == nil, !devices.isEmpty, !order.isCounting || message.payload.seq == nil || mayHaveWrapped {
+        let isExpected = !devices.isEmpty || !awaited.isEmpty && !message.beginsSession
+        if confirmed == nil, isExpected, !order.isCounting || message.payload.seq == nil || mayHaveWrapped {
             lose(.unconfirmed, aliases: false, &news, now)
         }
         let time = timeline.date(message, among: devices, &news)
@@ -141,7 +146,6 @@ struct SparkplugEdge: Sendable {
     /// `seq` starts again with each birth, and a death has none, so nothing shows a loss just before them.
     private mutating func begin(session new: UInt64?, _ news: inout SparkplugNews, _ now: Moment) {
         warn(.sessionEnd, &news)
-        timeline.unproven.doubtAll(unlessReborn: true)
         past = (session.hasBegun || lastTime != nil, lastTime)
         news.changed.formUnion(devices.keys)
         newest = devices.values.reduce(newest) { max($0, $1.newest) }
@@ -154,7 +158,7 @@ struct SparkplugEdge: Sendable {
         if session.isStale(will: will.session, now) { return rebirths.wantSignOfLife() }
         follow(order.endSession(), &news, now)
         session.end(with: will, last: clock.last)
-        timeline.unproven.noteDeath(at: will.receivedAt)
+        timeline.unproven.doubtAll(unlessReborn: false)
         if let death = will.session, let birth = session.number, death != birth {
             doubt(&news, now) { _ in true }
             return lose(.lostSession, aliases: true, &news, now)
@@ -188,7 +192,7 @@ struct SparkplugEdge: Sendable {
     ) {
         warn(warning, &news)
         timeline.clock.missMessages()
-        timeline.unproven.doubtAll(unlessReborn: warning != .gap)
+        timeline.unproven.doubtAll(unlessReborn: true)
         news.unsaved.insert(name)
         for id in Array(devices.keys) {
             devices[id]?.forget(now)
@@ -223,15 +227,14 @@ struct SparkplugEdge: Sendable {
     mutating func disconnect() { isResumed = false }
 
     /// Call this before all else. It acts once for each connection.
-    /// - Parameter interruption: Nil if the broker has forgotten the session.
-    mutating func resume(after interruption: SparkplugListening.Absence?, _ news: inout SparkplugNews, _ now: Moment) {
+    mutating func resume(_ listening: SparkplugListening, _ news: inout SparkplugNews, _ now: Moment) {
         guard !exchange(&isResumed, with: true) else { return }
         news.unsaved.insert(name)
         isHeard = false
-        for id in awaited { expect(id, &news, now) }
+        for id in awaited.union(timeline.resume(listening, with: devices)) { expect(id, &news, now) }
         guard !devices.isEmpty || !awaited.isEmpty else { return }
         suspend(&news, now)
-        timeline.resume(after: interruption, with: devices)
+        let interruption = listening.interruption
         if interruption?.length ?? .max > Self.interruptionMax { doubt(&news, now) { _ in true } }
         if exchange(&isTorn, with: false) || interruption == nil { lose(.lostSession, aliases: true, &news, now) }
     }
@@ -283,7 +286,9 @@ struct SparkplugEdge: Sendable {
 
     /// Call this after the records of the devices are adopted.
     mutating func adopt(state tree: JSONTree) {
-        (order, timeline, isResumed) = (SparkplugOrder(tree["order"]), SparkplugTimeline(tree["times"]), false)
+        (order, isResumed) = (SparkplugOrder(tree["order"]), false)
+        // An older state has the members of `times` at its top.
+        timeline = SparkplugTimeline(tree["times"] ?? tree)
         session.adopt(death: tree["death"])
         isTorn = !devices.isEmpty && tree["births"]?.bits != devices.birthsDigest
         awaited = Set((tree["awaited"]?.elements ?? []).compactMap { $0.text.flatMap { DeviceID($0) } })

@@ -25,6 +25,7 @@ struct SparkplugListening: Sendable {
     private(set) var interruption: Absence?
     /// When a reader last had no backlog.
     private(set) var last = Instant.distantPast
+    private(set) var connectedAt = Instant.distantPast
     private var activeAt: Moment?
     private var drainSince = Moment(microseconds: 0)
     private var window = (start: Moment(microseconds: 0), messages: 0)
@@ -33,7 +34,7 @@ struct SparkplugListening: Sendable {
     mutating func connect(hasSession: Bool, at time: Instant, _ now: Moment) {
         beginBacklog(at: time, now)
         if !hasSession { (backlog, last) = (nil, time) }
-        interruption = backlog
+        (interruption, connectedAt) = (backlog, time)
     }
 
     private mutating func beginBacklog(at time: Instant, _ now: Moment) {

@@ -10,8 +10,10 @@ struct SparkplugOrder: Sendable {
         case again(SparkplugMessage, Instant?)
         /// Later messages were already read without this one.
         case tooLate(SparkplugMessage)
-        /// Messages are missing.
-        case gap
+        /// Messages are missing, or exactly one is.
+        case missing(isSingle: Bool)
+
+        static var gap: Self { .missing(isSingle: false) }
     }
 
     /// The place of messages that the reader has gone past, and that may still come.
@@ -110,7 +112,7 @@ struct SparkplugOrder: Sendable {
         guard let sent = message.sent, let span = birth.sent?.microseconds(since: sent),
             (0...Self.timeout).contains(span)
         else { return false }
-        guard span > 0 else { return seq != next && age(of: message) > 0 }
+        guard span > 0 else { return (seq != next || message.payload.time != nil) && age(of: message) > 0 }
         // Without a stamp of its own, a message has the time of a capture, which can precede the birth.
         return seq != next || seq == birth.formerNext || message.payload.time != nil && fitsHole(message, seq: seq)
     }
@@ -205,7 +207,7 @@ struct SparkplugOrder: Sendable {
         guard let seq = message.payload.seq, let due = next, seq != due else { return read(from: message) }
         skippedAt = message.receivedAt
         noteHole(from: due, count: seq &- due, before: message)
-        return [.gap] + read(from: message)
+        return [.missing(isSingle: seq &- due == 1)] + read(from: message)
     }
 
     private mutating func giveUp() -> [Step] {

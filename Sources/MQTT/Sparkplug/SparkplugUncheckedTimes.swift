@@ -1,4 +1,5 @@
 import Formats
+import Ports
 import Telemetry
 
 /// The span in which an edge node's readings got their times from a clock that no reader could measure.
@@ -10,8 +11,12 @@ struct SparkplugUncheckedTimes: Sendable {
 
     private var span: ClosedRange<Instant>?
     private var devices: Set<DeviceID> = []
+    /// The spans that a message has contradicted, until the journal has their notes.
+    private var shifted: [DeviceID: ClosedRange<Instant>] = [:]
 
     init() {}
+
+    var hasNotes: Bool { !shifted.isEmpty }
 
     mutating func include(from time: Instant?, to end: Instant?, of present: some Collection<DeviceID>) {
         guard let time, let end else { return }
@@ -24,30 +29,56 @@ struct SparkplugUncheckedTimes: Sendable {
     /// Warns of the span if the message contradicts the clock, and forgets the span if the message confirms the clock.
     mutating func check(
         _ message: SparkplugMessage, at time: Instant?, _ finding: SparkplugClock.Finding,
-        of present: some Collection<DeviceID>, _ news: inout SparkplugNews
+        of present: some Collection<DeviceID>, withValues: Set<DeviceID>, _ news: inout SparkplugNews
     ) {
         if message.backlog != nil, finding != .changed { include(from: time, to: message.receivedAt, of: present) }
         guard let span else { return }
         if devices.count < Self.devicesMax { devices.insert(message.device) }
         if finding == .changed {
             news.warn(.shifted, of: devices.union(present), after: span.lowerBound, until: span.upperBound)
+            for id in devices.union(present).intersection(withValues)
+            where shifted.count < Self.devicesMax || shifted[id] != nil {
+                let old = shifted[id] ?? span
+                shifted[id] = min(old.lowerBound, span.lowerBound)...max(old.upperBound, span.upperBound)
+            }
         }
-        if finding == .changed || finding == .fits && message.backlog == nil { self = Self() }
+        if finding == .changed || finding == .fits && message.backlog == nil { (self.span, devices) = (nil, []) }
+    }
+
+    func collect(into notes: inout [SparkplugCorrection], limit: Int) {
+        for (id, span) in shifted where notes.count < limit {
+            notes.append(SparkplugCorrection(kind: .note, device: id, span: span))
+        }
+    }
+
+    mutating func settle(_ note: SparkplugCorrection) {
+        if shifted[note.device] == note.span { shifted[note.device] = nil }
     }
 
     // MARK: In the store
 
-    var tree: JSONTree? {
-        guard let span else { return nil }
+    var tree: JSONTree {
+        let notes: [JSONTree] = shifted.map {
+            [
+                "id": .text($0.text), "from": .whole($1.lowerBound.microseconds),
+                "to": .whole($1.upperBound.microseconds),
+            ]
+        }
         return [
-            "from": .whole(span.lowerBound.microseconds), "to": .whole(span.upperBound.microseconds),
-            "devices": .array(devices.map { .text($0.text) }),
+            "from": .whole(span?.lowerBound.microseconds), "to": .whole(span?.upperBound.microseconds),
+            "devices": .array(devices.map { .text($0.text) }), "shifted": .array(notes),
         ]
     }
 
     init(_ tree: JSONTree?) {
-        guard let start = tree?["from"]?.instant, let end = tree?["to"]?.instant, start <= end else { return }
+        func read(_ tree: JSONTree?) -> ClosedRange<Instant>? {
+            guard let start = tree?["from"]?.instant, let end = tree?["to"]?.instant, start <= end else { return nil }
+            return start...end
+        }
+        for one in (tree?["shifted"]?.elements ?? []).prefix(Self.devicesMax) {
+            if let id = one["id"]?.text.flatMap({ DeviceID($0) }) { shifted[id] = read(one) }
+        }
         let names = (tree?["devices"]?.elements ?? []).prefix(Self.devicesMax)
-        (span, devices) = (start...end, Set(names.compactMap { $0.text.flatMap { DeviceID($0) } }))
+        (span, devices) = (read(tree), Set(names.compactMap { $0.text.flatMap { DeviceID($0) } }))
     }
 }

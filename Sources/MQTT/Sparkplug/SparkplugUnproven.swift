@@ -1,8 +1,10 @@
 import Formats
+import Ports
 import Telemetry
 
-/// All readings of a device in the span are to be struck out.
-struct SparkplugStrike: Hashable, Sendable {
+/// What the journal must say about a device: a strike of a `SparkplugRun`, or a note that times may be wrong.
+struct SparkplugCorrection: Hashable, Sendable {
+    let kind: JournalEntry.Kind
     let device: DeviceID
     let span: ClosedRange<Instant>
 }
@@ -15,47 +17,52 @@ struct SparkplugUnproven: Sendable {
         /// A hash of the values. A birth that has the same ones confirms the readings.
         var digest: UInt64?
         var doubtedAt: Moment?
+        /// The last time at which a reader is known to have heard the broker.
+        var heard = Instant.distantPast
 
         mutating func add(_ run: SparkplugRun) {
-            if runs.last?.next == run.first { runs[runs.count - 1].join(run) } else { runs.append(run) }
-            if runs.count > runsMax, case let oldest = runs.removeFirst() { runs[0].join(oldest) }
+            runs.append(run)
+            guard runs.count > runsMax, case let oldest = runs.removeFirst(), oldest.isPresumed else { return }
+            if let index = runs.firstIndex(where: \.isPresumed) { runs[index].join(oldest) } else { runs[0] = oldest }
+        }
+
+        mutating func extend(by run: SparkplugRun) {
+            if run.isPresumed, let index = runs.lastIndex(where: \.isPresumed) {
+                runs[index].join(run)
+            } else {
+                add(run)
+            }
         }
 
         func part(after time: Instant) -> Self? {
-            let rest = runs.compactMap { $0.part(after: time) }
-            return rest.isEmpty ? nil : Self(runs: rest, digest: digest, doubtedAt: doubtedAt)
+            var rest = self
+            rest.runs = runs.compactMap { $0.part(after: time) }
+            return rest.runs.isEmpty ? nil : rest
         }
     }
 
-    /// How long a strike waits for a birth that makes it needless, and for late readings that it must spare.
+    /// How long a strike waits for a birth that makes it needless.
     private static let patience: Int64 = 10_000_000
-    /// How long before its will an edge node may have lost its connection. It may send the history of that time later.
-    private static let keepAliveMax: Int64 = 180_000_000
+    /// For how long a connection can be dead or stuck unnoticed. MQTT ends it after 1.5 times its keep-alive.
+    private static let unnoticedMax: Int64 = 600_000_000
     /// Maximum number of runs for one device, and of devices whose strikes wait.
-    private static let runsMax = 32
+    private static let runsMax = 256
     private static let devicesMax = Sparkplug.sizeMax
 
     private var open: [DeviceID: Readings] = [:]
     private var doubted: [DeviceID: Readings] = [:]
     /// No open reading is older.
     private var oldest = Instant.distantPast
-    /// The time from which true readings may lie between the doubted ones.
-    private var mixed: Instant?
 
     init() {}
 
     var hasDoubts: Bool { !doubted.isEmpty }
 
-    /// The time for a repetition that is due now.
-    func time(for device: SparkplugDevice, at present: Instant) -> Instant {
-        guard let next = open[device.id]?.runs.last?.next, next > device.newest else { return present }
-        return (0...SparkplugRun.roundingMax).contains(present.microseconds(since: next)) ? next : present
-    }
-
-    mutating func add(_ time: Instant, of id: DeviceID, digest: UInt64?) {
-        open[id, default: Readings()].add(SparkplugRun(at: time))
-        open[id]?.digest = digest
-        oldest = min(oldest, time)
+    mutating func add(_ run: SparkplugRun, of id: DeviceID, digest: UInt64?) {
+        var readings = open.removeValue(forKey: id) ?? Readings()
+        readings.extend(by: run)
+        (readings.digest, readings.heard) = (digest, run.first)
+        (open[id], oldest) = (readings, min(oldest, run.first))
     }
 
     /// Call this when `seq` shows that no message up to that time is missing.
@@ -65,15 +72,18 @@ struct SparkplugUnproven: Sendable {
         oldest = open.values.flatMap(\.runs).map(\.first).min() ?? .distantFuture
     }
 
-    /// A change that has come in time may be moved behind the last repetition. No run must enclose it.
-    mutating func prove(_ id: DeviceID, before changes: some Sequence<Instant>) {
-        if let readings = open[id], let time = changes.max() { open[id] = readings.part(after: time) }
-    }
-
-    /// Call this when the device's values may have changed before the readings after that time.
-    mutating func doubt(_ id: DeviceID, after time: Instant = .distantPast, unlessReborn: Bool = false) {
-        guard let readings = open[id]?.part(after: time) else { return }
+    /// Call this when the device's values may have changed before its open readings.
+    /// - Parameters:
+    ///   - sure: The time up to which they have not.
+    ///   - fault: The earliest time at which a connection has shown the fault. By default it has just done so.
+    mutating func doubt(
+        _ id: DeviceID, after sure: Instant = .distantPast, fault: Instant = .distantFuture, unlessReborn: Bool = false
+    ) {
+        guard let unsure = open[id]?.part(after: sure) else { return }
         open[id] = nil
+        // The values of a straggler were never true, however good the connection was.
+        let start = unsure.runs.allSatisfy(\.isPresumed) ? min(fault, unsure.heard) : .distantPast
+        guard let readings = unsure.part(after: start.advanced(byMicroseconds: -Self.unnoticedMax)) else { return }
         guard var all = doubted[id] ?? (doubted.count < Self.devicesMax ? Readings() : nil) else { return }
         (all.digest, all.doubtedAt) = (unlessReborn && all.runs.isEmpty ? readings.digest : nil, nil)
         for run in readings.runs { all.add(run) }
@@ -81,11 +91,15 @@ struct SparkplugUnproven: Sendable {
     }
 
     /// Call this when `seq` can no longer prove the open readings.
-    mutating func doubtAll(unlessReborn: Bool) { for id in Array(open.keys) { doubt(id, unlessReborn: unlessReborn) } }
+    mutating func doubtAll(fault: Instant = .distantFuture, unlessReborn: Bool) {
+        for id in Array(open.keys) { doubt(id, fault: fault, unlessReborn: unlessReborn) }
+    }
 
-    mutating func noteDeath(at time: Instant) {
-        doubtAll(unlessReborn: false)
-        spare([time.advanced(byMicroseconds: -Self.keepAliveMax)])
+    /// A message may have undone a lost change, so a birth with the former values no longer proves anything.
+    /// - Parameter id: Nil if the message can be of any device.
+    mutating func noteChange(of id: DeviceID?) {
+        guard hasDoubts else { return }
+        for id in id.map({ [$0] }) ?? Array(doubted.keys) { doubted[id]?.digest = nil }
     }
 
     mutating func noteBirth(of device: SparkplugDevice, at time: Instant) {
@@ -93,28 +107,19 @@ struct SparkplugUnproven: Sendable {
         doubted[device.id] = doubted[device.id]?.part(after: time.advanced(byMicroseconds: SparkplugClock.tolerance))
     }
 
-    /// Keeps the strikes off true readings at these times.
-    mutating func spare(_ times: some Sequence<Instant>) {
-        if hasDoubts, let time = times.min() { mixed = min(time, mixed ?? time) }
-    }
-
-    /// Adds the strikes that are due, until there are about `limit`. They stay due until they are settled.
-    mutating func collect(into strikes: inout [SparkplugStrike], limit: Int, _ now: Moment) {
-        guard hasDoubts else { return mixed = nil }
+    /// Adds the strikes that are due, until there are `limit`. They stay due until they are settled.
+    mutating func collect(into strikes: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
         for (id, readings) in doubted {
             if readings.doubtedAt == nil { doubted[id]?.doubtedAt = now }
             guard now.microseconds(since: readings.doubtedAt ?? now) >= Self.patience else { continue }
             for run in readings.runs where strikes.count < limit {
-                let spans = run.spans(sparing: mixed ?? run.last, limit: limit - strikes.count)
-                strikes += spans.map { SparkplugStrike(device: id, span: $0) }
+                strikes.append(SparkplugCorrection(kind: .strike, device: id, span: run.first...run.last))
             }
         }
     }
 
-    mutating func settle(_ strike: SparkplugStrike) {
-        let rest = (doubted[strike.device]?.runs ?? []).compactMap {
-            strike.span.contains($0.first) ? $0.part(after: strike.span.upperBound) : $0
-        }
+    mutating func settle(_ strike: SparkplugCorrection) {
+        let rest = (doubted[strike.device]?.runs ?? []).filter { $0.first...$0.last != strike.span }
         if rest.isEmpty { doubted[strike.device] = nil } else { doubted[strike.device]?.runs = rest }
     }
 
@@ -123,9 +128,14 @@ struct SparkplugUnproven: Sendable {
     var tree: JSONTree {
         func list(_ all: [DeviceID: Readings]) -> JSONTree {
             .array(
-                all.map { ["id": .text($0.text), "runs": .array($1.runs.map(\.tree)), "digest": .whole($1.digest)] })
+                all.map {
+                    [
+                        "id": .text($0.text), "runs": .array($1.runs.map(\.tree)), "digest": .whole($1.digest),
+                        "heard": .whole($1.heard.microseconds),
+                    ]
+                })
         }
-        return ["open": list(open), "doubted": list(doubted), "mixed": .whole(mixed?.microseconds)]
+        return ["open": list(open), "doubted": list(doubted)]
     }
 
     init(_ tree: JSONTree?) {
@@ -134,11 +144,12 @@ struct SparkplugUnproven: Sendable {
             for one in tree?[key]?.elements ?? [] {
                 guard let id = one["id"]?.text.flatMap({ DeviceID($0) }) else { continue }
                 for run in (one["runs"]?.elements ?? []).compactMap({ SparkplugRun($0) }) {
-                    all[id, default: Readings(digest: one["digest"]?.bits)].add(run)
+                    all[id, default: Readings(digest: one["digest"]?.bits, heard: one["heard"]?.instant ?? run.last)]
+                        .add(run)
                 }
             }
             return all
         }
-        (open, doubted, mixed) = (read("open"), read("doubted"), tree?["mixed"]?.instant)
+        (open, doubted) = (read("open"), read("doubted"))
     }
 }

@@ -1,24 +1,17 @@
 package import Ports
 package import Telemetry
 
-extension JournalEntry {
-    /// A strike without a metric is about all series of its device.
-    fileprivate func covers(_ other: Metric) -> Bool { metric == nil || metric == other }
-}
-
 /// A series' history as people mean it: with the devices that its own has replaced, and without what is struck out.
 extension Node {
-    /// A stretch of the history, and the stored series that has it.
-    private typealias Part = (series: Series, range: Range<Instant>)
-
     private static let pageMax = 5_000
 
     package func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
         async throws(StoreError) -> [HistoryPoint]
     {
         var points: [HistoryPoint] = []
-        try await forEachPart(of: series, in: from..<max(from, to)) { (own, range) async throws(StoreError) in
-            guard points.count < limit, range.upperBound >= after?.time ?? from else { return }
+        let (start, isFull) = (max(from, after?.time ?? from), { points.count >= limit })
+        try await forEachPart(of: series, in: start..<max(start, to), until: isFull) {
+            (own, range) async throws(StoreError) in
             points += try await store.history(
                 of: own, from: range.lowerBound, to: range.upperBound, after: after, limit: limit - points.count)
         }
@@ -68,17 +61,18 @@ extension Node {
         asked.device = query.device
         let strikes = Dictionary(grouping: try await store.journal(asked), by: \.device)
         return try await store.anomalies(query).filter { row in
-            strikes[row.series.device]?.contains { $0.covers(row.series.metric) && $0.span.contains(row.time) } != true
+            strikes[row.series.device]?.contains { $0.strikes(row.series.metric, at: row.time) } != true
         }
     }
 
     /// Of a replaced device and its successor, either may lack a metric.
     private func forEachPart(
-        of series: Series, in range: Range<Instant>, _ read: (Series, Range<Instant>) async throws(StoreError) -> Void
+        of series: Series, in range: Range<Instant>, until isDone: () -> Bool = { false },
+        _ read: (Series, Range<Instant>) async throws(StoreError) -> Void
     ) async throws(StoreError) {
         let chain = names.ancestry(of: series.device).map { Series(device: $0, metric: series.metric) }
         for part in try await parts(of: chain, in: range) {
-            do { try await read(part.series, part.range) } catch {
+            do { try await part.forEachPart(in: store, until: isDone, read) } catch {
                 guard error.code == .unknownSeries, chain.count > 1 else { throw error }
             }
         }
@@ -86,22 +80,15 @@ extension Node {
 
     /// - Parameter chain: Newest first. Each series counts from its first reading on.
     /// - Returns: Oldest first.
-    private func parts(of chain: [Series], in range: Range<Instant>) async throws(StoreError) -> [Part] {
-        var (parts, struck, end) = ([Part](), [Range<Instant>](), range.upperBound)
+    private func parts(of chain: [Series], in range: Range<Instant>) async throws(StoreError) -> [StruckSpans] {
+        var (parts, struck, end) = ([StruckSpans](), [JournalEntry](), range.upperBound)
         for series in chain {
             var strikes = JournalQuery(.strike, in: range)
-            (strikes.device, strikes.limit) = (series.device, JournalEntry.countMax)
-            struck += try await store.journal(strikes).filter { $0.covers(series.metric) }.map(\.span)
-            var start = min(max(range.lowerBound, try await takeOver(by: series)), end)
-            let next = start
-            var own: [Part] = []
-            for strike in struck.sorted(by: { $0.lowerBound < $1.lowerBound }) where strike.lowerBound < end {
-                if start < strike.lowerBound { own.append((series, start..<strike.lowerBound)) }
-                start = min(max(start, strike.upperBound), end)
-            }
-            // An empty part still tells whether the series is known.
-            if start < end || chain.count == 1 { own.append((series, start..<end)) }
-            (parts, end) = (own + parts, next)
+            (strikes.device, strikes.metric, strikes.limit) = (series.device, series.metric, JournalEntry.countMax)
+            struck += try await store.journal(strikes)
+            let start = min(max(range.lowerBound, try await takeOver(by: series)), end)
+            if start < end || chain.count == 1 { parts.insert(StruckSpans(struck, of: series, in: start..<end), at: 0) }
+            end = start
         }
         return parts
     }

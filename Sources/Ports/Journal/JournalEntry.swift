@@ -5,7 +5,7 @@ package struct JournalEntry: Hashable, Sendable {
     /// Raw values are stored and in the API.
     package enum Kind: String, Sendable, CaseIterable {
         case note
-        /// The readings of a series in the span count nowhere. Without a metric, that holds for all series of the device.
+        /// The readings of a series in the span count nowhere. For a strike without a metric, see `strikes(_:at:)`.
         case strike
         case deletion
         /// The alarms of a device or a place are not sent during the span.
@@ -48,6 +48,8 @@ package struct JournalEntry: Hashable, Sendable {
     /// The most entries in a store, and in one answer.
     package static let countMax = 500_000
     package static let answerMax = 10_000
+    /// The microseconds between the times that a strike without a metric covers.
+    package static let strikeStep: Int64 = 1_000_000
 
     package init(_ kind: Kind, _ remark: Alarm.Remark) {
         (self.kind, self.remark, span) = (kind, remark, remark.at..<remark.at)
@@ -56,6 +58,13 @@ package struct JournalEntry: Hashable, Sendable {
 
     package static func id(using random: inout some RandomNumberGenerator) -> String {
         HexText.text(of: withUnsafeBytes(of: random.next()) { Array($0) })
+    }
+
+    /// Whether this strike covers a reading of its device. A strike without a metric covers all series, but only at
+    /// whole steps from its start, where a source has repeated values (docs/develop/decisions/0059).
+    package func strikes(_ other: Metric, at time: Instant) -> Bool {
+        guard span.contains(time) else { return false }
+        return metric.map { $0 == other } ?? time.microseconds(since: span.lowerBound).isMultiple(of: Self.strikeStep)
     }
 
     /// Its device, or else the devices of its place.
@@ -77,9 +86,13 @@ package struct JournalQuery: Hashable, Sendable {
     package var from = Instant.distantPast
     package var to = Instant.distantFuture
     package var device: DeviceID?
+    /// Also selects the strikes that are about all series of a device.
     package var metric: Metric?
     package var id: String?
+    package var author: String?
     package var withWithdrawn = false
+    /// How many entries the answer leaves out at its start.
+    package var offset = 0
     package var limit = JournalEntry.answerMax
 
     package init(_ kinds: JournalEntry.Kind..., in range: Range<Instant>? = nil) {
@@ -89,7 +102,8 @@ package struct JournalQuery: Hashable, Sendable {
 
     package func admits(_ entry: JournalEntry) -> Bool {
         kinds.contains(entry.kind) && entry.span.lowerBound < to && entry.span.upperBound >= from
-            && (device == nil || entry.device == device) && (metric == nil || entry.metric == metric)
+            && (device == nil || entry.device == device) && (author == nil || entry.remark.by == author)
+            && (metric == nil || entry.metric == metric || entry.metric == nil && entry.kind == .strike)
             && id ?? entry.id == entry.id && (withWithdrawn || entry.withdrawal == nil)
     }
 }

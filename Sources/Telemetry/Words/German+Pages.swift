@@ -87,7 +87,11 @@ extension Language {
         "nobody": "niemand",
         "Alarms": "Alarme",
         "Seen by": "Gesehen von",
-        "The readings of the device were struck out": "Die Messwerte des Geräts wurden gestrichen",
+        "The repeated values of the device were struck out": "Die wiederholten Werte des Geräts wurden gestrichen",
+        "Sparkplug messages may have been lost or late, so these values may have been outdated":
+            "Sparkplug-Nachrichten gingen vielleicht verloren oder kamen zu spät, daher waren diese Werte womöglich veraltet",
+        "The clock of the edge node seems to have changed, so readings in this span may have wrong times":
+            "Die Uhr des Edge-Nodes wurde wohl verstellt, daher haben Messwerte in dieser Spanne womöglich falsche Zeiten",
         "One reading was struck out: {}": "Ein Messwert wurde gestrichen: {}",
         "{} readings were struck out: {} to {}": "{} Messwerte wurden gestrichen: {} bis {}",
         "Readings were deleted": "Messwerte wurden gelöscht",

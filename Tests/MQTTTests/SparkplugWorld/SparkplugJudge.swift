@@ -1,5 +1,6 @@
 import Formats
 import MQTTCore
+import Ports
 import Telemetry
 
 @testable import MQTT
@@ -35,7 +36,8 @@ struct SparkplugJudge {
         /// By how much the clock has changed unseen.
         let clockChange: Int
 
-        var seconds: Int { Int(time / 1_000_000) - SimulatedEdge.start }
+        /// A presumed value stands half a millisecond before its second.
+        var seconds: Int { Int((time + 500) / 1_000_000) - SimulatedEdge.start }
     }
 
     /// By how many seconds a time may be off. The clock's tolerance and the age of a scan come on top of the half minute.
@@ -49,7 +51,7 @@ struct SparkplugJudge {
     /// The start of the minute in which a reader is hearing the edge node, and the whole minutes so far.
     private var hearingSince: Int?
     private var heardMinutes: [ClosedRange<Int>] = []
-    private var strikes: [SparkplugStrike] = []
+    private var strikes: [JournalEntry] = []
     private var signs = SparkplugSigns()
     private var seemingQueue = SparkplugSeemingQueue()
     private var missedBirth: Int?
@@ -60,6 +62,7 @@ struct SparkplugJudge {
     private var shown: (lead: Int, since: Int, until: Int)?
     /// The clocks that a reader may believe in.
     private var leads: Set<Int> = [0]
+    private var saved: (last: SimulatedEdge.Sent?, leads: Set<Int>, missedBirth: Int?) = (nil, [], nil)
     private var (hasSession, hasReturned) = (true, false)
 
     mutating func note(_ message: SimulatedEdge.Sent, isHidden: Bool) {
@@ -119,11 +122,29 @@ struct SparkplugJudge {
         }
     }
 
-    mutating func note(_ new: [SparkplugStrike]) { strikes += new }
+    mutating func noteSave() { saved = (last, leads, missedBirth) }
+
+    /// The next reader knows only the messages up to the last save.
+    mutating func noteLostState(since start: Int, at now: Int) {
+        shown = nil
+        for second in start...now { seemingQueue.noteAbsence(at: second) }
+        (last, leads, missedBirth) = (saved.last, leads.union(saved.leads), saved.missedBirth)
+    }
+
+    mutating func note(_ corrections: [SparkplugCorrection]) {
+        for one in corrections where one.kind == .strike {
+            var entry = JournalEntry(.strike, Alarm.Remark(by: "", at: .epoch, note: ""))
+            (entry.device, entry.span) = (
+                one.device, one.span.lowerBound..<one.span.upperBound.advanced(byMicroseconds: 1)
+            )
+            strikes.append(entry)
+        }
+    }
 
     private func isStruck(_ reading: Reading) -> Bool {
-        strikes.contains {
-            $0.span.contains(Instant(microseconds: reading.time)) && reading.series.hasPrefix("\($0.device) ")
+        let (metric, time) = (Metric(unchecked: "any"), Instant(microseconds: reading.time))
+        return strikes.contains {
+            $0.strikes(metric, at: time) && reading.series.hasPrefix("\($0.device?.text ?? "") ")
         }
     }
 

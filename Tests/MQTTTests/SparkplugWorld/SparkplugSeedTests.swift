@@ -2,17 +2,19 @@ import Depth
 import Testing
 
 @Suite(.tags(.seeded)) struct SparkplugSeedTests {
-    @Test func aValueMayBeMissingWithASignButIsNeverWrong() throws {
+    @Test(arguments: [false, true]) func aValueMayBeMissingWithASignButIsNeverWrong(losesStore: Bool) throws {
         var counts: [String: Int] = [:]
-        for seed in Depth.seeds(quick: 4, deep: 400) {
-            var world = try SparkplugWorld(seed: seed)
+        for seed in Depth.seeds(quick: losesStore ? 1 : 4, deep: 400) {
+            var world = try SparkplugWorld(seed: seed, losesStore: losesStore)
             let verdict = try world.run()
             if let first = verdict.faults.first {
                 Issue.record("seed \(seed), first of \(verdict.faults.count): \(first)")
             }
             counts.merge(verdict.counts, uniquingKeysWith: +)
         }
-        print("Sparkplug:", counts.map { "\($0) \($1)" }.sorted().joined(separator: ", "))
+        print(
+            losesStore ? "Sparkplug, with a failing store:" : "Sparkplug:",
+            counts.map { "\($0) \($1)" }.sorted().joined(separator: ", "))
     }
 
     @Test(
@@ -20,7 +22,7 @@ import Testing
             quick: [834_114],
             deep: [
                 834_003, 834_114, 835_139, 835_555, 837_701, 838_215, 838_850, 838_873, 840_262, 841_230, 871_277,
-                871_413, 874_410, 911_184, 911_202, 912_435,
+                871_413, 874_410, 911_184, 911_202, 912_435, 981_657,
             ]))
     func rareCoincidencesLeaveNoWrongValue(seed: Int) throws {
         var world = try SparkplugWorld(seed: UInt64(seed))

@@ -32,9 +32,15 @@ struct SparkplugWorld {
     /// The fault that hits the next message.
     private var armed: Fault?
 
-    init(seed: UInt64) throws {
+    /// Whether the store fails for a while before each crash.
+    private let losesStore: Bool
+    private var storeOutage: ClosedRange<Int>?
+
+    init(seed: UInt64, losesStore: Bool = false) throws {
+        self.losesStore = losesStore
         var random = SeededGenerator(seed: seed)
-        faults = seed.isMultiple(of: 4) ? Fault.harmless : Fault.allCases.filter { _ in random.draw(below: 2) == 0 }
+        let drawn = seed.isMultiple(of: 4) ? Fault.harmless : Fault.allCases.filter { _ in random.draw(below: 2) == 0 }
+        faults = drawn + (losesStore ? [.crash, .loss] : [])
         (mayAsk, changeEvery) = (random.draw(below: 2) == 0, [1, 3, 10, 60][random.draw(below: 4)])
         edge = SimulatedEdge(seed: random.next(), usesAliases: random.draw(below: 4) > 0)
         (self.random, reader) = (random, try Interpreter())
@@ -55,6 +61,10 @@ struct SparkplugWorld {
                 let fault = faults.randomElement(using: &random)
             {
                 begin(fault)
+            }
+            if let outage = storeOutage, outage.upperBound == now {
+                (storeOutage, absence) = (nil, (.crash, min(now + span(), Self.length - 200)))
+                judge.noteLostState(since: outage.lowerBound, at: now)
             }
             if !edge.isAlive, now >= edgeReturnsAt { edge.sendBirths() }
             if edge.isAlive, random.draw(below: changeEvery) == 0 || now == Self.length - 100, now < Self.length - 60 {
@@ -87,7 +97,8 @@ struct SparkplugWorld {
             if edge.isAlive { edge.die() }
             edgeReturnsAt = now + span()
         case .restart, .stall, .crash, .unqueuedRestart, .lostSession:
-            guard absence == nil else { return }
+            guard absence == nil, storeOutage == nil else { return }
+            if fault == .crash, losesStore { return storeOutage = now...now + span() }
             if fault != .crash, fault != .stall { save(isFinal: true) }
             absence = (fault, now + span())
         }
@@ -122,9 +133,9 @@ struct SparkplugWorld {
     private mutating func read() {
         let chores = reader.sparkplug.chores(mayCommand: mayAsk, at: time, moment)
         judge.note(chores.values, silent: chores.silent, at: now)
-        let strikes = reader.sparkplug.strikes(moment)
-        judge.note(strikes)
-        reader.sparkplug.settle(strikes)
+        let corrections = storeOutage == nil ? reader.sparkplug.corrections(moment) : []
+        judge.note(corrections)
+        reader.sparkplug.settle(corrections)
         // Not every request is answered.
         if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 { edge.sendBirths() }
         save(isFinal: false)
@@ -139,7 +150,9 @@ struct SparkplugWorld {
     }
 
     private mutating func save(isFinal: Bool) {
+        guard storeOutage == nil else { return }
         let new = reader.sparkplug.takeRecords(isFinal: isFinal, moment)
+        if !new.states.isEmpty { judge.noteSave() }
         for (key, text) in new.births { stored.births[key] = text.isEmpty ? nil : text }
         for (key, text) in new.states { stored.states[key] = text.isEmpty ? nil : text }
     }

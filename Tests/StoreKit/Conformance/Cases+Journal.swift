@@ -5,6 +5,7 @@ import Testing
 extension ConformanceCase {
     static let journal: [ConformanceCase] = [
         .init("an entry of the journal stays on record when it is withdrawn", entriesAreKept),
+        .init("the journal selects by series, author and offset", entriesAreSelected),
         .init("a log gets each reading of its window once, in order", logIsFilled),
     ]
 
@@ -26,6 +27,22 @@ extension ConformanceCase {
         #expect(try await store.journal(query) == [])
         (query.withWithdrawn, query.device, strike.withdrawal) = (true, strike.device, withdrawal)
         #expect(try await store.journal(query) == [strike])
+    }
+
+    private static func entriesAreSelected(_ store: any Store) async throws {
+        let rows: [(JournalEntry.Kind, String?)] = [(.strike, "own"), (.strike, "other"), (.strike, nil), (.note, nil)]
+        for (index, (kind, metric)) in rows.enumerated() {
+            var entry = JournalEntry(kind, Alarm.Remark(by: metric ?? "Bo", at: Make.time(Int64(index)), note: ""))
+            (entry.id, entry.device, entry.metric) = (
+                "\(index)", Make.series("d").device, metric.flatMap { Metric($0) }
+            )
+            #expect(try await store.add(entry))
+        }
+        var query = JournalQuery(.strike, .note)
+        query.metric = Make.series("d", "own").metric
+        #expect(try await store.journal(query).map(\.id) == ["2", "0"])
+        (query.metric, query.author, query.offset) = (nil, "Bo", 1)
+        #expect(try await store.journal(query).map(\.id) == ["2"])
     }
 
     private static func logIsFilled(_ store: any Store) async throws {
