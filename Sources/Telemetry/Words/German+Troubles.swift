@@ -4,11 +4,11 @@ extension Language {
         "Node {} accepts no readings: {}": "Knoten {} nimmt keine Messwerte an: {}",
         "The store has gone back to an earlier state, as after a failover or a restored backup":
             "Die Datenbank ist auf einen früheren Stand zurückgefallen, etwa nach einem Failover oder einer Wiederherstellung",
-        "Names, notes, changes of limits and other settings, and seen marks on alarms may be gone if they were made between {} and {}: check them and enter them again":
-            "Namen, Notizen, Änderungen an Grenzwerten und anderen Einstellungen sowie Gesehen-Vermerke an Alarmen können fehlen, wenn sie zwischen {} und {} entstanden sind: Prüfen Sie sie und geben Sie sie erneut ein",
+        "Notes, strikes and seen marks on alarms may be gone if they were made between {} and {}: check them and enter them again":
+            "Notizen, Streichungen und Gesehen-Vermerke an Alarmen können fehlen, wenn sie zwischen {} und {} entstanden sind: Prüfen Sie sie und geben Sie sie erneut ein",
         "the time of that state": "dem Zeitpunkt jenes Standes",
-        "The nodes repeat deletions and store the readings in their logs again; a stopped node does so when it starts":
-            "Die Knoten wiederholen Löschungen und speichern die Messwerte ihrer Protokolle erneut; ein gestoppter Knoten tut das beim Start",
+        "The nodes repeat settings and deletions and store the readings in their logs again; a stopped node does so when it starts":
+            "Die Knoten wiederholen Einstellungen und Löschungen und speichern die Messwerte ihrer Protokolle erneut; ein gestoppter Knoten tut das beim Start",
         "The store has lost {} readings of that span which no log holds":
             "Die Datenbank hat {} Messwerte aus dieser Zeit verloren, die kein Protokoll mehr enthält",
         "The audit lists the repeated deletions": "Das Audit nennt die wiederholten Löschungen",
@@ -26,6 +26,9 @@ extension Language {
         "If a failover has left two primaries, stop the old one, and the node goes on by itself":
             "Laufen nach einem Failover zwei Primärserver, stoppen Sie den alten; der Knoten macht dann von selbst weiter",
         "Otherwise give all nodes the same --store": "Geben Sie andernfalls allen Knoten denselben --store",
+        "Node {} has got its limits neither from the store nor from a peer, so it watches none":
+            "Knoten {} hat seine Grenzwerte weder von der Datenbank noch von einem anderen Knoten erhalten und überwacht daher keine",
+        "Start the store": "Starten Sie die Datenbank",
         "The store is damaged: {}": "Die Datenbank ist beschädigt: {}",
         "The ingest log of node {} is full, so it refuses readings":
             "Das Eingangsprotokoll von Knoten {} ist voll, daher lehnt er Messwerte ab",
