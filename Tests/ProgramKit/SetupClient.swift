@@ -5,6 +5,8 @@ import Testing
 /// Talks to a node with a key, with a person's cookie, or with neither.
 struct SetupClient {
     static let rootKey = "starling_of-the-administrator-in-the-test"
+    /// Nodes on PostgreSQL need a cluster key to open each other's addresses.
+    static let clusterKey = ["--cluster-key", Data(repeating: 7, count: 32).base64EncodedString()]
 
     var port: UInt16
     var headers: [(String, String)] = []

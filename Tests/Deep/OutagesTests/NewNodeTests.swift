@@ -9,7 +9,7 @@ extension Serial {
     struct NewNodeTests {
         @Test func withoutTheStoreANodeGetsThePlantFromItsPeers() async throws {
             let (server, phone) = (try PostgresServer(try #require(PostgresPrograms.found)), try await AlertReceiver())
-            let flock = try FlockProcess(3, folder: TemporaryFolder())
+            let flock = try FlockProcess(3, folder: TemporaryFolder(), moreArguments: SetupClient.clusterKey)
             flock.useAddress(server.address(try server.database()))
             try flock.start([0, 1])
             _ = try flock.stop(1)

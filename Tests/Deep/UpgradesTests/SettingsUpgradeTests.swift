@@ -67,7 +67,9 @@ extension Serial {
         func bothReleasesShowAndAllowTheSame(onPostgres: Bool) throws {
             let (this, former) = (try Programs.starling(), try #require(Inputs.formerProgram))
             let server = onPostgres ? try PostgresServer(try #require(PostgresPrograms.found)) : nil
-            let flock = try FlockProcess(2, folder: TemporaryFolder(), moreArguments: ["--api-keys", SetupClient.rootKey])
+            let flock = try FlockProcess(
+                2, folder: TemporaryFolder(),
+                moreArguments: ["--api-keys", SetupClient.rootKey] + SetupClient.clusterKey)
             if let server { flock.useAddress(server.address(try server.database())) }
             func restart(_ program: String) throws -> NodeProcess {
                 _ = try flock.stop(1)

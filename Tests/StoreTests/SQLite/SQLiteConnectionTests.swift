@@ -1,3 +1,4 @@
+import PlantKit
 import Ports
 import SQL
 import Telemetry
