@@ -18,7 +18,7 @@ extension AlertCore {
             let series = (episode.metrics ?? [episode.series.metric]).map {
                 Series(device: episode.series.device, metric: $0)
             }
-            return series.flatMap(valueLimits.limits).map(\.priority).max() ?? .low
+            return series.flatMap { valueLimits.limits(of: $0) }.map(\.priority).max() ?? .low
         case .level, .stuck, .pattern, .drift, .together, .peers, .forecast, .system: return .low
         }
     }

@@ -28,7 +28,7 @@ package struct AlertFilter: Hashable, Sendable {
         guard episode.kind != .system else { return nil }
         let device = episode.series.device
         return refusal(
-            of: episode.kind.isOfDevice ? names.subject(ofAlarm: device) : .init(device), episode.metrics,
+            of: episode.kind.isOfDevice ? names.subject(ofAlarm: device) : .init(device), names.metrics(of: episode),
             knowsPlaces: names.isKnown)
     }
 

@@ -59,7 +59,7 @@ enum RouteTable {
         Row("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
         Row("/devices/{device_id}/retire", .on(.post, .admin, Handlers.postRetire)),
         Row("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
-        Row("/devices/{device_id}/replace", .edit(.plant, .post, .operate, Handlers.postReplace)),
+        Row("/devices/{device_id}/replace", .edit(.plant, .post, .operate) { PostReplace(handlers: $0).answer }),
         Row("/names", .on(.get, .read, Handlers.getNames), .edit(.plant, .post, .operate, Handlers.postNames)),
         Row("/roles", .on(.get, .read, Handlers.getRoles)),
         Row("/audit", .on(.get, .read, Handlers.getAudit)),

@@ -19,7 +19,7 @@ extension Node {
             group.addTask { await self.keepFaults() }
             group.addTask { await self.comparePeers() }
             group.addTask { await Deriver.run(on: self) }
-            group.addTask { await self.retireReplaced() }
+            group.addTask { await Fitter(node: self).run() }
         }
     }
 

@@ -6,7 +6,11 @@ package struct PlantState: Sendable {
     package private(set) var facts = FactTable()
     package private(set) var names = NameCatalogue()
     package private(set) var limitIndex = LimitIndex()
-    private var limitsByID: [String: AlarmLimit] = [:]
+    private(set) var limitsByID: [String: AlarmLimit] = [:]
+    /// The limits that only nodes of 0.3 read.
+    private(set) var copiedLimits: Set<FactKey> = []
+    /// By their old sensors, with those that were withdrawn.
+    package private(set) var fittingRecords: [DeviceID: [FittingRecord]] = [:]
     private(set) var mutes: [FactKey: Mute] = [:]
     private var work: [String: JournalEntry] = [:]
     /// How many devices have each path, as it is spelled.
@@ -31,7 +35,7 @@ package struct PlantState: Sendable {
 
     /// Ordered by their end, with the endless ones last.
     package func mutes(at time: Instant) -> [Mute] {
-        mutes.values.filter { $0.isInForce(at: time) }.sorted {
+        mutes.values.filter { $0.isInForce(at: time) }.flatMap(withHeirs).sorted {
             ($0.until ?? .distantFuture, $0.key) < ($1.until ?? .distantFuture, $1.key)
         }
     }
@@ -64,17 +68,29 @@ package struct PlantState: Sendable {
         for fact in news {
             switch fact.key.kind {
             case NameEntry.kind: if let entry = NameEntry(fact.key, fact.value) { entries.append(entry) }
-            case AlarmLimit.kind: set(AlarmLimit(fact), as: fact.key.subject)
+            case AlarmLimit.kind: take(limit: fact)
             case Mute.kind: mutes[fact.key] = Mute(fact)
             case Work.kind: work[fact.key.subject] = Work(fact).flatMap { $0.entry.withdrawal == nil ? $0.entry : nil }
             default: break
             }
         }
         if !entries.isEmpty || !isKnown { take(entries) }
+        let fitted = news.lazy.map(\.key).filter { $0.kind == FittingRecord.kind || ReleasedFittings.isSuccessor($0) }
+        for device in Set(fitted.map { DeviceID(unchecked: $0.subject) }) { takeFittings(of: device) }
+        limitIndex.fittings = names.fittings
         return news
     }
 
-    private mutating func set(_ limit: AlarmLimit?, as id: String) {
+    private mutating func takeFittings(of device: DeviceID) {
+        let records = ReleasedFittings.records(of: device, in: facts)
+        for old in exchange(&fittingRecords[device], with: records) ?? [] { names.fittings.remove(old.fitting) }
+        for record in records where record.withdrawal == nil { names.fittings.add(record.fitting) }
+    }
+
+    private mutating func take(limit fact: Fact) {
+        let isCopy = fact.value[ReleasedFittings.original] != nil
+        if isCopy { copiedLimits.insert(fact.key) } else { copiedLimits.remove(fact.key) }
+        let (id, limit) = (fact.key.subject, isCopy ? nil : AlarmLimit(fact))
         if let old = exchange(&limitsByID[id], with: limit) { limitIndex.remove(old) }
         if let limit { limitIndex.add(limit) }
     }

@@ -79,7 +79,9 @@ extension Report {
 
     private func table(of series: Series, _ log: DayLog, _ say: Language) -> Document.Table {
         var remarks = [
-            say("Sensor: \(names.ancestry(of: series.device).map(\.text).joined(separator: say(", before that "))).")
+            say(
+                "Sensor: \(names.fittings.ancestry(of: series.device).map(\.text).joined(separator: say(", before that ")))."
+            )
         ]
         if let place = names[series.device].place { remarks.append(say("Place: \(place).")) }
         if log.errorsCount > 0 { remarks.append(say("Sensor errors, which do not count: \(log.errorsCount).")) }

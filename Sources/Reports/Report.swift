@@ -32,6 +32,8 @@ extension NodeService {
     package func report(of place: String?, around time: Instant, on clock: LocalClock) async throws(StoreError)
         -> Report
     {
+        // Asking for the limits brings in what another node has just changed.
+        _ = try await limits()
         let (names, area) = (names, Place(place ?? ""))
         let month = CalendarUnit.month.period(around: time, on: clock)
         var report = Report(place: place, month: month, clock: clock, made: receiptTime(), names: names)
@@ -41,7 +43,7 @@ extension NodeService {
         for row in rows {
             let isInUse = row.firstSeen < month.upperBound && !(row.isRetired && row.lastHeard < month.lowerBound)
             for metric in row.metrics {
-                let series = Series(device: names.heir(of: row.device), metric: metric)
+                let series = names.fittings.heir(of: Series(device: row.device, metric: metric))
                 isExpected[series] = isExpected[series] == true || (isInUse && names.roles.role(of: series) != .dropped)
             }
         }
@@ -52,8 +54,16 @@ extension NodeService {
             isExpected[$0.series] == true || $0.log.days.contains { $0.count > 0 || $0.beyondAny > 0 }
         }
         var query = AlarmQuery(from: month.lowerBound, to: month.upperBound, limit: Report.rowsMax)
-        if place != nil { query.among = SeriesSelection(devices: Set(rows.map(\.device))) }
+        if place != nil {
+            query.among = SeriesSelection(devices: Set(rows.map(\.device).flatMap(names.fittings.ancestry)))
+        }
         report.alarms = rows.isEmpty ? [] : try await alarms(query, in: Set(Alarm.State.allCases))
+        let alarmsCount = report.alarms.count
+        report.alarms.removeAll { alarm in
+            let episode = alarm.alert.episode
+            let heir = names.fittings.heir(of: episode.series.device, at: episode.end ?? episode.peak)
+            return episode.kind.isOfDevice && !(heir.map { area.contains(names[$0].place) } ?? false)
+        }
         report.alarms.sort { ($0.alert.episode.start, $0.id) < ($1.alert.episode.start, $1.id) }
         var asked = JournalQuery(.note, .strike, .deletion, .work, .replacement, in: month)
         // A note on an alarm stands at the alarm's start.
@@ -65,16 +75,18 @@ extension NodeService {
             ($0.span.upperBound >= month.lowerBound && $0.concerns(area, names)) || listed.contains($0.link ?? "")
         }
         report.limitChanges = try await limitChanges(of: report, Set(rows.map(\.device)))
-        report.isCut = all.count > Report.seriesMax || max(report.alarms.count, entries.count) >= Report.rowsMax
+        report.isCut = all.count > Report.seriesMax || max(alarmsCount, entries.count) >= Report.rowsMax
         return report
     }
 
     private func devices(in area: Place) async throws(StoreError) -> [DeviceRow] {
-        let names = names
+        let (names, fittings) = (names, names.fittings)
         var (rows, page) = ([DeviceRow](), [DeviceRow]())
         repeat {
             page = try await devices(after: page.last?.device, limit: Report.rowsMax)
-            rows += page.filter { area.contains(names[names.heir(of: $0.device)].place) }
+            rows += page.filter {
+                area.contains(names[fittings.onward(from: fittings.exit(of: $0.device)).last?.new ?? $0.device].place)
+            }
         } while page.count == Report.rowsMax && rows.count <= Report.seriesMax
         return rows
     }
@@ -82,7 +94,7 @@ extension NodeService {
     private func logs(of all: ArraySlice<Series>, for report: Report) async throws(StoreError) -> [(
         series: Series, log: DayLog
     )] {
-        let limits = LimitIndex(try await limits(), places: report.names.places)
+        let limits = valueLimits
         let first = CalendarUnit.day.period(around: report.month.lowerBound, on: report.clock)
         let days = Array(
             sequence(first: first) { CalendarUnit.day.period(around: $0.upperBound, on: report.clock) }
@@ -91,7 +103,9 @@ extension NodeService {
             var results: [Series: Result<DayLog, StoreError>] = [:]
             for (index, series) in all.enumerated() {
                 if index >= Report.readersMax, let (done, result) = await group.next() { results[done] = result }
-                group.addTask { (series, await self.log(of: series, on: days, limits.limits(of: series), report)) }
+                group.addTask {
+                    (series, await self.log(of: series, on: days, limits.limits(of: series, isForRecord: true), report))
+                }
             }
             for await (done, result) in group { results[done] = result }
             return results

@@ -86,7 +86,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
                 return false
             }
             guard selector.metrics != nil, alert.episode.kind.isOfDevice || alert.cause == .anomaly else { return true }
-            return alert.episode.metrics?.contains(where: selector.covers) ?? true
+            return names.metrics(of: alert.episode)?.contains(where: selector.covers) ?? true
         case .unseen, .repeats, .sends: return true
         }
     }

@@ -23,11 +23,12 @@ package struct RuleHearing: Hearing {
 
     package mutating func unheardHours(of series: Series, _ priority: AlarmPriority, names: NameCatalogue) -> [String] {
         let subject = names.subject(ofAlarm: series.device)
-        guard settings.filter.refusal(of: subject, [series.metric], knowsPlaces: true) == nil else {
+        let metrics = names.fittings.names(of: series.metric, of: series.device)
+        guard settings.filter.refusal(of: subject, metrics, knowsPlaces: true) == nil else {
             return Protection.allHours
         }
         var standing = Standing(priority: priority)
-        selecting.forEach(covering: series.metric, of: subject) { standing.coveredBy.insert($0) }
+        for metric in metrics { selecting.forEach(covering: metric, of: subject) { standing.coveredBy.insert($0) } }
         let hours = known[standing] ?? unheardHours(standing)
         known[standing] = hours
         return hours

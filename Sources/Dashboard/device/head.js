@@ -37,7 +37,7 @@ export class DeviceHead {
     const note = button("note-device", t("Note"), () => this.#editor.open(noteForm({ device_id: context.id })));
     const work = button("work", t("Planned work"), () => this.#editor.open(workForm(context.id, context.site.feed.now)));
     const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context.id, [...types].sort())));
-    const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site)));
+    const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort())));
     this.#types = types;
     this.#acts = element("div.device-acts", {}, rename, note, work, derive, replace, relearn, this.#retire, remove);
     this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#editor.element);

@@ -10,24 +10,31 @@ import { t } from "../words/language.js";
 import { VERBATIM, field, input, mistake, select, suggestions } from "./editor.js";
 
 const SUGGESTED_MAX = 200;
+const MATCHED_MAX = 64;
 /** @type {Record<string, string>} */
 const SIGNS = { difference: "−", sum: "+", ratio: "÷" };
 
-/** @param {string} id @param {Site} site */
-export function replaceForm(id, site) {
-  const next = input("by", "", { required: "", ...VERBATIM });
+/** @param {string} id @param {Site} site @param {string[]} types */
+export function replaceForm(id, site, types) {
+  const next = input("by", names.heir(id) === id ? "" : names.heir(id), { required: "", ...VERBATIM });
   const note = input("note", "", { size: "30", maxlength: "1000" });
+  const at = input("at", "", { type: "datetime-local" });
+  const sent = types.filter((type) => !names.formula(id, type)).slice(0, MATCHED_MAX);
+  const matches = sent.map((type, index) => input(`metric-${index}`, "", { placeholder: type, ...VERBATIM }));
+  const make = element("details", {}, element("summary", { text: t("The new sensor has other names for its metrics") }), ...sent.map((type, index) => field(names.metric(id, type), matches[index])));
   const unnamed = [...site.fleet.devices].map((device) => device.id).filter((other) => other !== id && names.device(other) === other);
-  const text = t("The new sensor takes over the name, place, limits and history of this one, and learns anew what is usual. There is no undo.");
+  const text = t("The new sensor takes over the name, place, limits and history of this one, and learns anew what is usual. This one stays watched until the new one reports.");
   return {
     title: t("Replace the sensor"),
     word: t("Replace"),
-    fields: [field(t("Id of the new sensor"), next), suggestions(next, unnamed.slice(0, SUGGESTED_MAX)), field(t("Note"), note), element("p.editor-hint", { text })],
+    fields: [field(t("Id of the new sensor"), next), suggestions(next, unnamed.slice(0, SUGGESTED_MAX)), field(t("Fitted at, if not now"), at), field(t("Note"), note), make, element("p.editor-hint", { text })],
     async save() {
       const by = next.value.trim();
-      await json(named("/devices", "device_id", id, "/replace"), { method: "POST", body: { by, note: note.value.trim() } });
+      const metrics = Object.fromEntries(sent.map((type, index) => [type, matches[index].value.trim()]).filter(([, to]) => to));
+      await json(named("/devices", "device_id", id, "/replace"), { method: "POST", body: { by, note: note.value.trim(), metrics, at: at.value ? new Date(at.value).toISOString() : null } });
       await names.refresh();
-      location.hash = deviceAddress(by);
+      if (names.heir(id) === id) tell(t("The replacement is planned."));
+      else location.hash = deviceAddress(by);
     },
   };
 }

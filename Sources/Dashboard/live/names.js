@@ -12,7 +12,7 @@ import { isObject } from "./shapes.js";
 const PACE = { shown: 15000 };
 /** While the word of a state is missing, the list is asked for this often. */
 const WORD_MILLISECONDS = 2000;
-/** The longest chain of replacements (Succession.swift). */
+/** The longest chain of replacements (Fittings.swift). */
 const HEIRS_MAX = 32;
 
 /** @param {unknown} value */

@@ -3,7 +3,9 @@ import Telemetry
 
 /// An entry about the whole plant may name any device, so a person of some places sees none.
 extension PlaceView {
-    func owns(_ entry: JournalEntry) -> Bool { entry.device.map { has($0) } ?? has(entry.place.map(Place.init)) }
+    func owns(_ entry: JournalEntry) -> Bool {
+        entry.device.map { has($0, at: entry.remark.at) } ?? has(entry.place.map(Place.init))
+    }
 
     /// Work on a place around theirs holds back their alarms too.
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {

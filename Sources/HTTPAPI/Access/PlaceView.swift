@@ -1,3 +1,4 @@
+import Plant
 import Ports
 import Synchronization
 import Telemetry
@@ -21,7 +22,14 @@ final class PlaceView: NodeService {
 
     func has(_ place: Place?) -> Bool { place != nil && Selector(places: places).covers(place: place) }
     func has(_ device: DeviceID) -> Bool { has(node.names.places[device]) }
-    private func has(_ episode: AnomalyEpisode) -> Bool { episode.kind.isOfDevice && has(episode.series.device) }
+    private func has(_ episode: AnomalyEpisode) -> Bool {
+        episode.kind.isOfDevice && has(episode.series.device, at: episode.end ?? .distantFuture)
+    }
+
+    /// What a sensor did on a shelf or in another place does not come along with it.
+    func has(_ device: DeviceID, at time: Instant) -> Bool {
+        has(device) && node.names.fittings.heir(of: device, at: time).map { has($0) } ?? false
+    }
 
     private var selection: SeriesSelection { SeriesSelection(devices: Set(names.places.map(\.key))) }
 
@@ -32,9 +40,12 @@ final class PlaceView: NodeService {
 
     var names: NameCatalogue {
         let all = node.names
-        if let known = visible.withLock({ $0 }), known.digest == all.digest { return known.names }
+        if let known = visible.withLock({ $0 }), known.digest == all.digest, known.names.fittings == all.fittings {
+            return known.names
+        }
         guard all.isKnown else { return all }
-        let names = NameCatalogue().applying(all.entries.filter { has(all.places[$0.device]) })
+        var names = NameCatalogue().applying(all.entries.filter { has(all.places[$0.device]) })
+        names.fittings = all.fittings
         visible.withLock { $0 = (all.digest, names) }
         return names
     }
@@ -109,7 +120,7 @@ final class PlaceView: NodeService {
     }
 
     func audit(limit: Int) async throws(StoreError) -> [AuditRow] {
-        try await node.audit(limit: limit).filter { $0.device.map { has($0) } ?? false }
+        try await node.audit(limit: limit).filter { row in row.device.map { has($0, at: row.time) } ?? false }
     }
 
     // MARK: Alarms
@@ -207,16 +218,16 @@ final class PlaceView: NodeService {
     var valueLimits: LimitIndex { node.valueLimits }
 
     func limits() async throws(StoreError) -> [AlarmLimit] {
-        let own = names.places
+        let (own, fittings) = (names.places, node.names.fittings)
         return try await node.limits().filter { limit in
-            if let device = limit.device { return own[device] != nil }
+            if let device = limit.device(fittings) { return own[device] != nil }
             let selector = limit.selector
             return own.contains { selector.covers(Selector.Subject($0.key, in: $0.value)) }
         }
     }
 
     /// Whether a limit can concern no device of another place.
-    func owns(_ limit: AlarmLimit) -> Bool { has(limit.home(node.names.places)) }
+    func owns(_ limit: AlarmLimit) -> Bool { has(limit.home(in: node.names)) }
 
     /// Whether a change concerns only these places' devices, and moves none out of them.
     func owns(_ change: NameChange) -> Bool {

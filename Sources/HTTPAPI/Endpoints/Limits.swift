@@ -15,8 +15,9 @@ extension Handlers {
             throw problem(of: error)
         }
         var json = JSONWriter(capacity: 64 + limits.count * 200)
-        let covers = await covers(of: limits)
-        json.array(limits) { $0.write($1, covers: covers[$1.id] ?? 0) }
+        let state = plant.plant
+        let covers = await covers(of: limits, in: state)
+        json.array(limits) { $0.write(state.today($1), covers: covers[$1.id] ?? 0) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -29,9 +30,9 @@ extension Handlers {
                 body, members: ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"],
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
         try await permit { $0.owns(limit) }
-        try await plant.change(by: call.caller.name) { try $0.put(limit) }
+        let state = try await plant.change(by: call.caller.name) { try $0.put(limit) }.plant
         var json = JSONWriter()
-        json.write(limit, covers: await covers(of: [limit])[id] ?? 0)
+        json.write(state.today(limit), covers: await covers(of: [limit], in: state)[id] ?? 0)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -46,14 +47,16 @@ extension Handlers {
     }
 
     /// The number of known series that each limit covers, by its id.
-    private func covers(of limits: [AlarmLimit]) async -> [String: Int] {
+    private func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
         guard !limits.isEmpty else { return [:] }
         var all = LatestQuery()
         all.all = true
-        if limits.count == 1 { all.device = limits[0].device }
-        let index = LimitIndex(limits, places: node.names.places)
+        if limits.count == 1, let device = limits[0].device, plant.names.fittings[device].isEmpty {
+            all.device = device
+        }
+        let index = plant.limitIndex
         var counts: [String: Int] = [:]
-        for device in await node.latest(all).devices {
+        for device in await node.latest(all).devices where !plant.isTakenOut(device.device, lastHeard: device.time) {
             for metric in device.metrics {
                 for limit in index.limits(of: Series(device: device.device, metric: metric.metric)) {
                     counts[limit.id, default: 0] += 1

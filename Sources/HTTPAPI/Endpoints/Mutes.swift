@@ -37,7 +37,7 @@ extension Handlers {
         let query = try call.query()
         let scope = Mute.Scope(device: try query.device(), metric: try query.metric())
         try await plant.change(by: call.caller.name) { draft in
-            guard draft.remove(scope.key) else {
+            guard draft.lift(scope) else {
                 throw Problem.notFound("no mute matches this device and type: /mutes lists the active ones")
             }
         }

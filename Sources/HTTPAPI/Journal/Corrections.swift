@@ -1,10 +1,8 @@
 import HTTPServer
-import HTTPTypes
-import Plant
 import Ports
 import Telemetry
 
-/// Strikes readings out, puts them back, and replaces a sensor.
+/// Strikes readings out, and puts them back.
 extension Handlers {
     func getStrikes(_ call: Call) async throws -> Answer { try await entries(.strike, call) }
     func deleteStrike(_ call: Call) async throws -> Answer { try await withdraw(.strike, call) }
@@ -31,30 +29,5 @@ extension Handlers {
         }
         (entry.span, entry.readings) = (start..<last.advanced(byMicroseconds: 1), struck)
         return try await added(entry)
-    }
-
-    func postReplace(_ call: Call) async throws -> Answer {
-        let old = try Self.device(of: call)
-        let body = try await journalBody(call, ["note"], #"{"by":"28ff641e"}"#)
-        guard let new = try body.device("by"), new != old else {
-            throw JSONObject.bad("by", "must be the id of the new device")
-        }
-        let remark = try remark("note", isNeeded: false, by: nil, in: body, call)
-        guard
-            try await asking({ () async throws(StoreError) in try await node.device(old) }) != nil
-                || node.names[old].predecessor != nil
-        else {
-            throw Problem.notFound("there is no such device: /devices lists the known ones")
-        }
-        try await permit { $0.has(new) }
-        let draft = try await plant.change(by: remark.by) { try $0.replace(old, by: new) }
-        if !draft.isDryRun, !draft.edits.isEmpty {
-            var entry = JournalEntry(.replacement, remark)
-            (entry.device, entry.link) = (old, new.text)
-            _ = try await node.add(entry)
-        }
-        var json = JSONWriter()
-        json.write(namesOf: new, in: draft.plant.names)
-        return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 }

@@ -158,7 +158,7 @@ extension Handlers {
         var asked = JournalQuery(kind)
         (asked.from, asked.to) = (try query.instant("from") ?? from, try query.instant("to") ?? .distantFuture)
         asked.metric = try query.metric()
-        let (devices, since) = (try query.device().map(names.ancestry), try query.instant("written_since"))
+        let (devices, since) = (try query.device().map(names.fittings.ancestry), try query.instant("written_since"))
         let (subjects, place) = (devices?.map(names.subject(_:)), query.text("place").map(Place.init))
         let alarm = query.text("alarm").map { AlertID(address: $0)?.address ?? $0 }
         let limit = try query.integer("limit", in: 1...JournalEntry.answerMax) ?? JournalEntry.answerMax

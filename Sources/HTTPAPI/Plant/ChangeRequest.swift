@@ -33,7 +33,7 @@ final class ChangeRequest: Sendable {
     }
 
     private func review(_ draft: inout PlantDraft) async throws {
-        if let view = handlers.node as? PlaceView, !draft.isVouchedFor,
+        if let view = handlers.node as? PlaceView, !draft.isVouchedFor, !view.ownsWithdrawal(draft),
             !draft.edits.allSatisfy({ view.owns($0, draft.before) })
         {
             throw Problem.otherPlaces
@@ -53,6 +53,11 @@ final class ChangeRequest: Sendable {
 }
 
 extension PlaceView {
+    /// Whether a change takes back a replacement in these places, and so may send its new sensor back out of them.
+    fileprivate func ownsWithdrawal(_ draft: PlantDraft) -> Bool {
+        draft.withdrawnFitting.map { has($0.old) && (has($0.new) || !$0.hasBegun) } ?? false
+    }
+
     /// Whether a setting concerns only these places, both before and after its edit.
     func owns(_ edit: PlantChange.Edit, _ plant: PlantState) -> Bool {
         let (key, places) = (edit.key, plant.names.places)
@@ -60,7 +65,9 @@ extension PlaceView {
             switch key.kind {
             case NameEntry.kind:
                 NameEntry(key, value).map { has(places[$0.device]) && allows($0.field, $0.value) } ?? false
-            case AlarmLimit.kind: AlarmLimit(key, value).map { has($0.home(places)) } ?? true
+            case AlarmLimit.kind: AlarmLimit(key, value).map { has($0.home(in: plant.names)) } ?? true
+            case FittingRecord.kind:
+                FittingRecord(key, value).map { has(places[$0.fitting.old]) || has(places[$0.fitting.new]) } ?? false
             case Work.kind: Work(key, value).map { owns($0.entry) } ?? true
             default: false
             }

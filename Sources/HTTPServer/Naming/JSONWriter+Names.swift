@@ -8,8 +8,8 @@ extension JSONWriter {
         object { json in
             json.member("device_id", device.text)
             json.writeMembers(of: catalogue[device])
-            json.member("replaces", catalogue[device].predecessor?.device.text)
-            json.member("replaced_by", catalogue.successors[device]?.device.text)
+            json.member("replaces", catalogue.fittings.lineage(of: device).first?.old.text)
+            json.member("replaced_by", catalogue.fittings.exit(of: device)?.new.text)
             json.writeMetrics(of: device, in: catalogue)
         }
     }

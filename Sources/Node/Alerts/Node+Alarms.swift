@@ -1,5 +1,6 @@
 import Distributed
 import Pipeline
+import Plant
 import Platform
 package import Ports
 package import Telemetry
@@ -25,6 +26,7 @@ extension Node {
         if query.device != nil || query.among != nil, query.kind ?? .fleet == .fleet {
             found += try await members.incidents(query)
         }
+        if query.device != nil || query.among != nil { found.removeAll { names.fittings.isOfShelf($0.alert.episode) } }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
         let shelvings =
             try await store.shelvings(at: now, limit: Self.shelvingsMax) + members.shelvings() + plannedWork(at: now)

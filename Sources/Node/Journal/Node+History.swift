@@ -1,8 +1,38 @@
+import Plant
 package import Ports
 package import Telemetry
 
+extension SeriesCourse.Stretch {
+    fileprivate func shown(_ point: HistoryPoint) -> HistoryPoint {
+        guard !conversions.isEmpty else { return point }
+        let value = conversions.reduce(point.value) { $1.reading($0) }
+        return HistoryPoint(time: point.time, value: value, score: point.score, result: point.result)
+    }
+
+    /// A store orders readings by time and stored value, so it cannot go on from a converted point by itself.
+    fileprivate func page(after: HistoryPoint?, limit: Int, in store: any Store) async throws(StoreError)
+        -> [HistoryPoint]
+    {
+        guard !conversions.isEmpty else {
+            return try await store.history(
+                of: series, from: range.lowerBound, to: range.upperBound, after: after, limit: limit)
+        }
+        let from = max(range.lowerBound, after?.time ?? .distantPast)
+        var (points, page) = ([HistoryPoint](), [HistoryPoint]())
+        repeat {
+            page = try await store.history(of: series, from: from, to: range.upperBound, after: page.last, limit: limit)
+            points += page.map(shown).filter { point in
+                after.map { ($0.time, $0.value) < (point.time, point.value) } ?? true
+            }
+        } while page.count == limit && points.count < limit
+        return Array(points.prefix(limit))
+    }
+}
+
 /// A series' history as people mean it: with the devices that its own has replaced, and without what is struck out.
 extension Node {
+    private typealias Part = SeriesCourse.Stretch
+
     private static let pageMax = 5_000
 
     package func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
@@ -10,10 +40,8 @@ extension Node {
     {
         var points: [HistoryPoint] = []
         let (start, isFull) = (max(from, after?.time ?? from), { points.count >= limit })
-        try await forEachPart(of: series, in: start..<max(start, to), until: isFull) {
-            (own, range) async throws(StoreError) in
-            points += try await store.history(
-                of: own, from: range.lowerBound, to: range.upperBound, after: after, limit: limit - points.count)
+        try await forEachPart(of: series, in: start..<max(start, to), until: isFull) { part async throws(StoreError) in
+            points += try await part.page(after: after, limit: limit - points.count, in: store)
         }
         return points
     }
@@ -22,16 +50,17 @@ extension Node {
         -> [HistoryPoint]?
     {
         var reducer = HistoryReducer(pointsMax: points)
-        try await forEachPart(of: series, in: from..<max(from, to)) { (own, range) async throws(StoreError) in
+        try await forEachPart(of: series, in: from..<max(from, to)) { part async throws(StoreError) in
+            let (own, range) = (part.series, part.range)
             let (from, to) = (range.lowerBound, range.upperBound)
             if let outline = try await store.outline(of: own, from: from, to: to, points: points) {
-                for point in outline { reducer.add(point) }
+                for point in outline { reducer.add(part.shown(point)) }
                 return
             }
             var page: [HistoryPoint] = []
             repeat {
                 page = try await store.history(of: own, from: from, to: to, after: page.last, limit: Self.pageMax)
-                for point in page { reducer.add(point) }
+                for point in page { reducer.add(part.shown(point)) }
             } while page.count == Self.pageMax && !Task.isCancelled
         }
         return reducer.finish()
@@ -39,9 +68,10 @@ extension Node {
 
     package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
         var (summariser, meter) = (summariser, Series?.none)
-        try await forEachPart(of: series, in: summariser.range) { (own, range) async throws(StoreError) in
+        try await forEachPart(of: series, in: summariser.range) { part async throws(StoreError) in
+            let (own, range) = (part.series, part.range)
             if exchange(&meter, with: own) ?? own != own { summariser.changeMeter() }
-            summariser.window = range
+            (summariser.window, summariser.conversions) = (range, part.conversions)
             summariser = try await store.summarise(own, with: summariser)
         }
         return summariser
@@ -49,8 +79,9 @@ extension Node {
 
     package func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
         var log = log
-        try await forEachPart(of: series, in: log.window) { (own, range) async throws(StoreError) in
-            log.window = range
+        try await forEachPart(of: series, in: log.window) { part async throws(StoreError) in
+            let (own, range) = (part.series, part.range)
+            (log.window, log.conversions) = (range, part.conversions)
             log = try await store.fill(log, from: own)
         }
         return log
@@ -60,47 +91,54 @@ extension Node {
         var asked = JournalQuery(.strike, in: query.from..<max(query.from, query.to))
         asked.device = query.device
         let strikes = Dictionary(grouping: try await store.journal(asked), by: \.device)
+        let fittings = names.fittings
         return try await store.anomalies(query).filter { row in
-            strikes[row.series.device]?.contains { $0.strikes(row.series.metric, at: row.time) } != true
+            fittings.heir(of: row.series.device, at: row.time) != nil
+                && strikes[row.series.device]?.contains { $0.strikes(row.series.metric, at: row.time) } != true
         }
     }
 
     /// Of a replaced device and its successor, either may lack a metric.
     private func forEachPart(
         of series: Series, in range: Range<Instant>, until isDone: () -> Bool = { false },
-        _ read: (Series, Range<Instant>) async throws(StoreError) -> Void
+        _ read: (Part) async throws(StoreError) -> Void
     ) async throws(StoreError) {
-        let chain = names.ancestry(of: series.device).map { Series(device: $0, metric: series.metric) }
-        for part in try await parts(of: chain, in: range) {
-            do { try await part.forEachPart(in: store, until: isDone, read) } catch {
+        let chain = try await SeriesCourse.stretches(of: series, names.fittings, first: firstReading)
+        for (stretch, spans) in try await parts(of: chain, in: range) {
+            do {
+                try await spans.forEachPart(in: store, until: isDone) { (_, range) async throws(StoreError) in
+                    try await read(stretch.part(range))
+                }
+            } catch {
                 guard error.code == .unknownSeries, chain.count > 1 else { throw error }
             }
         }
     }
 
-    /// - Parameter chain: Newest first. Each series counts from its first reading on.
+    /// - Parameter chain: Newest first.
     /// - Returns: Oldest first.
-    private func parts(of chain: [Series], in range: Range<Instant>) async throws(StoreError) -> [StruckSpans] {
-        var (parts, struck, end) = ([StruckSpans](), [JournalEntry](), range.upperBound)
-        for series in chain {
+    private func parts(of chain: [Part], in range: Range<Instant>) async throws(StoreError) -> [(Part, StruckSpans)] {
+        var (parts, struck) = ([(Part, StruckSpans)](), [JournalEntry]())
+        for stretch in chain {
+            let (series, span) = (stretch.series, stretch.range.clamped(to: range))
             var strikes = JournalQuery(.strike, in: range)
             (strikes.device, strikes.metric, strikes.limit) = (series.device, series.metric, JournalEntry.countMax)
             struck += try await store.journal(strikes)
-            let start = min(max(range.lowerBound, try await takeOver(by: series)), end)
-            if start < end || chain.count == 1 { parts.insert(StruckSpans(struck, of: series, in: start..<end), at: 0) }
-            end = start
+            if !span.isEmpty || chain.count == 1 {
+                parts.insert((stretch, StruckSpans(struck, of: series, in: span)), at: 0)
+            }
         }
         return parts
     }
 
-    private func takeOver(by series: Series) async throws(StoreError) -> Instant {
-        guard let end = names[series.device].predecessor?.end else { return .distantPast }
+    private func firstReading(of series: Series, in range: Range<Instant>) async throws(StoreError) -> Instant? {
         do {
-            return try await store.history(of: series, from: .distantPast, to: end, after: nil, limit: 1).first?.time
-                ?? end
+            return try await store.history(
+                of: series, from: range.lowerBound, to: range.upperBound, after: nil, limit: 1
+            ).first?.time
         } catch {
             guard error.code == .unknownSeries else { throw error }
-            return end
+            return nil
         }
     }
 }

@@ -11,10 +11,11 @@ import Telemetry
 extension Node {
     private static let restudyPage = 5_000
     private static let adoptPatience = Duration.seconds(3)
-    private static let retirePeriod = Duration.seconds(10)
 
     package func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
-        try await store.journal(query)
+        try await store.journal(query).map(plantKeeper.plant.today).filter {
+            query.withWithdrawn || $0.withdrawal == nil
+        }
     }
 
     package func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
@@ -44,7 +45,8 @@ extension Node {
             let models = await scoring.whenLocal({ $0.models })
         else { return }
         let series = Series(device: device, metric: metric)
-        var from = max(now.advanced(byMicroseconds: -Restudy.span), names[device].predecessor?.time ?? .distantPast)
+        var from = max(
+            now.advanced(byMicroseconds: -Restudy.span), names.fittings.lineage(of: device).first?.at ?? .distantPast)
         var page = try await history(of: series, from: from, to: .distantFuture, after: nil, limit: Self.restudyPage)
         if page.count == Self.restudyPage, let first = page.first, let last = page.last {
             let reach = last.time.microseconds(since: first.time) * (Restudy.readingsMax / Int64(page.count))
@@ -60,30 +62,5 @@ extension Node {
         let (call, peers) = (DetectorCall(series, study.detector), peers)
         _ = try? await scoring.adopt(call)
         _ = await peers.ask(peers.owners, within: Self.adoptPatience) { try await peers.scoring(of: $0).adopt(call) }
-    }
-
-    /// Takes silent sensors off the dashboard once their successors report, and keeps the pruner from deleting their history.
-    func retireReplaced() async {
-        var done: Set<DeviceID> = []
-        while (try? await Task.sleep(for: Self.retirePeriod)) != nil {
-            guard owns(Self.alertSlot) else { continue }
-            for (device, succession) in names.successors where !done.contains(device) {
-                guard let row = try? await store.device(device) else { continue }
-                let author = "its replacement by \(succession.device)"
-                guard await isTakenOver(device, succession, author) else { continue }
-                if !row.isRetired, row.lastHeard < succession.end, (try? await retire(device, by: author)) != true {
-                    continue
-                }
-                if (try? await store.setKept(true, [device], by: author)) != nil { done.insert(device) }
-            }
-        }
-    }
-
-    private func isTakenOver(_ device: DeviceID, _ succession: Succession, _ author: String) async -> Bool {
-        guard !succession.isTakenOver else { return true }
-        guard (try? await store.device(names.heir(of: device))) != nil else { return false }
-        var succession = succession
-        succession.isTakenOver = true
-        return (try? await rename(NameChange(by: .person(author), [device: [.successor: succession.text]]))) == .done
     }
 }

@@ -5,6 +5,9 @@ extension PlantDraft {
     /// Puts back what a change has replaced, unless a later change has edited one of those settings.
     package mutating func undo(_ change: PlantChange) throws(PlantRefusal) {
         undoes = change.id
+        if var course = change.enteredFitting.flatMap(plant.record).map(FittingCourse.init) {
+            return try course.withdraw(in: &self)
+        }
         let moved = change.edits.compactMap { $0.key.kind == MovedPlace.kind ? MovedPlace($0.key, $0.new) : nil }
         if let top = moved.min(by: { $0.path.count < $1.path.count }), let former = top.formerPaths.last {
             guard MovedPlace(plant.facts[top.key])?.path == top.path else { throw Self.overtaken(top.key) }

@@ -4,7 +4,7 @@ package import Telemetry
 /// The edits of names, limits, mutes and work.
 extension PlantDraft {
     /// A node of 0.3 reads no more limits than these.
-    private static let olderLimitsMax = 1_000
+    static let olderLimitsMax = 1_000
 
     /// Edits nothing unless the outcome is `done`.
     package mutating func rename(_ change: NameChange) -> NameChange.Outcome {
@@ -16,6 +16,7 @@ extension PlantDraft {
         let plan = change.plan(over: known.compactMap { NameEntry($0) })
         guard plan.growth <= 0 || plant.names.count <= change.entriesMax - plan.growth else { return .full }
         set(Dictionary(plan.entries.map { ($0.key, $0.factValue) }) { $1 })
+        FittingCourse.follow(plan.entries, in: &self)
         return plan.outcome
     }
 
@@ -36,6 +37,14 @@ extension PlantDraft {
         for old in all where !old.isInForce(at: mute.since) { remove(old.key) }
         set(mute)
         return true
+    }
+
+    /// Also lifts a mute that the device has from a sensor which it replaced.
+    /// - Returns: false if there is none.
+    package mutating func lift(_ scope: Mute.Scope) -> Bool {
+        let own = plant.mutes.values.filter { $0.scope == scope || plant.withHeirs($0).contains { $0.scope == scope } }
+        for mute in own { remove(mute.key) }
+        return !own.isEmpty
     }
 
     /// The work stays on record, with its first withdrawal.

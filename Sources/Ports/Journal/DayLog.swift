@@ -23,6 +23,8 @@ package struct DayLog: Sendable {
     package let limits: [AlarmLimit]
     /// The readings that a store is to give. A day to either side shows what holds at the first and the last midnight.
     package var window: Range<Instant>
+    /// What brings the readings of the window into the unit of the series.
+    package var conversions: [UnitConversion] = []
 
     private let range: Range<Instant>
     private var sieve: ErrorSieve
@@ -58,6 +60,7 @@ package struct DayLog: Sendable {
 
     /// Takes the readings oldest first.
     package mutating func add(_ value: Double, at time: Instant) {
+        let value = conversions.isEmpty ? value : conversions.reduce(value) { $1.reading($0) }
         let isState = StateWord.isCode(value)
         guard isState || !sieve.isError(value) else { return errorsCount += range.contains(time) ? 1 : 0 }
         if let last {

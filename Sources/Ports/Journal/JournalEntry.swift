@@ -75,7 +75,9 @@ package struct JournalEntry: Hashable, Sendable {
 
     /// Whether it is about something in this place, about a place around it, or about the whole plant.
     package func concerns(_ place: Place, _ names: NameCatalogue) -> Bool {
-        if let device { return place.contains(names[device].place) }
+        if let device {
+            return place.contains(names.fittings.heir(of: device, at: span.lowerBound).flatMap { names[$0].place })
+        }
         return self.place.map { place.contains($0) || Place($0).contains(place) } ?? true
     }
 }
@@ -140,7 +142,8 @@ extension [JournalEntry] {
         filter { $0.span.contains(now) }.flatMap { work in
             let selector = work.selector
             let devices =
-                work.device.map { [$0] } ?? names.places.filter { selector.covers(place: $0.value) }.map(\.key)
+                work.device.map { [$0] + names.fittings.heirs(of: $0, namedAt: work.remark.at).map(\.new) }
+                ?? names.places.filter { selector.covers(place: $0.value) }.map(\.key)
             return devices.map {
                 Shelving(device: $0, since: work.span.lowerBound, until: work.span.upperBound, remark: work.remark)
             }

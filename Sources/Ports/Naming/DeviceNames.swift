@@ -25,12 +25,10 @@ package struct DeviceNames: Hashable, Sendable {
     package var isEmpty: Bool { !hasNames && notes.isEmpty }
     /// Whether there is anything to show to a person.
     package var hasNames: Bool {
-        name != nil || place != nil || !labels.isEmpty || !metrics.isEmpty || predecessor != nil || successor != nil
+        name != nil || place != nil || !labels.isEmpty || !metrics.isEmpty || notes[.predecessor] != nil
+            || notes[.successor] != nil
     }
     package var sortedLabels: [(key: LabelKey, value: String)] { labels.sorted { $0.key < $1.key } }
-
-    package var predecessor: Succession? { notes[.predecessor].flatMap(Succession.init) }
-    package var successor: Succession? { notes[.successor].flatMap(Succession.init) }
 
     /// What a new sensor takes over. The rest describes the old sender.
     package var settings: [NameField: String] {

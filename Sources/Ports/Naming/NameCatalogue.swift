@@ -6,7 +6,7 @@ package struct NameCatalogue: Hashable, Sendable {
     package private(set) var places = DeviceMap<Place>()
     /// The label `peers`, in lower case. Devices that share it are compared with each other.
     package private(set) var peers = DeviceMap<String>()
-    package private(set) var successors = DeviceMap<Succession>()
+    package var fittings = Fittings()
     package private(set) var formulas = DeviceMap<[Metric: Formula]>()
     package private(set) var roles = SeriesRoles()
     /// The number of words for states, of all series.
@@ -31,8 +31,18 @@ package struct NameCatalogue: Hashable, Sendable {
     /// The device as receivers know it: also by its name, and by the ids of the sensors that it has replaced.
     package func subject(ofAlarm device: DeviceID) -> Selector.Subject {
         var subject = subject(device)
-        subject.aliases = ancestry(of: device).dropFirst().map(\.text) + [self[device].name].compactMap(\.self)
+        subject.aliases = fittings.ancestry(of: device).dropFirst().map(\.text) + [self[device].name].compactMap(\.self)
         return subject
+    }
+
+    /// The metrics of an alarm as receivers know them: also by their names on replaced sensors.
+    package func metrics(of episode: AnomalyEpisode) -> [Metric]? {
+        episode.metrics?.flatMap { fittings.names(of: $0, of: episode.series.device) }
+    }
+
+    /// Whether a silence is that of a sensor which was taken out.
+    package func expects(_ episode: AnomalyEpisode) -> Bool {
+        episode.kind == .silence && fittings.isTakenOut(episode.series.device, lastHeard: episode.start)
     }
 
     /// The words of a series by the numbers that stand for them.
@@ -65,7 +75,6 @@ package struct NameCatalogue: Hashable, Sendable {
             switch entry.field {
             case .place: next.places[entry.device] = names.place.map(Place.init)
             case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
-            case .successor: next.successors[entry.device] = names.successor
             case .formula(let metric):
                 var own = next.formulas[entry.device] ?? [:]
                 own[metric] = Formula(entry.value)

@@ -23,7 +23,7 @@ package enum NameField: Hashable, Sendable {
     case alias(Metric)
     /// The text of a `Formula`.
     case formula(Metric)
-    /// The texts of a `Succession`.
+    /// A fitting, as release 0.3 reads and writes it.
     case predecessor, successor
 
     private static let labelPrefix = "label:"

@@ -33,7 +33,8 @@ package struct Protection: Sendable {
     ///   - isWanted: Selects the gaps by their place.
     /// - Returns: The gravest gaps first.
     package func gaps(of devices: [LatestDevice], where isWanted: (Place?) -> Bool) -> [Gap] {
-        let index = LimitIndex(limits, places: names.places)
+        var index = LimitIndex(limits, places: names.places)
+        index.fittings = names.fittings
         var hearing = hearing
         var working: Set<String> = []
         var gaps: [Gap] = []
@@ -59,7 +60,7 @@ package struct Protection: Sendable {
     }
 
     private func isTakenOut(_ device: LatestDevice) -> Bool {
-        names.successors[device.device].map { $0.isTakenOver && device.time < $0.end } ?? false
+        names.fittings.isTakenOut(device.device, lastHeard: device.time)
     }
 }
 

@@ -42,6 +42,8 @@ package struct Summariser: Sendable {
     package let range: Range<Instant>
     /// The part of the range whose readings a store is to give next.
     package var window: Range<Instant>
+    /// What brings the readings of the window into the unit of the series.
+    package var conversions: [UnitConversion] = []
     private let periodsMax: Int
     private let isKnownCounter: Bool
     private var sieve: ErrorSieve
@@ -95,6 +97,7 @@ package struct Summariser: Sendable {
 
     /// Takes the readings oldest first. One before the range and one after it complete the use at its ends.
     package mutating func add(_ value: Double, at time: Instant) {
+        let value = conversions.isEmpty ? value : conversions.reduce(value) { $1.reading($0) }
         guard !StateWord.isCode(value), !sieve.isError(value) else { return leftOut += range.contains(time) ? 1 : 0 }
         if advance(to: value, at: time) { periods[periods.count - 1].add(value) }
     }
@@ -105,6 +108,7 @@ package struct Summariser: Sendable {
     /// Takes the next readings at once, if their digest tells all that matters.
     /// - Returns: false if they must be added one by one.
     package mutating func add(_ span: SpanDigest) -> Bool {
+        guard conversions.isEmpty else { return false }
         let start = total?.value ?? span.first
         let onlyRises =
             !span.falls && span.first >= start && doubt == nil

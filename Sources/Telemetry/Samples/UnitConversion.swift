@@ -54,6 +54,14 @@ package struct UnitConversion: Hashable, Sendable {
         return abs(exact) < Self.roundedMax ? (exact * Self.stepsPerUnit).rounded() / Self.stepsPerUnit : exact
     }
 
+    /// Leaves the code of a state as it is, and gives a finite number.
+    package func reading(_ value: Double) -> Double {
+        StateWord.isCode(value) ? value : min(max(self(value), -.greatestFiniteMagnitude), .greatestFiniteMagnitude)
+    }
+
+    /// Converts the distance between two values.
+    package func distance(_ value: Double) -> Double { min(value * from.scale / to.scale, .greatestFiniteMagnitude) }
+
     private static func plain(_ text: String) -> String {
         let text = text.filter { $0 != " " }
         return spellings[text] ?? text

@@ -3,6 +3,7 @@ package struct LimitIndex: Hashable, Sendable {
     private var index = SelectorIndex<AlarmLimit>()
     /// The place of each device that has one.
     package var places: DeviceMap<Place>
+    package var fittings = Fittings()
 
     package init(_ limits: some Sequence<AlarmLimit> = [], places: DeviceMap<Place> = DeviceMap()) {
         self.places = places
@@ -14,17 +15,80 @@ package struct LimitIndex: Hashable, Sendable {
     package mutating func add(_ limit: AlarmLimit) { index.add(limit, for: limit.selector) }
     package mutating func remove(_ limit: AlarmLimit) { index.remove(limit, for: limit.selector) }
 
-    /// - Returns: The limits, highest priority first.
-    package func limits(of series: Series) -> [AlarmLimit] {
+    /// - Parameter isForRecord: Whether to give a spare the limits of its place before it has reported from there.
+    /// - Returns: The limits in the unit of the series, highest priority first.
+    package func limits(of series: Series, isForRecord: Bool = false) -> [AlarmLimit] {
         guard !isEmpty else { return [] }
-        var found: [AlarmLimit] = []
-        index.forEach(covering: series.metric, of: .init(series.device, in: places[series.device])) { found.append($0) }
+        var found =
+            fittings[series.device].isEmpty ? spelled(for: series, at: series.device) : fitted(series, isForRecord)
         if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
         return found
+    }
+
+    /// The limits whose own words cover a series in the place of a device.
+    package func spelled(for series: Series, at device: DeviceID) -> [AlarmLimit] {
+        var found: [AlarmLimit] = []
+        index.forEach(covering: series.metric, of: .init(series.device, in: places[device])) { found.append($0) }
+        return found
+    }
+
+    private func fitted(_ series: Series, _ isForRecord: Bool) -> [AlarmLimit] {
+        let (device, lineage) = (series.device, fittings.lineage(of: series.device))
+        var found = inherited(by: series, through: lineage[...], at: device)
+        if !isForRecord, let entry = lineage.first, entry.isSpare, entry.takenOver == nil {
+            return found.filter { entry.ownLimits.contains($0.id) }
+        }
+        // A limit that names the new sensor guards the old one until the new one sends that metric.
+        var (metric, conversions) = (series.metric, [UnitConversion?]())
+        for fitting in fittings.onward(from: fittings.exit(of: device)) {
+            let match = fitting.matches[old: metric]
+            guard let next = match.new else { break }
+            guard fitting.takenOver == nil || !match.isLive else { return [] }
+            (metric, conversions) = (next, [match.backward] + conversions)
+            for limit in spelled(for: Series(device: fitting.new, metric: metric), at: device)
+            where limit.device != nil && !fitting.ownLimits.contains(limit.id)
+                && !isLeft(limit, before: fitting.entered) && !found.contains(where: { $0.id == limit.id })
+            {
+                found.append(conversions.reduce(limit) { $0.converted($1) })
+            }
+        }
+        return found
+    }
+
+    /// A limit that covers several sensors of a chain is in the unit of the oldest.
+    private func inherited(
+        by series: Series, through lineage: ArraySlice<Fitting>, at device: DeviceID, until exit: Fitting? = nil
+    ) -> [AlarmLimit] {
+        let own = spelled(for: series, at: device).filter { limit in
+            guard limit.device != nil else { return true }
+            let carrier = fittings.carrier(of: limit)
+            return exit.map { $0.entered == carrier?.entered } ?? (carrier?.reused == nil)
+        }
+        guard let fitting = lineage.first, let match = fitting.matches[new: series.metric] else { return own }
+        let older = inherited(
+            by: Series(device: fitting.old, metric: match.old), through: lineage.dropFirst(), at: device, until: fitting
+        )
+        return older.map { $0.converted(match.forward) } + own.filter { limit in !older.contains { $0.id == limit.id } }
+    }
+
+    /// Whether the limit has stayed in a place that its device left before this time.
+    private func isLeft(_ limit: AlarmLimit, before time: Instant) -> Bool {
+        fittings.carrier(of: limit).map { $0.entered < time } ?? false
     }
 }
 
 extension AlarmLimit {
+    /// The same limit in another unit, and perhaps for another series.
+    package func converted(_ conversion: UnitConversion?, for series: Series? = nil, id: String? = nil) -> AlarmLimit {
+        guard conversion != nil || series != nil else { return self }
+        func value(_ old: Double) -> Double { conversion?.reading(old) ?? old }
+        return AlarmLimit(
+            id: id ?? self.id, metric: series?.metric ?? metric,
+            devices: series.map { GlobPattern(literal: $0.device.text) } ?? devices, place: place, low: low.map(value),
+            high: high.map(value), states: states, hysteresis: hysteresis.map { conversion?.distance($0) ?? $0 },
+            patience: patience, priority: priority)
+    }
+
     /// The one device that the limit names; nil for a pattern.
     package var device: DeviceID? { devices.isLiteral ? DeviceID(unchecked: devices.unescaped) : nil }
 

@@ -7,7 +7,7 @@ import Telemetry
 struct DevicesCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "devices",
-        abstract: "Lists devices, names one, or resets its baseline.",
+        abstract: "Lists devices, names or replaces one, or resets its baseline.",
         discussion: """
             \(DeviceLookup.help)
 
@@ -20,7 +20,8 @@ struct DevicesCommand: ParsableCommand {
               starling devices set t-0417 --name "Milk tank 3" --place "Hall 1"
               starling devices relearn "Milk tank 3"
             """,
-        subcommands: [List.self, Show.self, Change.self, Relearn.self], defaultSubcommand: List.self)
+        subcommands: [List.self, Show.self, Change.self, ReplaceCommand.self, Relearn.self],
+        defaultSubcommand: List.self)
 
     struct List: AsyncParsableCommand {
         static let configuration = CommandConfiguration(

@@ -7,14 +7,20 @@ import Testing
 /// What `RuleHearing` foretells, beside what the sender does. The bench's clock starts on a Sunday at 15:00 UTC.
 @Suite struct HearingTests {
     private static let device = DeviceID(unchecked: "new")
-    private static let names = NameCatalogue().applying(
-        [
+    private static let names: NameCatalogue = {
+        var names = NameCatalogue().applying([
             NameEntry(device, .name, "Milk tank"), NameEntry(device, .place, "Barn/North"),
-            NameEntry(device, .predecessor, "1 old"),
         ])
+        var fitting = Fitting(DeviceID(unchecked: "old"), by: device, entered: .epoch)
+        fitting.hasBegun = true
+        fitting.matches = MetricMatches([.init(Metric(unchecked: "former"), Metric(unchecked: "t"))])
+        names.fittings.add(fitting)
+        return names
+    }()
 
     private static let cases: [([String], [String])] = [
         (["only device Milk tank"], []), (["only device old"], []), (["only type t"], []), (["only place barn"], []),
+        (["only type former"], []),
         (["only device other"], Protection.allHours), (["only type u"], Protection.allHours),
         (["a: only place Yard"], []), (["a: only place Yard", "b: only high"], Protection.allHours),
         (["night: only high"], ["00:00-06:00", "22:00-24:00"]),

@@ -7,12 +7,11 @@ import Testing
     private let silence = AlertBench.episode("old", 0, kind: .silence)
 
     @Test(arguments: [false, true]) func aReplacedSensorMayBeSilentOnceItsSuccessorReports(hasReported: Bool) {
-        var succession = Succession(DeviceID(unchecked: "new"), at: silence.start)
-        succession.isTakenOver = hasReported
-        let entry = NameEntry(silence.series.device, .successor, succession.text)
-        #expect(
-            NameCatalogue().applying([entry]).expects(silence)
-                == hasReported)
+        var fitting = Fitting(silence.series.device, by: DeviceID(unchecked: "new"), entered: silence.start)
+        (fitting.hasBegun, fitting.takenOver) = (true, hasReported ? silence.start : nil)
+        var names = NameCatalogue()
+        names.fittings.add(fitting)
+        #expect(names.expects(silence) == hasReported)
     }
 
     @Test(arguments: [60, 3_600]) func workCoversASilenceThatIsNoticedInIt(announcedAfter seconds: Int64) {

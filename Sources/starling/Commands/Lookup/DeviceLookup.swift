@@ -10,6 +10,7 @@ enum DeviceLookup {
         let device_id: String
         var name: String?
         var place: String?
+        var replaced_by: String?
 
         var text: String {
             let words = [name, place].compactMap(\.self).joined(separator: ", ")
@@ -25,12 +26,14 @@ enum DeviceLookup {
 
     static let help = "A device is given by its id or by its name."
 
-    /// An id wins over a name, and a name as it is written over one in another letter case.
+    /// An id wins over a name, and a name as it is written over one in another letter case. A sensor wins over the one it replaced.
     /// - Throws: `Failure` if several devices have that name.
     static func match(_ text: String, among devices: [Named]) throws -> Found {
         if devices.contains(where: { $0.device_id.utf8.elementsEqual(text.utf8) }) { return .device(text) }
         let wanted = folded(text)
-        let alike = devices.filter { $0.name.map(folded) == wanted }
+        let named = devices.filter { $0.name.map(folded) == wanted }
+        let alike = named.filter { old in old.replaced_by == nil || !named.contains { $0.device_id == old.replaced_by }
+        }
         let exact = alike.filter { $0.name == text }
         let found = exact.isEmpty ? alike : exact
         guard found.count <= 1 else {

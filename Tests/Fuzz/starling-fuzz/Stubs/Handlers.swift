@@ -14,3 +14,4 @@
 
 typealias GetProtection = OwnRoutes
 typealias ImportRoutes = OwnRoutes
+typealias PostReplace = OwnRoutes

@@ -1,0 +1,84 @@
+import Plant
+import Platform
+import Ports
+import Telemetry
+
+/// Shows the fittings what the store has heard, and retires or restores their old sensors. The alerting node runs it.
+struct Fitter {
+    private static let period = Duration.seconds(1)
+    /// How many fittings a round looks at: of those that wait for their new sensor or were withdrawn, and of the others.
+    private static let urgentMax = 100
+    private static let othersMax = 2
+    /// For so many microseconds after a takeover, a missing metric is still awaited.
+    private static let metricsWait: Int64 = 3_600_000_000
+
+    let node: Node
+
+    func run() async {
+        var (urgent, others, copied) = ([FactKey](), [FactKey](), LimitIndex?.none)
+        while (try? await Task.sleep(for: Self.period)) != nil {
+            guard node.owns(Node.alertSlot), node.store.isReachable else { continue }
+            let all = node.plantKeeper.plant.fittingRecords.values.joined()
+            if urgent.isEmpty { urgent = all.filter(isUrgent).map(\.key) }
+            if others.isEmpty { others = all.filter { $0.withdrawal == nil }.map(\.key) }
+            for key in Set(urgent.suffix(Self.urgentMax) + others.suffix(Self.othersMax)) { try? await look(at: key) }
+            (urgent, others) = (urgent.dropLast(Self.urgentMax), others.dropLast(Self.othersMax))
+            let limits = node.valueLimits
+            if limits != copied, (try? await change(ReleasedFittings.copyLimits)) != nil { copied = limits }
+        }
+    }
+
+    private func isUrgent(_ record: FittingRecord) -> Bool {
+        guard record.withdrawal == nil else { return !record.isTidied }
+        let (fitting, now) = (record.fitting, node.clock.instant)
+        guard let time = fitting.takenOver else { return fitting.at <= now }
+        return now.microseconds(since: time) < Self.metricsWait && !fitting.matches.all.allSatisfy(\.isLive)
+    }
+
+    private func look(at key: FactKey) async throws {
+        guard let fitting = node.plantKeeper.plant.record(of: key)?.fitting else { return }
+        let (old, new) = (try await node.store.device(fitting.old), try await node.store.device(fitting.new))
+        try await change { draft in
+            var course = draft.plant.record(of: key).map(FittingCourse.init)
+            course?.advance(in: &draft, seeing: [old, new].compactMap(\.self))
+        }
+        guard var record = node.plantKeeper.plant.record(of: key), !record.isTidied, try await tidy(record, old) else {
+            return
+        }
+        let untidy = record.factValue
+        record.isTidied = true
+        try await change { if $0.plant[key] == untidy { $0.set(record) } }
+    }
+
+    /// The pruner must not delete an old sensor, because it has a part of the history.
+    /// - Returns: false if it is too early.
+    private func tidy(_ record: FittingRecord, _ old: DeviceRow?) async throws -> Bool {
+        let (fitting, author) = (record.fitting, "its replacement by \(record.fitting.new)")
+        guard let withdrawal = record.withdrawal else {
+            guard fitting.takenOver != nil else { return false }
+            if old?.isRetired == false, fitting.reused == nil, try await !node.retire(fitting.old, by: author) {
+                return false
+            }
+            _ = try await node.store.setKept(true, [fitting.old], by: author)
+            return true
+        }
+        var query = JournalQuery(.replacement)
+        query.device = fitting.old
+        for entry in try await node.store.journal(query).map(node.plantKeeper.plant.today) {
+            if let remark = entry.withdrawal { try await node.store.withdraw(entry.id, remark) }
+        }
+        guard fitting.takenOver != nil, node.names.fittings.exit(of: fitting.old)?.takenOver == nil else { return true }
+        if old?.isHidden == true { _ = try await node.restore(fitting.old) }
+        _ = try await node.store.setKept(false, [fitting.old], by: withdrawal.by)
+        return true
+    }
+
+    /// Asks the store only if there is something to change.
+    private func change(_ edit: (inout PlantDraft) -> Void) async throws {
+        var trial = PlantDraft(of: node.plantKeeper.plant, by: nil, at: node.clock.instant)
+        edit(&trial)
+        guard !trial.edits.isEmpty else { return }
+        let draft = try await node.plantKeeper.change(by: nil, edit)
+        for device in draft.movedSensors { _ = try await node.relearn(device, nil, by: "its fitting") }
+    }
+}

@@ -1,0 +1,176 @@
+package import Ports
+package import Telemetry
+
+/// A fitting as the plant keeps it, with all that its undo needs.
+package struct FittingRecord: PlantSetting {
+    /// A name that the fitting has set.
+    struct Gift: Sendable {
+        let former: FactValue
+        let given: FactValue
+    }
+
+    package static let kind = "fitting"
+
+    package var fitting: Fitting
+    /// The matches that a person has given.
+    var chosen: [Metric: Metric] = [:]
+    var gifts: [FactKey: Gift] = [:]
+    /// Where the new sensor was when the fitting was entered.
+    package var place: String?
+    package var withdrawal: Alarm.Remark?
+    /// Whether the store has retired the old sensor, or has brought it back after a withdrawal.
+    package var isTidied = false
+
+    init(_ fitting: Fitting) { self.fitting = fitting }
+
+    package var key: FactKey { fitting.key }
+
+    package var factValue: FactValue {
+        func flag(_ isSet: Bool) -> String? { isSet ? "yes" : nil }
+        var members: [(String, String?)] = [
+            ("by", fitting.new.text), ("entered", fitting.entered.member), ("at", fitting.at.member),
+            ("dating", fitting.dating.rawValue), ("begun", flag(fitting.hasBegun)), ("spare", flag(fitting.isSpare)),
+            ("taken_over", fitting.takenOver?.member), ("reused", fitting.reused?.member), ("place", place),
+            ("withdrawn", withdrawal?.at.member), ("withdrawn_by", withdrawal?.by), ("tidied", flag(isTidied)),
+        ]
+        for id in fitting.ownLimits.sorted() { members.append(("own_limit", id)) }
+        for id in fitting.keptLimits.sorted() { members.append(("kept_limit", id)) }
+        for match in fitting.matches.all {
+            let row = FactValue([
+                ("old", match.old.text), ("new", match.new?.text), ("old_unit", match.oldUnit),
+                ("new_unit", match.newUnit), ("live", flag(match.isLive)), ("chosen", chosen[match.old]?.text),
+            ])
+            members.append(("match", row.text))
+        }
+        for (key, gift) in gifts.sorted(by: { $0.key < $1.key }) {
+            let row = FactValue([
+                ("device_id", key.subject), ("type", key.metric), ("field", key.field), ("former", gift.former.text),
+                ("given", gift.given.text),
+            ])
+            members.append(("gift", row.text))
+        }
+        return FactValue(members)
+    }
+
+    package init?(_ key: FactKey, _ value: FactValue) {
+        let lists = Dictionary(grouping: value.members, by: \.name).mapValues { $0.map(\.text) }
+        func text(_ name: String) -> String? { lists[name]?.first }
+        func time(_ name: String) -> Instant? { text(name).flatMap { Int64($0) }.map(Instant.init(microseconds:)) }
+        func rows(_ name: String) -> [FactValue] { (lists[name] ?? []).map(FactValue.init(unchecked:)) }
+        guard let old = DeviceID(key.subject), let new = text("by").flatMap({ DeviceID($0) }), old != new,
+            let entered = time("entered")
+        else { return nil }
+        fitting = Fitting(old, by: new, entered: entered)
+        (fitting.at, fitting.takenOver, fitting.reused) = (time("at") ?? entered, time("taken_over"), time("reused"))
+        fitting.dating = text("dating").flatMap(Fitting.Dating.init) ?? .person
+        (fitting.hasBegun, fitting.isSpare) = (text("begun") != nil, text("spare") != nil)
+        (fitting.ownLimits, fitting.keptLimits) = (Set(lists["own_limit"] ?? []), Set(lists["kept_limit"] ?? []))
+        (place, isTidied) = (text("place"), text("tidied") != nil)
+        withdrawal = time("withdrawn").map { Alarm.Remark(by: text("withdrawn_by") ?? "", at: $0, note: "") }
+        var matches: [MetricMatches.Match] = []
+        for row in rows("match") {
+            guard let old = Metric(row["old"] ?? "") else { continue }
+            let units = (row["old_unit"] ?? "", row["new_unit"] ?? "")
+            matches.append(.init(old, Metric(row["new"] ?? ""), units: units, isLive: row["live"] != nil))
+            chosen[old] = Metric(row["chosen"] ?? "")
+        }
+        fitting.matches = MetricMatches(matches)
+        for row in rows("gift") {
+            let key = FactKey(
+                NameEntry.kind, row["device_id"] ?? "", metric: row["type"] ?? "", field: row["field"] ?? "")
+            gifts[key] = Gift(
+                former: FactValue(unchecked: row["former"] ?? ""), given: FactValue(unchecked: row["given"] ?? ""))
+        }
+    }
+}
+
+extension Fitting {
+    /// A sensor that is used again can be replaced again, so each entry has its own key.
+    package var key: FactKey { FactKey(FittingRecord.kind, old.text, field: entered.member) }
+}
+
+extension Fittings {
+    /// Whether an alarm ended while its sensor was still a spare.
+    package func isOfShelf(_ episode: AnomalyEpisode) -> Bool {
+        episode.kind.isOfDevice && heir(of: episode.series.device, at: episode.end ?? .distantFuture) == nil
+    }
+}
+
+extension PlantState {
+    package func isTakenOut(_ device: DeviceID, lastHeard: Instant) -> Bool {
+        names.fittings.isTakenOut(device, lastHeard: lastHeard)
+    }
+
+    /// The series that has taken over from this one, or else this one.
+    package func heir(of series: Series) -> Series { names.fittings.heir(of: series) { $0.takenOver != nil } }
+
+    /// A limit that names a replaced sensor, as it reads for the sensor of today.
+    package func today(_ limit: AlarmLimit) -> AlarmLimit {
+        var limit = limit
+        for fitting in names.fittings.onward(from: names.fittings.carrier(of: limit)) {
+            guard let next = limit.passed(through: fitting) else { break }
+            limit = next
+        }
+        return limit
+    }
+
+    /// A mute, and what it amounts to for the sensors that have replaced its own. A spare's mute stays on the shelf.
+    func withHeirs(_ mute: Mute) -> [Mute] {
+        guard let device = mute.scope.device else { return [mute] }
+        guard names.fittings.heir(of: device, at: mute.since) != nil else { return [] }
+        var (all, metric) = ([mute], mute.scope.metric)
+        for fitting in names.fittings.heirs(of: device, namedAt: mute.since) {
+            if fitting.reused != nil { all.removeLast() }
+            if let old = metric {
+                guard let new = fitting.matches[old: old].new else { break }
+                metric = new
+            }
+            let scope = Mute.Scope(device: fitting.new, metric: metric)
+            all.append(Mute(scope: scope, since: mute.since, until: mute.until, reason: mute.reason))
+        }
+        return all
+    }
+
+    /// The entry of a replacement, withdrawn if its fitting is.
+    package func today(_ entry: JournalEntry) -> JournalEntry {
+        guard entry.kind == .replacement, entry.withdrawal == nil, let old = entry.device else { return entry }
+        var entry = entry
+        let own = fittingRecords[old, default: []].filter { $0.fitting.new.text == entry.link }
+        func distance(_ record: FittingRecord) -> UInt64 {
+            record.fitting.entered.microseconds(since: entry.remark.at).magnitude
+        }
+        entry.withdrawal = own.min { distance($0) < distance($1) }?.withdrawal
+        return entry
+    }
+
+    package func record(of key: FactKey) -> FittingRecord? {
+        fittingRecords[DeviceID(unchecked: key.subject)]?.first { $0.key == key }
+    }
+}
+
+extension AlarmLimit {
+    /// The one device that the limit names, or the sensor that has replaced it.
+    package func device(_ fittings: Fittings) -> DeviceID? {
+        fittings.onward(from: fittings.carrier(of: self)).last?.new ?? device
+    }
+
+    /// The place outside of which the limit can cover nothing, also after a replacement.
+    package func home(in names: NameCatalogue) -> Place? {
+        if let device = device(names.fittings) { names.places[device] } else { home(names.places) }
+    }
+
+    /// The limit for the other sensor of a fitting; nil if one limit cannot say the same there.
+    func passed(through fitting: Fitting, isBack: Bool = false) -> AlarmLimit? {
+        let (selector, device) = (selector, isBack ? fitting.old : fitting.new)
+        let covered = fitting.matches.all.compactMap { match -> (from: Metric, to: Metric?, by: UnitConversion?)? in
+            isBack ? match.new.map { ($0, match.old, match.backward) } : (match.old, match.new, match.forward)
+        }.filter { selector.covers($0.from) }
+        if covered.allSatisfy({ $0.from == $0.to && $0.by == covered[0].by }) {
+            return converted(covered.first?.by, for: Series(device: device, metric: metric))
+        }
+        guard let one = covered.count == 1 ? covered.first : covered.first(where: { $0.from == metric }) else {
+            return nil
+        }
+        return one.to.map { converted(one.by, for: Series(device: device, metric: $0)) }
+    }
+}
