@@ -21,7 +21,7 @@ extension PlantDraft {
     }
 
     package mutating func put(_ limit: AlarmLimit) throws(PlantRefusal) {
-        let count = plant.facts.count(of: AlarmLimit.kind).present
+        let count = plant.limitsByID.count
         guard plant.limit(limit.id) != nil || count < (hasOlderNodes ? Self.olderLimitsMax : AlarmLimit.countMax) else {
             throw .conflict(
                 "there are \(count) limits already: remove some" + (hasOlderNodes ? ", or upgrade all nodes" : ""))

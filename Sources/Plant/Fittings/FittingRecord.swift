@@ -101,8 +101,11 @@ extension PlantState {
         names.fittings.isTakenOut(device, lastHeard: lastHeard)
     }
 
-    /// The series that has taken over from this one, or else this one.
-    package func heir(of series: Series) -> Series { names.fittings.heir(of: series) { $0.takenOver != nil } }
+    /// The series that should go on from this one, or else this one. Without a match, it has none of this one's limits.
+    package func heir(of series: Series) -> Series {
+        let last = names.fittings.onward(from: names.fittings.exit(of: series.device)).last
+        return Series(device: last?.new ?? series.device, metric: names.fittings.heir(of: series).metric)
+    }
 
     /// A limit that names a replaced sensor, as it reads for the sensor of today.
     package func today(_ limit: AlarmLimit) -> AlarmLimit {

@@ -79,10 +79,10 @@ package struct Fittings: Hashable, Sendable {
     }
 
     /// The series that continues this one today, or else this one.
-    package func heir(of series: Series, while holds: (Fitting) -> Bool = { _ in true }) -> Series {
+    package func heir(of series: Series) -> Series {
         var heir = series
         for fitting in onward(from: exit(of: series.device)) {
-            guard holds(fitting), let metric = fitting.matches[old: heir.metric].new else { break }
+            guard let metric = fitting.matches[old: heir.metric].new else { break }
             heir = Series(device: fitting.new, metric: metric)
         }
         return heir
