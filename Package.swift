@@ -135,7 +135,7 @@ let pure: [Target] = [
     core("Ports", ["Telemetry"]),
     core("Plant", ["Ports"]),
     core("Core", ["Ports", "Detection"]),
-    core("Reports", ["Ports"]),
+    core("Reports", ["Plant"]),
     core("Alerting", ["Core", "Reports"]),
     core("Upkeep", ["Core"]),
     core("MQTTCore", ["Telemetry"]),

@@ -81,6 +81,7 @@ enum RouteTable {
         Row("/alarms/{id...}/unshelve", .on(.post, .operate, Handlers.postUnshelve)),
         Row("/alarms/{id...}/accept", .on(.post, .operate, Handlers.postAccept)),
         Row("/alarms/{id...}/reopen", .on(.post, .operate, Handlers.postReopen)),
+        Row("/coverage", .on(.get, .read) { LimitReach(handlers: $0).coverage }),
         Row("/limits", .on(.get, .read, Handlers.getLimits)),
         Row(
             "/limits/{id}", .edit(.plant, .put, .operate, Handlers.putLimit),
@@ -95,6 +96,12 @@ enum RouteTable {
     ]
 
     private static let ofJournal: [Row] = [
+        Row("/places", .on(.get, .read) { PlaceRoutes(handlers: $0).list }),
+        Row("/places/{id}", .edit(.plant, .patch, .operate) { PlaceRoutes(handlers: $0).patch }),
+        Row(
+            "/changes", .on(.get, .read) { ChangeRoutes(handlers: $0).list },
+            .edit(.plant, .post, .operate) { PostChange(handlers: $0).answer }),
+        Row("/changes/{id}/undo", .edit(.plant, .post, .operate) { ChangeRoutes(handlers: $0).undo }),
         Row("/report", .on(.get, .read, Handlers.getReport)),
         Row("/history/strike", .on(.get, .read, Handlers.getStrikes), .on(.post, .operate, Handlers.postStrike)),
         Row("/history/strike/{id}", .on(.delete, .operate, Handlers.deleteStrike)),

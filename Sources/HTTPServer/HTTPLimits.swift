@@ -111,8 +111,7 @@ package enum HTTPLimits {
     package static let chartsMax = 1_000
     /// The most series that are searched for what else changed around an alarm, and how many are given by default.
     package static let relatedSeriesMax = 500
-    /// The most derived metrics of a device, saved views, and values whose durations are summed up.
-    package static let formulasMax = 64
+    /// The most saved views, and values whose durations are summed up.
     package static let viewsMax = 200
     package static let durationsMax = 64
     package static let localeBytesMax = 35

@@ -13,6 +13,7 @@ package struct PlantState: Sendable {
     package private(set) var fittingRecords: [DeviceID: [FittingRecord]] = [:]
     private(set) var mutes: [FactKey: Mute] = [:]
     private var work: [String: JournalEntry] = [:]
+    private var kindsBesideNames: Set<String> = []
     /// How many devices have each path, as it is spelled.
     private(set) var paths: [String: Int] = [:]
 
@@ -24,6 +25,9 @@ package struct PlantState: Sendable {
     package var isKnown: Bool { names.isKnown }
 
     package subscript(key: FactKey) -> FactValue { facts[key]?.value ?? .removed }
+
+    /// With the removed ones, in no order.
+    var factsBesideNames: [Fact] { kindsBesideNames.flatMap(facts.all(of:)) }
 
     /// Ordered by key.
     package func all<Setting: PlantSetting>(_: Setting.Type) -> [Setting] {
@@ -66,6 +70,7 @@ package struct PlantState: Sendable {
         if facts[.sweep] != sweep, isKnown { facts.forgetRemoved(of: NameEntry.kind) }
         var entries: [NameEntry] = []
         for fact in news {
+            if fact.key.kind != NameEntry.kind { kindsBesideNames.insert(fact.key.kind) }
             switch fact.key.kind {
             case NameEntry.kind: if let entry = NameEntry(fact.key, fact.value) { entries.append(entry) }
             case AlarmLimit.kind: take(limit: fact)

@@ -1,3 +1,4 @@
+package import Plant
 package import Ports
 package import Telemetry
 
@@ -29,11 +30,11 @@ package struct Report: Sendable {
 
 extension NodeService {
     /// - Parameter time: Any time in the month.
-    package func report(of place: String?, around time: Instant, on clock: LocalClock) async throws(StoreError)
+    package func report(of place: String?, around time: Instant, on clock: LocalClock, plant: any PlantService)
+        async throws(StoreError)
         -> Report
     {
-        // Asking for the limits brings in what another node has just changed.
-        _ = try await limits()
+        _ = try await plant.freshPlant()
         let (names, area) = (names, Place(place ?? ""))
         let month = CalendarUnit.month.period(around: time, on: clock)
         var report = Report(place: place, month: month, clock: clock, made: receiptTime(), names: names)
@@ -74,8 +75,11 @@ extension NodeService {
         report.entries = entries.reversed().filter {
             ($0.span.upperBound >= month.lowerBound && $0.concerns(area, names)) || listed.contains($0.link ?? "")
         }
-        report.limitChanges = try await limitChanges(of: report, Set(rows.map(\.device)))
-        report.isCut = all.count > Report.seriesMax || max(alarmsCount, entries.count) >= Report.rowsMax
+        let changes = try await LimitChanges(since: month.lowerBound, limit: Report.rowsMax, from: plant)
+        report.limitChanges = changes.rows(
+            of: report.series.map(\.series), audit: try await audit(limit: Report.rowsMax))
+        report.isCut =
+            all.count > Report.seriesMax || max(alarmsCount, entries.count, changes.count) >= Report.rowsMax
         return report
     }
 
@@ -128,17 +132,6 @@ extension NodeService {
             return .success(log)
         } catch {
             return .failure(error)
-        }
-    }
-
-    /// Nothing says what a removed limit has covered, so all removals are listed.
-    private func limitChanges(of report: Report, _ devices: Set<DeviceID>) async throws(StoreError) -> [AuditRow] {
-        let ids = Set(report.series.flatMap(\.log.limits).map(\.id))
-        return try await audit(limit: Report.rowsMax).reversed().filter { row in
-            guard row.decision == .limit, row.time >= report.month.lowerBound else { return false }
-            let words = row.reason.split { $0 == " " || $0 == ":" }
-            let isOwn = zip(words, words.dropFirst()).contains { $0 == "limit" && ids.contains(String($1)) }
-            return isOwn || row.device.map(devices.contains) ?? (AlarmLimit.removed(by: row.reason) != nil)
         }
     }
 }

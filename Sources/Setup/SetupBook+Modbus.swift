@@ -21,10 +21,7 @@ extension SetupBook: SourceSetup {
             setup.links = (setup.links.filter { !ids.contains($0.address) } + new).sorted {
                 $0.address < $1.address
             }
-            guard setup.links.reduce(0, { $0 + $1.map.utf8.count }) <= Self.mapsBytesMax else {
-                throw .conflict(
-                    "the maps would exceed \(Self.mapsBytesMax >> 20) MiB: give large ones to the nodes with --modbus")
-            }
+            try setup.checkSizeOfMaps()
             let named =
                 new.count <= Self.auditedLinksMax ? new.map(\.address).joined(separator: ", ") : "\(new.count) links"
             return "set the Modbus map of \(named)"
@@ -43,5 +40,12 @@ extension SetupBook: SourceSetup {
 }
 
 extension Setup {
+    func checkSizeOfMaps() throws(SetupError) {
+        guard links.reduce(0, { $0 + $1.map.utf8.count }) <= SetupBook.mapsBytesMax else {
+            throw .conflict(
+                "the maps would exceed \(SetupBook.mapsBytesMax >> 20) MiB: give large ones to the nodes with --modbus")
+        }
+    }
+
     package var modbusLinks: [ModbusEntry] { links.map { ModbusEntry(id: $0.address, map: $0.map) } }
 }

@@ -12,6 +12,15 @@ extension SetupBook {
     package func putReceiver(_ name: String, address: String?, rules: [String]?, by author: String)
         async throws(SetupError)
     {
+        try await change(by: author) { setup throws(SetupError) in
+            try putReceiver(name, address: address, rules: rules, into: &setup)
+        }
+    }
+
+    /// - Returns: What was done, in words; nil if nothing differs.
+    func putReceiver(_ name: String, address: String?, rules: [String]?, into setup: inout Setup) throws(SetupError)
+        -> String?
+    {
         guard !receivers.isFixed(name) else {
             throw .conflict(
                 "the node's settings (--webhook) set this receiver: change it there, or choose another name")
@@ -24,23 +33,21 @@ extension SetupBook {
             throw .invalid(
                 field: "rules", reason: "must be at most \(Setup.rulesMax) rules of \(Setup.textBytesMax) bytes in all")
         }
-        try await change(by: author) { setup throws(SetupError) in
-            let (known, index) = (entries(of: setup), setup.receivers.firstIndex { $0.name == name })
-            guard let address = address ?? known.first(where: { $0.name == name })?.address else {
-                throw index == nil
-                    ? .unknown("no receiver has this name: give its address to add it") : .conflict(Self.locked)
-            }
-            guard index != nil || setup.receivers.count < Setup.receiversMax else {
-                throw .conflict("there are \(Setup.receiversMax) receivers: remove some")
-            }
-            let entry = ReceiverEntry(
-                name: name, address: address, rules: rules ?? index.map { setup.receivers[$0].rules } ?? [])
-            guard !known.contains(entry) else { return nil }
-            try receivers.check(entry, beside: known.filter { $0.name != name })
-            let new = Setup.Receiver(name: name, address: try seal(address, of: name), rules: entry.rules)
-            if let index { setup.receivers[index] = new } else { setup.receivers.append(new) }
-            return "\(index == nil ? "added" : "changed") the receiver \(name)"
+        let (known, index) = (entries(of: setup), setup.receivers.firstIndex { $0.name == name })
+        guard let address = address ?? known.first(where: { $0.name == name })?.address else {
+            throw index == nil
+                ? .unknown("no receiver has this name: give its address to add it") : .conflict(Self.locked)
         }
+        guard index != nil || setup.receivers.count < Setup.receiversMax else {
+            throw .conflict("there are \(Setup.receiversMax) receivers: remove some")
+        }
+        let entry = ReceiverEntry(
+            name: name, address: address, rules: rules ?? index.map { setup.receivers[$0].rules } ?? [])
+        guard !known.contains(entry) else { return nil }
+        try receivers.check(entry, beside: known.filter { $0.name != name })
+        let new = Setup.Receiver(name: name, address: try seal(address, of: name), rules: entry.rules)
+        if let index { setup.receivers[index] = new } else { setup.receivers.append(new) }
+        return "\(index == nil ? "added" : "changed") the receiver \(name)"
     }
 
     package func removeReceiver(_ name: String, by author: String) async throws(SetupError) {

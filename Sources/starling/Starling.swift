@@ -25,7 +25,7 @@ struct Starling: AsyncParsableCommand {
         version: version,
         subcommands: [
             DemoCommand.self, SetupCommand.self, NodeCommand.self, StatusCommand.self, DevicesCommand.self,
-            AlarmsCommand.self, LimitsCommand.self,
+            AlarmsCommand.self, LimitsCommand.self, PlacesCommand.self, ChangesCommand.self,
             NamesCommand.self, MutesCommand.self, ReceiversCommand.self, ConfigCommand.self, ImportCommand.self,
             ExportCommand.self, KeysCommand.self, SimulateCommand.self, ClusterCommand.self, HealthCommand.self,
             ModelsCommand.self, TrainCommand.self, DrainCommand.self, FlockCommand.self, PruneCommand.self,

@@ -19,6 +19,10 @@ struct JSONObject {
         guard let members = try? JSONSerialization.jsonObject(with: Data(body.readableBytesView)) as? [String: Any]
         else { throw .badRequest("send an object such as \(example)") }
         self.init(members)
+        try allow(known)
+    }
+
+    func allow(_ known: [String]) throws(Problem) {
         if let name = names.first(where: { !known.contains($0) }) {
             throw Self.bad(name, "is not a known field; use \(known.joined(separator: ", "))")
         }
@@ -37,6 +41,11 @@ struct JSONObject {
         guard let value = members[name] else { return nil }
         guard let object = value as? [String: Any] else { throw Self.bad(name, "must be an object") }
         return JSONObject(object)
+    }
+
+    func objects(_ name: String) throws(Problem) -> [JSONObject] {
+        guard let list = members[name] as? [[String: Any]] else { throw Self.bad(name, "must be a list of objects") }
+        return list.map { JSONObject($0) }
     }
 
     func number(_ name: String) throws(Problem) -> Double? {

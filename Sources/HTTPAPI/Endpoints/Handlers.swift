@@ -63,6 +63,9 @@ package struct Handlers: Sendable {
         }
     }
 
+    /// What a place from a kept link is called today.
+    func today(_ path: String) -> String { PlaceTree(ifMovedIn: plant.plant)?.today(path) ?? path }
+
     /// The default end of a query's time range: now plus the allowed skew of device clocks.
     var latestMoment: Instant {
         node.receiptTime().advanced(byMicroseconds: Self.clockAheadMicrosecondsMax)

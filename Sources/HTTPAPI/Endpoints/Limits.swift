@@ -8,6 +8,7 @@ import Telemetry
 /// `/limits`: alarm thresholds that operators set on metrics.
 extension Handlers {
     func getLimits(_ call: Call) async throws -> Answer {
+        if let device = try call.query().device() { return try await LimitReach(handlers: self).limits(of: device) }
         let limits: [AlarmLimit]
         do {
             limits = try await node.limits()
@@ -27,7 +28,7 @@ extension Handlers {
         let limit = try AlarmLimit(
             id,
             JSONObject(
-                body, members: ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"],
+                body, members: AlarmLimit.members,
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
         try await permit { $0.owns(limit) }
         let state = try await plant.change(by: call.caller.name) { try $0.put(limit) }.plant
@@ -47,7 +48,7 @@ extension Handlers {
     }
 
     /// The number of known series that each limit covers, by its id.
-    private func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
+    func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
         guard !limits.isEmpty else { return [:] }
         var all = LatestQuery()
         all.all = true
@@ -68,15 +69,18 @@ extension Handlers {
 
     private static func limitID(of call: Call) throws(Problem) -> String {
         guard let id = PercentCoding.decode(call.parameter, plusIsSpace: false), AlarmLimit.isID(id) else {
-            throw .badRequest(
-                "a limit's id must be 1 to \(AlarmLimit.idBytesMax) letters, digits, dots, hyphens and underscores")
+            throw .badRequest("a limit's id \(AlarmLimit.idRule)")
         }
         return id
     }
 }
 
 extension AlarmLimit {
-    fileprivate init(_ id: String, _ body: JSONObject) throws(Problem) {
+    static let idRule = "must be 1 to \(idBytesMax) letters, digits, dots, hyphens and underscores"
+    static let idleWarning = "this limit covers no series yet: check its type, devices and place"
+    static let members = ["type", "devices", "place", "low", "high", "is", "hysteresis", "for", "priority"]
+
+    init(_ id: String, _ body: JSONObject) throws(Problem) {
         guard let metric = try body.metric("type") else { throw JSONObject.bad("type", "is missing") }
         let devices = GlobPattern(escaped: try body.text("devices") ?? "*")
         guard DeviceID(devices.unescaped) != nil else {
@@ -113,7 +117,7 @@ extension AlarmLimit {
 }
 
 extension JSONWriter {
-    fileprivate mutating func write(_ limit: AlarmLimit, covers: Int) {
+    mutating func write(_ limit: AlarmLimit, covers: Int?, metrics: [Metric]? = nil) {
         object { json in
             json.key("id")
             json.value(limit.id)
@@ -134,12 +138,12 @@ extension JSONWriter {
             json.value(Mute.text(limit.patience))
             json.key("priority")
             json.value(limit.priority.name)
+            if let metrics { json.member("metrics", metrics.map(\.text)) }
+            guard let covers else { return }
             json.key("covers")
             json.value(covers)
             guard covers == 0 else { return }
-            json.member(
-                "warning",
-                "this limit covers no series yet: check its type, devices and place")
+            json.member("warning", AlarmLimit.idleWarning)
         }
     }
 }

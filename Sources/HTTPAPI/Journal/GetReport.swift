@@ -28,12 +28,12 @@ extension Handlers {
         guard let type = query.text("format").map({ formats[$0] }) ?? preferred else {
             throw Problem.badParameter("format", "must be json, html or csv")
         }
-        let place = query.text("place").flatMap { Place($0) == Place("") ? nil : $0 }
+        let place = query.text("place").flatMap { Place($0) == Place("") ? nil : today($0) }
         if let area = place.map(Place.init), !node.names.places.contains(where: { area.contains($0.value) }) {
             throw Problem.notFound("no device is in this place: /names lists the places")
         }
         let report = try await asking { () async throws(StoreError) in
-            try await node.report(of: place, around: time, on: clock)
+            try await node.report(of: place, around: time, on: clock, plant: plant)
         }
         var answer =
             type == MediaType.json

@@ -34,7 +34,7 @@ final class ChangeRequest: Sendable {
 
     private func review(_ draft: inout PlantDraft) async throws {
         if let view = handlers.node as? PlaceView, !draft.isVouchedFor, !view.ownsWithdrawal(draft),
-            !draft.edits.allSatisfy({ view.owns($0, draft.before) })
+            !draft.ownEdits.allSatisfy({ view.owns($0, draft.before) })
         {
             throw Problem.otherPlaces
         }
@@ -69,6 +69,8 @@ extension PlaceView {
             case FittingRecord.kind:
                 FittingRecord(key, value).map { has(places[$0.fitting.old]) || has(places[$0.fitting.new]) } ?? false
             case Work.kind: Work(key, value).map { owns($0.entry) } ?? true
+            case MovedPlace.kind:
+                MovedPlace(key, edit.new).map { has(Place($0.path)) && has(Place($0.formerPath)) } ?? false
             default: false
             }
         }

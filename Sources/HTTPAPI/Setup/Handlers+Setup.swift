@@ -10,14 +10,16 @@ extension Handlers {
     /// Runs a change of the set-up, and turns its refusal into a problem.
     func setUp<Value>(_ change: (SetupBook) async throws(SetupError) -> Value) async throws(Problem) -> Value {
         guard let book = settings.setup else { throw .notFound("this node keeps no people, keys or receivers") }
-        do { return try await change(book) } catch {
-            switch error {
-            case .invalid(let field, let reason): throw JSONObject.bad(field, reason)
-            case .unknown(let detail): throw .notFound(detail)
-            case .conflict(let detail): throw Problem(kind: .conflict, detail: detail)
-            case .wait(let seconds): throw .retryLater(.overloaded, "try again in \(seconds) s", seconds: seconds)
-            case .store(let error): throw problem(of: error)
-            }
+        do { return try await change(book) } catch { throw problem(ofSetup: error) }
+    }
+
+    func problem(ofSetup error: SetupError) -> Problem {
+        switch error {
+        case .invalid(let field, let reason): JSONObject.bad(field, reason)
+        case .unknown(let detail): .notFound(detail)
+        case .conflict(let detail): Problem(kind: .conflict, detail: detail)
+        case .wait(let seconds): .retryLater(.overloaded, "try again in \(seconds) s", seconds: seconds)
+        case .store(let error): problem(of: error)
         }
     }
 

@@ -21,8 +21,7 @@ extension Handlers {
             call, members: ["address", "rules"],
             example: #"{"address":"ntfy+https://ntfy.sh/TOPIC","rules":["only high"]}"#)
         let address = try body.text("address")?.trimmingCharacters(in: .whitespacesAndNewlines)
-        // `GET /receivers` and `--webhook-rules` put the receiver's name before its rules.
-        let rules = try body.texts("rules")?.map { $0.trimmingPrefix(name + ":").trimmingCharacters(in: .whitespaces) }
+        let rules = try body.rules(ofReceiver: name)
         try await setUp { book throws(SetupError) in
             try await book.putReceiver(name, address: address, rules: rules, by: call.caller.name)
         }
@@ -93,5 +92,12 @@ extension Handlers {
             json.key("own_rules")
             json.array(stored.rules) { $0.value($1) }
         }
+    }
+}
+
+extension JSONObject {
+    /// `GET /receivers` and `--webhook-rules` put the receiver's name before its rules.
+    func rules(ofReceiver name: String) throws(Problem) -> [String]? {
+        try texts("rules")?.map { $0.trimmingPrefix(name + ":").trimmingCharacters(in: .whitespaces) }
     }
 }

@@ -111,6 +111,13 @@ package struct Problem: Error, Sendable {
         self.headers = headers
     }
 
+    /// The same problem, about one item of a list.
+    package func at(_ index: Int) -> Problem {
+        var problem = self
+        problem.items = [Item(index: index, field: items.first?.field ?? "id", reason: items.first?.reason ?? detail)]
+        return problem
+    }
+
     package static func badRequest(_ detail: String, items: [Item] = []) -> Problem {
         Problem(kind: .badRequest, detail: detail, items: items)
     }

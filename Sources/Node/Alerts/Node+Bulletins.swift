@@ -34,7 +34,7 @@ extension Node {
             }
             var reports: [Report] = []
             for place in places.isEmpty ? [nil] : places as [String?] {
-                reports.append(try await report(of: place, around: month, on: settings.clock))
+                reports.append(try await report(of: place, around: month, on: settings.clock, plant: plantKeeper))
             }
             return [
                 bulletin.message(

@@ -13,7 +13,8 @@ extension Node {
     private static let adoptPatience = Duration.seconds(3)
 
     package func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
-        try await store.journal(query).map(plantKeeper.plant.today).filter {
+        let plant = plantKeeper.plant
+        return try await store.journal(query).followingPlaces(in: plant).map(plant.today).filter {
             query.withWithdrawn || $0.withdrawal == nil
         }
     }

@@ -10,6 +10,13 @@ extension FactKey {
     }
 }
 
+extension PlantChange.Edit {
+    /// A node of 0.3 looks for the words of a removal before it sets a missing limit again.
+    func limitWords(by author: String) -> String {
+        AlarmLimit(key, new)?.told(by: author) ?? AlarmLimit.removal(of: key.subject, by: author)
+    }
+}
+
 /// A change as `/audit` shows it.
 extension PlantChange {
     package typealias AuditLine = (decision: AuditRow.Decision, device: DeviceID?, reason: String)
@@ -23,10 +30,7 @@ extension PlantChange {
             let key = edit.key
             switch key.kind {
             case NameEntry.kind: if let entry = NameEntry(key, edit.new) { names.append(entry) }
-            case AlarmLimit.kind:
-                // A node of 0.3 looks for the words of a removal before it sets a missing limit again.
-                let words = AlarmLimit(key, edit.new)?.told(by: by) ?? AlarmLimit.removal(of: key.subject, by: by)
-                lines.append((.limit, nil, words))
+            case AlarmLimit.kind: lines.append((.limit, nil, edit.limitWords(by: by)))
             case Mute.kind:
                 let scope = Mute.Scope(key)
                 if let mute = Mute(key, edit.new) {

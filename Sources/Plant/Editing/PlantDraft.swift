@@ -24,6 +24,7 @@ package struct PlantDraft: Sendable {
     /// Whether the edit has checked the author's rights itself, because it reaches further than they could by hand.
     package var isVouchedFor = false
     private var touched: Set<FactKey> = []
+    private var followers: Set<FactKey> = []
 
     package init(of plant: PlantState, by author: String?, at time: Instant, hasOlderNodes: Bool = false) {
         (before, self.plant, self.author) = (plant, plant, author)
@@ -42,8 +43,19 @@ package struct PlantDraft: Sendable {
     package mutating func set(_ values: [FactKey: FactValue]) {
         let facts = values.compactMap { plant[$0.key] == $0.value ? nil : plant.successor(of: $0.key, $0.value) }
         touched.formUnion(facts.map(\.key))
+        followers.subtract(facts.map(\.key))
         plant.merge(facts)
     }
+
+    /// Lets settings keep their meaning after a place or a device got a new name. The author needs no right for that.
+    mutating func follow(_ values: [FactKey: FactValue]) {
+        let unedited = values.keys.filter { followers.contains($0) || !touched.contains($0) }
+        set(values)
+        followers.formUnion(unedited)
+    }
+
+    /// The edits for which the author needs the right.
+    package var ownEdits: [PlantChange.Edit] { edits.filter { !followers.contains($0.key) } }
 
     /// In no order.
     package var edits: [PlantChange.Edit] {

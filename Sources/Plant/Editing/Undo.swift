@@ -3,34 +3,55 @@ import Telemetry
 
 extension PlantDraft {
     /// Puts back what a change has replaced, unless a later change has edited one of those settings.
-    package mutating func undo(_ change: PlantChange) throws(PlantRefusal) {
+    /// - Parameter later: The changes since. They tell a key or a person from a later one of the same name.
+    package mutating func undo(_ change: PlantChange, later: [PlantChange] = []) throws(PlantRefusal) {
         undoes = change.id
         if var course = change.enteredFitting.flatMap(plant.record).map(FittingCourse.init) {
             return try course.withdraw(in: &self)
         }
-        let moved = change.edits.compactMap { $0.key.kind == MovedPlace.kind ? MovedPlace($0.key, $0.new) : nil }
-        if let top = moved.min(by: { $0.path.count < $1.path.count }), let former = top.formerPaths.last {
-            guard MovedPlace(plant.facts[top.key])?.path == top.path else { throw Self.overtaken(top.key) }
-            return try move(place: top.id, to: former)
+        let history = PlaceHistory(plant)
+        if let (id, from, to) = change.move {
+            guard MovedPlace(plant.facts[FactKey(MovedPlace.kind, id)])?.path == history.belowToday(to, of: change.at)
+            else {
+                throw .conflict("this place was renamed or moved again since: undo the later change first")
+            }
+            return try move(place: id, to: history.belowToday(from, of: change.at))
         }
-        let places = PlaceTree(ifMovedIn: plant)
-        func today(_ value: FactValue, _ key: FactKey) -> FactValue {
-            places.map { value.withPaths(of: key, $0.today) } ?? value
-        }
+        let ended = Set(
+            later.flatMap(\.edits).filter { $0.new.isRemoved && $0.old[FactValue.secret] != nil }.map(\.key))
         var values: [FactKey: FactValue] = [:]
         for edit in change.edits {
-            let present = plant[edit.key].withoutSecret
-            guard present == edit.new || present == today(edit.new, edit.key) else { throw Self.overtaken(edit.key) }
-            if edit.key.kind == Work.kind, edit.old.isRemoved {
-                withdraw(work: edit.key.subject)
-            } else {
-                values[edit.key] = try restored(today(edit.old, edit.key), of: edit.key)
+            let (key, present, today) = (edit.key, plant[edit.key].withoutSecret, history.today(edit, of: change.at))
+            guard present == edit.new || present == today.new, !ended.contains(key) else { throw Self.overtaken(key) }
+            switch key.kind {
+            case Work.kind where edit.old.isRemoved: withdraw(work: key.subject)
+            case Work.kind: throw .conflict("the end of planned work stays on record: announce the work again")
+            case Mute.kind where Mute(key, edit.old)?.isInForce(at: time) != true: values[key] = .removed
+            default: values[key] = try restored(today.old, of: key)
             }
         }
+        let followed = receivers(thatFollowedNamesIn: change, values)
+        setKeepingRules(values.filter { $0.key.kind == NameEntry.kind })
+        follow(values.filter { followed.contains($0.key) })
         set(values)
-        guard !edits.isEmpty else {
-            throw .conflict("this change left nothing to put back, as with a password or an address: enter it again")
+        guard !keys.isEmpty else {
+            throw .conflict(
+                "this change left nothing to put back, as with a password, an address or a mute that is over: enter it again"
+            )
         }
+        if let fault = formulaFault { throw .conflict("the formula \(fault): remove the other formula first") }
+        try checkCounts()
+    }
+
+    /// The receivers whose edits the change's new names would cause again. An operator may put those back too.
+    private func receivers(thatFollowedNamesIn change: PlantChange, _ old: [FactKey: FactValue]) -> [FactKey] {
+        let receivers = old.keys.filter { $0.kind == SetupKind.receiver.rawValue }
+        guard !receivers.isEmpty else { return [] }
+        var replay = self
+        replay.set(old)
+        replay.setKeepingRules(
+            Dictionary(change.edits.filter { $0.key.kind == NameEntry.kind }.map { ($0.key, $0.new) }) { $1 })
+        return receivers.filter { replay.plant[$0] == plant[$0] }
     }
 
     private func restored(_ old: FactValue, of key: FactKey) throws(PlantRefusal) -> FactValue {
@@ -43,5 +64,14 @@ extension PlantDraft {
 
     private static func overtaken(_ key: FactKey) -> PlantRefusal {
         .conflict("the \(key.title) was changed again since: undo the later change first")
+    }
+}
+
+extension PlaceHistory {
+    /// The path with the name that it had at that time, below today's path of its parent.
+    fileprivate func belowToday(_ path: String, of time: Instant) -> String {
+        let levels = PlaceTree.levels(of: path)
+        let parent = today(levels.dropLast().joined(separator: "/"), of: time)
+        return (PlaceTree.levels(of: parent) + levels.suffix(1)).joined(separator: "/")
     }
 }

@@ -6,23 +6,27 @@ extension PlantDraft {
     /// A node of 0.3 reads no more limits than these.
     static let olderLimitsMax = 1_000
 
+    var limitsMax: Int { hasOlderNodes ? Self.olderLimitsMax : AlarmLimit.countMax }
+
     /// Edits nothing unless the outcome is `done`.
     package mutating func rename(_ change: NameChange) -> NameChange.Outcome {
         var change = change
-        if change.author == .discovery, let places = PlaceTree(ifMovedIn: plant) {
+        if change.author == .discovery, change.values.values.contains(where: { $0[.place] != nil }),
+            let places = PlaceTree(ifMovedIn: plant)
+        {
             for (device, fields) in change.values { change.values[device]?[.place] = fields[.place].map(places.today) }
         }
         let known = change.devices.flatMap { plant.facts.all(of: NameEntry.kind, about: $0.text) }
         let plan = change.plan(over: known.compactMap { NameEntry($0) })
         guard plan.growth <= 0 || plant.names.count <= change.entriesMax - plan.growth else { return .full }
-        set(Dictionary(plan.entries.map { ($0.key, $0.factValue) }) { $1 })
+        setKeepingRules(Dictionary(plan.entries.map { ($0.key, $0.factValue) }) { $1 })
         FittingCourse.follow(plan.entries, in: &self)
         return plan.outcome
     }
 
     package mutating func put(_ limit: AlarmLimit) throws(PlantRefusal) {
         let count = plant.limitsByID.count
-        guard plant.limit(limit.id) != nil || count < (hasOlderNodes ? Self.olderLimitsMax : AlarmLimit.countMax) else {
+        guard plant.limit(limit.id) != nil || count < limitsMax else {
             throw .conflict(
                 "there are \(count) limits already: remove some" + (hasOlderNodes ? ", or upgrade all nodes" : ""))
         }

@@ -1,4 +1,4 @@
-import Ports
+package import Ports
 import Telemetry
 
 extension PlantDraft {
@@ -6,42 +6,83 @@ extension PlantDraft {
     package mutating func move(place id: String, to wanted: String) throws(PlantRefusal) {
         let tree = PlaceTree(plant)
         let (all, levels) = (tree.all, PlaceTree.levels(of: wanted))
-        guard let from = all.first(where: { $0.id == id })?.path else {
-            throw .unknown("there is no such place: /places lists all")
-        }
+        guard let from = all.first(where: { $0.id == id })?.path else { throw .unknownPlace }
         let (old, path, depth) = (Place(from), levels.joined(separator: "/"), PlaceTree.levels(of: from).count)
         guard path != from else { return }
-        guard !levels.isEmpty, !path.contains("|"), Place(path) == old || !old.contains(path) else {
-            throw .conflict("a place needs a name without |, and cannot lie in itself: choose another")
+        guard !hasOlderNodes else {
+            throw .conflict("nodes of 0.3 cannot follow a place to a new path: upgrade all nodes first")
         }
-        guard Place(path) == old || tree[Place(path)] == nil else {
-            throw .conflict("\(path) exists already: choose another name, or move the devices there")
-        }
+        if Place(path) != old { try check(path, isFreeFor: old, in: tree) }
         var known: [String: String] = [:]
         func moved(_ text: String) -> String {
             if known[text] == nil {
-                let new = (levels + PlaceTree.levels(of: text).dropFirst(depth)).joined(separator: "/")
-                known[text] = old.contains(text) ? new : text
+                known[text] =
+                    old.contains(text)
+                    ? (levels + PlaceTree.levels(of: text).dropFirst(depth)).joined(separator: "/") : text
             }
             return known[text] ?? text
         }
-        var values: [FactKey: FactValue] = [:]
-        for fact in plant.facts.all {
-            if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { values[fact.key] = new }
+        let placed = plant.names.places.filter { old.contains($0.value) }.compactMap {
+            plant.facts[NameEntry($0.key, .place, "").key]
         }
-        for place in all where old.contains(place.path) {
-            let formers =
-                (MovedPlace(plant.facts[FactKey(MovedPlace.kind, place.id)])?.formerPaths ?? []) + [place.path]
-            let new = MovedPlace(
-                id: place.id, path: moved(place.path), formerPaths: formers.suffix(MovedPlace.formerPathsMax),
-                time: time)
-            values[new.key] = new.factValue
+        var following: [FactKey: FactValue] = [:]
+        for fact in placed + plant.factsBesideNames {
+            if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { following[fact.key] = new }
+        }
+        // A place whose devices have all left can still have notes, so it moves too.
+        let recorded = plant.all(MovedPlace.self) + all.map { MovedPlace(id: $0.id, path: $0.path, formers: []) }
+        var places: [FactKey: FactValue] = [:]
+        for place in recorded where old.contains(place.path) && places[place.key] == nil {
+            let formers = (place.formers + [(place.path, time)]).suffix(MovedPlace.formersMax)
+            places[place.key] = MovedPlace(id: place.id, path: moved(place.path), formers: Array(formers)).factValue
         }
         if let fault = known.compactMap({ $0 == $1 ? nil : NameField.place.fault(of: $1) }).first {
             throw .conflict("each path \(fault): choose another name")
         }
-        set(values)
+        let own = FactKey(MovedPlace.kind, id)
+        set([own: places.removeValue(forKey: own) ?? plant[own]])
+        follow(following.merging(places) { $1 })
         reason = "renamed the place \(from) to \(path)"
+    }
+
+    private func check(_ path: String, isFreeFor old: Place, in tree: PlaceTree) throws(PlantRefusal) {
+        let new = Place(path)
+        guard new != .whole, !path.contains("|"), !old.contains(new) else {
+            throw .conflict("a place needs a name without |, and cannot lie in itself: choose another")
+        }
+        guard tree[new] == nil else {
+            throw .conflict("\(path) exists already: choose another name, or move the devices there")
+        }
+        for person in plant.facts.all(of: SetupKind.person.rawValue) {
+            let own = person.value.list("place").map(Place.init)
+            // No list shows a place without devices, so the author cannot know who has it.
+            let gains = own.contains { tree[$0] == nil && (new.contains($0) || $0.contains(new)) }
+            guard !gains || own.contains(where: { $0.contains(old) }) else {
+                throw .conflict(
+                    "a person has rights in \(path), and would gain these devices: choose another name, or have an "
+                        + "administrator change that person's places")
+            }
+        }
+    }
+}
+
+extension PlantRefusal {
+    package static let unknownPlace = unknown("there is no such place: /places lists all")
+}
+
+extension PlantChange {
+    /// The place that this change has moved, without those below it.
+    package var move: (id: String, from: String, to: String)? {
+        let moved = edits.compactMap { edit in
+            MovedPlace(edit.key, edit.new).map { (place: $0, since: MovedPlace(edit.key, edit.old)?.since) }
+        }
+        let top = moved.min {
+            ($0.place.path.utf8.count, $1.since ?? .distantFuture) < (
+                $1.place.path.utf8.count, $0.since ?? .distantFuture
+            )
+        }
+        guard let place = top?.place, let former = place.formers.last else { return nil }
+        return (place.id, former.path, place.path)
     }
 }
 
@@ -63,10 +104,6 @@ extension FactValue {
 extension PlaceTree {
     /// A receiver's rule such as `night: only place Barn|Shed`, with each path replaced.
     package static func rule(_ text: String, withPaths path: (String) -> String) -> String {
-        let words = text.split(whereSeparator: \.isWhitespace)
-        guard let only = words.firstIndex(of: "only"), words.dropFirst(only + 1).first == "place" else { return text }
-        let choices = words[(only + 2)...].joined(separator: " ").split(separator: "|").map(String.init)
-        let new = choices.map(path)
-        return new == choices ? text : words[...(only + 1)].joined(separator: " ") + " " + new.joined(separator: "|")
+        RuleChoices(text, of: .place)?.text { [path($0)] } ?? text
     }
 }

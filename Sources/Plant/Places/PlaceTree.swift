@@ -1,30 +1,5 @@
-package import Ports
+import Ports
 package import Telemetry
-
-/// A place that has had another path. Other places cost no fact: their ids follow from their paths.
-package struct MovedPlace: PlantSetting {
-    package static let kind = "place"
-    static let formerPathsMax = 32
-
-    package let id: String
-    package let path: String
-    /// Oldest first.
-    package let formerPaths: [String]
-    let time: Instant
-
-    package var key: FactKey { FactKey(Self.kind, id) }
-
-    package var factValue: FactValue {
-        FactValue([("path", path), ("since", time.member)] + formerPaths.map { ("former", $0) })
-    }
-}
-
-extension MovedPlace {
-    package init?(_ key: FactKey, _ value: FactValue) {
-        guard let path = value["path"], let time = value.time("since") else { return nil }
-        self.init(id: key.subject, path: path, formerPaths: value.list("former"), time: time)
-    }
-}
 
 /// The places in which devices are, and those above them. Making one costs as much as there are places.
 package struct PlaceTree: Sendable {
@@ -37,10 +12,10 @@ package struct PlaceTree: Sendable {
 
     private var entries: [Place: Entry] = [:]
     /// Today's path by each former one that no device has now.
-    private var forwards: [Place: String] = [:]
+    package private(set) var forwards: [Place: String] = [:]
 
     package init(_ plant: PlantState) {
-        let moved = plant.all(MovedPlace.self).sorted { $0.time < $1.time }
+        let moved = plant.all(MovedPlace.self).sorted { $0.since < $1.since }
         let (ids, taken) = (Dictionary(moved.map { (Place($0.path), $0.id) }) { $1 }, Set(moved.map(\.id)))
         for (spelled, count) in plant.paths.sorted(by: <) {
             let levels = Self.levels(of: spelled)
@@ -51,10 +26,13 @@ package struct PlaceTree: Sendable {
                     .devicesCount += count
             }
         }
-        for one in moved {
-            for former in one.formerPaths.map(Place.init) where entries[former] == nil { forwards[former] = one.path }
-        }
+        let departures = moved.flatMap { one in one.formers.map { (former: $0, today: one.path) } }
+        for (former, today) in departures.sorted(by: { $0.former.until < $1.former.until })
+        where entries[Place(former.path)] == nil { forwards[Place(former.path)] = today }
     }
+
+    /// A tree that only answers `today`, for a client of `GET /places`.
+    package init(forwards: [Place: String]) { self.forwards = forwards }
 
     /// Nil, and free, if no place was ever moved.
     package init?(ifMovedIn plant: PlantState) {

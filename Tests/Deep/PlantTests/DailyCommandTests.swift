@@ -141,6 +141,25 @@ extension Serial {
             #expect(try second.run("config", "export") == empty)
         }
 
+        @Test func aFileIsOneChangeAndFollowsARenamedPlace() throws {
+            let dairy = try Dairy()
+            let text = #"""
+                {"limits":[{"id":"warm","type":"t","place":"Cellar","high":8}],
+                 "devices":[{"device_id":"a","place":"Cellar","metrics":[{"type":"d","formula":{"of":["t"]}}]}]}
+                """#
+            let empty = try dairy.run("config", "export")
+            let circular = try dairy.folder.write(text.replacing(#"["t"]"#, with: #"["d"]"#), to: "bad.json")
+            #expect(try dairy.failure("config", "apply", circular).contains("Nothing was changed"))
+            #expect(try dairy.run("config", "export") == empty)
+            let file = try dairy.folder.write(text, to: "plant.json")
+            try dairy.run("config", "apply", file)
+            let id = String(try dairy.run("changes").prefix { $0.isNumber })
+            #expect(try dairy.run("places", "rename", "cellar", "Vault") == "place Cellar → Vault\n")
+            #expect(try dairy.run("config", "apply", file) == "Nothing to change.\n")
+            try dairy.run("changes", "undo", id)
+            #expect(try dairy.run("config", "export") == empty)
+        }
+
         @Test func aRunningNodeRefusesARevokedKey() throws {
             let folder = try TemporaryFolder()
             let keys = [

@@ -37,7 +37,8 @@ struct ConfigCommand: ParsableCommand {
             commandName: "apply", abstract: "Changes what differs from a file, and prints each change.",
             discussion: """
                 What the file does not mention stays, and null removes a field. A limit, and the labels of a device, \
-                are replaced as a whole. If the file has an error, nothing changes.
+                are replaced as a whole. All of it is one change, which 'starling changes undo' takes back. If the \
+                file has an error, nothing changes.
 
                 Examples:
                   starling config apply plant.json --dry-run
@@ -50,7 +51,7 @@ struct ConfigCommand: ParsableCommand {
         @Argument(help: "A file such as 'starling config export' prints.")
         var file: String
 
-        @Flag(help: "Print the changes, and make none.")
+        @Flag(help: "Print the changes and what they would leave unguarded, and make none.")
         var dryRun = false
 
         @Flag(help: "Remove the limits and the roles by pattern that the file does not have.")
@@ -60,14 +61,55 @@ struct ConfigCommand: ParsableCommand {
         var url = NodeClient.defaultURL
 
         func run() async throws {
-            let (wanted, plan): (Configuration, ConfigPlan)
+            var wanted: Configuration
+            let plan: ConfigPlan
             do {
                 wanted = try Configuration(file: try SmallFile.read(file, bytesMax: Self.bytesMax))
+                for (old, new) in wanted.follow(try await PlaceText.tree(at: url)).sorted(by: <) {
+                    StandardError.put("Warning: the file's place \(old) is taken as \(new), its path of today.")
+                }
                 plan = try ConfigPlan(from: try await .ofNode(at: url), to: wanted, removesOthers: removeOthers)
             } catch let fault as ConfigFault {
                 throw Failure("\(file): \(fault). Nothing was changed")
             }
             try await warnOfUnheard(wanted.devices.map(\.id))
+            let count = plan.changes.count
+            if count > 0 { try await apply(plan) }
+            if !plan.others.isEmpty {
+                StandardOutput.put("Not in the file, and kept without --remove-others: \(plan.others.abridged)")
+            }
+            let changes = "\(count) change\(count == 1 ? "" : "s")"
+            let summary = dryRun ? "The file would make \(changes). Nothing was changed." : "Made \(changes)."
+            StandardOutput.put("\(count == 0 ? "Nothing to change." : summary)")
+        }
+
+        private func apply(_ plan: ConfigPlan) async throws {
+            let (status, body) = try await NodeClient.ask(
+                .post, "/changes" + (dryRun ? "?dry_run=true" : ""), of: url, json: plan.body,
+                seconds: NodeClient.listSecondsMax)
+            let answer = JSONTree(parsing: body[...]) ?? .null
+            var place = ""
+            if case .number(let number)? = answer["errors"]?.elements.first?["index"], let index = Int(exactly: number),
+                plan.changes.indices.contains(index)
+            {
+                place = "at \(plan.changes[index].text). "
+            } else if status == 404 || (status == 403 && dryRun) {
+                let why =
+                    status == 404 ? "a node of 0.3 takes the changes one by one" : "this key may not make these changes"
+                StandardError.put("Warning: \(why), so nothing says what they leave unguarded.")
+                return try await applyOneByOne(plan)
+            }
+            guard status == 200 else {
+                let state = status < 500 ? "Nothing was changed" : "All or nothing was changed: apply the file again"
+                throw Failure("\(place)\(NodeClient.failure(status, body, from: url)). \(state)")
+            }
+            for change in plan.changes { StandardOutput.put("\(change.text)") }
+            for warning in answer["warnings"]?.elements.compactMap(\.text) ?? [] {
+                StandardError.put("Warning: \(warning).")
+            }
+        }
+
+        private func applyOneByOne(_ plan: ConfigPlan) async throws {
             let count = plan.changes.count
             for (done, change) in plan.changes.enumerated() {
                 guard !dryRun else {
@@ -79,12 +121,6 @@ struct ConfigCommand: ParsableCommand {
                     throw Failure("stopped\(state), at \(change.text). \(error). Mend that, and apply the file again")
                 }
             }
-            if !plan.others.isEmpty {
-                StandardOutput.put("Not in the file, and kept without --remove-others: \(plan.others.abridged)")
-            }
-            let changes = "\(count) change\(count == 1 ? "" : "s")"
-            let summary = dryRun ? "The file would make \(changes). Nothing was changed." : "Made \(changes)."
-            StandardOutput.put("\(count == 0 ? "Nothing to change." : summary)")
         }
 
         private func make(_ change: ConfigPlan.Change) async throws {

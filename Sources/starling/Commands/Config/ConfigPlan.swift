@@ -4,25 +4,58 @@ import HTTPClient
 import Ports
 import Telemetry
 
-/// The requests that bring a flock from its configuration to that of a file.
+/// The edits that bring a flock from its configuration to that of a file.
 struct ConfigPlan {
     struct Change {
+        enum What: String { case device, metric, limit, receiver }
+
         let text: String
-        let method: HTTPCall.Method
-        let path: String
+        let what: What
+        let id: String
+        var type: String?
+        /// Nil removes a limit.
         let body: [UInt8]?
+
+        /// The request that makes this change alone, for a node of 0.3.
+        var method: HTTPCall.Method { body == nil ? .delete : what == .limit || what == .receiver ? .put : .patch }
+
+        var path: String {
+            switch what {
+            case .device: DeviceLookup.path(of: id)
+            case .metric: "/devices/-/metrics/-" + NodeClient.query([("device_id", id), ("type", type)])
+            case .limit: "/limits/\(id)"
+            case .receiver: "/receivers/\(ModelsRequest.encoded(id))"
+            }
+        }
     }
 
     private(set) var changes: [Change] = []
     /// The limits and roles by pattern that stay although the file does not have them.
     private(set) var others: [String] = []
 
-    /// Receivers come first, because only a node can check their rules, and they need the strongest key. Limits come
+    /// The body of `POST /changes`.
+    var body: [UInt8] {
+        JSONWriter.object { json in
+            json.key("edits")
+            json.array(changes) { json, change in
+                json.object { json in
+                    json.member("what", change.what.rawValue)
+                    json.member("id", change.id)
+                    json.member("type", change.type)
+                    json.key("set")
+                    if let body = change.body { json.value(json: body) } else { json.null() }
+                }
+            }
+        }
+    }
+
+    /// A node of 0.3 takes the edits one by one. So receivers come first, whose rules only a node can check. Limits come
     /// after the places that they refer to, and an old limit goes only when the new ones are set.
     /// - Parameter removesOthers: Removes the limits and roles by pattern that the file does not have.
     init(from now: Configuration, to file: Configuration, removesOthers: Bool = false) throws(ConfigFault) {
         let strayRules = now.roles.filter { old in !file.roles.contains { $0.hasPatterns(of: old) } }
-        let strayLimits = now.limits.filter { old in !file.limits.contains { $0.id == old.id } }
+        let (kept, limits) = (Set(file.limits.map(\.id)), Dictionary(now.limits.map { ($0.id, $0) }) { $1 })
+        let strayLimits = now.limits.filter { !kept.contains($0.id) }
         // The others count even if they go, because they go last.
         guard file.roles.count + strayRules.count <= RoleRule.countMax else {
             throw ConfigFault(place: "roles", reason: "with those of the node, they are more than \(RoleRule.countMax)")
@@ -47,14 +80,14 @@ struct ConfigPlan {
             }
         }
         for rule in file.roles { set(rule, from: now.roles.first { $0.hasPatterns(of: rule) }?.role, to: rule.role) }
-        for limit in file.limits { add(limit, to: now.limits.first { $0.id == limit.id }) }
+        for limit in file.limits { add(limit, to: limits[limit.id]) }
         guard removesOthers else {
             others = strayLimits.map { "limit \($0.id)" } + strayRules.map(\.title)
             return
         }
         for rule in strayRules { set(rule, from: rule.role, to: nil) }
         changes += strayLimits.map {
-            Change(text: "limit \($0.id): removed", method: .delete, path: "/limits/\($0.id)", body: nil)
+            Change(text: "limit \($0.id): removed", what: .limit, id: $0.id, body: nil)
         }
     }
 
@@ -78,8 +111,8 @@ struct ConfigPlan {
             guard rules(old.rules) != rules(receiver.rules) else { continue }
             changes.append(
                 Change(
-                    text: "receiver \(receiver.name): " + Self.words("rules", old.rules, receiver.rules), method: .put,
-                    path: "/receivers/\(ModelsRequest.encoded(receiver.name))",
+                    text: "receiver \(receiver.name): " + Self.words("rules", old.rules, receiver.rules),
+                    what: .receiver, id: receiver.name,
                     body: JSONWriter.object { $0.member("rules", receiver.rules) }))
         }
     }
@@ -96,7 +129,7 @@ struct ConfigPlan {
             }
             if !patch.isEmpty { json.write(labels: patch) }
         }
-        patch("device \(device.id)", words, path: DeviceLookup.path(of: device.id.text), body)
+        patch("device \(device.id)", words, of: device.id.text, nil, body)
     }
 
     /// - Parameter ruled: The role that the rules give to the series, before and after the plan.
@@ -128,7 +161,7 @@ struct ConfigPlan {
                 json.write(formula)
             }
         }
-        patch("device \(device), \(metric.type)", words, path: Self.path(device.text, metric.type.text), body)
+        patch("device \(device), \(metric.type)", words, of: device.text, metric.type.text, body)
     }
 
     private mutating func set(_ rule: RoleRule, from old: SeriesRole?, to new: SeriesRole?) {
@@ -136,7 +169,7 @@ struct ConfigPlan {
         let body: JSONTree = ["role": new.map { .text($0.rawValue) } ?? .null]
         patch(
             rule.title, ["\(old?.rawValue ?? "none") → \(new?.rawValue ?? "none")"],
-            path: Self.path(rule.devices.text, rule.metrics.text), body.bytes)
+            of: rule.devices.text, rule.metrics.text, body.bytes)
     }
 
     private mutating func add(_ limit: AlarmLimit, to old: AlarmLimit?) {
@@ -152,17 +185,15 @@ struct ConfigPlan {
         }
         guard !words.isEmpty else { return }
         let text = "limit \(limit.id): \(old == nil ? "new, with " : "")\(words.joined(separator: ", "))"
-        changes.append(Change(text: text, method: .put, path: "/limits/\(limit.id)", body: body))
+        changes.append(Change(text: text, what: .limit, id: limit.id, body: body))
     }
 
-    private mutating func patch(_ title: String, _ words: [String], path: String, _ body: [UInt8]) {
+    private mutating func patch(_ title: String, _ words: [String], of id: String, _ type: String?, _ body: [UInt8]) {
         guard !words.isEmpty else { return }
         changes.append(
-            Change(text: "\(title): \(words.joined(separator: ", "))", method: .patch, path: path, body: body))
-    }
-
-    private static func path(_ device: String, _ type: String) -> String {
-        "/devices/-/metrics/-" + NodeClient.query([("device_id", device), ("type", type)])
+            Change(
+                text: "\(title): \(words.joined(separator: ", "))", what: type == nil ? .device : .metric, id: id,
+                type: type, body: body))
     }
 
     /// - Returns: The text to send, or nil if the field stays.

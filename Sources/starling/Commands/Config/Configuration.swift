@@ -1,4 +1,5 @@
 import Formats
+import Plant
 import Ports
 import Telemetry
 
@@ -26,7 +27,7 @@ struct Configuration {
 
     struct Receiver {
         let name: String
-        let rules: String
+        var rules: String
         /// False for one from the nodes' settings, which no route changes.
         var isStored = true
     }
@@ -35,6 +36,24 @@ struct Configuration {
     var devices: [Device] = []
     var roles: [RoleRule] = []
     var receivers: [Receiver] = []
+
+    /// Gives each place that has moved its path of today.
+    /// - Returns: The new paths by the file's.
+    mutating func follow(_ places: PlaceTree) -> [String: String] {
+        var moved: [String: String] = [:]
+        func today(_ path: String) -> String {
+            if case let new = places.today(path), new != path { moved[path] = new }
+            return moved[path] ?? path
+        }
+        for index in devices.indices { devices[index].place = devices[index].place.map(today) }
+        limits = limits.map { $0.place.map(today) == $0.place ? $0 : places.today(of: $0) }
+        for index in receivers.indices {
+            let old = receivers[index].rules.split { $0 == "," || $0.isNewline }.map(String.init)
+            let new = old.map { PlaceTree.rule($0, withPaths: today) }
+            if new != old { receivers[index].rules = new.joined(separator: ", ") }
+        }
+        return moved
+    }
 
     /// The file's text. It has one item a line where that fits, so that a change is a small difference.
     var text: [UInt8] {

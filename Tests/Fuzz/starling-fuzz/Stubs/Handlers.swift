@@ -13,5 +13,9 @@
 }
 
 typealias GetProtection = OwnRoutes
+typealias ChangeRoutes = OwnRoutes
+typealias LimitReach = OwnRoutes
+typealias PlaceRoutes = OwnRoutes
+typealias PostChange = OwnRoutes
 typealias ImportRoutes = OwnRoutes
 typealias PostReplace = OwnRoutes

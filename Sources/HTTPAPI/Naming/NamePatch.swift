@@ -1,0 +1,95 @@
+import HTTPServer
+import Ports
+import Telemetry
+
+/// Reads a JSON merge patch (RFC 7396) of a device or a metric into a change of names.
+struct NamePatch {
+    static let deviceMembers = ["name", "place", "labels"]
+    static let metricMembers = ["name", "unit", "role", "valid", "formula"]
+
+    private let patch: JSONObject
+
+    init(_ patch: JSONObject) { self.patch = patch }
+
+    func add(to change: inout NameChange, of device: DeviceID) throws(Problem) {
+        var fields = [("name", NameField.name), ("place", .place)]
+        var values = try Self.values(of: fields, in: patch)
+        if patch.isRemoval("labels") {
+            change.relabelled.insert(device)
+        } else if let labels = try patch.object("labels") {
+            fields = try labels.names.map { name throws(Problem) in
+                guard LabelKey(name) != nil, let key = LabelText.key(name) else {
+                    throw JSONObject.bad("labels", "must each have \(LabelText.keyRule)")
+                }
+                return (name, .label(key))
+            }
+            values.merge(try Self.values(of: fields, in: labels)) { $1 }
+        }
+        change.values[device, default: [:]].merge(values) { $1 }
+    }
+
+    /// - Returns: The operands of its formula that the device has not sent.
+    func add(to change: inout NameChange, of series: Series, _ handlers: Handlers) async throws(Problem) -> [Metric] {
+        let (device, metric, node) = (series.device, series.metric, handlers.node)
+        var values = try Self.values(
+            of: [("name", .metricName(metric)), ("unit", .unit(metric)), ("role", try roleField(of: series))], in: patch
+        )
+        values[.valid(metric)] = try validRange()
+        let formula = try formula()
+        if patch.names.contains("formula") { values[.formula(metric)] = formula?.text ?? "" }
+        change.values[device, default: [:]].merge(values) { $1 }
+        guard let formula else { return [] }
+        let sent =
+            try await handlers.asking { () async throws(StoreError) in try await node.device(device) }?.metrics ?? []
+        guard node.names.formulas[device]?[metric] != nil || !sent.contains(metric) else {
+            throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
+        }
+        return formula.operands.filter { !sent.contains($0) }
+    }
+
+    /// Checks the `role` of a patch. A star in the device or the metric makes it a rule.
+    private func roleField(of series: Series) throws(Problem) -> NameField {
+        let role = patch.isRemoval("role") ? nil : try patch.text("role")
+        if let role, SeriesRole(rawValue: role) == nil {
+            throw JSONObject.bad("role", "must be watched, stored or dropped")
+        }
+        return (series.device.text + series.metric.text).contains("*") ? .roleRule(series.metric) : .role(series.metric)
+    }
+
+    /// - Returns: The stored text, which is empty for a removal; nil if the patch leaves the range as it is.
+    private func validRange() throws(Problem) -> String? {
+        guard let bounds = try patch.object("valid") else { return patch.names.contains("valid") ? "" : nil }
+        guard bounds.names.allSatisfy(["low", "high"].contains),
+            let range = ValidRange(low: try bounds.number("low"), high: try bounds.number("high"))
+        else { throw JSONObject.bad("valid", "must have a low, a high above it or both, and nothing else") }
+        return range.text
+    }
+
+    private func formula() throws(Problem) -> Formula? {
+        guard let given = try patch.object("formula") else { return nil }
+        let (names, scale, offset) = (
+            try given.texts("of") ?? [], try given.number("scale"), try given.number("offset")
+        )
+        guard given.names.allSatisfy(["operation", "of", "scale", "offset"].contains),
+            let operation = Formula.Operation(rawValue: try given.text("operation") ?? "sum"),
+            let formula = Formula(
+                operation, of: names.map(Metric.init(unchecked:)), scale: scale ?? 1, offset: offset ?? 0)
+        else {
+            throw JSONObject.bad(
+                "formula", #"must be like {"operation":"difference","of":["flow","return"],"scale":1,"offset":0}"#)
+        }
+        return formula
+    }
+
+    private static func values(of fields: [(String, NameField)], in patch: JSONObject) throws(Problem) -> [NameField:
+        String]
+    {
+        var values: [NameField: String] = [:]
+        for (name, field) in fields {
+            guard let text = patch.isRemoval(name) ? "" : try patch.text(name) else { continue }
+            if let fault = field.fault(of: text) { throw JSONObject.bad(name, fault) }
+            values[field] = text.withoutOuterBlanks
+        }
+        return values
+    }
+}

@@ -1,0 +1,90 @@
+import Gate
+import HTTPServer
+import HTTPTypes
+import Plant
+import Ports
+import Telemetry
+
+/// `/places`: lists, renames and moves places.
+struct PlaceRoutes {
+    let handlers: Handlers
+
+    func list(_: Call) async throws -> Answer {
+        let tree = PlaceTree(
+            try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() })
+        let formers = Dictionary(grouping: tree.forwards) { Place($0.value) }
+        var json = JSONWriter()
+        json.array(visible(in: tree)) { json, place in
+            json.object { json in
+                write(place, in: tree, to: &json)
+                json.member("former_paths", (formers[Place(place.path)] ?? []).map(\.key.text).sorted())
+            }
+        }
+        return Answer(json: json, headers: [.cacheControl: "no-store"])
+    }
+
+    func patch(_ call: Call) async throws -> Answer {
+        let id = try call.name()
+        let body = try await handlers.patch(
+            call, members: ["name", "parent", "path"], example: #"{"name":"Cold room"}"#)
+        var path = ""
+        let draft = try await handlers.plant.change(by: call.caller.name) { draft in
+            let places = visible(in: PlaceTree(draft.plant))
+            guard let place = places.first(where: { $0.id == id }) else { throw PlantRefusal.unknownPlace }
+            path = try Self.path(of: place, after: body, among: places)
+            // A refusal of the move would tell which other places exist.
+            guard isVisible(path) else { throw Problem.otherPlaces }
+            try draft.move(place: id, to: path)
+        }
+        let tree = PlaceTree(draft.plant)
+        return handlers.secret { json in if let place = tree[Place(path)] { write(place, in: tree, to: &json) } }
+    }
+
+    private static func path(of place: PlaceTree.Entry, after body: JSONObject, among places: [PlaceTree.Entry])
+        throws(Problem) -> String
+    {
+        if body.names.contains("path") {
+            guard body.names.count == 1 else { throw JSONObject.bad("path", "cannot be combined with name or parent") }
+            return try text("path", in: body)
+        }
+        var levels = PlaceTree.levels(of: place.path)
+        if body.names.contains("name") {
+            let name = try text("name", in: body)
+            guard !name.contains("/") else {
+                throw JSONObject.bad("name", "must have no /: give `parent` to move the place")
+            }
+            levels = levels.dropLast() + [name]
+        }
+        if body.isRemoval("parent") {
+            levels = Array(levels.suffix(1))
+        } else if let given = try body.text("parent") {
+            guard let parent = places.first(where: { $0.id == given || Place($0.path) == Place(given) }) else {
+                throw JSONObject.bad("parent", "must be the id or the path of a place in /places, or null for the top")
+            }
+            levels = [parent.path] + levels.suffix(1)
+        }
+        return levels.joined(separator: "/")
+    }
+
+    private static func text(_ name: String, in body: JSONObject) throws(Problem) -> String {
+        let text = try body.required(name)
+        if let fault = NameField.place.fault(of: text) { throw JSONObject.bad(name, fault) }
+        guard Place(text) != .whole, !text.contains("|") else { throw JSONObject.bad(name, "must be a text without |") }
+        return text
+    }
+
+    private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
+    private func visible(in tree: PlaceTree) -> [PlaceTree.Entry] { tree.all.filter { isVisible($0.path) } }
+
+    private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, to json: inout JSONWriter) {
+        let levels = PlaceTree.levels(of: place.path)
+        let parent = levels.dropLast().joined(separator: "/")
+        json.member("id", place.id)
+        json.member("path", place.path)
+        json.member("name", levels.last)
+        json.key("parent")
+        json.value(isVisible(parent) ? tree[Place(parent)]?.id : nil)
+        json.key("devices")
+        json.value(place.devicesCount)
+    }
+}

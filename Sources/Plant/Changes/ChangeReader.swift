@@ -1,0 +1,90 @@
+package import Ports
+package import Telemetry
+
+extension FactKey {
+    /// What the routes of this setting ask for. A kind that is not named here is for administrators.
+    package var scopes: (read: Scope, edit: Scope) {
+        switch kind {
+        case NameEntry.kind, AlarmLimit.kind, Work.kind, MovedPlace.kind, "fitting": (.read, .operate)
+        case Mute.kind, SetupKind.receiver.rawValue: (.read, .admin)
+        default: (.admin, .admin)
+        }
+    }
+}
+
+/// Shows the list of changes to one reader, without what that reader could not see directly.
+package struct ChangeReader: Sendable {
+    /// How many changes one page looks at, and how many of them are read at once.
+    private static let searchedMax = 20_000
+    private static let batchMax = 500
+
+    private let plant: PlantState
+    private let history: PlaceHistory
+    private let isAdministrator: Bool
+    private let own: PlantArea?
+
+    /// - Parameter places: Those of the reader. Empty means all.
+    package init(of plant: PlantState, isAdministrator: Bool, places: [Place] = []) {
+        (self.plant, history, self.isAdministrator) = (plant, PlaceHistory(plant), isAdministrator)
+        own = places.isEmpty ? nil : PlantArea(places, in: plant)
+    }
+
+    /// - Parameter areas: Keeps only the edits that concern all of these.
+    /// - Returns: nil if no edit is left.
+    package func shown(_ change: PlantChange, in areas: [PlantArea] = []) -> PlantChange? {
+        var shown = change
+        shown.edits = change.edits.filter { edit in
+            let key = edit.key
+            guard isAdministrator || key.scopes.read == .read else { return false }
+            guard own != nil || !areas.isEmpty else { return true }
+            let today = history.today(edit, of: change.at)
+            let values = (key.kind == MovedPlace.kind ? [plant[key]] : [today.old, today.new]).filter { !$0.isRemoved }
+            return values.allSatisfy { maySee(key, $0) }
+                && areas.allSatisfy { area in values.contains { area.isConcerned(by: key, $0) } }
+        }
+        // The words may name anything that the change has edited.
+        if own != nil || (!isAdministrator && shown.edits.count < change.edits.count) { shown.reason = "" }
+        return shown.edits.isEmpty ? nil : shown
+    }
+
+    private func maySee(_ key: FactKey, _ value: FactValue) -> Bool {
+        guard let own else { return true }
+        guard SetupKind(rawValue: key.kind) == nil, own.isConcerned(by: key, value) else { return false }
+        guard key.kind == NameEntry.kind, let entry = NameEntry(key, value), entry.field == .place else { return true }
+        return entry.value.isEmpty || own.has(entry.value)
+    }
+
+    /// - Returns: Newest first, and the `before` of the next page unless the list is known to end.
+    package func page(
+        in areas: [PlantArea] = [], before: PlantChange.ID = .max, limit: Int, from service: any PlantService
+    )
+        async throws(StoreError) -> (changes: [PlantChange], next: PlantChange.ID?)
+    {
+        // A reader of some places must not learn where another device is from the limits that cover it.
+        guard areas.allSatisfy({ own?.devices.isDisjoint(with: $0.devices) != true }) else { return ([], nil) }
+        var query = ChangeQuery(limit: Self.batchMax)
+        query.subjects = (areas.first ?? own).map { area in
+            // Work never changes its subject, so its present value says whom it concerns.
+            let others = plant.factsBesideNames.filter {
+                $0.key.kind != Work.kind || area.isConcerned(by: $0.key, $0.value)
+            }
+            return area.devices.map(\.text) + others.map(\.key.subject)
+        }
+        var (found, next, searched) = ([PlantChange](), before, 0)
+        while searched < Self.searchedMax {
+            guard next > 0 else { return (found, nil) }
+            (query.ids, query.limit) = (0...next - 1, min(Self.batchMax, limit + searched + 1))
+            let batch = try await service.changes(query)
+            for change in batch {
+                if let one = shown(change, in: areas) {
+                    guard found.count < limit else { return (found, next) }
+                    found.append(one)
+                }
+                next = change.id
+            }
+            guard batch.count == query.limit else { return (found, nil) }
+            searched += batch.count
+        }
+        return (found, next)
+    }
+}

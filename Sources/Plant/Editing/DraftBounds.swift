@@ -1,0 +1,43 @@
+import Ports
+import Telemetry
+
+/// Checks what only the result of all edits can show.
+extension PlantDraft {
+    /// The most derived metrics of a device.
+    private static let formulasMax = 64
+
+    /// Refuses a change that makes more of something than a plant may have.
+    package func checkCounts() throws(PlantRefusal) {
+        func check(_ what: String, _ max: Int, _ count: (PlantState) -> Int) throws(PlantRefusal) {
+            guard count(plant) <= max || count(plant) <= count(before) else {
+                throw .conflict("there would be more than \(max) \(what): remove some")
+            }
+        }
+        let keys = keys
+        try check("limits", limitsMax) { $0.facts.count(of: AlarmLimit.kind).present }
+        try check("names, places, labels and units", NameLimits.entriesMax) { $0.names.count }
+        try check("roles by pattern", RoleRule.countMax) { $0.names.roles.rules.count }
+        if keys.contains(where: { $0.kind == Mute.kind }) {
+            try check("mutes", Mute.countMax) { $0.mutes.values.count { $0.isInForce(at: time) } }
+        }
+        for device in Set(keys.filter { $0.kind == NameEntry.kind }.map { DeviceID(unchecked: $0.subject) }) {
+            try check("labels on one device", NameLimits.labelsMax) { $0.names[device].labels.count }
+        }
+    }
+
+    /// Why a formula that this change sets could not be computed.
+    package var formulaFault: String? {
+        for key in keys where key.kind == NameEntry.kind {
+            guard case .formula(let metric)? = NameField(metric: key.metric, field: key.field),
+                let all = plant.names.formulas[DeviceID(unchecked: key.subject)], let formula = all[metric]
+            else { continue }
+            if let derived = formula.operands.first(where: { all[$0] != nil }) {
+                return "needs metrics that \(key.subject) sends, and \(derived) is derived"
+            }
+            if all.count > Self.formulasMax || all.values.contains(where: { $0.operands.contains(metric) }) {
+                return "cannot be added: another one uses \(metric), or \(key.subject) has \(Self.formulasMax)"
+            }
+        }
+        return nil
+    }
+}

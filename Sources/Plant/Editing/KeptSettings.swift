@@ -1,0 +1,38 @@
+package import Ports
+package import Telemetry
+
+/// Settings from a file, which may be older than the plant.
+package struct KeptSettings: Sendable {
+    package var names: NameChange
+    /// By their ids. Nil removes one.
+    package var limits: [String: AlarmLimit?] = [:]
+
+    package init(by author: String) { names = NameChange(by: .person(author)) }
+}
+
+extension PlantDraft {
+    /// Applies all of the settings, with today's path for each place that has moved.
+    package mutating func apply(_ kept: KeptSettings) throws(PlantRefusal) {
+        let places = PlaceTree(ifMovedIn: plant) ?? PlaceTree(forwards: [:])
+        var names = kept.names
+        for (device, fields) in kept.names.values { names.values[device]?[.place] = fields[.place].map(places.today) }
+        switch rename(names) {
+        case .done: break
+        case .tooManyLabels(let device):
+            throw .conflict("\(device) would have more than \(NameLimits.labelsMax) labels: remove some")
+        case .full:
+            throw .conflict("there would be more than \(names.entriesMax) names, places, labels and units: remove some")
+        }
+        for (id, limit) in kept.limits where limit == nil { remove(FactKey(AlarmLimit.kind, id)) }
+        for case let limit? in kept.limits.values { try put(places.today(of: limit)) }
+        if let fault = formulaFault { throw .conflict("a formula \(fault)") }
+        try checkCounts()
+    }
+}
+
+extension PlaceTree {
+    package func today(of limit: AlarmLimit) -> AlarmLimit {
+        guard let place = limit.place, today(place) != place else { return limit }
+        return AlarmLimit(limit.key, limit.factValue.withPaths(of: limit.key, today)) ?? limit
+    }
+}
