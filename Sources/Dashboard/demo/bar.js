@@ -18,7 +18,7 @@ function faultButton(id, isOn) {
 }
 
 /** @param {string} path */
-const remove = (path) => api.request(path, { method: "DELETE" }).catch((error) => (error.status === 404 ? null : Promise.reject(error)));
+const remove = (path) => api.request(`${path}?accept_losses=true`, { method: "DELETE" }).catch((error) => (error.status === 404 ? null : Promise.reject(error)));
 
 export class DemoBar {
   #buttons = element("div.buttons");

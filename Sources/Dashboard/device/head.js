@@ -55,6 +55,7 @@ export class DeviceHead {
       ...(names.predecessor(id) ? [element("a", { href: deviceAddress(names.predecessor(id)), text: t`replaces ${isolated(names.predecessor(id))}` })] : []),
       ...(names.heir(id) === id ? [] : [element("a", { href: deviceAddress(names.heir(id)), text: t`replaced by ${isolated(names.heir(id))}` })]),
       this.#heard,
+      element("a", { href: `#/changes?${new URLSearchParams({ device: id })}`, text: t("Changes") }),
       this.#sets,
     );
   }

@@ -7,7 +7,8 @@ import { counted, exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { field, input, mistake, select } from "./editor.js";
-import { coversType, delayText, hasWildcard, limitText, matchesPattern, ownType } from "./limits.js";
+import { delayText, hasWildcard, limitText, ownType } from "./limits.js";
+import { coverage } from "./requests.js";
 
 const DELAYS = ["0s", "1m", "5m", "10m", "30m", "1h", "4h"];
 const PRIORITIES = ["low", "medium", "high"];
@@ -117,20 +118,20 @@ export class LimitForm {
    * Says what the limit applies to besides this series, or returns "".
    * @param {string} pattern
    */
-  #reach(pattern) {
+  async #reach(pattern) {
     const { type, place } = this.#limit;
     const metrics = type === ownType(this.#type) ? "" : t`every metric ${isolated(type)} of `;
     const where = place ? t` in ${isolated(place)}` : "";
     if (!hasWildcard(pattern)) return metrics && t`This limit applies to ${metrics}this device.`;
-    const matching = [...this.#context.site.fleet.devices].filter(
-      ({ id, metrics }) => matchesPattern(pattern, id) && names.inPlace(id, place ?? "") && [...metrics.keys()].some((one) => coversType(type, one)),
-    );
-    return t`This limit applies to ${metrics}every device${where} that matches ${isolated(pattern)}: ${counted(matching.length, "active device")}.`;
+    const covered = await coverage({ ...this.#limit, devices: pattern });
+    return t`This limit applies to ${metrics}every device${where} that matches ${isolated(pattern)}: ${covered ? counted(covered.devices, "active device") : "?"}.`;
   }
 
-  #showReach() {
+  async #showReach() {
     const pattern = this.#part.devices.value;
-    say(this.#part.hint, t`Type a value or click on the chart. ${this.#reach(pattern) || t("For several devices, use * in the id.")}`);
+    const others = await this.#reach(pattern);
+    if (pattern !== this.#part.devices.value) return;
+    say(this.#part.hint, t`Type a value or click on the chart. ${others || t("For several devices, use * in the id.")}`);
   }
 
   save = async () => {
@@ -143,8 +144,9 @@ export class LimitForm {
     if (is && (low !== null || high !== null)) throw mistake(part.state, t("a limit has either a state or values; add a second limit"));
     if (!is && low === null && high === null) throw mistake(part.high, t("type a value to warn above or below"));
     if (low !== null && high !== null && low >= high) throw mistake(part.low, t("“Warn below” must be less than “Warn above”"));
-    if (!matchesPattern(part.devices.value, this.#context.id)) throw mistake(part.devices, t`“Devices” must match this device's id, ${isolated(this.#context.id)}`);
     const limit = { ...this.#limit, low, high, is, for: part.delay.value, priority: part.priority.value, devices: part.devices.value };
+    const covered = limit.devices === this.#limit.devices ? null : await coverage(limit, this.#context.id);
+    if (!limit.devices || (covered && covered.devices < covered.of)) throw mistake(part.devices, t`“Devices” must match this device's id, ${isolated(this.#context.id)}`);
     const { warning } = await this.#context.limits.put(limit);
     const saved = t`Saved: ${limitText(limit, this.#unit, this.#type)}.`;
     if (warning) tell(t`${saved} Warning: ${warning}`, "bad");
@@ -153,7 +155,7 @@ export class LimitForm {
 
   async #remove() {
     const { devices } = this.#limit;
-    const others = this.#reach(devices);
+    const others = await this.#reach(devices);
     if (others && !(await confirmed(t`Remove this limit from all its ${hasWildcard(devices) ? t("devices") : t("metrics")}?`, others, t("Remove")))) return false;
     await this.#context.limits.remove(this.id);
     tell(t`Removed: ${limitText(this.#limit, this.#unit, this.#type)}.`);

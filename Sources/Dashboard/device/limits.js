@@ -1,4 +1,4 @@
-// The value limits that apply to one device, by its id, a pattern or its place.
+// The value limits that apply to one device. The node says which metrics each one covers.
 
 import { boundsOf } from "../charts/guides.js";
 import { names } from "../live/names.js";
@@ -11,47 +11,11 @@ const ID_STEM_MAX = 48;
 /** @type {Record<string, string>} */
 const TIME_UNITS = { s: "second", m: "minute", h: "hour", d: "day" };
 
-/**
- * Splits a pattern at its wildcards. As on the node, `\*` is a star and `\\` a backslash.
- * @param {string} pattern
- */
-function literalsOf(pattern) {
-  const parts = [""];
-  for (const [token, escaped] of pattern.matchAll(/\\([\\*])|./gs)) {
-    if (token === "*") parts.push("");
-    else parts[parts.length - 1] += escaped ?? token;
-  }
-  return parts;
-}
+/** In a pattern, `\*` is a star and `\\` a backslash. */
+const ESCAPES = /\\([\\*])/g;
 
 /** @param {string} pattern */
-export const hasWildcard = (pattern) => literalsOf(pattern).length > 1;
-
-/** @param {string} pattern @param {string} id */
-export function matchesPattern(pattern, id) {
-  const [first, ...middle] = literalsOf(pattern);
-  const last = middle.pop();
-  if (last === undefined) return id === first;
-  let start = first.length;
-  for (const part of middle) {
-    const found = id.indexOf(part, start);
-    if (found < 0) return false;
-    start = found + part.length;
-  }
-  return id.startsWith(first) && id.endsWith(last) && start <= id.length - last.length;
-}
-
-/**
- * Whether a limit's `type` covers a metric or its family, which is `disk` for `disk[sda1]`. As on the node, a `type`
- * without a star has no escapes.
- * @param {string} pattern
- * @param {string} type
- */
-export function coversType(pattern, type) {
-  const bracket = type.endsWith("]") ? type.indexOf("[") : -1;
-  const candidates = bracket > 0 ? [type, type.slice(0, bracket)] : [type];
-  return pattern.includes("*") ? candidates.some((name) => matchesPattern(pattern, name)) : candidates.includes(pattern);
-}
+export const hasWildcard = (pattern) => pattern.replace(ESCAPES, "").includes("*");
 
 /** @param {string} name */
 const escaped = (name) => name.replace(/[\\*]/g, "\\$&");
@@ -91,7 +55,7 @@ export function limitText(limit, unit, type) {
  * @param {ValueLimit} limit
  */
 export function scopeText({ type, devices, place }) {
-  const [id] = literalsOf(devices);
+  const id = devices.replace(ESCAPES, "$1");
   const subject = hasWildcard(devices) ? t`${isolated(type)} of ${groupText(devices)}` : t`${isolated(names.metric(id, type))} of ${isolated(names.device(id))}`;
   return place ? t`${subject} in ${isolated(place)}` : subject;
 }
@@ -139,13 +103,13 @@ export class Limits {
 
   /** @param {string} type */
   of(type) {
-    return this.#list.filter((limit) => coversType(limit.type, type) && names.inPlace(this.#device, limit.place ?? ""));
+    return this.#list.filter((limit) => limit.metrics?.includes(type));
   }
 
   async refresh() {
     const round = ++this.#round;
     try {
-      const list = await requests.limits();
+      const list = await requests.limitsOf(this.#device);
       this.trouble = "";
       if (round === this.#round) this.#take(list);
     } catch (error) {
@@ -156,7 +120,7 @@ export class Limits {
   /** @param {ValueLimit} limit @returns {Promise<ValueLimit>} the limit as the node stored it */
   async put(limit) {
     const stored = await requests.putLimit(limit);
-    this.#take([...this.#list.filter((one) => one.id !== limit.id), stored]);
+    await this.refresh();
     return stored;
   }
 
@@ -166,10 +130,9 @@ export class Limits {
     this.#take(this.#list.filter((one) => one.id !== id));
   }
 
-  /** @param {ValueLimit[]} all */
-  #take(all) {
+  /** @param {ValueLimit[]} list */
+  #take(list) {
     this.#round += 1;
-    const list = all.filter((limit) => matchesPattern(limit.devices, this.#device)).sort((one, other) => (one.id < other.id ? -1 : 1));
     if (JSON.stringify(list) === JSON.stringify(this.#list)) return;
     this.#list = list;
     this.#changed();

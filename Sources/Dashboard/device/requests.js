@@ -2,6 +2,7 @@
 
 import { json, list, named, query, request, time } from "../live/api.js";
 import { isAlarm, isObject } from "../live/shapes.js";
+import { t } from "../words/language.js";
 
 const EXPORT_MILLISECONDS = 120000;
 
@@ -13,6 +14,19 @@ const isBound = (value) => value === null || Number.isFinite(value);
 const isLimit = (limit) => isObject(limit) && [limit.id, limit.type, limit.devices, limit.for].every((text) => typeof text === "string") && isBound(limit.low) && isBound(limit.high);
 
 export const limits = () => list("/limits", isLimit);
+/** @param {string} device */
+export async function limitsOf(device) {
+  const found = await list(`/limits${query({ device_id: device })}`, isLimit);
+  if (found.some((limit) => !limit.metrics)) throw new Error(t("a node of an older release has answered"));
+  return found;
+}
+/**
+ * Counts the devices that a limit would cover, out of all active ones or out of this one.
+ * @param {ValueLimit} limit
+ * @param {string} [device]
+ * @returns {Promise<{devices: number, of: number} | null>} null if the node does not say
+ */
+export const coverage = ({ type, devices, place, is }, device) => json(`/coverage${query({ type, devices, place: place ?? "", is: is?.[0], device_id: device })}`).catch(() => null);
 /** @param {ValueLimit} limit @returns {Promise<ValueLimit>} */
 export function putLimit({ id, type, devices, place, low, high, is, hysteresis, priority, for: delay }) {
   const body = { type, devices, place: place ?? undefined, low: low ?? undefined, high: high ?? undefined, is, hysteresis: hysteresis ?? undefined, for: delay, priority };

@@ -1,6 +1,7 @@
 // The page's API requests, apart from the live feed. Error messages are written to be shown to the user.
 
 import { t } from "../words/language.js";
+import { isEdit, sendEdit } from "./edits.js";
 import { readLongList } from "./long-list.js";
 import { isAlarm, isEpisode, isMember, isMute, isNamed, isObject, isPoint, isReceiver, isRejected } from "./shapes.js";
 
@@ -11,7 +12,12 @@ const NAMES_MILLISECONDS = 30000;
 const ERROR_MAX = 300;
 
 /** @param {string} path @param {RequestOptions} options */
-export async function request(path, { method = "GET", body, csv, file, accept, tag, signal, timeout = TIMEOUT_MILLISECONDS } = {}) {
+export function request(path, options = {}) {
+  return isEdit(path, options.method) ? sendEdit(path, (address) => send(address, options)) : send(path, options);
+}
+
+/** @param {string} path @param {RequestOptions} options */
+async function send(path, { method = "GET", body, csv, file, accept, tag, signal, timeout = TIMEOUT_MILLISECONDS }) {
   /** @type {Record<string, string>} */
   const headers = {};
   if (accept) headers.Accept = accept;

@@ -1,5 +1,6 @@
 // The Names page: which devices have a name, a place and units, and the sheet that sets many at once.
 
+import { PlaceEditor } from "../changes/places.js";
 import { names } from "../live/names.js";
 import { PeerGroups } from "../naming/peers.js";
 import { Sheet } from "../naming/sheet.js";
@@ -20,6 +21,7 @@ export class NamesPage {
   #site;
   #filter;
   #places;
+  #placeEditor = new PlaceEditor(() => this.#filter.place);
   #peers;
   #shownMax = SHOWN_STEP;
   /** The sizes of the fleet and the rows that are on the page, to skip rendering while they stay the same. */
@@ -45,7 +47,7 @@ export class NamesPage {
       this.#places.element,
       element("label.check", {}, element("input", { type: "checkbox", checked: this.#filter.unnamed, on: { change: (event) => this.#set({ unnamed: event.currentTarget.checked }) } }), t(" Without a name")),
     );
-    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: t("Names") }), this.#part.said), new Sheet().element, this.#peers.element, tools, this.#part.list, this.#part.more);
+    this.element = element("div.names-page", {}, element("header.page-head", {}, element("h1", { text: t("Names") }), this.#part.said), new Sheet().element, this.#placeEditor.element, this.#peers.element, tools, this.#part.list, this.#part.more);
     this.#stop = names.onChange(() => this.show());
   }
 

@@ -1,6 +1,7 @@
 // The German catalogue, which a language model translated from the English.
 
 import { alarms } from "./de/alarms.js";
+import { changes } from "./de/changes.js";
 import { devices } from "./de/devices.js";
 import { exploring } from "./de/exploring.js";
 import { findings } from "./de/findings.js";
@@ -12,4 +13,4 @@ import { system } from "./de/system.js";
 import { terms } from "./de/terms.js";
 
 /** @type {Record<string, string>} */
-export const german = { ...alarms, ...devices, ...exploring, ...findings, ...files, ...modbus, ...pages, ...setup, ...system, ...terms };
+export const german = { ...alarms, ...changes, ...devices, ...exploring, ...findings, ...files, ...modbus, ...pages, ...setup, ...system, ...terms };

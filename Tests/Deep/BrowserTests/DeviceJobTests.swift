@@ -119,6 +119,8 @@ extension Serial {
             try await shift.waitForChart("panel.limits === '7.5 -0.5'")
             try await shift.click(".limit-key")
             try await shift.click(".editor button", saying: "Remove")
+            try await shift.see("loses the limit", in: "dialog")
+            try await shift.click("dialog button", saying: "Go on")
             try await shift.waitForChart("panel.limits === ''")
             #expect(try limits(plant) == [])
         }
@@ -137,6 +139,8 @@ extension Serial {
             try await shift.see("every device that matches tank*", in: "dialog")
             #expect(try limits(plant) == [Limit(devices: "tank*", low: 3, hysteresis: 1)])
             try await shift.click("dialog button", saying: "Remove")
+            try await shift.see("loses the limit", in: "dialog")
+            try await shift.click("dialog button", saying: "Go on")
             try await shift.waitForChart("panel.limits === ''")
         }
     }

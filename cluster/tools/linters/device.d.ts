@@ -8,6 +8,8 @@ interface ValueLimit {
   low: number | null;
   high: number | null;
   is?: string[];
+  /** Those that it covers, of the device that was asked for. */
+  metrics?: string[];
   hysteresis: number | null;
   for: string;
   priority: string;
