@@ -134,6 +134,14 @@ extension Report {
             + (remark.note.isEmpty ? "" : ": " + remark.note)
     }
 
+    /// The notes that the Sparkplug reader writes.
+    private func spanNotes(_ say: Language) -> [String] {
+        [
+            say("The clock of the edge node seems to have changed, so readings in this span may have wrong times"),
+            say("Presumed values: the edge node never confirmed what Starling repeated in this span"),
+        ]
+    }
+
     /// Only the texts that Starling itself has written are translated.
     private func signed(_ entry: JournalEntry, _ say: Language) -> String {
         let text =
@@ -141,7 +149,7 @@ extension Report {
             case .strike where entry.metric == nil:
                 say("Sparkplug messages may have been lost or late, so these values may have been outdated")
             case .note where !entry.span.isEmpty:
-                say("The clock of the edge node seems to have changed, so readings in this span may have wrong times")
+                zip(spanNotes(.english), spanNotes(say)).first { $0.0 == entry.remark.note }?.1 ?? entry.remark.note
             default: entry.remark.note
             }
         return signed(Alarm.Remark(by: entry.remark.by, at: entry.remark.at, note: text), say)

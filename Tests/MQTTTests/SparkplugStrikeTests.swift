@@ -1,5 +1,4 @@
 import Formats
-import Ports
 import Telemetry
 import Testing
 
@@ -22,7 +21,7 @@ struct SparkplugStrikeTests {
         return bench
     }
 
-    private func struck(_ bench: inout Bench, _ kind: JournalEntry.Kind = .strike) -> [ClosedRange<Int64>] {
+    private func struck(_ bench: inout Bench, _ kind: SparkplugCorrection.Kind = .strike) -> [ClosedRange<Int64>] {
         func second(_ time: Instant) -> Int64 { (time.microseconds(since: Interpreter.receivedAt) + 500) / 1_000_000 }
         return (0..<20).flatMap { _ in
             bench.wait(1)
@@ -76,7 +75,59 @@ struct SparkplugStrikeTests {
         if event.contains(" ") { try bench.changeReader(after: 3_600, hasSession: event != "lost session") }
         bench.seq += 1
         if event.contains("gap") { bench.send("NDATA", value(3, at: bench.seconds)) }
+        var copy = bench
         #expect(struck(&bench) == [(event == "gap" ? 30 : 301)...900])
+        #expect(struck(&copy, .unconfirmed) == (event == "gap" ? [] : [30...300]))
+    }
+
+    @Test(arguments: [2, 3] as [UInt64]) func aNoteOutlastsTheReaderUnlessABirthConfirmsTheValues(born: UInt64) throws {
+        var bench = try steady(for: 910)
+        bench.send("NBIRTH", value(born, at: 910))
+        try bench.changeReader(after: 1)
+        #expect(struck(&bench, .unconfirmed) == (born == 2 ? [] : [30...300]))
+    }
+
+    @Test(arguments: [150, 200] as [Int64]) func aLongAbsenceLeavesANoteUnlessTheBrokerQueues(sent: Int64) throws {
+        var bench = try steady(for: 100)
+        try bench.changeReader(after: 100)
+        bench.send("NDATA", value(3, at: sent))
+        #expect(struck(&bench, .unconfirmed) == (sent == 150 ? [] : [30...90]))
+    }
+
+    @Test func readingsBeyondTheLimitOfStrikesGetANote() {
+        var (unproven, all) = (SparkplugUnproven(), [SparkplugCorrection]())
+        let times = (1...300).map { (second: Int64) in Instant(microseconds: second * 1_000_000) }
+        for time in times { unproven.add(SparkplugRun(at: time), of: DeviceID(unchecked: "g/e"), digest: nil) }
+        unproven.doubtAll(unlessReborn: false)
+        for now: Int64 in [0, 10_000_000] { unproven.collect(into: &all, limit: 300, Moment(microseconds: now)) }
+        #expect(all.count == 257 && all.last?.kind == .unconfirmed && all.last?.span == times[0]...times[43])
+    }
+
+    @Test func nothingIsPresumedOfADeviceThatTheStoreLacks() throws {
+        var bench = try steady(for: 1)
+        bench.hasStore = false
+        bench.send("DBIRTH", value(7, at: 1))
+        #expect(bench.wait(100) == ["t=2.0", "sparkplug_online=1.0"])
+        bench.hasStore = true
+        #expect(bench.wait(1).contains("t=7.0"))
+    }
+
+    @Test(arguments: [false, true]) func aStateThatIsNotContinuedKeepsItsStrikes(isLoadedLate: Bool) throws {
+        var bench = try steady(for: 100)
+        var stored = bench.reader.sparkplug.takeRecords(isFinal: true, bench.now)
+        bench.reader = try Interpreter()
+        bench.reader.sparkplug.resume(hasSession: true, at: bench.time, bench.now)
+        if isLoadedLate { bench.send("NDATA", value(3, at: 100)) } else { stored.states["listening"] = "0" }
+        bench.reader.sparkplug.adopt(stored)
+        #expect(struck(&bench) == [30...90])
+    }
+
+    @Test(arguments: [90, 150] as [Int64], [false, true])
+    func onlyAMessageFromTheAbsenceShowsThatTheBrokerQueues(sent: Int64, isFinal: Bool) throws {
+        var bench = try steady(for: 100)
+        try bench.changeReader(after: 100, isFinal: isFinal)
+        bench.send("NDATA", value(3, at: sent))
+        #expect(bench.wait(70).contains("t=3.0") == (sent == 150))
     }
 
     @Test(arguments: [(1, "DDATA", false), (2, "DDATA", true), (1, "NDATA", true)] as [(UInt64, String, Bool)])
@@ -89,12 +140,14 @@ struct SparkplugStrikeTests {
         #expect(struck(&bench) == (isStruck ? [30...90] : []))
     }
 
-    @Test(arguments: [0, 1] as [UInt64]) func theNextReaderDoubtsWhatACrashedOneHasNotSaved(lost: UInt64) throws {
+    @Test(arguments: [0, 1] as [UInt64], [25, 100] as [Int64])
+    func theNextReaderDoubtsWhatACrashedOneHasNotSaved(lost: UInt64, back: Int64) throws {
         var bench = try steady(for: 5)
-        try bench.changeReader(after: 95, isFinal: false)
+        try bench.changeReader(after: back - 5, isFinal: false)
+        try bench.changeReader(after: 0)
         bench.seq += lost
-        bench.send("NDATA", value(3, at: 100))
-        #expect(struck(&bench) == (lost == 0 ? [] : [6...100]))
+        bench.send("NDATA", value(3, at: back))
+        #expect(struck(&bench) == (lost == 0 && back == 25 ? [] : [6...back]))
     }
 
     @Test func theNoteOfWrongTimesOutlastsTheReader() throws {
@@ -104,7 +157,7 @@ struct SparkplugStrikeTests {
         bench.wait(20)
         bench.send("NDATA", value(4, at: 120))
         try bench.changeReader(after: 1, isFinal: false)
-        #expect(struck(&bench, .note).map { $0.contains(100) && $0.contains(200) } == [true])
+        #expect(struck(&bench, .shifted).map { $0.contains(100) && $0.contains(200) } == [true])
     }
 
     @Test(arguments: [true, false]) func olderRecordsGiveNoWrongTime(hasState: Bool) throws {

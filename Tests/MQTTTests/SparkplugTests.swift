@@ -37,6 +37,7 @@ struct SparkplugTests {
         var seq: UInt64 = 0
         var commands: [Publication] = []
         var silent: [String] = []
+        var hasStore = true
 
         init() throws {
             reader = try Interpreter()
@@ -60,6 +61,8 @@ struct SparkplugTests {
         @discardableResult
         mutating func wait(_ count: Int, mayCommand: Bool = false) -> Set<String> {
             var repeated: Set<String> = []
+            reader.sparkplug.beginSave(of: "g/e", isFinal: false)
+            if hasStore { reader.sparkplug.endSave(of: "g/e") }
             for _ in 0..<count {
                 seconds += 1
                 let chores = reader.sparkplug.chores(mayCommand: mayCommand, at: time, now)

@@ -10,6 +10,7 @@ import { names } from "../live/names.js";
 import { deviceAddress } from "../parts/address.js";
 import { element, mark, say } from "../parts/dom.js";
 import { counted, isStateCode, moment, number, when, withUnit } from "../parts/format.js";
+import { textOf } from "../records/entries.js";
 import { t } from "../words/language.js";
 import { Series } from "./series.js";
 
@@ -20,6 +21,16 @@ const RANGES_NAMED_MAX = 3;
 
 /** The line of a forecast is drawn back over the two days that it was fitted to. */
 const FITTED_MILLISECONDS = 2 * 86400000;
+
+/**
+ * A note about a span stays in view while any part of the span does.
+ * @param {JournalEntry} note
+ * @param {number} from the start of the chart
+ */
+function markOf(note, from) {
+  const { at = "", to = at } = note;
+  return { x: Math.max(Date.parse(at), Math.min(from, Date.parse(to))), text: textOf(note) ?? "" };
+}
 
 /** @param {Alarm[]} ofSeries @returns {{x: number, y: number}[]} the ends of the line to the limit, if one is forecast */
 function forecastLine(ofSeries) {
@@ -159,7 +170,7 @@ export class MetricChart {
     const errors = series.points.filter((point) => point.error !== undefined && point.x >= from && point.x <= to);
     const words = this.#words(measured);
     const forecast = forecastLine(alarms.ofDevice(id).filter(({ type }) => type === this.#type));
-    const notes = this.#context.notes().filter(({ type = this.#type }) => type === this.#type).map(({ at = "", text = "" }) => ({ x: Date.parse(at), text }));
+    const notes = this.#context.notes().filter(({ type = this.#type }) => type === this.#type).map((note) => markOf(note, from));
     chart.show({ from, to, notes, errors, usual, limits, forecast, unit, reasonAt: (x) => series.reasonAt(x), ...words });
     const points = measured.filter((point) => point.x >= from && point.x <= to);
     const anomalies = points.filter((point) => point.isAnomaly).length;

@@ -41,9 +41,14 @@ function spanOf(...ends) {
  * Only the texts that Starling itself has written are translated.
  * @param {JournalEntry} entry
  */
-function textOf({ kind, type, to, text, note, reason }) {
+export function textOf({ kind, type, to, text, note, reason }) {
   if (kind === "strike" && !type) return t("Sparkplug messages may have been lost or late, so these values may have been outdated");
-  if (kind === "note" && to) return t("The clock of the edge node seems to have changed, so readings in this span may have wrong times");
+  if (to && text === "The clock of the edge node seems to have changed, so readings in this span may have wrong times") {
+    return t("The clock of the edge node seems to have changed, so readings in this span may have wrong times");
+  }
+  if (to && text === "Presumed values: the edge node never confirmed what Starling repeated in this span") {
+    return t("Presumed values: the edge node never confirmed what Starling repeated in this span");
+  }
   return text ?? note ?? reason;
 }
 

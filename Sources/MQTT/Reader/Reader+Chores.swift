@@ -46,8 +46,9 @@ extension Reader {
     private func writeRecords() async throws {
         records.note(sleepers: exchange(&sleepers.changes, with: [:]))
         let isFinal = ownerSince == nil && session.isIdle && sparkplugTurn.end()
-        // The broker sends the next reader again what waits for the log.
-        if isFinal || session.pauseReason == nil {
+        // The broker sends the next reader again what waits for the log. A state that was never loaded must not be
+        // overwritten, because it names the former reader's unproven readings.
+        if isFinal || session.pauseReason == nil && interpreter.sparkplug.hasAdopted {
             let stored = interpreter.sparkplug.takeRecords(isFinal: isFinal, clock.moment)
             records.note(stored.births, in: Sparkplug.recordScope)
             records.note(stored.states, in: Sparkplug.stateScope)
@@ -55,6 +56,9 @@ extension Reader {
         while case let written = records.nextWrite, !written.isEmpty {
             try await host.store.put(sourceRecords: written)
             records.noteWritten(written)
+            for key in written.keys where key.scope == Sparkplug.stateScope {
+                interpreter.sparkplug.endSave(of: key.topic)
+            }
         }
     }
 

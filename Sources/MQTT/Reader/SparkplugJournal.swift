@@ -9,14 +9,20 @@ enum SparkplugJournal {
     private static let author = "Starling"
     /// How long the reader waits before it tries a full journal again.
     static let fullPause = Duration.seconds(60)
-    private static let reason = "Sparkplug messages may have been lost or late, so these values may have been outdated"
-    private static let note =
-        "The clock of the edge node seems to have changed, so readings in this span may have wrong times"
 
     static let full = Trouble(
         .broker, of: "journal", .medium, after: 0,
         "Outdated Sparkplug values stay in the history, because too many were struck out. "
             + "Check the connections and clocks of the edge nodes")
+
+    /// The dashboard and the monthly log have translations of these texts.
+    private static func text(of kind: SparkplugCorrection.Kind) -> String {
+        switch kind {
+        case .strike: "Sparkplug messages may have been lost or late, so these values may have been outdated"
+        case .unconfirmed: "Presumed values: the edge node never confirmed what Starling repeated in this span"
+        case .shifted: "The clock of the edge node seems to have changed, so readings in this span may have wrong times"
+        }
+    }
 
     /// Leaves out the corrections that an earlier attempt or another reader has written.
     /// - Returns: How many of the corrections, from the first on, the journal has now.
@@ -29,10 +35,10 @@ enum SparkplugJournal {
         guard try await journal.journal(last).isEmpty else { return 0 }
         for (index, one) in corrections.enumerated() {
             var entry = JournalEntry(
-                one.kind, Alarm.Remark(by: author, at: time, note: one.kind == .strike ? reason : note))
+                one.kind == .strike ? .strike : .note, Alarm.Remark(by: author, at: time, note: text(of: one.kind)))
             entry.device = one.device
             entry.span = one.span.lowerBound..<one.span.upperBound.advanced(byMicroseconds: 1)
-            var same = JournalQuery(one.kind, in: one.span.upperBound..<entry.span.upperBound)
+            var same = JournalQuery(entry.kind, in: one.span.upperBound..<entry.span.upperBound)
             (same.device, same.author, same.withWithdrawn) = (one.device, author, true)
             if try await journal.journal(same).contains(where: { $0.span == entry.span }) { continue }
             guard try await journal.add(entry) != nil else { return index }

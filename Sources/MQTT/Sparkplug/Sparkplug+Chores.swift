@@ -17,7 +17,7 @@ extension Sparkplug {
     private static let statePause: (least: Int64, each: Int64) = (500_000, 100)
     /// No device has this id, because theirs have a slash.
     private static let listeningKey = "listening"
-    private static let listeningPeriod: Int64 = 15_000_000
+    static let listeningPeriod: Int64 = 15_000_000
     /// For how long a device that is no longer repeated may stay quiet, in microseconds. The pauses of a new device would
     /// never show its silence.
     private static let missingMax: Int64 = 120_000_000
@@ -108,7 +108,7 @@ extension Sparkplug {
 
     // MARK: Records
 
-    private static func edge(of device: String) -> String {
+    static func edge(of device: String) -> String {
         device.split(separator: "/", omittingEmptySubsequences: false).prefix(2).joined(separator: "/")
     }
 
@@ -136,7 +136,7 @@ extension Sparkplug {
         }
         news.unsaved.subtract(names)
         for name in names {
-            edges[name]?.timeline.unsaved.savedAt = isFinal ? nil : max(listening.last, listening.connectedAt)
+            beginSave(of: name, isFinal: isFinal)
             stored.states[name] = edges[name]?.state ?? ""
         }
         let unwritten = listening.last.microseconds(since: written.listening)
@@ -147,6 +147,14 @@ extension Sparkplug {
         }
         return stored
     }
+
+    mutating func beginSave(of name: String, isFinal: Bool) {
+        let (devices, time) = (edges[name]?.devices.withMetrics ?? [], max(listening.last, listening.connectedAt))
+        edges[name]?.timeline.unsaved.beginSave(of: devices, at: isFinal ? nil : time)
+    }
+
+    /// Call this when the store has the state that `takeRecords` gave last for an edge node.
+    mutating func endSave(of name: String) { edges[name]?.timeline.unsaved.endSave() }
 
     /// Replaces what this reader knows by what another one has stored, but for the edge nodes with unsaved news.
     mutating func adopt(_ stored: Stored) {
@@ -165,10 +173,24 @@ extension Sparkplug {
         }
         news.missing = news.missing.filter { own.contains(Self.edge(of: $0.key.text)) }
         // Release 0.3 writes only births. If it has read since, the states are outdated.
-        guard listened(stored.states) >= listened(stored.births) else { return }
-        for (name, text) in stored.states where name != Self.listeningKey && !own.contains(name) && hasRoom(for: name) {
-            if let tree = JSONTree(json: text) { edges[name, default: SparkplugEdge(name)].adopt(state: tree) }
+        let isOutdated = listened(stored.states) < listened(stored.births)
+        let isFirst = !exchange(&hasAdopted, with: true)
+        for (name, text) in stored.states where name != Self.listeningKey && hasRoom(for: name) {
+            guard isFirst || !own.contains(name), let tree = JSONTree(json: text) else { continue }
+            if isOutdated || own.contains(name) {
+                inheritUnproven(from: tree, of: name)
+            } else {
+                edges[name, default: SparkplugEdge(name)].adopt(state: tree)
+            }
         }
+    }
+
+    /// A state that is too old to go on from still names the readings that the journal must correct.
+    private mutating func inheritUnproven(from state: JSONTree, of name: String) {
+        var former = SparkplugEdge(name)
+        former.adopt(state: state)
+        _ = former.timeline.resume(listening, with: former.devices)
+        edges[name, default: SparkplugEdge(name)].timeline.unproven.inherit(former.timeline.unproven)
     }
 
     func hasRoom(for name: String) -> Bool { edges.count < Self.edgesMax || edges.keys.contains(name) }

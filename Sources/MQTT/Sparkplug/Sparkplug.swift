@@ -39,6 +39,8 @@ struct Sparkplug: Sendable {
     var edges: [String: SparkplugEdge] = [:]
     var news = SparkplugNews()
     var listening = SparkplugListening()
+    /// Whether this reader has ever loaded the records.
+    var hasAdopted = false
     /// When the states were last written, and the time of listening that was.
     var written: (states: Moment?, listening: Instant) = (nil, .distantPast)
 

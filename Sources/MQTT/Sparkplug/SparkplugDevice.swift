@@ -1,12 +1,6 @@
 import Formats
 import Telemetry
 
-typealias SparkplugDevices = [DeviceID: SparkplugDevice]
-
-extension SparkplugDevices {
-    var birthsDigest: UInt64 { values.reduce(0) { $0 &+ $1.birth.digest &* (FNV1a.hash($1.id.text) | 1) } }
-}
-
 /// A device, or an edge node with its own metrics. It sends only changes, so the reader repeats what still holds
 /// (docs/develop/decisions/0059).
 struct SparkplugDevice: Sendable {

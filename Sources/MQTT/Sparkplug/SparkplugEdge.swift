@@ -93,18 +93,16 @@ struct SparkplugEdge: Sendable {
     private mutating func read(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
         let (id, kind) = (message.device, message.topic.kind)
         if message.beginsSession {
-            for id in watched { expect(id, &news, now) }
+            for id in devices.watched(of: name) { expect(id, &news, now) }
             timeline.unproven.doubtAll(fault: message.sent.map(clock.corrected) ?? .distantFuture, unlessReborn: true)
             begin(session: message.session, &news, now)
         }
-        let mayHaveWrapped = order.mayHaveWrapped(by: message.sent.map(clock.corrected) ?? message.receivedAt)
-        let isExpected = !devices.isEmpty || !awaited.isEmpty && !message.beginsSession
-        if confirmed == nil, isExpected, !order.isCounting || message.payload.seq == nil || mayHaveWrapped {
-            lose(.unconfirmed, aliases: false, &news, now)
-        }
+        checkCount(before: message, &news, now)
         let time = timeline.date(message, among: devices, &news)
         let mayBeDead = session.mayHaveEnded(after: message, at: time)
-        if mayBeDead { confirmed = (now, time) } else { confirm(at: time, &news, now) }
+        let mayBeOutdated = timeline.mayHaveLostSuccessors(of: message, at: time)
+        (confirmed, hasDoubts) = mayBeOutdated ? (nil, true) : ((now, time), hasDoubts)
+        if !mayBeOutdated, !mayBeDead { confirmDevices(&news) }
         order.remember(message, at: message.isPresent ? time : message.receivedAt)
         news.missing[id] = nil
         awaited.remove(id)
@@ -127,14 +125,29 @@ struct SparkplugEdge: Sendable {
         // A whole session may have passed unseen while the device counted as dead.
         if before == 0, past.exists, device.hasMetrics { news.warn(.sessionEnd, of: [id], after: past.end) }
         news.size += device.size - before
-        if device.lacksBirth { rebirths.isWanted = true }
+        if device.lacksBirth || mayBeOutdated { rebirths.isWanted = true }
+        if mayBeOutdated {
+            device.presume(now)
+            if device.hasMetrics { news.warn(.unconfirmed, of: [id], after: lastTime) }
+        }
         devices[id] = device
         if mayBeDead { doubt([id], &news, now) }
     }
 
+    /// After an interruption, a `seq` that fits may have gone around or started again.
+    private mutating func checkCount(before message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
+        let time = message.sent.map(clock.corrected) ?? message.receivedAt
+        let doubt = timeline.interruption.takeDoubt(ofMessageAt: time)
+        guard confirmed == nil, !devices.isEmpty || !awaited.isEmpty && !message.beginsSession else { return }
+        if doubt == .unsaved || !order.isCounting || message.payload.seq == nil || order.mayHaveWrapped(by: time) {
+            return lose(.unconfirmed, aliases: false, &news, now)
+        }
+        if doubt == .unheard { warn(.unconfirmed, &news) }
+        if doubt == .unheard, !message.hasBeenQueued(since: time) { timeline.unproven.noteAll() }
+    }
+
     /// A message in its turn shows that all values which are still held are true, and that their devices live.
-    private mutating func confirm(at time: Instant?, _ news: inout SparkplugNews, _ now: Moment) {
-        confirmed = (now, time)
+    private mutating func confirmDevices(_ news: inout SparkplugNews) {
         guard exchange(&hasDoubts, with: false) else { return }
         for id in Array(devices.keys) where devices[id]?.confirm() == true {
             news.missing[id] = nil
@@ -163,17 +176,11 @@ struct SparkplugEdge: Sendable {
             doubt(&news, now) { _ in true }
             return lose(.lostSession, aliases: true, &news, now)
         }
-        for id in watched { news.meaning.availability[id] = false }
+        for id in devices.watched(of: name) { news.meaning.availability[id] = false }
         begin(session: nil, &news, now)
     }
 
     // MARK: Doubts
-
-    /// The devices that have values, or may have some that no birth has named.
-    private var watched: [DeviceID] {
-        devices.values.filter { $0.hasMetrics || $0.lacksBirth || $0.birth.definitions.isEmpty && $0.id.text != name }
-            .map(\.id)
-    }
 
     private mutating func expect(_ id: DeviceID, _ news: inout SparkplugNews, _ now: Moment) {
         guard news.missing.count < Sparkplug.sizeMax else { return }
@@ -182,7 +189,7 @@ struct SparkplugEdge: Sendable {
     }
 
     private func warn(_ warning: SparkplugNews.Warning, _ news: inout SparkplugNews) {
-        news.warn(warning, of: awaited.union(watched), after: lastTime)
+        news.warn(warning, of: awaited.union(devices.watched(of: name)), after: lastTime)
     }
 
     /// Messages are lost, so any value may have changed.
@@ -252,14 +259,10 @@ struct SparkplugEdge: Sendable {
         let patience = clock.isCatchingUp ? SparkplugDevice.repeatPeriod / 2 : Self.quietMin
         let present = order.hasGap || quiet ?? .max < patience ? nil : time
         let proven = quiet ?? .max < SparkplugDevice.repeatPeriod / 2 ? confirmed?.time : nil
-        for id in Array(devices.keys) where news.meaning.samples.count < PayloadValues.samplesMax {
-            guard var device = devices.removeValue(forKey: id) else { continue }
-            let isUnproven = timeline.repeatValues(
-                of: &device, proven: proven, present: present, isConfirmed: confirmed != nil,
-                into: &news.meaning.values, now)
-            devices[id] = device
-            if isUnproven { news.unsaved.insert(name) }
-        }
+        let isUnproven = timeline.repeatValues(
+            of: &devices, proven: proven, present: present, isConfirmed: confirmed != nil,
+            into: &news.meaning.values, now)
+        if isUnproven { news.unsaved.insert(name) }
     }
 
     // MARK: In the store
@@ -279,7 +282,7 @@ struct SparkplugEdge: Sendable {
         let tree: JSONTree = [
             "order": order.tree, "times": timeline.tree, "births": .whole(isTorn ? nil : devices.birthsDigest),
             "awaited": .array(awaited.map { .text($0.text) }), "death": session.deathTree,
-            "values": .object(devices.values.map { JSONTree.Member(key: $0.id.text, value: $0.valuesTree) }),
+            "values": devices.valuesTree,
         ]
         return tree.json
     }
@@ -292,9 +295,6 @@ struct SparkplugEdge: Sendable {
         session.adopt(death: tree["death"])
         isTorn = !devices.isEmpty && tree["births"]?.bits != devices.birthsDigest
         awaited = Set((tree["awaited"]?.elements ?? []).compactMap { $0.text.flatMap { DeviceID($0) } })
-        for member in tree["values"]?.members ?? [] {
-            guard let id = DeviceID(member.key) else { continue }
-            devices[id, default: SparkplugDevice(id, birth: SparkplugBirth())].adopt(values: member.value)
-        }
+        devices.adopt(values: tree["values"])
     }
 }

@@ -32,6 +32,11 @@ struct SparkplugMessage: Sendable {
         return number < UInt32.max ? Instant(microseconds: Int64(number) * 1_000) : nil
     }
 
+    /// Whether the message, which was sent at that time, shows that the broker has queued while no node read.
+    func hasBeenQueued(since time: Instant) -> Bool {
+        backlog.map { $0.end.microseconds(since: time) > SparkplugClock.tolerance } ?? false
+    }
+
     var digest: UInt64 {
         var hash = FNV1a()
         hash.combine(raw.topic.utf8)

@@ -25,7 +25,9 @@ struct SparkplugRun: Sendable {
 
     var isPresumed: Bool { Self.time(at: first) == first }
 
-    /// Both runs must be of presumed values.
+    var span: ClosedRange<Instant> { first...last }
+
+    /// For a strike, both runs must be of presumed values.
     mutating func join(_ other: Self) { (first, last) = (min(first, other.first), max(last, other.last)) }
 
     func part(after time: Instant) -> Self? {
@@ -35,6 +37,14 @@ struct SparkplugRun: Sendable {
         rest.first = min(
             last, first.advanced(byMicroseconds: (time.microseconds(since: first) / Self.step + 1) * Self.step))
         return rest
+    }
+
+    /// The times that `part(after:)` leaves out.
+    func part(until time: Instant) -> Self? {
+        guard time >= first else { return nil }
+        var start = self
+        if time < last { start.last = max(first, Self.time(at: time)) }
+        return start
     }
 
     // MARK: In the store

@@ -7,6 +7,7 @@ struct SparkplugTimeline: Sendable {
     var clock = SparkplugClock()
     var unproven = SparkplugUnproven()
     var unsaved = SparkplugUnsaved()
+    var interruption = SparkplugInterruption()
     private var unchecked = SparkplugUncheckedTimes()
     /// Whether the last message was stamped before the one before it. It may be a straggler that fits `seq` by chance.
     private var mayBeStraggler = false
@@ -43,6 +44,14 @@ struct SparkplugTimeline: Sendable {
         return time
     }
 
+    /// Call this for the message that was dated last.
+    mutating func mayHaveLostSuccessors(of message: SparkplugMessage, at time: Instant?) -> Bool {
+        // A birth after the queue is likely the answer to a request, so its old stamp points to a changed clock.
+        let isAnswer = message.beginsSession && message.backlog == nil
+        let stamp = message.isPresent && !clock.hasChanged && !isAnswer ? message.sent.map(clock.corrected) : nil
+        return interruption.mayHideSuccessors(of: message, sentAt: time ?? stamp)
+    }
+
     /// Has the device read the message that was dated last.
     mutating func read(
         _ message: SparkplugMessage, at time: Instant?, for device: inout SparkplugDevice,
@@ -51,10 +60,7 @@ struct SparkplugTimeline: Sendable {
         let start = values.samples.count
         device.read(message, at: time, by: clock, into: &values, now)
         if message.topic.kind == .birth, let time { unproven.noteBirth(of: device, at: time) }
-        if device.hasMetrics || device.lacksBirth, let run = unsaved.meet(device.id, at: message.receivedAt) {
-            unproven.add(run, of: device.id, digest: nil)
-            unproven.doubt(device.id)
-        }
+        if device.hasMetrics || device.lacksBirth { unsaved.meet(device.id) }
         guard mayBeStraggler else { return }
         for time in Set(values.samples[start...].compactMap(\.time)).sorted() {
             unproven.add(SparkplugRun(at: time), of: device.id, digest: nil)
@@ -70,30 +76,40 @@ struct SparkplugTimeline: Sendable {
         unproven.doubtAll(fault: isExplained ? .distantFuture : .distantPast, unlessReborn: isSingle)
     }
 
-    /// Takes the device's repetitions that are due. The parameters are those of `SparkplugDevice.repetitions`.
+    /// Takes the repetitions that are due. The parameters are those of `SparkplugDevice.repetitions`.
     /// - Returns: Whether any is unproven.
     mutating func repeatValues(
-        of device: inout SparkplugDevice, proven: Instant?, present: Instant?, isConfirmed: Bool,
+        of devices: inout SparkplugDevices, proven: Instant?, present: Instant?, isConfirmed: Bool,
         into values: inout PayloadValues, _ now: Moment
     ) -> Bool {
-        let samples = device.repetitions(proven: proven, present: present, isConfirmed: isConfirmed, now)
-        values.samples += samples
-        var times = Set(samples.lazy.filter { $0.series.metric != SparkplugDevice.lifeMetric }.compactMap(\.time))
-        if let proven, !mayBeStraggler { times.remove(proven) }
-        for time in times.sorted() { unproven.add(SparkplugRun(at: time), of: device.id, digest: device.valuesDigest) }
-        return !times.isEmpty
+        var isUnproven = false
+        for id in Array(devices.keys) where values.samples.count < PayloadValues.samplesMax {
+            guard var device = devices.removeValue(forKey: id) else { continue }
+            let mayPresume = unsaved.isOnRecord(id)
+            let samples = device.repetitions(
+                proven: proven, present: mayPresume || proven == nil ? present : nil,
+                isConfirmed: isConfirmed && (mayPresume || proven != nil), now)
+            devices[id] = device
+            values.samples += samples
+            var times = Set(samples.lazy.filter { $0.series.metric != SparkplugDevice.lifeMetric }.compactMap(\.time))
+            if let proven, !mayBeStraggler { times.remove(proven) }
+            for time in times.sorted() { unproven.add(SparkplugRun(at: time), of: id, digest: device.valuesDigest) }
+            if !times.isEmpty { isUnproven = true }
+        }
+        return isUnproven
     }
 
     /// A reader that has crashed may have stored readings after its last saved state.
     /// - Returns: The devices that have gone, but may have come back to that reader.
     mutating func resume(_ listening: SparkplugListening, with devices: SparkplugDevices) -> Set<DeviceID> {
+        if let absence = listening.interruption { interruption.note(absence, isCrash: unsaved.isPending) }
         let gone = unsaved.isPending ? unsaved.seen.subtracting(devices.keys) : []
         if !devices.isEmpty || !gone.isEmpty {
             unchecked.include(from: clock.earliest, to: listening.interruption?.end, of: devices.keys)
         }
-        let known = devices.filter { $0.value.hasMetrics }
-        if let run = unsaved.resume(at: listening.connectedAt, sureAt: clock.earliest, known: known.keys) {
-            for (id, device) in known { unproven.add(run, of: id, digest: device.valuesDigest) }
+        let known = devices.withMetrics
+        if let run = unsaved.resume(at: listening.connectedAt, sureAt: clock.earliest, known: known) {
+            for id in known { unproven.add(run, of: id, digest: devices[id]?.valuesDigest) }
         }
         return gone
     }
@@ -108,17 +124,21 @@ struct SparkplugTimeline: Sendable {
     }
 
     mutating func settle(_ correction: SparkplugCorrection) {
-        if correction.kind == .strike { unproven.settle(correction) } else { unchecked.settle(correction) }
+        if correction.kind == .shifted { unchecked.settle(correction) } else { unproven.settle(correction) }
     }
 
     // MARK: In the store
 
     var tree: JSONTree {
-        ["clock": clock.tree, "unchecked": unchecked.tree, "unproven": unproven.tree, "unsaved": unsaved.tree]
+        [
+            "clock": clock.tree, "unchecked": unchecked.tree, "unproven": unproven.tree, "unsaved": unsaved.tree,
+            "interruption": interruption.tree,
+        ]
     }
 
     init(_ tree: JSONTree?) {
         (clock, unchecked) = (SparkplugClock(tree?["clock"]), SparkplugUncheckedTimes(tree?["unchecked"]))
         (unproven, unsaved) = (SparkplugUnproven(tree?["unproven"]), SparkplugUnsaved(tree?["unsaved"]))
+        interruption = SparkplugInterruption(tree?["interruption"])
     }
 }

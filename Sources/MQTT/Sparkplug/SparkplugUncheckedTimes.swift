@@ -1,5 +1,4 @@
 import Formats
-import Ports
 import Telemetry
 
 /// The span in which an edge node's readings got their times from a clock that no reader could measure.
@@ -47,7 +46,7 @@ struct SparkplugUncheckedTimes: Sendable {
 
     func collect(into notes: inout [SparkplugCorrection], limit: Int) {
         for (id, span) in shifted where notes.count < limit {
-            notes.append(SparkplugCorrection(kind: .note, device: id, span: span))
+            notes.append(SparkplugCorrection(kind: .shifted, device: id, span: span))
         }
     }
 

@@ -1,29 +1,56 @@
 import Formats
-import Ports
 import Telemetry
 
-/// What the journal must say about a device: a strike of a `SparkplugRun`, or a note that times may be wrong.
+/// What the journal must say about a device.
 struct SparkplugCorrection: Hashable, Sendable {
-    let kind: JournalEntry.Kind
+    enum Kind {
+        /// The readings of a `SparkplugRun` count nowhere.
+        case strike
+        /// A note says that values stay although nothing has proved them.
+        case unconfirmed
+        /// A note says that times may be wrong.
+        case shifted
+    }
+
+    let kind: Kind
     let device: DeviceID
     let span: ClosedRange<Instant>
 }
 
-/// The readings of one edge node that no `seq` has proved yet. Each is either proved or struck out
+/// The readings of one edge node that no `seq` has proved yet. Each ends up proved, struck out or under a note
 /// (docs/develop/decisions/0059). Spans are in microseconds.
 struct SparkplugUnproven: Sendable {
     private struct Readings {
         var runs: [SparkplugRun] = []
+        /// The span of the readings that get a note and no strike.
+        var noted: SparkplugRun?
         /// A hash of the values. A birth that has the same ones confirms the readings.
         var digest: UInt64?
         var doubtedAt: Moment?
         /// The last time at which a reader is known to have heard the broker.
         var heard = Instant.distantPast
 
+        var isEmpty: Bool { runs.isEmpty && noted == nil }
+
+        mutating func note(_ run: SparkplugRun?) {
+            guard let run else { return }
+            if noted == nil { noted = run } else { noted?.join(run) }
+        }
+
         mutating func add(_ run: SparkplugRun) {
             runs.append(run)
-            guard runs.count > runsMax, case let oldest = runs.removeFirst(), oldest.isPresumed else { return }
-            if let index = runs.firstIndex(where: \.isPresumed) { runs[index].join(oldest) } else { runs[0] = oldest }
+            guard runs.count > runsMax else { return }
+            let oldest = runs.removeFirst()
+            guard oldest.isPresumed else { return note(oldest) }
+            if let index = runs.firstIndex(where: \.isPresumed) { return runs[index].join(oldest) }
+            note(runs[0])
+            runs[0] = oldest
+        }
+
+        /// Leaves the runs up to that time to the note.
+        mutating func spare(until time: Instant) {
+            for run in runs { note(run.part(until: time)) }
+            runs = runs.compactMap { $0.part(after: time) }
         }
 
         mutating func extend(by run: SparkplugRun) {
@@ -37,7 +64,8 @@ struct SparkplugUnproven: Sendable {
         func part(after time: Instant) -> Self? {
             var rest = self
             rest.runs = runs.compactMap { $0.part(after: time) }
-            return rest.runs.isEmpty ? nil : rest
+            rest.noted = noted?.part(after: time)
+            return rest.isEmpty ? nil : rest
         }
     }
 
@@ -79,20 +107,46 @@ struct SparkplugUnproven: Sendable {
     mutating func doubt(
         _ id: DeviceID, after sure: Instant = .distantPast, fault: Instant = .distantFuture, unlessReborn: Bool = false
     ) {
-        guard let unsure = open[id]?.part(after: sure) else { return }
+        guard var unsure = open[id]?.part(after: sure) else { return }
         open[id] = nil
         // The values of a straggler were never true, however good the connection was.
         let start = unsure.runs.allSatisfy(\.isPresumed) ? min(fault, unsure.heard) : .distantPast
-        guard let readings = unsure.part(after: start.advanced(byMicroseconds: -Self.unnoticedMax)) else { return }
-        guard var all = doubted[id] ?? (doubted.count < Self.devicesMax ? Readings() : nil) else { return }
-        (all.digest, all.doubtedAt) = (unlessReborn && all.runs.isEmpty ? readings.digest : nil, nil)
+        unsure.spare(until: start.advanced(byMicroseconds: -Self.unnoticedMax))
+        queue(unsure, of: id, unlessReborn: unlessReborn)
+    }
+
+    private mutating func queue(_ readings: Readings, of device: DeviceID, unlessReborn: Bool) {
+        var (readings, id) = (readings, device)
+        if doubted[id] == nil, doubted.count >= Self.devicesMax {
+            // The devices beyond the limit share a note on their edge node.
+            readings.spare(until: .distantFuture)
+            (id, readings.digest) = (DeviceID(unchecked: Sparkplug.edge(of: device.text)), nil)
+        }
+        var all = doubted[id] ?? Readings()
+        (all.digest, all.doubtedAt) = (unlessReborn && all.isEmpty ? readings.digest : nil, nil)
         for run in readings.runs { all.add(run) }
+        all.note(readings.noted)
         doubted[id] = all
+    }
+
+    /// Takes over the readings of a former reader whose `seq` this one does not continue.
+    mutating func inherit(_ former: Self) {
+        var former = former
+        former.doubtAll(unlessReborn: false)
+        for (id, readings) in former.doubted { queue(readings, of: id, unlessReborn: false) }
     }
 
     /// Call this when `seq` can no longer prove the open readings.
     mutating func doubtAll(fault: Instant = .distantFuture, unlessReborn: Bool) {
         for id in Array(open.keys) { doubt(id, fault: fault, unlessReborn: unlessReborn) }
+    }
+
+    /// Call this before a `seq` that may fit by chance proves the open readings. Strikes would make each restart costly.
+    mutating func noteAll() {
+        for (id, var readings) in open {
+            readings.spare(until: .distantFuture)
+            queue(readings, of: id, unlessReborn: false)
+        }
     }
 
     /// A message may have undone a lost change, so a birth with the former values no longer proves anything.
@@ -107,20 +161,28 @@ struct SparkplugUnproven: Sendable {
         doubted[device.id] = doubted[device.id]?.part(after: time.advanced(byMicroseconds: SparkplugClock.tolerance))
     }
 
-    /// Adds the strikes that are due, until there are `limit`. They stay due until they are settled.
-    mutating func collect(into strikes: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
+    /// Adds the corrections that are due, until there are `limit`. They stay due until they are settled.
+    mutating func collect(into corrections: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
         for (id, readings) in doubted {
             if readings.doubtedAt == nil { doubted[id]?.doubtedAt = now }
             guard now.microseconds(since: readings.doubtedAt ?? now) >= Self.patience else { continue }
-            for run in readings.runs where strikes.count < limit {
-                strikes.append(SparkplugCorrection(kind: .strike, device: id, span: run.first...run.last))
+            for run in readings.runs where corrections.count < limit {
+                corrections.append(SparkplugCorrection(kind: .strike, device: id, span: run.span))
+            }
+            if let noted = readings.noted, corrections.count < limit {
+                corrections.append(SparkplugCorrection(kind: .unconfirmed, device: id, span: noted.span))
             }
         }
     }
 
-    mutating func settle(_ strike: SparkplugCorrection) {
-        let rest = (doubted[strike.device]?.runs ?? []).filter { $0.first...$0.last != strike.span }
-        if rest.isEmpty { doubted[strike.device] = nil } else { doubted[strike.device]?.runs = rest }
+    mutating func settle(_ correction: SparkplugCorrection) {
+        guard var rest = doubted[correction.device] else { return }
+        if correction.kind == .strike {
+            rest.runs.removeAll { $0.span == correction.span }
+        } else if rest.noted?.span == correction.span {
+            rest.noted = nil
+        }
+        doubted[correction.device] = rest.isEmpty ? nil : rest
     }
 
     // MARK: In the store
@@ -131,7 +193,7 @@ struct SparkplugUnproven: Sendable {
                 all.map {
                     [
                         "id": .text($0.text), "runs": .array($1.runs.map(\.tree)), "digest": .whole($1.digest),
-                        "heard": .whole($1.heard.microseconds),
+                        "heard": .whole($1.heard.microseconds), "noted": $1.noted?.tree,
                     ]
                 })
         }
@@ -147,6 +209,7 @@ struct SparkplugUnproven: Sendable {
                     all[id, default: Readings(digest: one["digest"]?.bits, heard: one["heard"]?.instant ?? run.last)]
                         .add(run)
                 }
+                if let noted = SparkplugRun(one["noted"]) { all[id, default: Readings()].note(noted) }
             }
             return all
         }

@@ -22,10 +22,16 @@ import Testing
             quick: [834_114],
             deep: [
                 834_003, 834_114, 835_139, 835_555, 837_701, 838_215, 838_850, 838_873, 840_262, 841_230, 871_277,
-                871_413, 874_410, 911_184, 911_202, 912_435, 981_657,
+                871_413, 874_410, 911_184, 911_202, 912_435, 981_657, 982_801,
             ]))
     func rareCoincidencesLeaveNoWrongValue(seed: Int) throws {
         var world = try SparkplugWorld(seed: UInt64(seed))
+        #expect(try world.run().faults == [])
+    }
+
+    @Test(arguments: Depth.choose(quick: [983_565], deep: [983_565, 983_654]))
+    func aSeqThatFitsByChanceHidesNothing(seed: Int) throws {
+        var world = try SparkplugWorld(seed: UInt64(seed), losesStore: true)
         #expect(try world.run().faults == [])
     }
 }

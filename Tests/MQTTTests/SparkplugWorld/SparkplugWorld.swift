@@ -152,6 +152,7 @@ struct SparkplugWorld {
     private mutating func save(isFinal: Bool) {
         guard storeOutage == nil else { return }
         let new = reader.sparkplug.takeRecords(isFinal: isFinal, moment)
+        for name in new.states.keys { reader.sparkplug.endSave(of: name) }
         if !new.states.isEmpty { judge.noteSave() }
         for (key, text) in new.births { stored.births[key] = text.isEmpty ? nil : text }
         for (key, text) in new.states { stored.states[key] = text.isEmpty ? nil : text }
