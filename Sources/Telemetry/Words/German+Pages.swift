@@ -92,6 +92,8 @@ extension Language {
             "Sparkplug-Nachrichten gingen vielleicht verloren oder kamen zu spät, daher waren diese Werte womöglich veraltet",
         "The clock of the edge node seems to have changed, so readings in this span may have wrong times":
             "Die Uhr des Edge-Nodes wurde wohl verstellt, daher haben Messwerte in dieser Spanne womöglich falsche Zeiten",
+        "Presumed values: the edge node never confirmed what Starling repeated in this span":
+            "Vermutete Werte: Der Edge-Node hat nie bestätigt, was Starling in dieser Spanne wiederholt hat",
         "One reading was struck out: {}": "Ein Messwert wurde gestrichen: {}",
         "{} readings were struck out: {} to {}": "{} Messwerte wurden gestrichen: {} bis {}",
         "Readings were deleted": "Messwerte wurden gelöscht",
