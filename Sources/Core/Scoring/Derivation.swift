@@ -5,11 +5,13 @@ package import Telemetry
 package struct Derivation: Sendable {
     /// The newest reading of an operand.
     fileprivate struct Operand: Hashable, Sendable {
-        let time: Instant
-        let value: Double
+        var time: Instant
+        var value: Double
         /// For how many microseconds it holds, and how many usually pass until the next; 0 if that is unknown.
         var holdsFor = SilenceTimeout.shortest
         var interval: Int64 = 0
+        /// The mean of its recent pauses. Unlike `interval`, it soon forgets a long one.
+        var pace: Int64 = 0
     }
 
     struct Result: Sendable {
@@ -31,6 +33,8 @@ package struct Derivation: Sendable {
     fileprivate static let togetherPart = 0.6
     /// An operand comes less often than another if its interval is this many times as long.
     fileprivate static let rarerTimes = 1.5
+    /// Two intervals are alike if they differ by no more than this part of a pause. One lost message stays within it.
+    fileprivate static let alikePart = 0.15
 
     /// Call it before the call is scored.
     /// - Parameter newest: What the owner knows of a series.
@@ -114,15 +118,17 @@ package struct Derivation: Sendable {
         for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
         {
             let own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
-            let before = own.keys.compactMap { known[$0]?.time }.max()
+            let before = own.keys.compactMap { known[$0] }.max {
+                ($0.time, $0.pace, $0.interval) < ($1.time, $1.pace, $1.interval)
+            }
             let values = known.indices.compactMap { place -> Double? in
                 if let exact = own[place] ?? stored[place][time] { return exact }
                 return known[place].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
             }
             for (place, value) in own where known[place]?.time ?? .distantPast < time {
-                known[place] = Operand(
-                    time: time, value: value, holdsFor: known[place]?.holdsFor ?? SilenceTimeout.shortest,
-                    interval: known[place]?.interval ?? 0)
+                var operand = known[place] ?? Operand(time: time, value: value)
+                (operand.time, operand.value) = (time, value)
+                known[place] = operand
             }
             if values.count < known.count, known.allSatisfy({ $0?.time ?? .distantPast >= time }) {
                 late[series] = min(late[series]?.lowerBound ?? time, time)...max(late[series]?.upperBound ?? time, time)
@@ -138,7 +144,13 @@ package struct Derivation: Sendable {
 extension Derivation.Operand {
     fileprivate init?(_ state: SeriesState) {
         guard let time = state.time else { return nil }
-        self.init(time: time, value: state.value, holdsFor: state.silentAfter, interval: state.rhythm.usualInterval)
+        self.init(time: time, value: state.value)
+        takeRhythm(of: state)
+    }
+
+    private mutating func takeRhythm(of state: SeriesState) {
+        (holdsFor, interval) = (state.silentAfter, state.rhythm.usualInterval)
+        pace = max(state.rhythm.interval, state.rhythm.imported)
     }
 
     /// Learns from a live reading's pause, as the slot will.
@@ -152,20 +164,31 @@ extension Derivation.Operand {
             // A verdict on history would hide the next pause too.
             state.amend(.learning)
         }
-        (holdsFor, interval) = (state.silentAfter, state.rhythm.usualInterval)
+        takeRhythm(of: state)
     }
 
     /// Whether it goes with another operand's reading. It does if it has just come, or if it comes less often and still
     /// holds. Otherwise its next reading is about to follow.
-    /// - Parameter before: The time of the other operand's reading before.
-    fileprivate func belongs(to other: Instant, after before: Instant?) -> Bool {
+    /// - Parameter before: The other operand's reading before.
+    fileprivate func belongs(to other: Instant, after before: Self?) -> Bool {
         let age = other.microseconds(since: time)
-        guard age <= holdsFor, let before, before < other else {
+        guard age <= holdsFor, let before, before.time < other else {
             return age == 0 || (before == nil && (0...holdsFor).contains(age))
         }
-        let pause = Double(other.microseconds(since: before))
-        if age > 0, Double(interval) > Derivation.rarerTimes * pause { return true }
+        let pause = Double(other.microseconds(since: before.time))
+        if age > 0, Double(interval) > Derivation.rarerTimes * pause, !keepsStep(with: before, pause: pause) {
+            return true
+        }
         // A reading that is further ahead belongs to a later row, however long the pause was.
         return Double(abs(age)) < Derivation.togetherPart * (interval > 0 ? min(pause, Double(interval)) : pause)
+    }
+
+    /// Whether it came with the other operand's reading before, and has lately come as often. Operands that are sent on
+    /// change can do both by chance, so the two must also be steady or share their longest pause.
+    private func keepsStep(with before: Self, pause: Double) -> Bool {
+        func isSmall(_ difference: Double) -> Bool { abs(difference) <= Derivation.alikePart * pause }
+        return abs(Double(time.microseconds(since: before.time))) < Derivation.togetherPart * pause
+            && isSmall(Double(pace - before.pace))
+            && (isSmall(Double(pace) - pause) || isSmall(Double(interval - before.interval)))
     }
 }

@@ -111,6 +111,50 @@ struct DerivedTests {
         }
     }
 
+    /// Sends each reading in a message of its own, with the number of its row as its value. A row takes two seconds.
+    /// - Returns: The sums of each row.
+    private func sums(rows: Int, apart: Int64 = 10_000, names: (Int) -> [String]) throws -> [[Double]] {
+        var bench = try Bench()
+        for row in 0..<rows {
+            let start = Instant(microseconds: Int64(row + 1) * 2_000_000)
+            for (place, name) in zip(Int64(0)..., names(row)) {
+                let time = start.advanced(byMicroseconds: place * apart)
+                let reading = Reading(series: Self.series(name), time: time, value: Double(row))
+                let receivedAt = start.advanced(byMicroseconds: place * 10_000)
+                bench.log.append(ReadingBatch(receivedAt: receivedAt, readings: [reading]))
+            }
+            bench.drain()
+        }
+        var sums = [[Double]](repeating: [], count: rows)
+        for reading in bench.stored.keys where reading.series == Self.series("sum") {
+            sums[Int(reading.time.microseconds / 2_000_000) - 1].append(reading.value)
+        }
+        return sums
+    }
+
+    @Test(arguments: [1..<200, 20..<45], [0, 10_000] as [Int64])
+    func aLongPauseAddsNoReadings(pause: Range<Int>, apart: Int64) throws {
+        let sums = try sums(rows: pause.upperBound + 40, apart: apart) {
+            pause.contains($0) ? [] : $0 % 3 == 0 ? ["b", "a"] : ["a", "b"]
+        }
+        #expect(sums.indices.filter { !pause.contains($0) && sums[$0] != [Double(2 * $0)] } == [])
+    }
+
+    @Test func anOperandThatPausedAloneFallsIntoStepAgain() throws {
+        let sums = try sums(rows: 90) { (20..<40).contains($0) ? ["a"] : ["a", "b"] }
+        #expect((65..<90).filter { sums[$0] != [Double(2 * $0)] } == [])
+    }
+
+    @Test(arguments: [[0], [0, 3, 6, 9], [0, 1, 2, 3, 4, 5, 6, 7], [0, 1, 5, 7, 8]])
+    func anOperandThatIsRareOrSentOnChangeHolds(sent: [Int]) throws {
+        let pause = 48..<72
+        let sums = try sums(rows: 120) { pause.contains($0) ? [] : sent.contains($0 % 12) ? ["a", "b"] : ["a"] }
+        for row in 24..<120 where !pause.contains(row) {
+            let held = try #require((0...row).last { sent.contains($0 % 12) })
+            #expect(sums[row].contains(Double(row + held)), "row \(row)")
+        }
+    }
+
     private func benchWithRows() throws -> Bench {
         var (bench, random) = (try Bench(), SeededGenerator(seed: 1))
         bench.log = Self.requests(of: .wholeRows, rows: 5, &random)
