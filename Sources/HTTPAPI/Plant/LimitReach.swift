@@ -12,7 +12,7 @@ struct LimitReach {
     func limits(of device: DeviceID) async throws -> Answer {
         let plant = try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() }
         var metrics: Set<Metric> = []
-        for own in plant.names.ancestry(of: device) where isVisible(device) {
+        for own in plant.names.fittings.ancestry(of: device) where isVisible(device) {
             var query = LatestQuery()
             (query.all, query.device) = (true, own)
             let sent = await handlers.node.latest(query).devices.flatMap { $0.metrics.map(\.metric) }
@@ -27,7 +27,7 @@ struct LimitReach {
         }
         var json = JSONWriter()
         json.array(covered.keys.sorted().compactMap(plant.limit)) {
-            $0.write($1, covers: covered[$1.id]?.count ?? 0, metrics: covered[$1.id])
+            $0.write(plant.today($1), covers: covered[$1.id]?.count ?? 0, metrics: covered[$1.id])
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }

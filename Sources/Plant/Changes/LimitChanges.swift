@@ -35,7 +35,7 @@ package struct LimitChanges: Sendable {
             index.add(limit)
         }
         let fitted = series.flatMap { one in
-            plant.names.ancestry(of: one.device).map { Series(device: $0, metric: one.metric) }
+            plant.names.fittings.ancestry(of: one.device).map { Series(device: $0, metric: one.metric) }
         }
         let covering = Set(fitted.flatMap { index.limits(of: $0).map(\.id) })
         var unmatched = Dictionary(edits.map { ($0.edit.limitWords(by: $0.change.by), 1) }, uniquingKeysWith: +)

@@ -13,7 +13,7 @@ package struct PlantArea: Sendable {
     }
 
     package init(_ device: DeviceID, in plant: PlantState) {
-        self.init(plant.names.ancestry(of: device), Selector(places: []), plant)
+        self.init(plant.names.fittings.ancestry(of: device), Selector(places: []), plant)
     }
 
     private init(_ devices: [DeviceID], _ selector: Selector, _ plant: PlantState) {
@@ -28,7 +28,7 @@ package struct PlantArea: Sendable {
         let isOwn = devices.contains(DeviceID(unchecked: key.subject))
         switch key.kind {
         case NameEntry.kind: return isOwn
-        case "fitting": return isOwn || devices.contains(DeviceID(unchecked: value["by"] ?? ""))
+        case FittingRecord.kind: return isOwn || devices.contains(DeviceID(unchecked: value["by"] ?? ""))
         case Mute.kind: return isOwn || key.subject.isEmpty
         case AlarmLimit.kind:
             guard let limit = AlarmLimit(key, value) else { return false }

@@ -14,7 +14,7 @@ extension PlantDraft {
             }
         }
         let keys = keys
-        try check("limits", limitsMax) { $0.facts.count(of: AlarmLimit.kind).present }
+        try check("limits", limitsMax) { $0.limitsByID.count }
         try check("names, places, labels and units", NameLimits.entriesMax) { $0.names.count }
         try check("roles by pattern", RoleRule.countMax) { $0.names.roles.rules.count }
         if keys.contains(where: { $0.kind == Mute.kind }) {
