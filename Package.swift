@@ -219,7 +219,7 @@ let quickTests: [Target] = [
     tests("TelemetryTests", ["Telemetry"]),
     tests("DetectionTests", ["Detection", "Depth"], resources: [.copy("Released")]),
     tests("CoreTests", ["Simulation", "Depth"]),
-    tests("PlantModelTests", ["PlantKit"]),
+    tests("PlantModelTests", ["PlantKit", "Alerting"]),
     tests("EvaluationTests", ["Evaluation"]),
     tests("SimulationTests", ["Simulation", "Depth"]),
     tests("PlatformTests", ["Platform"]),

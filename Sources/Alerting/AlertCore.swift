@@ -31,7 +31,7 @@ package struct AlertCore: Hashable, Sendable {
         case tick
         case sending(Bool)
         /// An administrator has changed the receivers or their rules.
-        case receivers([AlertTarget], rules: [AlertRule])
+        case receivers(Audience)
         /// The live feed reported episodes that began, changed or ended.
         case heard([AnomalyEpisode])
         /// How the nodes are. Send it every few seconds.
@@ -167,7 +167,7 @@ package struct AlertCore: Hashable, Sendable {
         switch event {
         case .tick: break
         case .sending(let isSender): send(isSender, &step)
-        case .receivers(let targets, let rules): take(targets, rules, &step)
+        case .receivers(let audience): take(audience, &step)
         case .heard(let episodes):
             guard isSender else { break }
             for episode in episodes { hearLive(episode, &step) }

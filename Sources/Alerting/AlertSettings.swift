@@ -12,6 +12,8 @@ package struct AlertSettings: Hashable, Sendable {
     package var node: String
     package var limits = AlertLimits()
     package var rules: [AlertRule] = []
+    /// See `Audience`.
+    package var fallback: String?
     /// The time zone of the rules' hours.
     package var clock = LocalClock.utc
     package var language = Language.english
@@ -23,6 +25,17 @@ package struct AlertSettings: Hashable, Sendable {
         self.filter = filter
         self.flock = flock
         self.node = node
+    }
+
+    package var audience: Audience {
+        get {
+            var audience = Audience(targets: targets, rules: rules, filter: filter)
+            audience.fallback = fallback
+            return audience
+        }
+        set {
+            (targets, rules, filter, fallback) = (newValue.targets, newValue.rules, newValue.filter, newValue.fallback)
+        }
     }
 
     package func rules(of target: AlertTarget) -> [AlertRule] {

@@ -2,6 +2,7 @@ package import Formats
 package import Gate
 package import HTTPServer
 package import NIOCore
+package import Plant
 package import Ports
 package import Setup
 
@@ -17,6 +18,8 @@ package struct HTTPSettings: Sendable {
     package var keys: KeyRegistry?
     /// People, keys and receivers that administrators set up on the page. Nil if the node keeps none.
     package var setup: SetupBook?
+    /// Whom alarms would reach in a plant, which may be a draft's.
+    package var hearing: @Sendable (PlantState) -> any Hearing = { _ in NoReceivers() }
     /// Nil if the node reads no Modbus.
     package var modbus: (any ModbusControl)?
     /// Reads the files of `POST /import`. Nil if the node reads none.

@@ -7,7 +7,11 @@ struct RouteRow: Sendable {
     typealias Handler = @Sendable (Handlers) -> (Call) async throws -> Answer
 
     /// What a request changes. The dry run of a change of the set-up shows nothing of its answer, which can have secrets.
-    enum Effect { case plant, setup }
+    enum Effect {
+        case plant, setup
+        /// These remove the device in the path, and need no draft for that.
+        case deletion, retirement
+    }
 
     struct Action: Sendable {
         let operation: Route.Operation

@@ -54,10 +54,10 @@ enum RouteTable {
         Row(
             "/devices/{device_id}", .on(.get, .read, Handlers.getDevice),
             .edit(.plant, .patch, .operate, Handlers.patchDevice),
-            .on(.delete, .admin, Handlers.deleteDevice)),
+            .edit(.deletion, .delete, .admin, Handlers.deleteDevice)),
         Row("/devices/{device_id}/metrics/{type}", .edit(.plant, .patch, .operate, Handlers.patchMetric)),
         Row("/devices/{device_id}/restore", .on(.post, .admin, Handlers.postRestore)),
-        Row("/devices/{device_id}/retire", .on(.post, .admin, Handlers.postRetire)),
+        Row("/devices/{device_id}/retire", .edit(.retirement, .post, .admin, Handlers.postRetire)),
         Row("/devices/{device_id}/relearn", .on(.post, .operate, Handlers.postRelearn)),
         Row("/devices/{device_id}/replace", .edit(.plant, .post, .operate) { PostReplace(handlers: $0).answer }),
         Row("/names", .on(.get, .read, Handlers.getNames), .edit(.plant, .post, .operate, Handlers.postNames)),
@@ -118,6 +118,9 @@ enum RouteTable {
             "/receivers/{name}", .edit(.setup, .put, .admin, Handlers.putReceiver),
             .edit(.setup, .delete, .admin, Handlers.deleteReceiver)),
         Row("/receivers/{name}/test", .on(.post, .admin, Handlers.postReceiverTest)),
+        Row(
+            "/fallback", .edit(.plant, .put, .admin) { FallbackRoutes(handlers: $0).put },
+            .edit(.plant, .delete, .admin) { FallbackRoutes(handlers: $0).delete }),
         Row(
             "/broker", .on(.get, .admin, Handlers.getBroker), .edit(.setup, .put, .admin, Handlers.putBroker),
             .edit(.setup, .delete, .admin, Handlers.deleteBroker)),

@@ -8,9 +8,11 @@ struct RoutedHandlers: Endpoints {
     let handlers: Handlers
 
     func answer(_ call: Call, at route: Route, by method: HTTPRequest.Method) async throws -> Answer {
-        guard let action = RouteTable.rows[route]?.action(of: method), let handler = action.handler else {
-            throw Problem.unknownPath
+        guard let action = RouteTable.rows[route]?.action(of: method) else { throw Problem.unknownPath }
+        guard action.effect != nil || method == .get || method == .head || !call.asksForDryRun else {
+            throw Problem.badParameter("dry_run", "is not offered here, and nothing was done: leave it out to go ahead")
         }
+        guard let handler = action.handler else { throw Problem.unknownPath }
         var handlers = handlers
         if !call.caller.places.isEmpty { handlers.node = PlaceView(handlers.node, places: call.caller.places) }
         let answer =

@@ -122,6 +122,7 @@ package final class Node: Service {
     let fills: StoreFallback
     let latestCache = Mutex(LatestCache())
     package let plantKeeper: PlantKeeper
+    package let audience: NodeAudience
     /// The key that signs the links in messages.
     let linkKey = Mutex<String?>(nil)
     let localCopy: LocalCopy?
@@ -186,7 +187,7 @@ package final class Node: Service {
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
         plantKeeper = PlantKeeper(
             settings, store: store.plant, roles: (ingest, scoring), peers: peers, neighbourhood, logger: logger)
-        fills = StoreFallback(store)
+        (audience, fills) = (NodeAudience(telling, plant: plantKeeper), StoreFallback(store))
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
         owner = Owner(name: settings.name, incarnation: incarnation)
         receipts = ReceiptClock(clock: clock)

@@ -22,12 +22,6 @@ extension FakeNode {
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] { alarms }
 
-    private struct DayShift: Hearing {
-        func unheardHours(of _: Series, _: AlarmPriority, names _: NameCatalogue) -> [String] { ["00:00-06:00"] }
-    }
-
-    var hearing: any Hearing { DayShift() }
-
     func receivers() async throws(StoreError) -> [ReceiverStatus] {
         if let error = now.storeError { throw error }
         return [ReceiverStatus(AlertTarget(id: "t", label: "t", name: "phone"), queue: ReceiverQueue(), rules: [])]

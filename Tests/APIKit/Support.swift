@@ -5,16 +5,29 @@ import HTTPServer
 import HTTPTypes
 import Logging
 import NIOCore
+import Plant
+import Ports
+import Telemetry
 import Testing
 
 /// Discards all output. Tests that inspect the log use their own handler.
 let quietLogger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+
+/// Nobody hears before six in the morning.
+private struct DayShift: Hearing {
+    let revision = 0
+
+    func hearers(of _: Series, _: AlarmPriority, names _: NameCatalogue) -> [Hearer: Week] {
+        [.anybody: Week((0..<7).map { (day: Int) in day * Week.minutesPerDay + 360..<(day + 1) * Week.minutesPerDay })]
+    }
+}
 
 func makeAPI(
     _ node: FakeNode, files: Result<DashboardFiles, HTTPAPIError> = sharedFiles, logger: Logger = quietLogger,
     settings change: (inout HTTPSettings) -> Void = { _ in }
 ) throws -> HTTPAPI {
     var settings = HTTPSettings(host: "127.0.0.1", port: 0)
+    settings.hearing = { _ in DayShift() }
     change(&settings)
     return HTTPAPI(
         node: node, plant: node, settings: settings, files: try files.get(),

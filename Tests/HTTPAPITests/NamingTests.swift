@@ -27,7 +27,7 @@ import Testing
     @Test func patchesMerge() async throws {
         try await patch("a%2Fb", #"{"name":" Tank ","place":"Hall","labels":{"x":"1","y":"2"}}"#)
         let metric = try await patch("-/metrics/-?device_id=a/b&type=..", #"{"unit":"°C"}"#)
-        #expect(metric.text == #"{"device_id":"a/b","type":"..","unit":"°C"}"#)
+        #expect(metric.text == #"{"device_id":"a/b","type":"..","unit":"°C","loses":[],"loses_total":0}"#)
         let merged = try await patch("a%2Fb", #"{"place":null,"labels":{"x":null}}"#)
         #expect(
             merged.text

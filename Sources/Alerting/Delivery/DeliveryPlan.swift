@@ -125,12 +125,35 @@ package struct DeliveryPlan {
         return settings.rules(of: target).filter { $0.hours.contains(minute) }
     }
 
+    private var devices: [DeviceID?] {
+        let known = alert.episode.kind.isOfDevice ? [alert.episode.series.device] : members?.sorted()
+        return known?.map { $0 } ?? [nil]
+    }
+
+    /// Whether the alarm is high, and no receiver's rules admit it, or one device of its incident.
+    private func needsFallback(at time: Instant?) -> Bool {
+        guard alert.priority == .high else { return false }
+        let all = settings.targets.filter { !isAbout($0) }.map { rulesInForce(for: $0, at: time) }
+        return devices.contains { device in
+            !all.contains { $0.allSatisfy { $0.admits(alert, of: device, names: names) } }
+        }
+    }
+
+    /// See `Alarm.isUntaken`. A receiver that was told before its quiet hours began has taken the alarm.
+    package var isUntaken: Bool {
+        guard alert.priority == .high, !alarm.isOver, !alert.episode.series.device.isOfDemo, alert.part != .receiver,
+            !settings.targets.contains(where: {
+                $0.name != settings.fallback && conversations[$0.id]?.lastWord?.key.event.isEnd == false
+            })
+        else { return false }
+        return needsFallback(at: time)
+            || (alert.episode.kind.isOfDevice && !settings.filter.accepts(alert.episode, names: names))
+    }
+
     /// The rule that holds the alarm back from a receiver. An incident is admitted if one of its devices is.
     private func obstacle(to target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
         let rules = rulesInForce(for: target, at: time)
-        guard !rules.isEmpty else { return nil }
-        let known = alert.episode.kind.isOfDevice ? [alert.episode.series.device] : members?.sorted()
-        let devices: [DeviceID?] = known?.map { $0 } ?? [nil]
+        guard !rules.isEmpty, target.name != settings.fallback || !needsFallback(at: time) else { return nil }
         var found: AlertRule?
         for device in devices {
             found = rules.first { !$0.admits(alert, of: device, names: names) }

@@ -1,7 +1,8 @@
+package import Plant
 package import Ports
 package import Telemetry
 
-/// Works out from the filters and rules when a broken limit reaches no receiver. A rule that only delays a message is no obstacle.
+/// Works out from the filters and rules whom a broken limit reaches. A rule that only delays a message is no obstacle.
 package struct RuleHearing: Hearing {
     /// All that the rules can tell apart. Thousands of series share a few of these.
     private struct Standing: Hashable {
@@ -10,39 +11,54 @@ package struct RuleHearing: Hearing {
         var coveredBy: Set<Int> = []
     }
 
-    private let settings: AlertSettings
+    private let audience: Audience
+    package let revision: Int
     private var selecting = SelectorIndex<Int>()
-    private var known: [Standing: [String]] = [:]
+    /// The positions of the rules, by the name of their receiver.
+    private let positions: [String?: [Int]]
+    private var known: [Standing: [Hearer: Week]] = [:]
 
-    package init(_ settings: AlertSettings) {
-        self.settings = settings
-        for (position, rule) in settings.rules.enumerated() {
+    package init(_ audience: Audience) {
+        (self.audience, revision) = (audience, audience.hashValue)
+        positions = Dictionary(grouping: audience.rules.indices) { audience.rules[$0].receiver }
+        for (position, rule) in audience.rules.enumerated() {
             if let selector = rule.selector { selecting.add(position, for: selector) }
         }
     }
 
-    package mutating func unheardHours(of series: Series, _ priority: AlarmPriority, names: NameCatalogue) -> [String] {
+    package mutating func hearers(of series: Series, _ priority: AlarmPriority, names: NameCatalogue) -> [Hearer: Week]
+    {
         let subject = names.subject(ofAlarm: series.device)
         let metrics = names.fittings.names(of: series.metric, of: series.device)
-        guard settings.filter.refusal(of: subject, metrics, knowsPlaces: true) == nil else {
-            return Protection.allHours
-        }
+        guard audience.filter.refusal(of: subject, metrics, knowsPlaces: true) == nil else { return [:] }
         var standing = Standing(priority: priority)
         for metric in metrics { selecting.forEach(covering: metric, of: subject) { standing.coveredBy.insert($0) } }
-        let hours = known[standing] ?? unheardHours(standing)
-        known[standing] = hours
-        return hours
+        if let found = known[standing] { return found }
+        let found = hearers(standing)
+        known[standing] = found
+        return found
     }
 
-    private func unheardHours(_ standing: Standing) -> [String] {
-        var refusing = settings
-        refusing.rules = settings.rules.enumerated().filter { position, rule in
-            switch rule.condition {
-            case .priorities(let priorities): !priorities.contains(standing.priority)
-            case .only: !standing.coveredBy.contains(position)
-            case .unseen, .repeats, .sends: false
-            }
-        }.map(\.element)
-        return WeekHours.texts(commonTo: settings.targets.map { refusing.rules(of: $0).map(\.hours) })
+    private func hearers(_ standing: Standing) -> [Hearer: Week] {
+        var found: [Hearer: Week] = [:]
+        for name in audience.targets.map(\.name) {
+            if name == audience.fallback, standing.priority == .high { found[.anybody] = .always }
+            let own = positions[nil, default: []] + positions[name, default: []]
+            let closed = own.filter { refuses($0, standing) }.map { audience.rules[$0].hours }
+            guard !closed.contains(.always) else { continue }
+            let open = closed.reduce(Week.always) { $0.subtracting($1.week) }
+            guard !open.isEmpty else { continue }
+            found[.receiver(name)] = open
+            found[.anybody] = open.union(found[.anybody] ?? .never)
+        }
+        return found
+    }
+
+    private func refuses(_ position: Int, _ standing: Standing) -> Bool {
+        switch audience.rules[position].condition {
+        case .priorities(let priorities): !priorities.contains(standing.priority)
+        case .only: !standing.coveredBy.contains(position)
+        case .unseen, .repeats, .sends: false
+        }
     }
 }

@@ -1,3 +1,4 @@
+import Plant
 import Telemetry
 
 /// The local times of a week at which a rule is in force: `night`, `sat-sun`, or `mon-fri 08:00-17:00`.
@@ -9,10 +10,9 @@ struct WeekHours: Hashable, Sendable {
     private var to = WeekHours.minutesPerDay
 
     static let always = WeekHours()
-    private static let minutesPerDay = 1_440
+    private static let minutesPerDay = Week.minutesPerDay
     static let minutesPerWeek = 7 * minutesPerDay
     private static let namedHours = ["night": (22 * 60, 6 * 60), "day": (6 * 60, 22 * 60)]
-    private static let dayNames = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
 
     private init() {}
 
@@ -35,7 +35,7 @@ struct WeekHours: Hashable, Sendable {
         var days: Set<Int> = []
         for span in text.lowercased().split(separator: "|", omittingEmptySubsequences: false) {
             let ends = span.split(separator: "-", omittingEmptySubsequences: false).map {
-                dayNames.firstIndex(of: String($0))
+                Week.dayNames.firstIndex(of: String($0))
             }
             guard ends.count <= 2, let first = ends[0], let last = ends[ends.count - 1] else { return nil }
             days.formUnion((0...(last - first + 7) % 7).map { (first + $0) % 7 })
@@ -79,26 +79,9 @@ struct WeekHours: Hashable, Sendable {
     private var starts: [Int] { days.map { ($0 * Self.minutesPerDay + from) % Self.minutesPerWeek } }
     var ends: [Int] { starts.map { ($0 + length) % Self.minutesPerWeek } }
 
-    /// Spells the times that lie in some hours of every list. It cuts them at midnight, and joins days that are alike.
-    static func texts(commonTo lists: [[WeekHours]]) -> [String] {
-        let cuts = Set(lists.joined().flatMap { [$0.from, $0.to] } + [0, minutesPerDay]).sorted()
-        var daysBySpan: [Range<Int>: [String]] = [:]
-        for (day, name) in dayNames.enumerated() {
-            var spans = RangeSet<Int>()
-            for (from, to) in zip(cuts, cuts.dropFirst())
-            where lists.allSatisfy({ $0.contains { $0.contains(day * minutesPerDay + from) } }) {
-                spans.insert(contentsOf: from..<to)
-            }
-            for span in spans.ranges { daysBySpan[span, default: []].append(name) }
-        }
-        return daysBySpan.map { span, days in
-            let hours = "\(text(ofMinute: span.lowerBound))-\(text(ofMinute: span.upperBound))"
-            return days == dayNames ? hours : "\(days.joined(separator: "|")) \(hours)"
-        }.sorted()
-    }
-
-    private static func text(ofMinute minute: Int) -> String {
-        [minute / 60, minute % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
+    var week: Week {
+        let end = Self.minutesPerWeek
+        return Week(starts.flatMap { [$0..<min($0 + length, end), 0..<max(0, $0 + length - end)] })
     }
 
     func overlaps(_ other: WeekHours) -> Bool {

@@ -1,5 +1,6 @@
 // The banner on every page that says why an alarm might reach nobody.
 
+import { alarms } from "../live/alarms.js";
 import { journal } from "../live/journal.js";
 import { names } from "../live/names.js";
 import { reach } from "../live/reach.js";
@@ -44,6 +45,14 @@ function failingText(failing) {
   return ended(t`Receiver ${who} failing, ${waiting} waiting${last_error ? `: ${isolated(cut(last_error))}` : ""}`);
 }
 
+/** @param {Alarm[]} untaken */
+function untakenText(untaken) {
+  const [{ device_id }] = untaken;
+  const sentence = untaken.length > 1 || device_id === "*" ? t`High alarms that no receiver takes: ${count(untaken.length)}.` : t`No receiver takes the high alarm of ${isolated(names.device(device_id))}.`;
+  const isTold = untaken.every(({ deliveries = [] }) => deliveries.some(({ state }) => state === "sent"));
+  return isTold ? `${sentence} ${t("The fallback was told.")}` : sentence;
+}
+
 /**
  * Says what keeps alarms from reaching a person. The text is empty if nothing does, or if that is unknown.
  * @param {{receivers: Receiver[] | null, mutes: Mute[]}} known
@@ -52,7 +61,9 @@ function failingText(failing) {
 export function reachTrouble({ receivers, mutes }) {
   const failing = receivers?.filter(({ state }) => state === "failing") ?? [];
   const work = journal.work.filter(({ from = "", until = "" }) => Date.parse(from) <= Date.now() && Date.now() < Date.parse(until));
+  const untaken = alarms.list.filter((alarm) => alarm.untaken && alarm.state === "open");
   const sentences = [
+    untaken.length > 0 && untakenText(untaken),
     receivers?.length === 0 && t("No receiver is set up: nobody is notified."),
     mutes.length > 0 && mutesText(mutes),
     work.length > 0 && workText(work),

@@ -7,7 +7,7 @@ import { isolated } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { Panel, attempt, copyBox, item } from "./panel.js";
-import { putReceiver, removeReceiver, testReceiver } from "./requests.js";
+import { putReceiver, removeReceiver, setFallback, testReceiver } from "./requests.js";
 
 /** Whoever knows a topic can read its messages, so it must be hard to guess. */
 const newTopic = () => `starling-${[...crypto.getRandomValues(new Uint8Array(10))].map((byte) => byte.toString(16).padStart(2, "0")).join("")}`;
@@ -42,15 +42,28 @@ export class ReceiversSetup {
   }
 
   /** @param {Receiver} receiver */
-  #item({ name, form, state, last_error, rules = [], warnings = [], source }) {
+  #item({ name, form, state, last_error, rules = [], warnings = [], source, fallback }) {
     const facts = [
       element("span.quiet", { text: source === "store" ? form : t`${form}, set by the node's settings` }),
       state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: t`failing: ${last_error}` }) : null,
       ...warnings.map((text) => element("span.setting-more.setting-doubt", { dir: "auto", text: t`The rule ${text}.` })),
       rules.length > 0 ? element("span.setting-more.quiet", { text: t`Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
+      fallback ? element("span.setting-more.quiet", { text: t("Fallback: it gets the high alarms that no receiver takes.") }) : null,
     ];
     const buttons = [button("test", t("Send a test"), () => this.#test(name)), source === "store" ? button("change", t("Change"), () => this.#change(name)) : null];
+    // A receiver without rules takes every alarm, and leaves none to a fallback.
+    if (fallback || reach.receivers?.some((one) => one.rules?.length)) {
+      buttons.push(button("fallback", fallback ? t("End the fallback") : t("Make it the fallback"), () => this.#setFallback(fallback ? null : name)));
+    }
     return item(name, facts, buttons, state === "failing" ? "high" : "none");
+  }
+
+  /** @param {string | null} name */
+  #setFallback(name) {
+    return attempt(async () => {
+      await setFallback(name);
+      await reach.now();
+    });
   }
 
   add() {

@@ -19,6 +19,8 @@ const isKey = (row) => isObject(row) && typeof row.name === "string" && Array.is
 export const putReceiver = (name, body) => json(path("/receivers", name), { method: "PUT", body });
 /** @param {string} name */
 export const removeReceiver = (name) => remove(path("/receivers", name));
+/** @param {string | null} receiver */
+export const setFallback = (receiver) => (receiver === null ? remove("/fallback") : request("/fallback", { method: "PUT", body: { receiver } }));
 /** @param {string} name @returns {Promise<ReceiverTest>} */
 export const testReceiver = (name) => json(`${path("/receivers", name)}/test`, { method: "POST", body: {}, timeout: TEST_MILLISECONDS });
 

@@ -203,8 +203,6 @@ final class PlaceView: NodeService {
         try await node.mutes().filter { $0.scope.device.map { has($0) } ?? true }
     }
 
-    var hearing: any Hearing { node.hearing }
-
     func receivers() async throws(StoreError) -> [ReceiverStatus] {
         try await node.receivers().map { one in
             let trouble = one.queue.trouble.map { _ in "an administrator sees why" }

@@ -22,6 +22,10 @@ extension JSONWriter {
         write(remark: alarm.isShelved(at: now) ? alarm.shelved : nil)
         key("accepted")
         write(remark: alarm.isAccepted ? seen : nil)
+        if alarm.isUntaken {
+            key("untaken")
+            value(true)
+        }
         key("deliveries")
         array(alarm.deliveries) { json, delivery in
             json.object { json in

@@ -116,12 +116,7 @@ extension Handlers {
             throw problem(of: error)
         }
         guard row != nil else { throw Self.unknownDevice }
-        guard isRetired else {
-            throw Problem(
-                kind: .conflict,
-                detail:
-                    "the device was heard a short while ago: switch it off, and retire it once it is shown as silent")
-        }
+        guard isRetired else { throw Self.stillHeard }
         return try await getDevice(call)
     }
 
@@ -147,7 +142,10 @@ extension Handlers {
         return Answer(.noContent)
     }
 
-    private static let unknownDevice = Problem.notFound("unknown device: /devices lists the known ones")
+    static let stillHeard = Problem(
+        kind: .conflict,
+        detail: "the device was heard a short while ago: switch it off, and retire it once it is shown as silent")
+    static let unknownDevice = Problem.notFound("unknown device: /devices lists the known ones")
 
     private static func neverAccepted(_ rejected: RejectedDevice) -> Problem {
         guard rejected.readings > 0 else {

@@ -1,5 +1,6 @@
 import HTTPServer
 import HTTPTypes
+import Plant
 import Ports
 import Telemetry
 
@@ -16,8 +17,8 @@ struct GetProtection {
         // Whether a limit works depends on the whole plant, so a person's places select among the results.
         let view = handlers.node as? PlaceView
         let node = view?.node ?? handlers.node
-        let (protection, devices) = try await survey(node)
-        let gaps = protection.gaps(of: devices) { area.covers(place: $0) && view?.has($0) ?? true }
+        let (protection, inventory) = try await survey(node)
+        let gaps = protection.gaps(in: inventory) { area.covers(place: $0) && view?.has($0) ?? true }
         let names = node.names
         var json = JSONWriter()
         json.object { json in
@@ -30,19 +31,17 @@ struct GetProtection {
     }
 
     /// Without all names and devices, a limit that works would look idle.
-    private func survey(_ node: any NodeService) async throws(Problem) -> (Protection, [LatestDevice]) {
+    private func survey(_ node: any NodeService) async throws(Problem) -> (Protection, Inventory) {
         guard node.names.isKnown else { throw .namesUnread }
-        var all = LatestQuery()
-        all.all = true
-        let latest = await node.latest(all)
-        guard latest.missing.isEmpty else {
+        let inventory = await LossReport.inventory(of: nil, handlers)
+        guard inventory.isWhole else {
             throw .retryLater(
                 .storeUnavailable, "some nodes did not list their devices: retry this request later",
                 seconds: HTTPLimits.retryAfterSeconds)
         }
         do {
-            let (limits, mutes) = try await (node.limits(), node.mutes())
-            return (Protection(limits: limits, mutes: mutes, names: node.names, hearing: node.hearing), latest.devices)
+            let plant = try await handlers.plant.freshPlant()
+            return (Protection(plant, hearing: handlers.settings.hearing(plant)), inventory)
         } catch {
             throw handlers.problem(of: error)
         }
@@ -65,7 +64,7 @@ extension JSONWriter {
             json.member("device_name", device.flatMap { names[$0].name })
             json.member("place", device.map { names[$0].place } ?? limit?.place)
             json.member("limit", limit?.id)
-            if case .nobody(_, _, let hours) = gap { json.member("hours", hours) }
+            if case .nobody(_, _, let hours) = gap { json.member("hours", hours.texts) }
             json.key("fault")
             json.value(gap.isFault)
         }

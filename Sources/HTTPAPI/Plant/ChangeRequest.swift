@@ -6,30 +6,68 @@ import Ports
 import Synchronization
 import Telemetry
 
-/// Wraps every request that changes the plant: it checks the rights for each edit, and stops a dry run before the store.
+/// Wraps every request that changes the plant. It checks the rights for each edit, says what is left unguarded, and stops a
+/// dry run before the store.
 final class ChangeRequest: Sendable {
     private let handlers: Handlers
     private let call: Call
     private let isDryRun: Bool
-    private let isReviewed = Mutex(false)
+    private let acceptsLosses: Bool
+    /// Nil until the review.
+    private let report = Mutex<LossReport?>(nil)
 
     init(_ call: Call, _ handlers: Handlers) throws(Problem) {
-        (self.call, self.handlers, isDryRun) = (call, handlers, try call.query().flag("dry_run"))
+        let query = try call.query()
+        (self.call, self.handlers) = (call, handlers)
+        (isDryRun, acceptsLosses) = (try query.flag("dry_run"), try query.flag("accept_losses"))
     }
 
     func answer(with handler: RouteRow.Handler, _ effect: RouteRow.Effect) async throws -> Answer {
         var answer = Answer(.noContent)
         do {
-            answer = try await PlantReview.$current.withValue({ try await self.review(&$0) }) {
-                try await handler(handlers)(call)
+            if effect == .deletion || effect == .retirement {
+                answer = try await removeDevice(with: handler, effect)
+            } else {
+                answer = try await PlantReview.$current.withValue({ try await self.review(&$0) }) {
+                    try await handler(handlers)(call)
+                }
             }
         } catch {
             // A route of the set-up may look for what a dry run has not made.
-            guard isDryRun, effect == .setup, isReviewed.withLock({ $0 }) else { throw problem(of: error) }
+            guard isDryRun, effect == .setup, report.withLock({ $0 != nil }) else { throw problem(of: error) }
         }
-        guard isDryRun else { return answer }
-        if effect == .plant, case .buffer = answer.body { return answer }
-        return handlers.secret { _ in }
+        let report = report.withLock { $0 } ?? LossReport()
+        if !isDryRun, !report.losses.isEmpty {
+            // The edit stands if this fails, and an alarm then asks for the consent again.
+            _ = try? await handlers.plant.change(by: nil) { $0.settle(report.losses, areAccepted: acceptsLosses) }
+        }
+        switch answer.body {
+        case .buffer where isDryRun && effect == .plant: answer = Answer(headers: answer.headers, body: answer.body)
+        case _ where isDryRun, .empty where prefersBody: answer = handlers.secret { _ in }
+        default: break
+        }
+        report.add(to: &answer, for: handlers.node as? PlaceView)
+        return answer
+    }
+
+    /// RFC 7240.
+    private var prefersBody: Bool {
+        HTTPField.Name("Prefer").flatMap { call.headers[$0] }?.contains("return=representation") ?? false
+    }
+
+    private func removeDevice(with handler: RouteRow.Handler, _ effect: RouteRow.Effect) async throws -> Answer {
+        let (device, node) = (try Handlers.device(of: call), handlers.node)
+        let found = await LossReport(without: device, handlers)
+        report.withLock { $0 = found }
+        guard isDryRun else { return try await handler(handlers)(call) }
+        var query = LatestQuery()
+        query.device = device
+        let (row, heard) = (try await node.device(device), await node.latest(query).devices)
+        guard row != nil || (effect == .deletion && !(heard.isEmpty && node.names[device].isEmpty)) else {
+            throw Handlers.unknownDevice
+        }
+        guard effect == .deletion || heard.allSatisfy(\.isSilent) else { throw Handlers.stillHeard }
+        return Answer(.noContent)
     }
 
     private func review(_ draft: inout PlantDraft) async throws {
@@ -39,7 +77,8 @@ final class ChangeRequest: Sendable {
             throw Problem.otherPlaces
         }
         draft.isDryRun = isDryRun
-        isReviewed.withLock { $0 = true }
+        let found = await LossReport(of: draft, handlers)
+        report.withLock { $0 = found }
     }
 
     private func problem(of error: any Error) -> any Error {

@@ -2,6 +2,7 @@ import Foundation
 import Gate
 import HTTPServer
 import HTTPTypes
+import Plant
 import Ports
 import Setup
 import Telemetry
@@ -86,6 +87,8 @@ extension Handlers {
             json.key("rules")
             json.array(receiver.rules) { $0.value($1) }
             json.member("source", stored == nil ? "settings" : "store")
+            json.key("fallback")
+            json.value(plant.plant.fallback == name)
             guard !(node is PlaceView) else { return }
             if !receiver.doubts.isEmpty { json.member("warnings", receiver.doubts) }
             guard let stored else { return }

@@ -25,6 +25,7 @@ package struct Call: Sendable {
     package var queryText: Substring { RequestTarget(request.target).query }
 
     package func query() throws(Problem) -> Query { try request.query() }
+    package var asksForDryRun: Bool { request.asksForDryRun }
 
     /// The path parameter `-` defers to a name in the query, if present: `/devices/-?device_id=..`. In a path, clients
     /// resolve `.` and `..` even when escaped, and some proxies reject an escaped `/`.

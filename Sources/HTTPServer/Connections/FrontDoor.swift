@@ -150,7 +150,7 @@ package struct FrontDoor: Sendable {
             throw Problem(
                 kind: .methodNotAllowed, detail: "this path allows only \(route.allow)", headers: [.allow: route.allow])
         }
-        if operation.takesReadings { return try await intake.readAndIngest(call) }
+        if operation.takesReadings, !call.request.asksForDryRun { return try await intake.readAndIngest(call) }
         return try await endpoints.answer(call, at: route, by: operation.method)
     }
 

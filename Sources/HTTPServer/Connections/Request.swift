@@ -38,7 +38,13 @@ package struct Request: Sendable {
     var isSmall: Bool { headers.isPlain && headers.contentLength ?? 0 <= HTTPLimits.smallBodyBytesMax }
 
     /// Whether the request posts readings in a body that is small enough to parse on the event loop.
-    var isSmallWrite: Bool { route?.takesReadings == true && method == .post && isSmall && hasBody }
+    var isSmallWrite: Bool { route?.takesReadings == true && method == .post && isSmall && hasBody && !asksForDryRun }
+
+    /// Any value but a clear no counts. Most senders' queries have no underscore, and are not parsed for this.
+    var asksForDryRun: Bool {
+        guard target.utf8.contains(UInt8(ascii: "_")), let query = try? query() else { return false }
+        return (try? query.flag("dry_run")) ?? true
+    }
 
     /// The query may hold a key, so neither it nor `target` may be logged.
     func query() throws(Problem) -> Query { try Query(RequestTarget(target).query) }

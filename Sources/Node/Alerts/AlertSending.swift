@@ -7,8 +7,8 @@ package struct AlertSending: Sendable {
     package var filter: AlertFilter
     package var limits: AlertLimits
     package var poster: any AlertPoster
-    /// The targets of `poster` and their rules, which may change at any time.
-    package var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
+    /// The same as `poster`, if its targets have rules and can change.
+    package var receivers: Receivers?
     package var publicURL: String?
     package var language = Language.english
     package var heartbeat: Heartbeat?
@@ -20,7 +20,6 @@ package struct AlertSending: Sendable {
         self.filter = filter
         self.limits = limits
         self.poster = poster
-        audience = { (poster.targets, []) }
     }
 }
 

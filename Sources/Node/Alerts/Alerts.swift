@@ -35,7 +35,7 @@ actor Alerts {
         var plant: any PlantService
         /// The address that acknowledges the alarm of a message, if the node can make one.
         var link: @Sendable (AlertDelivery) -> String?
-        var audience: @Sendable () -> (targets: [AlertTarget], rules: [AlertRule])
+        var audience: @Sendable () -> Audience
         var storeGuard: StoreGuard?
     }
 
@@ -105,10 +105,8 @@ actor Alerts {
     private func tickAlways() async {
         while (try? await Task.sleep(for: Self.tickPeriod)) != nil {
             follow(isSender: node.isSender())
-            let (targets, rules) = node.audience()
-            step(
-                (targets, rules) == (core.settings.targets, core.settings.rules)
-                    ? .tick : .receivers(targets, rules: rules))
+            let audience = node.audience()
+            step(audience == core.settings.audience ? .tick : .receivers(audience))
         }
     }
 

@@ -20,9 +20,8 @@ extension Node {
     static let incidentsMax = 1_000
 
     var alertSettings: AlertSettings {
-        let (targets, rules) = telling.audience()
-        var alerting = AlertSettings(targets: targets, filter: telling.filter, node: settings.name)
-        (alerting.limits, alerting.rules, alerting.publicURL) = (telling.limits, rules, telling.publicURL)
+        var alerting = AlertSettings(targets: [], node: settings.name)
+        (alerting.limits, alerting.audience, alerting.publicURL) = (telling.limits, audience.present, telling.publicURL)
         (alerting.clock, alerting.language) = (settings.wallClock, telling.language)
         return alerting
     }
@@ -44,7 +43,7 @@ extension Node {
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     plant: plantKeeper, link: { self.link(for: $0) },
-                    audience: telling.audience, storeGuard: storeGuard),
+                    audience: { self.audience.present }, storeGuard: storeGuard),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return

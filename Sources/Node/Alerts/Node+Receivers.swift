@@ -10,8 +10,6 @@ extension Node {
     /// Maximum number of system alarms that are searched for the causes of silences.
     private static let causesMax = 100
 
-    package var hearing: any Hearing { RuleHearing(alertSettings) }
-
     package func receivers() async throws(StoreError) -> [ReceiverStatus] {
         let alerting = alertSettings
         let oldest = clock.instant.advanced(byMicroseconds: -alerting.limits.givenUpAfter)
@@ -45,7 +43,7 @@ extension Node {
             }
             var plan = DeliveryPlan(alarm, conversations: conversations, settings: alerting, names: names, at: now)
             (plan.members, plan.causes, plan.leader) = (alarm.members.map(Set.init), causes, leaders[alarm.id])
-            alarm.deliveries = plan.statuses(mutes: mutes)
+            (alarm.deliveries, alarm.isUntaken) = (plan.statuses(mutes: mutes), plan.isUntaken)
             return alarm
         }
     }

@@ -71,6 +71,7 @@ extension Node {
             group.addTask { await self.warnOfDeletions() }
             group.addTask { await self.judgeUnlogged() }
             group.addTask { await self.watchLosses() }
+            group.addTask { await ProtectionWatch().run(on: self) }
             group.addTask { await self.storeGuard?.run(among: self.peers) }
             group.addTask { await self.beat() }
         }

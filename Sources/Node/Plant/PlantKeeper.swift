@@ -43,6 +43,7 @@ package final class PlantKeeper: PlantService {
 
     package var plant: PlantState { home.present.withLock { $0 } }
     var names: NameCatalogue { home.present.withLock { $0.names } }
+    var hasOlderNodes: Bool { home.hasOlderNodes }
 
     package func freshPlant() async throws(StoreError) -> PlantState {
         if !plant.isKnown { try await book.sync() } else if store.isReachable { try? await book.sync() }

@@ -57,6 +57,8 @@ package struct Alarm: Hashable, Sendable {
 
     package var alert: Alert
     package var acknowledgement: Acknowledgement?
+    /// Whether it is active and high, and rules or filters keep it from all receivers. It is set with `deliveries`.
+    package var isUntaken = false
     package var shelved: Remark?
     package var shelvedUntil: Instant?
     /// The revision. Increases with every operator action, and when the priority or device count rises.

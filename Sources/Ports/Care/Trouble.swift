@@ -5,6 +5,7 @@ package struct Trouble: Hashable, Sendable {
     /// The `what` of a system alarm. Raw values are in the API and the store: never rename.
     package enum Part: String, Sendable, CaseIterable {
         case disk, store, member, broker, receiver, clock, series, certificate, backup, copies, modbus, scoring
+        case protection
     }
 
     /// The part and what it concerns: `member[n1]`, `broker`. Troubles with one key are one alarm, whoever sees them.

@@ -8,8 +8,6 @@ package protocol OperatorService: Sendable {
     /// Adds `usualAtPeak` and `members` to the first alarms and `deliveries` to all, as far as the store answers.
     func detailed(_ alarms: [Alarm]) async -> [Alarm]
 
-    var hearing: any Hearing { get }
-
     func receivers() async throws(StoreError) -> [ReceiverStatus]
 
     /// What the link in a message stands for; nil unless this flock has signed it for a receiver that is still in use.

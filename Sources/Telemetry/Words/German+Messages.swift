@@ -71,6 +71,7 @@ extension Language {
         "clock": "Uhr",
         "series": "Messreihen",
         "scoring": "Bewertung",
+        "protection": "Schutz",
         "certificate": "Zertifikat",
         "backup": "Sicherung",
         "copies": "Kopien",

@@ -150,6 +150,13 @@ extension Language {
             "Aktualisieren Sie alle Knoten oder führen Sie 'starling convert-store --to blocks' aus",
         "Of its {}, too little is history": "Von ihren {} ist zu wenig Verlauf",
         "Raise the limit": "Erhöhen Sie die Grenze",
+        "The limit {} no longer guards {}": "Der Grenzwert {} überwacht {} nicht mehr",
+        "The receiver {} no longer gets all alarms of {}": "Der Empfänger {} erhält nicht mehr alle Alarme von {}",
+        "The fallback no longer gets all alarms of {}": "Der Ersatzempfänger erhält nicht mehr alle Alarme von {}",
+        "In all, {} series have lost a limit or a receiver":
+            "Insgesamt haben {} Messreihen einen Grenzwert oder Empfänger verloren",
+        "Check the places, metrics, limits and receivers, or mark this alarm as seen to accept the loss":
+            "Prüfen Sie Orte, Messgrößen, Grenzwerte und Empfänger, oder markieren Sie diesen Alarm als gesehen, um den Verlust hinzunehmen",
         "Today's backup has failed on node {}": "Die heutige Sicherung ist auf Knoten {} fehlgeschlagen",
         "The earlier ones are kept": "Die früheren bleiben erhalten",
         "Check the folder in --backup-dir and its disk; the node tries again":

@@ -14,7 +14,7 @@ import Telemetry
 /// Builds the HTTP server's configuration: API keys, certificate, allowed origins and limits.
 enum HTTPAssembly {
     struct Door {
-        let settings: HTTPSettings
+        var settings: HTTPSettings
         /// The services that reload files when they change at run time.
         let watches: [any Service]
     }

@@ -50,9 +50,10 @@ enum NodeAssembly {
             incarnation: incarnation, neighbourhood: neighbourhood, scheduling: scheduling, telling: telling,
             logger: logger)
         let setup = SetupAssembly.book(settings, plant: node.plantKeeper, receivers: receivers, broker: inputs.broker)
-        let door = try HTTPAssembly.door(
+        var door = try HTTPAssembly.door(
             settings, setup: setup, modbus: inputs.modbus, store: store, witness: node.storeGuard?.witness,
             logger: logger)
+        door.settings.hearing = node.audience.hearing
         let http = try HTTPAPI(
             node: node, plant: node.plantKeeper, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, node: node, logger: logger)

@@ -10,7 +10,7 @@ import Telemetry
 enum WebhookAssembly {
     static func telling(_ settings: NodeSettings, to receivers: Receivers, version: String) throws -> AlertSending {
         var sending = AlertSending(filter: filter(settings), poster: receivers)
-        sending.audience = { receivers.audience }
+        sending.receivers = receivers
         (sending.publicURL, sending.language) = (settings.publicURL, settings.language)
         sending.heartbeat = try settings.heartbeat.map {
             Heartbeat(

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import HTTPClient
 import Platform
+import Telemetry
 
 /// Sends single HTTP requests to a running node.
 enum NodeClient {
@@ -96,6 +97,7 @@ enum NodeClient {
         try await ask(method, path, of: url, body: json.map { ("application/json", $0) }, seconds: seconds)
     }
 
+    /// Prints what an edit leaves unguarded.
     /// - Parameter advice: What to do if no whole answer comes.
     static func ask(
         _ method: HTTPCall.Method, _ path: String, of url: String, body: Body?, seconds: Int64,
@@ -112,7 +114,12 @@ enum NodeClient {
                     ? "\(url) requires an API key; set \(names)"
                     : "\(url) rejected the key in \(names); use a key that is configured on the node")
         }
-        return answer
+        guard method != .get, let lost = try? JSONDecoder().decode(LostWatches.self, from: Data(answer.body)) else {
+            return answer
+        }
+        for line in lost.lines { StandardError.put("\(line)") }
+        // A deletion has this body only because of the header `Prefer`, which 0.3 ignores.
+        return method == .delete ? (204, []) : answer
     }
 
     private static func ask(
@@ -121,6 +128,7 @@ enum NodeClient {
     ) async throws -> (status: Int, body: [UInt8]) {
         var call = HTTPCall(method, base(url) + path, timeout: .seconds(seconds), answerBytesMax: bytesMax)
         if let key { call.headers.append(("authorization", "Bearer \(key)")) }
+        if method == .delete { call.headers.append(("prefer", "return=representation")) }
         if let sent {
             call.headers.append(("content-type", sent.type))
             call.body = sent.bytes

@@ -1,5 +1,6 @@
 import Alerting
 import Core
+import Plant
 import Ports
 import Telemetry
 import Testing
@@ -21,8 +22,8 @@ import Testing
     private static let cases: [([String], [String])] = [
         (["only device Milk tank"], []), (["only device old"], []), (["only type t"], []), (["only place barn"], []),
         (["only type former"], []),
-        (["only device other"], Protection.allHours), (["only type u"], Protection.allHours),
-        (["a: only place Yard"], []), (["a: only place Yard", "b: only high"], Protection.allHours),
+        (["only device other"], ["00:00-24:00"]), (["only type u"], ["00:00-24:00"]),
+        (["a: only place Yard"], []), (["a: only place Yard", "b: only high"], ["00:00-24:00"]),
         (["night: only high"], ["00:00-06:00", "22:00-24:00"]),
         (["a: day: nothing", "b: night: nothing"], []),
         (["a: sat-sun: nothing", "b: 12-18:30: nothing"], ["sat|sun 12:00-18:30"]),
@@ -54,8 +55,9 @@ import Testing
             bench.wait(3)
             return bench
         }
-        var hearing = RuleHearing(try bench(rules, hour: 0).core.settings)
-        #expect(hearing.unheardHours(of: episode.series, .medium, names: Self.names) == expected)
+        var hearing = RuleHearing(try bench(rules, hour: 0).core.settings.audience)
+        let heard = hearing.hearers(of: episode.series, .medium, names: Self.names)[.anybody]
+        #expect(Week.always.subtracting(heard ?? .never).texts == expected)
         for hour: Int64 in [0, 4, 8, 12, 24] {
             var (real, foretold) = try (bench(rules, hour: hour), bench(expected.map { "\($0): nothing" }, hour: hour))
             #expect(real.deliverAll().isEmpty == foretold.deliverAll().isEmpty, "after \(hour) h")

@@ -7,6 +7,30 @@ import Testing
 extension Serial {
     /// Ends a freezer's watch by ordinary acts, and expects `/protection` and `starling status` to show each.
     @Suite(.tags(.waits), .timeLimit(.minutes(3))) struct ProtectionTests {
+        @Test func aDryRunChangesNothingAndALossWithoutConsentRings() throws {
+            let folder = try TemporaryFolder()
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder, []))
+            @discardableResult
+            func ask(_ method: String, _ path: String, _ body: String = "", status: Int = 200) throws -> String {
+                let answer = try HTTPConnection(port: node.port).ask(
+                    method, path, headers: [("Content-Type", "application/json")], body: Array(body.utf8))
+                try #require(answer.status == status, "\(path): \(answer.text)")
+                return answer.text
+            }
+            let reading = #"{"device_id":"d","metrics":[{"type":"t","value":-20}]}"#
+            try ask("POST", "/data", reading, status: 202)
+            try ask("PATCH", "/devices/d", #"{"place":"Abbey"}"#)
+            try ask("PUT", "/limits/cold", #"{"type":"t","place":"Abbey","high":-15}"#)
+            try node.expect("the device") { try node.get("/devices/d").status == 200 }
+            try ask("POST", "/data?dry_run=true", reading, status: 400)
+            try ask("POST", "/devices/d/relearn?dry_run=true", status: 400)
+            for path in ["/devices/d", "/limits/cold"] {
+                #expect(try ask("DELETE", path + "?dry_run=true").contains(#""loses_total":1"#))
+            }
+            #expect(try ask("PATCH", "/devices/d", #"{"place":"Yard"}"#).contains(#""what":"no_limit","limit":"cold""#))
+            try node.expect("the alarm") { try node.get("/alarms").text.contains("cold no longer guards") }
+        }
+
         @Test func eachLostWatchIsShownUntilItIsMended() throws {
             let folder = try TemporaryFolder()
             let flags = ["--webhook", "http://127.0.0.1:9/", "--webhook-rules", "only place Abbey/Cellar"]

@@ -26,7 +26,7 @@ import Testing
                 for await _ in examined {}
                 return 700
             }, subscribe: { _ in }, plant: BareNode(store.plant), link: { _ in nil },
-            audience: { ([], []) })
+            audience: { Audience() })
         let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let alerts = Alerts(settings: settings, poster: NodeTests.Receiver(), node: node, seed: 1, logger: logger)
         try await withThrowingDiscardingTaskGroup { group in

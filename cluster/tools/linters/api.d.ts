@@ -107,6 +107,7 @@ interface Receiver {
   state: "ok" | "failing";
   source?: "settings" | "store";
   own_rules?: string[];
+  fallback?: boolean;
   warnings?: string[];
   waiting: number;
   last_error: string | null;
@@ -162,6 +163,7 @@ interface Alarm extends SeriesNames {
   finding?: Finding;
   limit_since?: string | null;
   deliveries?: Delivery[];
+  untaken?: boolean;
   peak: string;
   times: number;
   value: number | null;

@@ -38,6 +38,7 @@ export const terms = {
   "receiver": "Empfänger",
   "clock": "Uhr",
   "scoring": "Bewertung",
+  "protection": "Schutz",
   "certificate": "Zertifikat",
   "backup": "Sicherung",
   "copies": "Kopien",

@@ -38,12 +38,10 @@ package final class Receivers: AlertPoster, ReceiverControl {
         fixedPoster = fixed.urls.isEmpty ? NoOpAlertPoster() : makePoster(fixed.urls)
     }
 
-    /// The targets and their rules, as of one moment.
-    package var audience: (targets: [AlertTarget], rules: [AlertRule]) {
-        stored.withLock { (fixedPoster.targets + $0.targets, fixed.rules + $0.rules) }
-    }
+    var ofFlags: Audience { Audience(targets: fixedPoster.targets, rules: fixed.rules) }
+    var ofStore: Audience { stored.withLock { Audience(targets: $0.targets, rules: $0.rules) } }
 
-    package var targets: [AlertTarget] { audience.targets }
+    package var targets: [AlertTarget] { fixedPoster.targets + stored.withLock { $0.targets } }
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
         await (stored.withLock { $0.posters[delivery.key.target] } ?? fixedPoster).post(delivery, at: time)

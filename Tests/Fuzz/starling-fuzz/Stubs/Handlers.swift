@@ -12,6 +12,7 @@
     subscript(dynamicMember name: String) -> (Call) async throws -> Answer { Handlers[dynamicMember: name](handlers) }
 }
 
+typealias FallbackRoutes = OwnRoutes
 typealias GetProtection = OwnRoutes
 typealias ChangeRoutes = OwnRoutes
 typealias LimitReach = OwnRoutes

@@ -1,0 +1,43 @@
+package import Plant
+package import Ports
+import Telemetry
+
+/// All that decides who gets which alarm. It can change while a node runs.
+package struct Audience: Hashable, Sendable {
+    package var targets: [AlertTarget]
+    package var rules: [AlertRule]
+    package var filter: AlertFilter
+    /// The name of the receiver that gets the high alarms which no rules admit.
+    package var fallback: String?
+
+    package init(targets: [AlertTarget] = [], rules: [AlertRule] = [], filter: AlertFilter = AlertFilter()) {
+        (self.targets, self.rules, self.filter) = (targets, rules, filter)
+    }
+
+    /// What a node's flags mean in a plant: their places have today's paths, and the plant names the fallback.
+    package func following(_ plant: PlantState) -> Audience {
+        var new = self
+        new.fallback = plant.fallback
+        guard !filter.places.isEmpty || rules.contains(where: { $0.selector?.places != nil }),
+            let places = PlaceTree(ifMovedIn: plant)
+        else { return new }
+        let names = Set(targets.map(\.name))
+        new.filter.places = filter.places.map { Place(places.today($0.text)) }
+        new.rules = rules.map {
+            AlertRule(PlaceTree.rule($0.description, withPaths: places.today), receivers: names) ?? $0
+        }
+        return new
+    }
+
+    /// With the receivers of the plant, which may be a draft's. They have no addresses, and so serve only to foretell.
+    package func adding(receiversOf plant: PlantState, where isUsable: (Fact) -> Bool = { _ in true }) -> Audience {
+        var new = self
+        for fact in plant.facts.all(of: SetupKind.receiver.rawValue).sorted(by: { $0.key < $1.key }) {
+            let name = fact.key.subject
+            guard !fact.value.isRemoved, !targets.contains(where: { $0.name == name }), isUsable(fact) else { continue }
+            new.targets.append(AlertTarget(id: "", label: "", name: name))
+            new.rules += fact.value.list("rule").compactMap { AlertRule("\(name): \($0)", receivers: [name]) }
+        }
+        return new
+    }
+}

@@ -1,0 +1,80 @@
+import HTTPServer
+import NIOCore
+import Plant
+import Ports
+import Telemetry
+
+/// What a request leaves unguarded, and its members in the answer.
+struct LossReport: Sendable {
+    private static let listedMax = 1_000
+    /// For more devices than these, one list of all costs less than a question for each.
+    private static let askedSinglyMax = 32
+
+    private(set) var losses: [Loss] = []
+    /// From before the change.
+    private var names = NameCatalogue()
+    private var isWhole = true
+
+    init() {}
+
+    init(of draft: PlantDraft, _ handlers: Handlers) async {
+        var search = DraftLosses(draft, hearing: handlers.settings.hearing)
+        let inventory = await Self.inventory(of: search.devices, handlers)
+        (losses, names, isWhole) = (search.find(in: inventory), draft.before.names, inventory.isWhole)
+    }
+
+    init(without device: DeviceID, _ handlers: Handlers) async {
+        let plant = handlers.plant.plant
+        let inventory = await Self.inventory(of: plant.limitIndex.isEmpty ? [] : [device], handlers)
+        losses = Protection(plant, hearing: handlers.settings.hearing(plant)).losses(without: inventory)
+        (names, isWhole) = (plant.names, inventory.isWhole)
+    }
+
+    /// It has at least these devices, whatever the caller's places are.
+    /// - Parameter devices: nil for all.
+    static func inventory(of devices: Set<DeviceID>?, _ handlers: Handlers) async -> Inventory {
+        let node = (handlers.node as? PlaceView)?.node ?? handlers.node
+        var asked: [DeviceID?] = [nil]
+        if let devices, devices.count <= askedSinglyMax { asked = Array(devices) }
+        return await withTaskGroup(of: LatestAnswer.self) { group in
+            for device in asked {
+                var query = LatestQuery()
+                (query.all, query.device) = (true, device)
+                group.addTask { [query] in await node.latest(query) }
+            }
+            return Inventory(await group.reduce(into: []) { $0.append($1) })
+        }
+    }
+
+    /// Adds the members to a body that is a JSON object.
+    func add(to answer: inout Answer, for view: PlaceView?) {
+        guard case .buffer(var body) = answer.body, body.readableBytesView.last == UInt8(ascii: "}") else { return }
+        let own = losses.filter { view?.has(names.places[$0.origin.device]) ?? true }
+        let cuts = own.flatMap { loss in loss.cuts.map { (series: loss.origin, cut: $0) } }
+        let members = JSONWriter.object { json in
+            json.key("loses")
+            json.array(cuts.prefix(Self.listedMax)) { write($1.cut, of: $1.series, to: &$0) }
+            json.key("loses_total")
+            json.value(cuts.count)
+            guard !isWhole else { return }
+            json.key("loses_partial")
+            json.value(true)
+        }
+        body.moveWriterIndex(to: body.writerIndex - 1)
+        if body.readableBytes > 1 { body.writeString(",") }
+        body.writeBytes(members.dropFirst())
+        answer.body = .buffer(body)
+    }
+
+    private func write(_ cut: Loss.Cut, of series: Series, to json: inout JSONWriter) {
+        json.object { json in
+            json.member("device_id", series.device.text)
+            json.member("type", series.metric.text)
+            json.member("what", cut.what.rawValue)
+            json.member("device_name", names[series.device].name)
+            json.member("limit", cut.limit)
+            json.member("receiver", cut.receiver)
+            if let hours = cut.hours { json.member("hours", hours.texts) }
+        }
+    }
+}

@@ -1,0 +1,43 @@
+import Alerting
+package import Plant
+import Ports
+import Synchronization
+
+/// Joins what a node's flags and the plant say about who gets which alarm.
+package final class NodeAudience: Sendable {
+    private let telling: AlertSending
+    private let plant: any PlantService
+    /// Following moved places costs as much as there are places, and the sender asks several times a second.
+    private let followed = Mutex<(digest: Int64, flags: Audience)?>(nil)
+    private let foretold = Mutex<(digest: Int64, inUse: Set<String>, hearing: RuleHearing)?>(nil)
+
+    init(_ telling: AlertSending, plant: any PlantService) { (self.telling, self.plant) = (telling, plant) }
+
+    var present: Audience {
+        var all = flags(in: plant.plant)
+        let stored = telling.receivers?.ofStore ?? Audience()
+        all.targets += stored.targets
+        all.rules += stored.rules
+        return all
+    }
+
+    /// Whom alarms would reach in a plant. A stored receiver that this node cannot use hears nothing.
+    package func hearing(in state: PlantState) -> any Hearing {
+        let (digest, inUse) = (state.facts.digest, Set(telling.poster.targets.map(\.name)))
+        if let known = foretold.withLock({ $0 }), known.digest == digest, known.inUse == inUse { return known.hearing }
+        let facts = plant.plant.facts
+        let hearing = RuleHearing(
+            flags(in: state).adding(receiversOf: state) { inUse.contains($0.key.subject) || facts[$0.key] != $0 })
+        foretold.withLock { $0 = (digest, inUse, hearing) }
+        return hearing
+    }
+
+    private func flags(in state: PlantState) -> Audience {
+        if let known = followed.withLock({ $0 }), known.digest == state.facts.digest { return known.flags }
+        var flags = telling.receivers?.ofFlags ?? Audience(targets: telling.poster.targets)
+        flags.filter = telling.filter
+        flags = flags.following(state)
+        followed.withLock { $0 = (state.facts.digest, flags) }
+        return flags
+    }
+}

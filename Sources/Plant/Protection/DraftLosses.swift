@@ -1,0 +1,89 @@
+import Ports
+package import Telemetry
+
+/// Finds what a draft leaves unguarded. It looks only at the series that the edits can concern.
+package struct DraftLosses: Sendable {
+    private var before: Protection
+    private var after: Protection
+    private let edited: Set<FactKey>
+    /// The devices whose series `find` needs; nil for all.
+    package private(set) var devices: Set<DeviceID>? = []
+
+    package init(_ draft: PlantDraft, hearing: (PlantState) -> any Hearing) {
+        before = Protection(draft.before, hearing: hearing(draft.before))
+        after = Protection(draft.plant, hearing: hearing(draft.plant))
+        edited = Set(draft.keys)
+        guard !draft.before.limitIndex.isEmpty else { return }
+        if before.hearing.revision != after.hearing.revision { devices = nil }
+        for key in edited where devices != nil {
+            if let named = devices(of: key)?.flatMap(relatives) { devices?.formUnion(named) } else { devices = nil }
+        }
+    }
+
+    private func devices(of key: FactKey) -> [DeviceID]? {
+        switch key.kind {
+        case NameEntry.kind:
+            if case .roleRule = NameField(metric: key.metric, field: key.field) { return nil }
+            return [DeviceID(unchecked: key.subject)]
+        case AlarmLimit.kind:
+            guard let old = before.plant.limit(key.subject) else { return [] }
+            if let device = old.device { return [device] }
+            guard let place = old.place.map(Place.init), place != .whole else { return nil }
+            return before.plant.names.places.filter { place.contains($0.value) }.map(\.key)
+        case Mute.kind:
+            guard let mute = after.plant.mutes[key], mute.until == nil else { return [] }
+            return mute.scope.device.map { [$0] }
+        case FittingRecord.kind: return [DeviceID(unchecked: key.subject)]
+        case Work.kind, MovedPlace.kind, Fallback.kind: return []
+        default: return SetupKind(rawValue: key.kind) == nil ? nil : []
+        }
+    }
+
+    /// The device, and those that it replaces or is replaced by.
+    private func relatives(of device: DeviceID) -> [DeviceID] {
+        [device] + [before, after].flatMap { $0.replacements.relatives(of: device) }
+    }
+
+    package mutating func find(in inventory: Inventory) -> [Loss] {
+        var losses: [Loss] = []
+        let mutes =
+            edited.contains { $0.kind == Mute.kind }
+            ? (old: EndlessMutes(before.plant), new: EndlessMutes(after.plant)) : nil
+        for device in devices?.sorted() ?? inventory.devices.keys.sorted() {
+            for series in before.series(of: device, in: inventory) {
+                let former = before.cover(of: series)
+                guard !former.isEmpty else { continue }
+                var loss = after.loss(of: former, by: series, in: inventory)
+                // The old sensor may still guard, but it is known already that the new one will not.
+                if loss.isUnfed, before.heir(of: series) != after.heir(of: series) { loss.cover = former }
+                loss.intended = intended(of: loss)
+                if let mutes, mutes.new.cover(series), !mutes.old.cover(series) {
+                    let muted = former.filter { $0.hearer != .page }.subtracting(loss.cover)
+                    (loss.cover, loss.intended) = (loss.cover.union(muted), loss.intended.union(muted))
+                }
+                if !loss.cover.isEmpty { losses.append(loss) }
+            }
+        }
+        return losses
+    }
+
+    private func intended(of loss: Loss) -> Cover {
+        guard !loss.cover.isEmpty else { return loss.cover }
+        let series = loss.origin
+        // A replacement may edit limits, but its purpose is to keep them.
+        guard before.heir(of: series) == after.heir(of: series) else { return Cover() }
+        let isUnfitted =
+            before.replacements.hasPredecessor(series.device) && !after.replacements.hasPredecessor(series.device)
+        if isUnfitted || after.plant.names.roles.chosenRole(of: series) == .dropped { return loss.cover }
+        func isEdited(_ hearer: Hearer) -> Bool {
+            switch hearer {
+            case .page: false
+            case .receiver(let name): edited.contains(FactKey(SetupKind.receiver.rawValue, name))
+            case .anybody:
+                edited.contains(Fallback.key) || before.plant.fallback.map { isEdited(.receiver($0)) } == true
+                    || loss.cover.hours.keys.contains { $0.hearer != .anybody && isEdited($0.hearer) }
+            }
+        }
+        return loss.cover.filter { edited.contains(FactKey(AlarmLimit.kind, $0.limit)) || isEdited($0.hearer) }
+    }
+}

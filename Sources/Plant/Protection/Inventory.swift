@@ -1,0 +1,25 @@
+package import Ports
+package import Telemetry
+
+/// The series that have reported, and are neither deleted nor retired.
+package struct Inventory: Sendable {
+    private(set) var devices: [DeviceID: (metrics: [Metric], lastHeard: Instant)] = [:]
+    /// False if neither their node nor the store has listed some devices.
+    package private(set) var isWhole: Bool
+
+    package init(isWhole: Bool = true) { self.isWhole = isWhole }
+
+    package init(_ answers: [LatestAnswer]) {
+        isWhole = answers.allSatisfy(\.missing.isEmpty)
+        for one in answers.flatMap(\.devices) { add(one.device, one.metrics.map(\.metric), lastHeard: one.time) }
+    }
+
+    package mutating func add(_ device: DeviceID, _ metrics: [Metric], lastHeard: Instant) {
+        devices[device] = (metrics, lastHeard)
+    }
+
+    func has(_ series: Series) -> Bool { devices[series.device]?.metrics.contains(series.metric) ?? false }
+
+    /// Whether the device reports, but not this metric.
+    func misses(_ series: Series) -> Bool { devices[series.device] != nil && !has(series) }
+}

@@ -1,0 +1,64 @@
+package import Telemetry
+
+/// The watches that one series loses.
+package struct Loss: Sendable {
+    /// One thing that is cut off, as people are told.
+    package struct Cut: Hashable, Sendable {
+        /// Raw values are in the API.
+        package enum What: String, Sendable {
+            case noLimit = "no_limit"
+            case idleLimit = "idle_limit"
+            case nobody
+        }
+
+        package let what: What
+        package let limit: String
+        package var receiver: String?
+        package var hours: Week?
+    }
+
+    /// The series that had the watches.
+    package let origin: Series
+    /// The same, or its replacement.
+    package internal(set) var series: Series
+    var cover: Cover
+    /// Whether the series gets no readings, so that its limits have nothing to judge.
+    let isUnfed: Bool
+    /// The part of `cover` whose end is the very purpose of the act.
+    var intended = Cover()
+
+    init(_ series: Series, _ cover: Cover, isUnfed: Bool) {
+        (origin, self.series, self.cover, self.isUnfed) = (series, series, cover, isUnfed)
+    }
+
+    /// A lost limit stands for its receivers too.
+    package var cuts: [Cut] {
+        var (cuts, gone, named) = ([Cut](), Set<String>(), Set<String>())
+        for watch in cover.hours.keys.sorted() where !gone.contains(watch.limit) {
+            var cut = Cut(what: .nobody, limit: watch.limit, hours: cover.hours[watch])
+            switch watch.hearer {
+            case .page:
+                cut = Cut(what: isUnfed ? .idleLimit : .noLimit, limit: watch.limit)
+                gone.insert(watch.limit)
+            case .receiver(let name):
+                cut.receiver = name
+                named.insert(watch.limit)
+            case .anybody: if named.contains(watch.limit) { continue }
+            }
+            if cut != cuts.last { cuts.append(cut) }
+        }
+        return cuts
+    }
+}
+
+extension Protection {
+    /// What goes with these devices when a person deletes or retires them.
+    package func losses(without inventory: Inventory) -> [Loss] {
+        var protection = self
+        return inventory.devices.keys.sorted().flatMap { series(of: $0, in: inventory) }.compactMap { series in
+            var loss = Loss(series, protection.cover(of: series), isUnfed: true)
+            loss.intended = loss.cover
+            return loss.cover.isEmpty ? nil : loss
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package import Ports
+package import Telemetry
+
+/// Compares the record of what was watched with what is watched now, whatever has caused the difference
+/// (docs/develop/decisions/0066). Its driver calls `look` about once a second, and `save` while it `hasUnsaved`.
+package struct LossWatch: Sendable {
+    /// What can concern any device.
+    private struct Basis: Equatable {
+        let roles: [RoleRule]
+        var limits: LimitIndex
+        let hearing: Int
+        let replacements: Replacements
+    }
+
+    /// How many devices one look compares, and one change saves, rounded up to whole pages.
+    private static let devicesPerLook = 20_000
+    private static let devicesPerSave = 2_000
+    /// The looks between two inventories: the least, the devices that add one, and the most while a watch is lost.
+    private static let inventoryLooks = (least: 2, devicesPerMore: 200, whileLost: 20)
+
+    private var inventory = Inventory(isWhole: false)
+    private var devices: [FactKey: [DeviceID]] = [:]
+    /// The versions of the pages that are older than a whole inventory. Only of these does it show that a series is gone.
+    private var listed: [FactKey: Int64] = [:]
+    private var looksUntilInventory = 0
+    private var names = NameCatalogue()
+    private var basis: Basis?
+    private var digest: Int64?
+    private var versions: [FactKey: Int64] = [:]
+    /// The pages that are to be compared, the most urgent last.
+    private var due: [FactKey] = []
+    private var unsaved: Set<FactKey> = []
+    private var alarms = LossAlarms()
+    /// Whether a save has compared pages since `troubles` was made.
+    private var isOutdated = false
+    package private(set) var troubles: [Trouble] = []
+
+    package init() {}
+
+    package var hasUnsaved: Bool { !unsaved.isEmpty }
+
+    /// An inventory costs as much as there are devices, so a large plant takes it seldom, or for a reason.
+    package func needsInventory(for plant: PlantState) -> Bool {
+        guard !plant.limitIndex.isEmpty else { return false }
+        return looksUntilInventory <= 0 || basis?.replacements != Replacements(plant)
+    }
+
+    /// - Parameter plant: As it was before the nodes were asked.
+    package mutating func take(_ new: Inventory, listedAfter plant: PlantState) {
+        let (old, replacements) = (exchange(&inventory, with: new).devices, Replacements(plant))
+        var changed = old.keys.filter { new.devices[$0] == nil }
+        for (device, (metrics, time)) in new.devices {
+            let wasOut = old[device].map { replacements.isTakenOut(device, lastHeard: $0.lastHeard) }
+            if metrics != old[device]?.metrics || wasOut != replacements.isTakenOut(device, lastHeard: time) {
+                changed.append(device)
+            }
+        }
+        queue(changed, replacements)
+        let pages = new.isWhole ? plant.facts.all(of: WatchPage.kind) : []
+        queue(Set(pages.filter { listed[$0.key] != $0.version }.map(\.key)))
+        listed = Dictionary(pages.map { ($0.key, $0.version) }) { $1 }
+        devices = Dictionary(grouping: new.devices.keys, by: WatchPage.key(of:))
+        looksUntilInventory = Self.inventoryLooks.least + new.devices.count / Self.inventoryLooks.devicesPerMore
+    }
+
+    /// - Parameter seen: The keys of the troubles whose alarms a person has marked as seen.
+    /// - Returns: How many pages it has compared.
+    @discardableResult
+    package mutating func look(at protection: Protection, seen: Set<Metric>, time: Instant) -> Int {
+        var protection = protection
+        plan(protection, urgent: alarms.accept(seen))
+        var (devicesCount, pagesCount) = (0, 0)
+        while devicesCount < Self.devicesPerLook, let key = due.popLast() {
+            if revise(key, &protection, time) != nil { unsaved.insert(key) }
+            (devicesCount, pagesCount) = (devicesCount + (devices[key]?.count ?? 1), pagesCount + 1)
+        }
+        let known = Set(troubles.map(\.key))
+        if exchange(&isOutdated, with: false) || pagesCount > 0 { troubles = alarms.troubles(in: protection.plant) }
+        looksUntilInventory -= 1
+        if !troubles.isEmpty || !inventory.isWhole {
+            // A new loss may be that of a device which was deleted since the inventory.
+            let isNew = !known.isSuperset(of: troubles.map(\.key))
+            looksUntilInventory = min(looksUntilInventory, isNew ? 0 : Self.inventoryLooks.whileLost)
+        }
+        return pagesCount
+    }
+
+    /// Compares some pages again, because a person may have accepted a loss since the look, and writes them.
+    /// - Returns: The watch to go on with once the draft is stored.
+    package func save(into draft: inout PlantDraft, hearing: any Hearing) -> LossWatch {
+        var (next, protection, count) = (self, Protection(draft.plant, hearing: hearing), 0)
+        for key in unsaved.sorted() where count < Self.devicesPerSave {
+            if let page = next.revise(key, &protection, draft.time) { draft.set(page) }
+            next.unsaved.remove(key)
+            next.versions[key] = draft.plant.facts[key]?.version
+            count += devices[key]?.count ?? 1
+        }
+        next.isOutdated = true
+        return next
+    }
+
+    private mutating func plan(_ protection: Protection, urgent: [FactKey]) {
+        let plant = protection.plant
+        var urgent = Set(urgent)
+        if exchange(&digest, with: plant.facts.digest) != plant.facts.digest {
+            for fact in plant.facts.all(of: WatchPage.kind)
+            where versions.updateValue(fact.version, forKey: fact.key) != fact.version { urgent.insert(fact.key) }
+        }
+        let old = exchange(&names, with: plant.names)
+        var new = Basis(
+            roles: names.roles.rules, limits: plant.limitIndex, hearing: protection.hearing.revision,
+            replacements: protection.replacements)
+        new.limits.places = DeviceMap()
+        if exchange(&basis, with: new) != new {
+            queue(Set(devices.keys).union(versions.keys))
+        } else if old.digest != names.digest, !new.limits.isEmpty {
+            let changed =
+                names.devices.filter { old.devices[$0.key] != $0.value }
+                + old.devices.filter { names.devices[$0.key] == nil }
+            queue(changed.map(\.key), new.replacements)
+        }
+        if !urgent.isEmpty { due = due.filter { !urgent.contains($0) } + urgent }
+    }
+
+    private mutating func queue(_ changed: [DeviceID], _ replacements: Replacements) {
+        queue(Set((changed + changed.flatMap(replacements.relatives)).map(WatchPage.key(of:))))
+    }
+
+    private mutating func queue(_ pages: Set<FactKey>) { due = pages.subtracting(due) + due }
+
+    /// Notes the losses of a page.
+    /// - Returns: The page as it should be; nil if it is.
+    private mutating func revise(_ key: FactKey, _ protection: inout Protection, _ time: Instant) -> WatchPage? {
+        let plant = protection.plant
+        let old = WatchPage(key, plant[key])
+        var (new, found) = (WatchPage(key, .removed), [Series: LossAlarms.Noted]())
+        for series in (devices[key] ?? []).flatMap({ protection.series(of: $0, in: inventory) }) {
+            let cover = protection.cover(of: series)
+            if !cover.isEmpty { new.entries[series] = WatchPage.Entry(cover: cover) }
+        }
+        for (series, entry) in old.entries where entry != new.entries[series] {
+            let heir = protection.heir(of: series)
+            let isThere = inventory.has(series) || (heir != series && inventory.devices[heir.device] != nil)
+            guard isThere || listed[key] != plant.facts[key]?.version else { continue }
+            // Only a person drops a series or removes a limit.
+            guard plant.names.roles.chosenRole(of: heir) != .dropped else { continue }
+            var kept = WatchPage.Entry(cover: entry.cover.filter { plant.limit($0.limit) != nil })
+            var loss = protection.loss(of: kept.cover, by: series, in: inventory)
+            if !isThere, heir != series, entry.lostAt != nil { loss.cover = kept.cover }
+            // A replacement that reports has an entry of its own.
+            if inventory.has(heir) { kept.cover = loss.cover }
+            if !loss.cover.isEmpty {
+                kept.lostAt = alarms.start(of: series, on: key, stored: entry.lostAt, now: time)
+                if let at = kept.lostAt {
+                    found[series] = (loss, at)
+                } else {
+                    kept.cover = kept.cover.subtracting(loss.cover)
+                }
+            }
+            kept.cover = kept.cover.union(new.entries[series]?.cover ?? Cover())
+            if !kept.cover.isEmpty { new.entries[series] = kept }
+        }
+        alarms.note(found, on: key)
+        return new == old ? nil : new
+    }
+}

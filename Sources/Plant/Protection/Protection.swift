@@ -1,0 +1,129 @@
+import Ports
+package import Telemetry
+
+/// Says which limits guard a series, and whom their alarms reach (docs/develop/decisions/0066).
+package struct Protection: Sendable {
+    package enum Gap: Hashable, Sendable {
+        /// The most urgent limit of the series reaches no receiver in these hours.
+        case nobody(Series, AlarmLimit, hours: Week)
+        case idleLimit(AlarmLimit)
+        case noLimit(Series)
+    }
+
+    let plant: PlantState
+    let replacements: Replacements
+    private(set) var hearing: any Hearing
+
+    package init(_ plant: PlantState, hearing: any Hearing) {
+        (self.plant, self.hearing, replacements) = (plant, hearing, Replacements(plant))
+    }
+
+    /// - Parameters:
+    ///   - inventory: Of all places.
+    ///   - isWanted: Selects the gaps by their place.
+    /// - Returns: The gravest gaps first.
+    package func gaps(in inventory: Inventory, where isWanted: (Place?) -> Bool) -> [Gap] {
+        var (hearing, working, gaps) = (hearing, Set<String>(), [Gap]())
+        let (names, mutes) = (plant.names, EndlessMutes(plant))
+        for device in inventory.devices.keys.sorted() {
+            let isListed = !device.isOfDemo && isWanted(names.places[device])
+            for series in series(of: device, in: inventory) where !isDropped(series) {
+                let own = plant.limitIndex.limits(of: series).filter { !bounds(of: $0, on: series).isEmpty }
+                working.formUnion(own.map(\.id))
+                guard isListed else { continue }
+                guard let limit = own.first else {
+                    gaps.append(.noLimit(series))
+                    continue
+                }
+                let heard =
+                    mutes.cover(series) ? nil : hearing.hearers(of: series, limit.priority, names: names)[.anybody]
+                if heard != .always { gaps.append(.nobody(series, limit, hours: .always.subtracting(heard ?? .never))) }
+            }
+        }
+        gaps += plant.limits.filter { !working.contains($0.id) && isWanted($0.home(in: names)) }.map(Gap.idleLimit)
+        return Dictionary(grouping: gaps, by: \.rank).sorted { $0.key < $1.key }.flatMap(\.value)
+    }
+
+    /// Mutes do not count here, so that what a series loses while it is muted is noticed too.
+    mutating func cover(of series: Series) -> Cover {
+        var cover = Cover()
+        for limit in plant.limitIndex.limits(of: series) where !isDropped(series) && !series.device.isOfDemo {
+            var hearers = hearing.hearers(of: series, limit.priority, names: plant.names)
+            hearers[.page] = .always
+            for bound in bounds(of: limit, on: series) {
+                for (hearer, hours) in hearers {
+                    cover.hours[Watch(limit: limit.id, bound: bound, hearer: hearer)] = hours
+                }
+            }
+        }
+        return cover
+    }
+
+    /// What neither the series nor its replacement has of a former cover.
+    mutating func loss(of former: Cover, by series: Series, in inventory: Inventory) -> Loss {
+        let heir = heir(of: series)
+        guard heir != series else {
+            return Loss(series, former.subtracting(cover(of: series)), isUnfed: isDropped(series))
+        }
+        var left = inventory.misses(heir) ? Cover() : cover(of: heir)
+        if self.series(of: series.device, in: inventory).contains(series) { left = left.union(cover(of: series)) }
+        var loss = Loss(series, former.subtracting(left), isUnfed: inventory.misses(heir))
+        if inventory.devices[heir.device] != nil { loss.series = heir }
+        return loss
+    }
+
+    /// A sensor that was taken out has none.
+    func series(of device: DeviceID, in inventory: Inventory) -> [Series] {
+        guard let (metrics, time) = inventory.devices[device], !replacements.isTakenOut(device, lastHeard: time) else {
+            return []
+        }
+        return metrics.map { Series(device: device, metric: $0) }
+    }
+
+    func heir(of series: Series) -> Series { replacements.heir(of: series) }
+
+    private func isDropped(_ series: Series) -> Bool { plant.names.roles.role(of: series) == .dropped }
+
+    /// Those that a valid reading can break.
+    private func bounds(of limit: AlarmLimit, on series: Series) -> [Watch.Bound] {
+        let valid = plant.names.roles.validRange(of: series)
+        var bounds: [Watch.Bound] = limit.states.isEmpty ? [] : [.states]
+        if let low = limit.low, low > valid?.low ?? -.infinity { bounds.append(.low) }
+        if let high = limit.high, high < valid?.high ?? .infinity { bounds.append(.high) }
+        return bounds
+    }
+}
+
+/// A mute with an end lifts itself, and so is neither a gap nor a loss.
+struct EndlessMutes {
+    private var index = SelectorIndex<Mute.Scope>()
+
+    init(_ plant: PlantState) {
+        for mute in plant.mutes(at: .distantFuture) { index.add(mute.scope, for: mute.scope.selector) }
+    }
+
+    func cover(_ series: Series) -> Bool {
+        var isCovered = false
+        index.forEach(covering: series.metric, of: .init(series.device)) { _ in isCovered = true }
+        return isCovered
+    }
+}
+
+extension Protection.Gap {
+    /// Whether somebody asked for a watch that can never ring. Quiet hours, and low alarms that stay on the page, are choices.
+    package var isFault: Bool {
+        switch self {
+        case .nobody(_, let limit, let hours): limit.priority > .low && hours == .always
+        case .idleLimit: true
+        case .noLimit: false
+        }
+    }
+
+    fileprivate var rank: Int {
+        switch self {
+        case .idleLimit: 0
+        case .nobody: isFault ? 1 : 2
+        case .noLimit: 3
+        }
+    }
+}

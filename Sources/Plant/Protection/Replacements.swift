@@ -1,0 +1,27 @@
+import Ports
+import Telemetry
+
+/// All that protection knows of replaced sensors.
+struct Replacements: Equatable, Sendable {
+    private let fittings: Fittings
+
+    init(_ plant: PlantState) { fittings = plant.names.fittings }
+
+    /// The series that should continue this one, even if the new sensor has no such metric; else this one.
+    func heir(of series: Series) -> Series {
+        fittings.onward(from: fittings.exit(of: series.device)).reduce(series) {
+            Series(device: $1.new, metric: $1.matches[old: $0.metric].new ?? $0.metric)
+        }
+    }
+
+    func isTakenOut(_ device: DeviceID, lastHeard: Instant) -> Bool {
+        fittings.isTakenOut(device, lastHeard: lastHeard)
+    }
+
+    func hasPredecessor(_ device: DeviceID) -> Bool { !fittings.lineage(of: device).isEmpty }
+
+    /// The sensors that the device replaces, or is replaced by.
+    func relatives(of device: DeviceID) -> [DeviceID] {
+        fittings.ancestry(of: device) + fittings[device].flatMap { fittings.onward(from: $0).map(\.new) }
+    }
+}

@@ -1,0 +1,33 @@
+/// What a node says that an edit leaves unguarded.
+struct LostWatches: Decodable {
+    struct Cut: Decodable {
+        let device_id: String
+        let device_name: String?
+        let type: String
+        let what: String
+        let limit: String
+        let receiver: String?
+        let hours: [String]?
+    }
+
+    private static let shownMax = 20
+
+    let loses: [Cut]
+    let loses_total: Int
+    let loses_partial: Bool?
+
+    var lines: [String] {
+        var lines = loses.prefix(Self.shownMax).map { cut in
+            let series = "\(cut.type) of \(cut.device_name ?? cut.device_id)"
+            guard cut.what == "nobody" else { return "With this change, \(series) loses the limit \(cut.limit)." }
+            let who = cut.receiver.map { "the receiver \($0)" } ?? "the fallback"
+            let hours = (cut.hours ?? []).joined(separator: ", ")
+            return "With this change, \(series) loses \(who) for the limit \(cut.limit) (\(hours))."
+        }
+        if loses_total > lines.count { lines.append("In all, \(loses_total) watches are lost.") }
+        if loses_partial == true {
+            lines.append("Some devices could not be checked for lost watches: run 'starling status' later.")
+        }
+        return lines
+    }
+}

@@ -1,0 +1,131 @@
+import Alerting
+import Plant
+import Ports
+import Telemetry
+import Testing
+
+@Suite struct LostWatchTests {
+    private typealias Act = (loses: [String], isPurpose: Bool, edit: @Sendable (inout PlantDraft) -> Void)
+
+    private static let air = ProtectedShop.air
+    private static let acts: [Act] = [
+        (["no_limit cold"], false, { $0.name(.place, "Yard") }),
+        ([], true, { $0.name(.place, "cellar/North") }),
+        (["no_limit cold"], false, { $0.name(.valid(air), "-40 to -15") }),
+        ([], true, { $0.name(.valid(air), "-40 to 40") }),
+        (["idle_limit cold"], true, { $0.name(.role(air), "dropped") }),
+        (["idle_limit cold"], true, { $0.name(.roleRule(air), "dropped", of: "ch*") }),
+        (["idle_limit cold"], false, { $0.name(.presetRole(air), "dropped") }),
+        (["no_limit cold"], true, { $0.limit("cold", place: "Yard") }),
+        (["no_limit cold"], true, { $0.remove(FactKey(AlarmLimit.kind, "cold")) }),
+        ([], true, { $0.limit("early", place: "Yard") }),
+        (["nobody phone mon 00:00-06:00 sun 22:00-24:00"], true, { $0.phone("phone", "sun night: nothing") }),
+        (["nobody phone 00:00-24:00"], true, { $0.remove(FactKey("receiver", "phone")) }),
+        (["nobody phone 00:00-24:00"], true, { $0.set(Mute(scope: .init(), since: .epoch, until: nil, reason: "")) }),
+    ]
+
+    @Test(arguments: acts.indices, [false, true])
+    func aLossIsToldAndRingsWithoutConsent(index: Int, isAccepted: Bool) {
+        for age in [0, 1, 12] {
+            var shop = ProtectedShop()
+            let act = Self.acts[index]
+            shop.wait(age)
+            #expect(shop.request(accepting: isAccepted, act.edit) == act.loses)
+            #expect(shop.wait().count == (isAccepted || act.isPurpose ? 0 : 1))
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func anAlarmOutlastsARestartAndEndsWithTheLoss(isInventoryWhole: Bool) {
+        var shop = ProtectedShop()
+        shop.wait()
+        shop.write { $0.name(.place, "Yard") }
+        let troubles = shop.wait()
+        #expect(troubles.first?.words.hasPrefix("The limit cold no longer guards Yard · chest · air") == true)
+        shop.watch = LossWatch()
+        if !isInventoryWhole { shop.inventory = Inventory(isWhole: false) }
+        #expect(shop.wait(1) == troubles)
+        shop.write { $0.name(.place, "Cellar") }
+        #expect(shop.wait(1) == [])
+    }
+
+    @Test func seenAcceptsOnlyTheLossesOfThatAlarm() {
+        var shop = ProtectedShop()
+        shop.request { $0.name(.place, "Yard") }
+        let first = shop.wait(13)
+        // The watch's inventory does not have this device yet.
+        shop.report("box")
+        shop.request { $0.name(.place, "Cellar", of: "box") }
+        shop.request { $0.name(.place, "Yard", of: "box") }
+        #expect(shop.wait(seen: first).map { $0.words.contains("chest") } == [false])
+        shop.watch = LossWatch()
+        #expect(shop.wait().count == 1)
+        shop.inventory = Inventory()
+        #expect(shop.wait() == [])
+        #expect(shop.plant.facts.count(of: "watch").present == 0)
+    }
+
+    @Test(arguments: ["air", "TempC"])
+    func aReplacementMustSendTheGuardedMetric(metric: String) throws {
+        var shop = ProtectedShop()
+        shop.wait()
+        #expect(try shop.request { try $0.replace(ProtectedShop.chest, by: DeviceID(unchecked: "new")) } == [])
+        #expect(shop.wait() == [])
+        shop.inventory = Inventory()
+        shop.report("new", metric)
+        #expect(shop.wait().count == (metric == "air" ? 0 : 1))
+    }
+
+    @Test func flagsFollowAPlaceAndOtherFlagsAreALoss() throws {
+        var shop = ProtectedShop()
+        let rule = try #require(AlertRule("sun: only place Cellar", receivers: ["sun"]))
+        shop.flags = Audience(targets: [AlertTarget(id: "1", label: "", name: "sun")], rules: [rule])
+        shop.flags.filter.places = [Place("Cellar")]
+        shop.wait()
+        #expect(try shop.request { try $0.move(place: PlaceTree($0.plant).all[0].id, to: "Basement") } == [])
+        #expect(shop.wait() == [])
+        (shop.flags, shop.watch, shop.isStoreAway) = (Audience(), LossWatch(), true)
+        let troubles = shop.wait()
+        #expect(troubles.map { $0.words.hasPrefix("The receiver sun no") } == [true])
+        #expect(shop.wait() == troubles)
+    }
+
+    @Test(arguments: [AlarmPriority.medium, .high], ["only place Yard", "only place Cellar"])
+    func theFallbackGetsOnlyHighAlarmsThatNobodyTakes(priority: AlarmPriority, rule: String) {
+        var shop = ProtectedShop()
+        shop.write {
+            $0.limit("cold", place: nil, priority)
+            $0.phone("phone", rule)
+            $0.phone("boss", "nothing")
+            $0.set(Fallback(receiver: "boss"))
+        }
+        let (plant, isTaken) = (shop.plant, rule.hasSuffix("Cellar"))
+        let gaps = Protection(plant, hearing: shop.hearing(plant)).gaps(in: shop.inventory) { _ in true }
+        #expect(gaps.isEmpty == (isTaken || priority == .high))
+        var settings = AlertSettings(targets: [], node: "n")
+        settings.audience = shop.flags.following(plant).adding(receiversOf: plant)
+        let episode = AnomalyEpisode(
+            id: "e", kind: .anomaly, series: Series(device: ProtectedShop.chest, metric: Self.air), start: .epoch,
+            peak: .epoch, end: nil, score: 1, value: 2, reason: "r", model: .none)
+        var alert = Alert(episode, fate: .told)
+        alert.priority = priority
+        let plan = DeliveryPlan(Alarm(alert), conversations: [:], settings: settings, names: plant.names, at: .epoch)
+        #expect(plan.isUntaken == (!isTaken && priority == .high))
+        #expect(plan.statuses(mutes: []).map { $0.state == .waiting } == [plan.isUntaken, isTaken])
+        #expect(shop.request { $0.phone("other", "only place Cellar") } == [])
+    }
+
+    @Test func aQuietPlantAndASmallEditCostLittle() {
+        var shop = ProtectedShop()
+        for number in 0..<2_000 { shop.report("d\(number)") }
+        shop.wait(1)
+        let count = shop.pagesCount
+        shop.wait(10)
+        #expect(shop.pagesCount == count)
+        #expect(shop.plant.facts.count(of: "watch").present == 1)
+        let draft = shop.write { $0.name(.place, "Yard") }
+        #expect(DraftLosses(draft, hearing: shop.hearing).devices == [ProtectedShop.chest])
+        #expect(shop.wait().count == 1)
+        #expect(shop.pagesCount - count <= 2)
+    }
+}
