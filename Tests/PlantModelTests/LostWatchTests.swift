@@ -65,10 +65,13 @@ import Testing
         #expect(shop.plant.facts.count(of: "watch").present == 0)
     }
 
-    @Test(arguments: ["air", "TempC"])
-    func aReplacementMustSendTheGuardedMetric(metric: String) throws {
+    @Test(arguments: ["air", "TempC"], [0, 12])
+    func aReplacementMustSendTheGuardedMetric(metric: String, age: Int) throws {
         var shop = ProtectedShop()
-        shop.wait()
+        shop.write {
+            $0.set(AlarmLimit(id: "cold", metric: Self.air, devices: GlobPattern("chest"), low: nil, high: 8))
+        }
+        shop.wait(age)
         #expect(try shop.request { try $0.replace(ProtectedShop.chest, by: DeviceID(unchecked: "new")) } == [])
         #expect(shop.wait() == [])
         shop.inventory = Inventory()

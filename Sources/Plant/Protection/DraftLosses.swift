@@ -54,14 +54,15 @@ package struct DraftLosses: Sendable {
                 let former = before.cover(of: series)
                 guard !former.isEmpty else { continue }
                 var loss = after.loss(of: former, by: series, in: inventory)
+                if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
                 // The old sensor may still guard, but it is known already that the new one will not.
-                if loss.isUnfed, before.heir(of: series) != after.heir(of: series) { loss.cover = former }
+                if loss.isUnfed, !loss.handedOver.isEmpty { loss.cover = former }
                 loss.intended = intended(of: loss)
                 if let mutes, mutes.new.cover(series), !mutes.old.cover(series) {
                     let muted = former.filter { $0.hearer != .page }.subtracting(loss.cover)
                     (loss.cover, loss.intended) = (loss.cover.union(muted), loss.intended.union(muted))
                 }
-                if !loss.cover.isEmpty { losses.append(loss) }
+                if !loss.cover.isEmpty || !loss.handedOver.isEmpty { losses.append(loss) }
             }
         }
         return losses
@@ -71,7 +72,7 @@ package struct DraftLosses: Sendable {
         guard !loss.cover.isEmpty else { return loss.cover }
         let series = loss.origin
         // A replacement may edit limits, but its purpose is to keep them.
-        guard before.heir(of: series) == after.heir(of: series) else { return Cover() }
+        guard loss.handedOver.isEmpty else { return Cover() }
         let isUnfitted =
             before.replacements.hasPredecessor(series.device) && !after.replacements.hasPredecessor(series.device)
         if isUnfitted || after.plant.names.roles.chosenRole(of: series) == .dropped { return loss.cover }

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// The watches that one series loses.
+/// The watches that one series loses, or may lose.
 package struct Loss: Sendable {
     /// One thing that is cut off, as people are told.
     package struct Cut: Hashable, Sendable {
@@ -26,6 +26,8 @@ package struct Loss: Sendable {
     let isUnfed: Bool
     /// The part of `cover` whose end is the very purpose of the act.
     var intended = Cover()
+    /// The watches that a replacement must take over. Only its readings will show whether it does.
+    var handedOver = Cover()
 
     init(_ series: Series, _ cover: Cover, isUnfed: Bool) {
         (origin, self.series, self.cover, self.isUnfed) = (series, series, cover, isUnfed)

@@ -73,7 +73,8 @@ extension PlantDraft {
             var page = WatchPage(key, plant[key])
             for loss in own {
                 var entry = page.entries[loss.origin] ?? WatchPage.Entry()
-                entry.cover = entry.cover.union(loss.cover).subtracting(areAccepted ? loss.cover : loss.intended)
+                entry.cover = entry.cover.union(loss.cover).union(loss.handedOver)
+                    .subtracting(areAccepted ? loss.cover : loss.intended)
                 page.entries[loss.origin] = entry.cover.isEmpty ? nil : entry
             }
             set(page)
