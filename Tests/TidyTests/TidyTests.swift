@@ -80,13 +80,12 @@ import Testing
         limit: 800,
         exceptions: [
             "AlertCore": 1_934,
-            "Handlers": 3_069,
+            "Handlers": 2_971,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Node": 2_318,
+            "Node": 2_186,
             "OracleWorld": 877,
-            "SQLStore": 934,
-            "Scoring": 1_048,
+            "Scoring": 1_040,
             "SeriesState": 997,
             "SlotCore": 928,
             "World": 1_512,
@@ -164,7 +163,7 @@ import Testing
     func toolsTellWhatTheyDo() throws {
         let tools = try Self.tools()
         let names = [
-            "apt_source.py", "bench_copies.py", "bench_disk.py", "bench_mqtt.py", "bench_sites.py",
+            "apt_source.py", "bench_copies.py", "bench_disk.py", "bench_mqtt.py", "bench_plant.py", "bench_sites.py",
             "check_api.py", "check_backup.py", "check_grafana.py", "check_influx.py",
             "check_manifests.py", "check_metrics.py", "check_package.py", "check_receivers.py",
             "export_isolation_forest.py", "make_sbom.py", "run_suites.py",

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Measures what the size of a plant costs: the start of a node, and an edit's way to another node.
 
-Two nodes share an embedded store. Each device reports once, and has a name and a place. The list of changes is filled by SQL.
+Two nodes share an embedded store. Each device reports once, and has a name and a place.
+SQL fills the list of changes.
 """
 
 import argparse
@@ -19,7 +20,7 @@ from live.waiting import wait_until
 
 EXAMPLES = """examples:
   cluster/tools/bench_plant.py --program .build/release/starling
-  cluster/tools/bench_plant.py --program .build/release/starling --devices 10000 --places 500 --limits 500 --changes 100000
+  cluster/tools/bench_plant.py --program .build/release/starling --devices 10000 --places 500 --limits 500
 """
 BATCH, EDITS = 10_000, 7
 
