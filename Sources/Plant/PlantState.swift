@@ -14,8 +14,7 @@ package struct PlantState: Sendable {
     private(set) var mutes: [FactKey: Mute] = [:]
     private var work: [String: JournalEntry] = [:]
     private var kindsBesideNames: Set<String> = []
-    /// How many devices have each path, as it is spelled.
-    private(set) var paths: [String: Int] = [:]
+    private(set) var census = PlaceCensus()
 
     /// The plant of a node that has heard of it from nowhere yet.
     package init() {}
@@ -104,10 +103,12 @@ package struct PlantState: Sendable {
         let old = names
         names = old.applying(entries)
         limitIndex.places = names.places
+        var paths: [String: Int] = [:]
         for device in Set(entries.filter { $0.field == .place }.map(\.device)) {
-            if let path = old[device].place { paths[path] = paths[path].flatMap { $0 > 1 ? $0 - 1 : nil } }
+            if let path = old[device].place { paths[path, default: 0] -= 1 }
             if let path = names[device].place { paths[path, default: 0] += 1 }
         }
+        for (path, count) in paths { census.add(count, to: path) }
     }
 }
 

@@ -14,7 +14,7 @@ struct PlaceRoutes {
             try await handlers.asking { () async throws(StoreError) in try await handlers.plant.freshPlant() })
         let formers = Dictionary(grouping: tree.forwards) { Place($0.value) }
         var json = JSONWriter()
-        json.array(visible(in: tree)) { json, place in
+        json.array(tree.all.filter { isVisible($0.path) }) { json, place in
             json.object { json in
                 write(place, in: tree, to: &json)
                 json.member("former_paths", (formers[Place(place.path)] ?? []).map(\.key.text).sorted())
@@ -29,9 +29,9 @@ struct PlaceRoutes {
             call, members: ["name", "parent", "path"], example: #"{"name":"Cold room"}"#)
         var path = ""
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
-            let places = visible(in: PlaceTree(draft.plant))
-            guard let place = places.first(where: { $0.id == id }) else { throw PlantRefusal.unknownPlace }
-            path = try Self.path(of: place, after: body, among: places)
+            let tree = PlaceTree(draft.plant)
+            guard let place = tree[id: id], isVisible(place.path) else { throw PlantRefusal.unknownPlace }
+            path = try self.path(of: place, after: body, in: tree)
             // A refusal of the move would tell which other places exist.
             guard isVisible(path) else { throw Problem.otherPlaces }
             try draft.move(place: id, to: path)
@@ -40,16 +40,16 @@ struct PlaceRoutes {
         return handlers.secret { json in if let place = tree[Place(path)] { write(place, in: tree, to: &json) } }
     }
 
-    private static func path(of place: PlaceTree.Entry, after body: JSONObject, among places: [PlaceTree.Entry])
+    private func path(of place: PlaceTree.Entry, after body: JSONObject, in tree: PlaceTree)
         throws(Problem) -> String
     {
         if body.names.contains("path") {
             guard body.names.count == 1 else { throw JSONObject.bad("path", "cannot be combined with name or parent") }
-            return try text("path", in: body)
+            return try Self.text("path", in: body)
         }
         var levels = PlaceTree.levels(of: place.path)
         if body.names.contains("name") {
-            let name = try text("name", in: body)
+            let name = try Self.text("name", in: body)
             guard !name.contains("/") else {
                 throw JSONObject.bad("name", "must have no /: give `parent` to move the place")
             }
@@ -58,7 +58,7 @@ struct PlaceRoutes {
         if body.isRemoval("parent") {
             levels = Array(levels.suffix(1))
         } else if let given = try body.text("parent") {
-            guard let parent = places.first(where: { $0.id == given || Place($0.path) == Place(given) }) else {
+            guard let parent = tree[id: given] ?? tree[Place(given)], isVisible(parent.path) else {
                 throw JSONObject.bad("parent", "must be the id or the path of a place in /places, or null for the top")
             }
             levels = [parent.path] + levels.suffix(1)
@@ -74,7 +74,6 @@ struct PlaceRoutes {
     }
 
     private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
-    private func visible(in tree: PlaceTree) -> [PlaceTree.Entry] { tree.all.filter { isVisible($0.path) } }
 
     private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, to json: inout JSONWriter) {
         let levels = PlaceTree.levels(of: place.path)

@@ -5,8 +5,8 @@ extension PlantDraft {
     /// Gives a place a new path, and takes along every setting that names it or a place below it.
     package mutating func move(place id: String, to wanted: String) throws(PlantRefusal) {
         let tree = PlaceTree(plant)
-        let (all, levels) = (tree.all, PlaceTree.levels(of: wanted))
-        guard let from = all.first(where: { $0.id == id })?.path else { throw .unknownPlace }
+        let levels = PlaceTree.levels(of: wanted)
+        guard let from = tree[id: id]?.path else { throw .unknownPlace }
         let (old, path, depth) = (Place(from), levels.joined(separator: "/"), PlaceTree.levels(of: from).count)
         guard path != from else { return }
         guard !hasOlderNodes else {
@@ -30,7 +30,8 @@ extension PlantDraft {
             if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { following[fact.key] = new }
         }
         // A place whose devices have all left can still have notes, so it moves too.
-        let recorded = plant.all(MovedPlace.self) + all.map { MovedPlace(id: $0.id, path: $0.path, formers: []) }
+        let recorded =
+            plant.all(MovedPlace.self) + tree.all(in: old).map { MovedPlace(id: $0.id, path: $0.path, formers: []) }
         var places: [FactKey: FactValue] = [:]
         for place in recorded where old.contains(place.path) && places[place.key] == nil {
             let formers = (place.formers + [(place.path, time)]).suffix(MovedPlace.formersMax)

@@ -1,34 +1,29 @@
 import Ports
 package import Telemetry
 
-/// The places in which devices are, and those above them. Making one costs as much as there are places.
+/// The places in which devices are, and those above them. Making one costs as much as places have moved.
 package struct PlaceTree: Sendable {
     package struct Entry: Sendable {
         package let id: String
         package let path: String
         /// With those in the places below.
-        package fileprivate(set) var devicesCount = 0
+        package let devicesCount: Int
     }
 
-    private var entries: [Place: Entry] = [:]
+    private var census = PlaceCensus()
+    /// The ids of the places that have moved.
+    private var ids: [Place: String] = [:]
+    private var taken: Set<String> = []
     /// Today's path by each former one that no device has now.
     package private(set) var forwards: [Place: String] = [:]
 
     package init(_ plant: PlantState) {
         let moved = plant.all(MovedPlace.self).sorted { $0.since < $1.since }
-        let (ids, taken) = (Dictionary(moved.map { (Place($0.path), $0.id) }) { $1 }, Set(moved.map(\.id)))
-        for (spelled, count) in plant.paths.sorted(by: <) {
-            let levels = Self.levels(of: spelled)
-            for depth in levels.indices {
-                let path = levels[...depth].joined(separator: "/")
-                let place = Place(path)
-                entries[place, default: Entry(id: ids[place] ?? Self.id(of: place, beside: taken), path: path)]
-                    .devicesCount += count
-            }
-        }
+        (ids, taken) = (Dictionary(moved.map { (Place($0.path), $0.id) }) { $1 }, Set(moved.map(\.id)))
+        census = plant.census
         let departures = moved.flatMap { one in one.formers.map { (former: $0, today: one.path) } }
         for (former, today) in departures.sorted(by: { $0.former.until < $1.former.until })
-        where entries[Place(former.path)] == nil { forwards[Place(former.path)] = today }
+        where census.rows[Place(former.path)] == nil { forwards[Place(former.path)] = today }
     }
 
     /// A tree that only answers `today`, for a client of `GET /places`.
@@ -41,12 +36,25 @@ package struct PlaceTree: Sendable {
     }
 
     /// Each place comes before those below it.
-    package var all: [Entry] {
-        entries.map { (levels: $0.key.text.split(separator: "/"), entry: $0.value) }
-            .sorted { $0.levels.lexicographicallyPrecedes($1.levels) }.map(\.entry)
+    package var all: [Entry] { all(in: .whole) }
+
+    func all(in top: Place) -> [Entry] {
+        census.rows.keys.filter { top.contains($0) }.map { (levels: $0.text.split(separator: "/"), place: $0) }
+            .sorted { $0.levels.lexicographicallyPrecedes($1.levels) }.compactMap { self[$0.place] }
     }
 
-    package subscript(place: Place) -> Entry? { entries[place] }
+    package subscript(place: Place) -> Entry? {
+        guard let row = census.rows[place], let path = row.spellings.keys.min() else { return nil }
+        return Entry(id: id(of: place, row), path: path, devicesCount: row.spellings.values.reduce(0, +))
+    }
+
+    package subscript(id wanted: String) -> Entry? {
+        census.rows.first { id(of: $0.key, $0.value) == wanted }.flatMap { self[$0.key] }
+    }
+
+    private func id(of place: Place, _ row: PlaceCensus.Row) -> String {
+        ids[place] ?? (taken.contains(row.firstID) ? Self.id(of: place, beside: taken) : row.firstID)
+    }
 
     /// What a path from a kept file, a flag or a sender is called today.
     package func today(_ path: String) -> String {
@@ -64,7 +72,7 @@ package struct PlaceTree: Sendable {
     }
 
     /// A moved place has taken the id of its first path along, so a new place at that path needs another.
-    private static func id(of place: Place, beside taken: Set<String>) -> String {
+    static func id(of place: Place, beside taken: Set<String>) -> String {
         var hash = FNV1a()
         repeat { hash.combine(place.text.utf8) } while taken.contains(hash.text)
         return hash.text
