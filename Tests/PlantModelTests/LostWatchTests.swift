@@ -72,7 +72,10 @@ import Testing
             $0.set(AlarmLimit(id: "cold", metric: Self.air, devices: GlobPattern("chest"), low: nil, high: 8))
         }
         shop.wait(age)
-        #expect(try shop.request { try $0.replace(ProtectedShop.chest, by: DeviceID(unchecked: "new")) } == [])
+        #expect(
+            try shop.request {
+                try Replacement(ProtectedShop.chest, by: DeviceID(unchecked: "new")).enter(in: &$0, seeing: [])
+            } == [])
         #expect(shop.wait() == [])
         shop.inventory = Inventory()
         shop.report("new", metric)
