@@ -14,7 +14,7 @@ import Testing
     }
 
     @Test func aCutFileGivesWhatCameBeforeAndIsWrittenAnew() throws {
-        let folder = try TemporaryFolder()
+        let folder = try Harness.TemporaryFolder()
         let path = folder.file("plant")
         var file = PlantFile(path: path)
         for number in 1...3 { try file.save(PlantCopy([Self.parcel(number)]), news: Self.parcel(number)) }
@@ -30,7 +30,7 @@ import Testing
     }
 
     @Test func theFileDoesNotGrowWithTheChanges() throws {
-        let folder = try TemporaryFolder()
+        let folder = try Harness.TemporaryFolder()
         var file = PlantFile(path: folder.file("plant"))
         for parcel in (1...12).map({ Self.parcel($0, bytes: 300_000) }) {
             try file.save(PlantCopy([parcel]), news: parcel)
