@@ -13,10 +13,10 @@ struct SparkplugStrikeTests {
             + SparkplugTests().metric("t", type: 4, value) + SparkplugTests().metric("bdSeq", type: 4, session)
     }
 
-    private func steady(for seconds: Int) throws -> Bench {
+    private func steady(for seconds: Int, nextSeq: Int = 2) throws -> Bench {
         var bench = try Bench()
         bench.send("NBIRTH", value(1, at: 0))
-        bench.send("NDATA", value(2, at: 0))
+        for _ in 1..<nextSeq { bench.send("NDATA", value(2, at: 0)) }
         bench.wait(seconds)
         return bench
     }
@@ -34,7 +34,7 @@ struct SparkplugStrikeTests {
 
     @Test(arguments: [0, 1] as [UInt64], [false, true])
     func onlyAGapStrikesRepetitions(lost: UInt64, changesReader: Bool) throws {
-        var bench = try steady(for: 100)
+        var bench = try steady(for: 100, nextSeq: 30)
         if changesReader { try bench.changeReader(after: 1, isFinal: false) }
         bench.seq += lost
         bench.send("NDATA", value(3, at: 100))
@@ -87,11 +87,60 @@ struct SparkplugStrikeTests {
         #expect(struck(&bench, .unconfirmed) == (born == 2 ? [] : [30...300]))
     }
 
-    @Test(arguments: [150, 200] as [Int64]) func aLongAbsenceLeavesANoteUnlessTheBrokerQueues(sent: Int64) throws {
+    @Test(arguments: [150, 200] as [Int64]) func aLongAbsenceStrikesUnlessTheBrokerQueues(sent: Int64) throws {
         var bench = try steady(for: 100)
         try bench.changeReader(after: 100)
         bench.send("NDATA", value(3, at: sent))
-        #expect(struck(&bench, .unconfirmed) == (sent == 150 ? [] : [30...90]))
+        #expect(struck(&bench) == (sent == 150 ? [] : [30...90]))
+    }
+
+    @Test(
+        arguments: [(2, [1], true), (2, [20, 0], true), (30, [20], false), (30, [20, 20], true)]
+            as [(Int, [Int64], Bool)], [false, true])
+    func aSeqProvesNothingIfANewSessionCanHaveReachedIt(row: (Int, [Int64], Bool), isFinal: Bool) throws {
+        let (seq, absences, isStruck) = row
+        var bench = try steady(for: 100, nextSeq: seq)
+        for absence in absences {
+            try bench.changeReader(after: absence, isFinal: isFinal)
+            bench.wait(3)
+        }
+        bench.send("NDATA", value(3, at: bench.seconds))
+        #expect(struck(&bench).map(\.lowerBound) == (isStruck ? [30] : []))
+    }
+
+    @Test func aQueueSaysNothingAboutAnEarlierAbsence() throws {
+        var bench = try steady(for: 100)
+        try bench.changeReader(after: 10)
+        bench.wait(10)
+        try bench.changeReader(after: 100)
+        bench.send("NDATA", value(3, at: 150))
+        #expect(struck(&bench) == [30...90])
+    }
+
+    @Test(arguments: [10, 1_000]) func aFullQueueMayHideABirth(queued: Int) throws {
+        var bench = try steady(for: 100)
+        bench.seconds += 60
+        for _ in 0..<queued { bench.reader.sparkplug.listening.count(at: bench.time, bench.now) }
+        bench.wait(10)
+        bench.send("NDATA", value(3, at: bench.seconds))
+        #expect(struck(&bench) == (queued == 10 ? [] : [30...90]))
+    }
+
+    @Test(arguments: [2, 3] as [UInt64]) func aRebirthTellsWhatSeqCannot(born: UInt64) throws {
+        var bench = try steady(for: 100)
+        try bench.changeReader(after: 100)
+        bench.send("DDATA", value(7, at: 200))
+        bench.wait(3, mayCommand: true)
+        #expect(bench.commands.count == 1)
+        bench.send("NBIRTH", value(born, at: 203))
+        #expect(struck(&bench) == (born == 2 ? [] : [30...90]))
+    }
+
+    @Test(arguments: [1, 100] as [UInt64]) func aClockThatGoesBackToTheBirthHidesNoGap(lost: UInt64) throws {
+        var bench = try steady(for: 100)
+        bench.seq += lost
+        #expect(bench.send("NDATA", value(3, at: -2)).values.unstored.entries.contains { $0.field == "seq" })
+        #expect(struck(&bench) == [30...90] && !bench.wait(60).contains("t=2.0"))
     }
 
     @Test func readingsBeyondTheLimitOfStrikesGetANote() {
@@ -142,7 +191,7 @@ struct SparkplugStrikeTests {
 
     @Test(arguments: [0, 1] as [UInt64], [25, 100] as [Int64])
     func theNextReaderDoubtsWhatACrashedOneHasNotSaved(lost: UInt64, back: Int64) throws {
-        var bench = try steady(for: 5)
+        var bench = try steady(for: 5, nextSeq: 30)
         try bench.changeReader(after: back - 5, isFinal: false)
         try bench.changeReader(after: 0)
         bench.seq += lost

@@ -50,7 +50,10 @@ extension Sparkplug {
         for name in edges.keys.sorted() {
             guard var edge = edges.removeValue(forKey: name) else { continue }
             edge.resume(listening, &news, now)
-            if mayHaveOverflowed, !edge.isFresh(at: time) { edge.suspend(&news, now) }
+            if mayHaveOverflowed, !edge.isFresh(at: time) {
+                edge.timeline.interruption.noteOverflow()
+                edge.suspend(&news, now)
+            }
             edge.chores(at: present, &news, now)
             if mayCommand, !listening.isStarting, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
                 let topic = "\(Self.namespace)/\(name.replacing("/", with: "/NCMD/"))"

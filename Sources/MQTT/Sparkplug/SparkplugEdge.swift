@@ -139,11 +139,11 @@ struct SparkplugEdge: Sendable {
         let time = message.sent.map(clock.corrected) ?? message.receivedAt
         let doubt = timeline.interruption.takeDoubt(ofMessageAt: time)
         guard confirmed == nil, !devices.isEmpty || !awaited.isEmpty && !message.beginsSession else { return }
-        if doubt == .unsaved || !order.isCounting || message.payload.seq == nil || order.mayHaveWrapped(by: time) {
-            return lose(.unconfirmed, aliases: false, &news, now)
-        }
+        guard doubt != .unsaved, order.isCounting, message.payload.seq != nil,
+            !order.mayHaveSent(SparkplugOrder.cycle, by: time)
+        else { return lose(.unconfirmed, aliases: false, &news, now) }
         if doubt == .unheard { warn(.unconfirmed, &news) }
-        if doubt == .unheard, !message.hasBeenQueued(since: time) { timeline.unproven.noteAll() }
+        timeline.checkForMissedBirth(before: message, sentAt: time, order, among: devices)
     }
 
     /// A message in its turn shows that all values which are still held are true, and that their devices live.

@@ -11,13 +11,19 @@ struct SparkplugInterruption: Sendable {
         case unsaved
     }
 
-    /// The reader trusts `seq` across this much time, which covers a takeover by another node.
+    /// The reader trusts `seq` for the present values across this much time, which covers a takeover by another node.
     private static let bridgedMax: Int64 = 30_000_000
+    /// The shortest mean pause between the unseen messages of an edge node that was quiet before.
+    private static let pauseMin: Int64 = 1_000_000
+    /// An absence of this length has room for any `seq`.
+    private static let unseenMax = pauseMin * Int64(SparkplugOrder.cycle)
 
     /// The start of a longer interruption, until the next message.
     private var long: (start: Instant, doubt: Doubt)?
     /// How old a queued message and any other may be to show that the broker has dropped nothing after it.
     private var oldest: (queued: Instant, other: Instant)?
+    /// For how long messages can have passed unseen: in all, and if the broker has queued during the last absence.
+    private var unseen: (all: Int64?, despiteQueue: Int64?)
 
     init() {}
 
@@ -29,6 +35,20 @@ struct SparkplugInterruption: Sendable {
         let margin = isCrash ? Sparkplug.listeningPeriod + SparkplugClock.tolerance : -SparkplugClock.tolerance
         let end = absence.end.advanced(byMicroseconds: -SparkplugClock.tolerance)
         oldest = (min(absence.start.advanced(byMicroseconds: margin), end), end)
+        let all = min((unseen.all ?? 0) + min(absence.length, Self.unseenMax), Self.unseenMax)
+        unseen = (all, isCrash ? all : unseen.all)
+    }
+
+    /// Call this when the broker's queue may have dropped its newest messages.
+    mutating func noteOverflow() {
+        let all = unseen.all ?? Self.unseenMax
+        unseen = (all, all)
+    }
+
+    /// How many messages a quiet edge node can have sent unseen, besides births; nil if not even a birth can have passed.
+    /// - Parameter isQueued: Whether the broker has queued during the last absence.
+    func room(isQueued: Bool) -> Int? {
+        (isQueued ? unseen.despiteQueue : unseen.all).map { Int(($0 + Self.pauseMin - 1) / Self.pauseMin) }
     }
 
     /// Call this for each message in its turn. Only the first after an interruption can be in doubt.
@@ -40,18 +60,22 @@ struct SparkplugInterruption: Sendable {
     /// Whether the message was late on its way to the broker, which may have dropped those that overtook it.
     mutating func mayHideSuccessors(of message: SparkplugMessage, sentAt time: Instant?) -> Bool {
         if let oldest, let time, time < (message.backlog == nil ? oldest.other : oldest.queued) { return true }
-        oldest = nil
+        (oldest, unseen) = (nil, (nil, nil))
         return false
     }
 
     // MARK: In the store
 
     var tree: JSONTree? {
-        guard let long else { return nil }
-        return ["start": .whole(long.start.microseconds), "doubt": .text(long.doubt.rawValue)]
+        guard long != nil || unseen.all != nil else { return nil }
+        return [
+            "start": .whole(long?.start.microseconds), "doubt": long.map { .text($0.doubt.rawValue) },
+            "unseen": .whole(unseen.all),
+        ]
     }
 
     init(_ tree: JSONTree?) {
+        unseen.all = tree?["unseen"]?.span
         guard let start = tree?["start"]?.instant, let doubt = tree?["doubt"]?.text.flatMap(Doubt.init) else { return }
         long = (start, doubt)
     }

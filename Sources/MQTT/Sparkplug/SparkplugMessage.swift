@@ -34,7 +34,8 @@ struct SparkplugMessage: Sendable {
 
     /// Whether the message, which was sent at that time, shows that the broker has queued while no node read.
     func hasBeenQueued(since time: Instant) -> Bool {
-        backlog.map { $0.end.microseconds(since: time) > SparkplugClock.tolerance } ?? false
+        guard let backlog, backlog.start.microseconds(since: time) <= SparkplugClock.tolerance else { return false }
+        return backlog.end.microseconds(since: time) > SparkplugClock.tolerance
     }
 
     var digest: UInt64 {

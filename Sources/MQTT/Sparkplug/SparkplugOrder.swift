@@ -37,8 +37,10 @@ struct SparkplugOrder: Sendable {
     private static let holesMax = 8
     /// By how many microseconds a birth can be overtaken. An older one is from a sender that was reset.
     private static let overtakingMax: Int64 = 300_000_000
-    /// After this many unseen messages, half of its numbers, `seq` may have gone around.
-    private static let wrapMin: UInt8 = 128
+    /// How many values `seq` has.
+    static let cycle = 256
+    /// By what factor an edge node may exceed its recent pace unseen.
+    private static let speedupMax = 2
 
     private var next: UInt8?
     /// Some senders give all messages the same `seq`, or none.
@@ -63,12 +65,13 @@ struct SparkplugOrder: Sendable {
 
     var hasGap: Bool { !waiting.isEmpty }
 
-    /// Whether `seq` may have gone once around by that time, at the recent pace.
-    func mayHaveWrapped(by time: Instant) -> Bool {
+    /// Whether the recent pace allows for so many unseen messages by that time.
+    func mayHaveSent(_ count: Int, by time: Instant) -> Bool {
         guard recent.count == Self.reach, let first = recent.first?.time, let last = recent.last?.time else {
             return false
         }
-        return time.microseconds(since: last) / Int64(Self.wrapMin / Self.reach) > last.microseconds(since: first)
+        let pause = Double(last.microseconds(since: first)) / Double(recent.count * Self.speedupMax)
+        return Double(time.microseconds(since: last)) > pause * Double(count)
     }
 
     /// - Parameter isOfEndedSession: Whether the message has a `bdSeq` that says so.
@@ -89,8 +92,8 @@ struct SparkplugOrder: Sendable {
         if next == nil { noteHole(from: 0, count: seq, before: message) }
         guard let due = next, isCounting || seq != due &- 1 else { return read(from: message) }
         let age = age(of: message)
-        // If its `seq` is due, the message may also be a change by a clock that was set back.
-        if precedesBirth(message, seq: seq) { return (seq == due ? [.gap] : []) + [.tooLate(message)] }
+        // The message may also be the newest, by a clock that was set back.
+        if precedesBirth(message, seq: seq) { return drop(message, seq: seq) }
         isCounting = true
         // Once the clock has been set back, a straggler seems to come from the future.
         if age < -SparkplugClock.doubtMax, fitsHole(message, seq: seq) { return take(stray: message, seq: seq, now) }
@@ -169,6 +172,10 @@ struct SparkplugOrder: Sendable {
         let since = strays.flatMap { $0.next == seq ? $0.since : nil } ?? now
         if now.microseconds(since: since) > Self.strayTime { return giveUp() + skip(to: message) }
         strays = (seq &+ 1, since)
+        return drop(message, seq: seq)
+    }
+
+    private mutating func drop(_ message: SparkplugMessage, seq: UInt8) -> [Step] {
         noteDropped(seq)
         return [.gap, .tooLate(message)]
     }
@@ -198,8 +205,7 @@ struct SparkplugOrder: Sendable {
     private mutating func takeWaiting(_ seq: UInt8, _ steps: inout [Step]) -> SparkplugMessage? {
         guard let message = waiting.removeValue(forKey: seq) else { return nil }
         guard message.isPresent, age(of: message) > SparkplugClock.tolerance else { return message }
-        noteDropped(seq)
-        steps += [.gap, .tooLate(message)]
+        steps += drop(message, seq: seq)
         return nil
     }
 

@@ -16,6 +16,20 @@ struct SparkplugTimeline: Sendable {
 
     var lastTime: Instant? { clock.earliest ?? clock.last.map(clock.corrected) }
 
+    /// Call this before a message whose `seq` fits after an interruption. If a missed birth can have started `seq` again,
+    /// the message proves no reading before it.
+    mutating func checkForMissedBirth(
+        before message: SparkplugMessage, sentAt time: Instant, _ order: SparkplugOrder, among devices: SparkplugDevices
+    ) {
+        let pause = clock.isMeasured ? lastTime.map { time.microseconds(since: $0) } : nil
+        if let pause, (0...SparkplugUnsaved.spanMin).contains(pause) { return }
+        let isQueued = clock.isMeasured && message.hasBeenQueued(since: time)
+        guard let seq = message.payload.seq, let room = interruption.room(isQueued: isQueued) else { return }
+        // The births of a new session come at once, so only its other messages take time.
+        let needed = (seq == 0 ? SparkplugOrder.cycle : Int(seq)) - max(devices.count, unsaved.seen.count + 1)
+        if needed <= room || order.mayHaveSent(needed, by: time) { unproven.doubtAll(unlessReborn: true) }
+    }
+
     /// Call this for the messages in the order of `seq`.
     /// - Returns: When the message was sent; nil if that cannot be known.
     mutating func date(_ message: SparkplugMessage, among devices: SparkplugDevices, _ news: inout SparkplugNews)

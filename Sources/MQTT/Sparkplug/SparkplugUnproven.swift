@@ -141,14 +141,6 @@ struct SparkplugUnproven: Sendable {
         for id in Array(open.keys) { doubt(id, fault: fault, unlessReborn: unlessReborn) }
     }
 
-    /// Call this before a `seq` that may fit by chance proves the open readings. Strikes would make each restart costly.
-    mutating func noteAll() {
-        for (id, var readings) in open {
-            readings.spare(until: .distantFuture)
-            queue(readings, of: id, unlessReborn: false)
-        }
-    }
-
     /// A message may have undone a lost change, so a birth with the former values no longer proves anything.
     /// - Parameter id: Nil if the message can be of any device.
     mutating func noteChange(of id: DeviceID?) {

@@ -4,7 +4,7 @@ import Telemetry
 /// The span in which a former reader may have repeated an edge node's values without saving that. In microseconds.
 struct SparkplugUnsaved: Sendable {
     /// A repetition so soon after a sure time is no further off than any reading may be.
-    private static let spanMin = 2 * SparkplugClock.tolerance
+    static let spanMin = 2 * SparkplugClock.tolerance
     private static let devicesMax = 10_000
 
     /// The time of the state that this reader is saving; nil if it is the reader's last.
