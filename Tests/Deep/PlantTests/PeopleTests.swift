@@ -101,7 +101,7 @@ extension Serial {
             try node.expect("the new receiver") { heard(phone, of: "tank") > 0 }
             #expect(heard(fixed, of: "tank") == 1)
             let files = [
-                flock.places[0].database, flock.places[0].database + "-wal", flock.places[0].dataFolder + "/setup",
+                flock.places[0].database, flock.places[0].database + "-wal", flock.places[0].dataFolder + "/plant",
             ]
             for path in files {
                 #expect(try Data(contentsOf: URL(filePath: path)).range(of: Data("SECRET".utf8)) == nil)
