@@ -34,9 +34,15 @@ struct MetricMatching {
         pair { sent.contains($0) || plant.names.formulas[record.fitting.old]?[$0] != nil ? $0 : nil }
         pair { record.fitting.matches[old: $0].isLive ? record.fitting.matches[old: $0].new : nil }
         let guesses = guesses(among: old.filter { pairs[$0] == nil }, sent.subtracting(taken).subtracting(old))
-        pair { guesses[$0] ?? Self.relative(of: $0, in: guesses) }
+        let found = pairs.merging(guesses) { $1 }
+        pair { found[$0] ?? Self.relative(of: $0, in: found) }
         pair { $0 }
-        return MetricMatches(old.map { metric in pairs[metric].flatMap { match(metric, $0) } ?? .init(metric, nil) })
+        // A probe's first word begins a series of states, which needs its limits at once.
+        for (from, to) in pairs where from != to && StateWord.origin(of: from) == nil {
+            guard let states = StateWord.sibling(of: from), pairs[states] == nil else { continue }
+            pairs[states] = StateWord.sibling(of: to).flatMap { taken.contains($0) ? nil : $0 }
+        }
+        return MetricMatches(old.union(pairs.keys).map { metric in pairs[metric].flatMap { match(metric, $0) } ?? .init(metric, nil) })
     }
 
     /// `t[1]` and `t.state` go where `t` goes.
@@ -69,7 +75,7 @@ struct MetricMatching {
             UnitConversion(from: $0, to: $0) != nil || UnitConversion.areSame($0, "%")
         }
         guard !areKnown || UnitConversion.base(of: from) == UnitConversion.base(of: to) else { return nil }
-        return .init(old, new, units: (from, to), isLive: sent.contains(new))
+        return .init(old, new, units: (from, to), isLive: sent.contains(new) || StateWord.origin(of: new).map(sent.contains) == true)
     }
 
     /// An unknown unit is empty. The record keeps the old one, because that sensor may be deleted or used for something else.
