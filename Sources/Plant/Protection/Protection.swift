@@ -59,14 +59,14 @@ package struct Protection: Sendable {
         return cover
     }
 
-    /// What neither the series nor its replacement has of a former cover.
+    /// What the series lacks of a former cover, or its replacement once that has taken over.
     mutating func loss(of former: Cover, by series: Series, in inventory: Inventory) -> Loss {
         let heir = heir(of: series)
         guard heir != series else {
             return Loss(series, former.subtracting(cover(of: series)), isUnfed: isDropped(series))
         }
-        var left = inventory.misses(heir) ? Cover() : cover(of: heir)
-        if self.series(of: series.device, in: inventory).contains(series) { left = left.union(cover(of: series)) }
+        let isInService = self.series(of: series.device, in: inventory).contains(series)
+        let left = isInService ? cover(of: series) : inventory.misses(heir) ? Cover() : cover(of: heir)
         var loss = Loss(series, former.subtracting(left), isUnfed: inventory.misses(heir))
         if inventory.devices[heir.device] != nil { loss.series = heir }
         return loss
