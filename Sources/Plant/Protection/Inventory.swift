@@ -20,6 +20,9 @@ package struct Inventory: Sendable {
 
     func has(_ series: Series) -> Bool { devices[series.device]?.metrics.contains(series.metric) ?? false }
 
-    /// Whether the device reports, but not this metric.
-    func misses(_ series: Series) -> Bool { devices[series.device] != nil && !has(series) }
+    /// Whether the device reports, but not this metric. A probe that has never failed misses no series of states.
+    func misses(_ series: Series) -> Bool {
+        let origin = StateWord.origin(of: series.metric)
+        return devices[series.device]?.metrics.contains { $0 == series.metric || $0 == origin } == false
+    }
 }
