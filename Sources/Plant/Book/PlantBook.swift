@@ -72,6 +72,7 @@ package actor PlantBook {
             for _ in 0..<Self.triesMax {
                 let (plant, clock) = try await begin()
                 var draft = PlantDraft(of: plant, by: author, at: home.time, hasOlderNodes: home.hasOlderNodes)
+                draft.tick = max(draft.time, Instant(microseconds: PlantChange.tick(of: clock) + 1))
                 try edit(&draft)
                 try await PlantReview.current?(&draft)
                 guard !draft.isDryRun, try await !commit(draft, at: clock) else { return draft }

@@ -37,7 +37,7 @@ package struct ChangeReader: Sendable {
             let key = edit.key
             guard isAdministrator || key.scopes.read == .read else { return false }
             guard own != nil || !areas.isEmpty else { return true }
-            let today = history.today(edit, of: change.at)
+            let today = history.today(edit, of: change)
             let values = (key.kind == MovedPlace.kind ? [plant[key]] : [today.old, today.new]).filter { !$0.isRemoved }
             return values.allSatisfy { maySee(key, $0) }
                 && areas.allSatisfy { area in values.contains { area.isConcerned(by: key, $0) } }

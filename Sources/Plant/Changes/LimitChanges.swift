@@ -24,7 +24,7 @@ package struct LimitChanges: Sendable {
         let history = PlaceHistory(plant)
         let edits = changes.reversed().flatMap { change in
             change.edits.filter { $0.key.kind == AlarmLimit.kind }.map {
-                (change: change, edit: $0, today: history.today($0, of: change.at))
+                (change: change, edit: $0, today: history.today($0, of: change))
             }
         }
         // Each version gets an id of its own, with a blank that no limit's id has.

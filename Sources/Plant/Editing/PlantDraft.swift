@@ -14,6 +14,8 @@ package struct PlantDraft: Sendable {
     /// Nil for what has no history: announcements, sessions and seals.
     package let author: String?
     package let time: Instant
+    /// The time on the logical clock: later than all earlier changes, also if a wall clock is wrong.
+    var tick: Instant
     /// Whether nodes of 0.3 are in the flock.
     package let hasOlderNodes: Bool
     /// See `PlantChange`.
@@ -28,7 +30,7 @@ package struct PlantDraft: Sendable {
 
     package init(of plant: PlantState, by author: String?, at time: Instant, hasOlderNodes: Bool = false) {
         (before, self.plant, self.author) = (plant, plant, author)
-        (self.time, since, self.hasOlderNodes) = (time, time, hasOlderNodes)
+        (self.time, tick, since, self.hasOlderNodes) = (time, time, time, hasOlderNodes)
     }
 
     package mutating func set(_ setting: some PlantSetting) { set([setting.key: setting.factValue]) }

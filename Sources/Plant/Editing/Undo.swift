@@ -11,17 +11,17 @@ extension PlantDraft {
         }
         let history = PlaceHistory(plant)
         if let (id, from, to) = change.move {
-            guard MovedPlace(plant.facts[FactKey(MovedPlace.kind, id)])?.path == history.belowToday(to, of: change.at)
+            guard MovedPlace(plant.facts[FactKey(MovedPlace.kind, id)])?.path == history.belowToday(to, of: change)
             else {
                 throw .conflict("this place was renamed or moved again since: undo the later change first")
             }
-            return try move(place: id, to: history.belowToday(from, of: change.at))
+            return try move(place: id, to: history.belowToday(from, of: change))
         }
         let ended = Set(
             later.flatMap(\.edits).filter { $0.new.isRemoved && $0.old[FactValue.secret] != nil }.map(\.key))
         var values: [FactKey: FactValue] = [:]
         for edit in change.edits {
-            let (key, present, today) = (edit.key, plant[edit.key].withoutSecret, history.today(edit, of: change.at))
+            let (key, present, today) = (edit.key, plant[edit.key].withoutSecret, history.today(edit, of: change))
             guard present == edit.new || present == today.new, !ended.contains(key) else { throw Self.overtaken(key) }
             switch key.kind {
             case Work.kind where edit.old.isRemoved: withdraw(work: key.subject)
@@ -68,10 +68,10 @@ extension PlantDraft {
 }
 
 extension PlaceHistory {
-    /// The path with the name that it had at that time, below today's path of its parent.
-    fileprivate func belowToday(_ path: String, of time: Instant) -> String {
+    /// The path with the name that it had at that change, below today's path of its parent.
+    fileprivate func belowToday(_ path: String, of change: PlantChange) -> String {
         let levels = PlaceTree.levels(of: path)
-        let parent = today(levels.dropLast().joined(separator: "/"), of: time)
+        let parent = today(levels.dropLast().joined(separator: "/"), of: change)
         return (PlaceTree.levels(of: parent) + levels.suffix(1)).joined(separator: "/")
     }
 }

@@ -34,7 +34,7 @@ extension PlantDraft {
             plant.all(MovedPlace.self) + tree.all(in: old).map { MovedPlace(id: $0.id, path: $0.path, formers: []) }
         var places: [FactKey: FactValue] = [:]
         for place in recorded where old.contains(place.path) && places[place.key] == nil {
-            let formers = (place.formers + [(place.path, time)]).suffix(MovedPlace.formersMax)
+            let formers = (place.formers + [(place.path, time, tick)]).suffix(MovedPlace.formersMax)
             places[place.key] = MovedPlace(id: place.id, path: moved(place.path), formers: Array(formers)).factValue
         }
         if let fault = known.compactMap({ $0 == $1 ? nil : NameField.place.fault(of: $1) }).first {

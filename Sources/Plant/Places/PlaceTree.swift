@@ -22,7 +22,7 @@ package struct PlaceTree: Sendable {
         (ids, taken) = (Dictionary(moved.map { (Place($0.path), $0.id) }) { $1 }, Set(moved.map(\.id)))
         census = plant.census
         let departures = moved.flatMap { one in one.formers.map { (former: $0, today: one.path) } }
-        for (former, today) in departures.sorted(by: { $0.former.until < $1.former.until })
+        for (former, today) in departures.sorted(by: { $0.former.tick < $1.former.tick })
         where census.rows[Place(former.path)] == nil { forwards[Place(former.path)] = today }
     }
 
