@@ -107,11 +107,16 @@ extension PlantState {
         return Series(device: last?.new ?? series.device, metric: names.fittings.heir(of: series).metric)
     }
 
-    /// A limit that names a replaced sensor, as it reads for the sensor of today.
+    /// A limit that names a replaced sensor, as it reads for the sensor of today. Until that has sent the metric, its
+    /// name and unit there are guesses, which must not get into a kept file.
     package func today(_ limit: AlarmLimit) -> AlarmLimit {
         var limit = limit
         for fitting in names.fittings.onward(from: names.fittings.carrier(of: limit)) {
-            guard let next = limit.passed(through: fitting) else { break }
+            let selector = limit.selector
+            let covered = fitting.matches.all.filter { selector.covers($0.old) }
+            guard fitting.takenOver != nil, covered.isEmpty || covered.contains(where: \.isLive),
+                let next = limit.passed(through: fitting)
+            else { break }
             limit = next
         }
         return limit
