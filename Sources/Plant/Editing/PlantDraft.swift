@@ -64,6 +64,7 @@ package struct PlantDraft: Sendable {
         keys.map { PlantChange.Edit($0, from: before[$0].withoutSecret, to: plant[$0].withoutSecret) }
     }
 
+    var ownKeys: [FactKey] { keys.filter { !followers.contains($0) } }
     var keys: [FactKey] { touched.filter { before[$0] != plant[$0] } }
 
     /// What to store, as the change with this id.

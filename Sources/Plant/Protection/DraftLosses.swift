@@ -5,6 +5,7 @@ package import Telemetry
 package struct DraftLosses: Sendable {
     private var before: Protection
     private var after: Protection
+    /// Without the settings that only follow a new name, which nobody means to change.
     private let edited: Set<FactKey>
     /// The devices whose series `find` needs; nil for all.
     package private(set) var devices: Set<DeviceID>? = []
@@ -12,10 +13,10 @@ package struct DraftLosses: Sendable {
     package init(_ draft: PlantDraft, hearing: (PlantState) -> any Hearing) {
         before = Protection(draft.before, hearing: hearing(draft.before))
         after = Protection(draft.plant, hearing: hearing(draft.plant))
-        edited = Set(draft.keys)
+        edited = Set(draft.ownKeys)
         guard !draft.before.limitIndex.isEmpty else { return }
         if before.hearing.revision != after.hearing.revision { devices = nil }
-        for key in edited where devices != nil {
+        for key in draft.keys where devices != nil {
             if let named = devices(of: key)?.flatMap(relatives) { devices?.formUnion(named) } else { devices = nil }
         }
     }
