@@ -148,7 +148,7 @@ package struct LossWatch: Sendable {
             var loss = protection.loss(of: kept.cover, by: series, in: inventory)
             if !isThere, heir != series, entry.lostAt != nil { loss.cover = kept.cover }
             // A replacement that reports has an entry of its own.
-            if inventory.has(heir) { kept.cover = loss.cover }
+            if inventory.devices[heir.device] != nil, !inventory.misses(heir) { kept.cover = loss.cover }
             if !loss.cover.isEmpty {
                 kept.lostAt = alarms.start(of: series, on: key, stored: entry.lostAt, now: time)
                 if let at = kept.lostAt {
