@@ -34,7 +34,10 @@ struct LossAlarms: Sendable {
             !accepted.contains($0)
                 && (starts.count >= Self.alarmsMax || (0..<Self.patience).contains(now.microseconds(since: $0)))
         }
-        return starts.insert(joinable.max() ?? now).memberAfterInsert
+        // A clock that was set back can show the time of an accepted alarm again.
+        var fresh = now
+        while accepted.contains(fresh) { fresh = fresh.advanced(byMicroseconds: 1) }
+        return starts.insert(joinable.max() ?? fresh).memberAfterInsert
     }
 
     mutating func troubles(in plant: PlantState) -> [Trouble] {
