@@ -16,6 +16,10 @@ extension PlantDraft {
         let places = PlaceTree(ifMovedIn: plant) ?? PlaceTree(forwards: [:])
         var names = kept.names
         for (device, fields) in kept.names.values { names.values[device]?[.place] = fields[.place].map(places.today) }
+        for (id, limit) in kept.limits where limit == nil { remove(FactKey(AlarmLimit.kind, id)) }
+        // Another name puts a replaced sensor to new use. The limits that the plant has had must be with its heir by then.
+        let limits = Dictionary(grouping: kept.limits.values.compactMap(\.self)) { plant.facts[$0.key] != nil }
+        for limit in limits[true] ?? [] { try put(places.today(of: limit), isKept: true) }
         switch rename(names) {
         case .done: break
         case .tooManyLabels(let device):
@@ -23,8 +27,7 @@ extension PlantDraft {
         case .full:
             throw .conflict("there would be more than \(names.entriesMax) names, places, labels and units: remove some")
         }
-        for (id, limit) in kept.limits where limit == nil { remove(FactKey(AlarmLimit.kind, id)) }
-        for case let limit? in kept.limits.values { try put(places.today(of: limit)) }
+        for limit in limits[false] ?? [] { try put(places.today(of: limit)) }
         if let fault = formulaFault { throw .conflict("a formula \(fault)") }
         try checkCounts()
     }

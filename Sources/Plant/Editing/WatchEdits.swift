@@ -24,13 +24,16 @@ extension PlantDraft {
         return plan.outcome
     }
 
-    package mutating func put(_ limit: AlarmLimit) throws(PlantRefusal) {
+    /// - Parameter isKept: Whether the limit is from a file, in which the id of a reused sensor can mean its former place.
+    package mutating func put(_ limit: AlarmLimit, isKept: Bool = false) throws(PlantRefusal) {
         let count = plant.limitsByID.count
         guard plant.limit(limit.id) != nil || count < limitsMax else {
             throw .conflict(
                 "there are \(count) limits already: remove some" + (hasOlderNodes ? ", or upgrade all nodes" : ""))
         }
+        let isAsShown = plant.limit(limit.id).map { plant.today($0).device } == limit.device
         set(limit)
+        if !isKept, !isAsShown { FittingCourse.release(limit, in: &self) }
     }
 
     /// Replaces the mute of the same scope, and removes those that are over.

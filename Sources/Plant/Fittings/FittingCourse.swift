@@ -56,6 +56,13 @@ package struct FittingCourse {
         }
     }
 
+    /// Lets a limit that is set anew for a reused sensor mean that sensor, and no longer its heir.
+    static func release(_ limit: AlarmLimit, in draft: inout PlantDraft) {
+        for var record in limit.device.flatMap({ draft.plant.fittingRecords[$0] }) ?? [] {
+            if record.fitting.keptLimits.remove(limit.id) != nil { draft.follow([record.key: record.factValue]) }
+        }
+    }
+
     /// Gives the place back to the old sensor, with the limits that were set for the new one meanwhile.
     mutating func withdraw(in draft: inout PlantDraft) throws(PlantRefusal) {
         let fittings = draft.plant.names.fittings
