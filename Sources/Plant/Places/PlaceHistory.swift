@@ -28,6 +28,22 @@ package struct MovedPlace: PlantSetting {
 }
 
 extension MovedPlace {
+    /// The known records, and a first one for each other place. A room that was empty while its shop moved has had the
+    /// shop's former paths too.
+    static func records(of places: [PlaceTree.Entry], beside known: [MovedPlace]) -> [MovedPlace] {
+        let (ids, byPath) = (Set(known.map(\.id)), Dictionary(known.map { (Place($0.path), $0) }) { $1 })
+        let taken = Set(known.flatMap(\.formers).map { Place($0.path) })
+        return known
+            + places.filter { !ids.contains($0.id) }.map { place in
+                let levels = PlaceTree.levels(of: place.path)
+                let above = levels.indices.compactMap { byPath[Place(levels[..<$0].joined(separator: "/"))] }.last
+                let rest = levels.dropFirst(PlaceTree.levels(of: above?.path ?? "").count).joined(separator: "/")
+                let formers: [Former] = (above?.formers ?? []).map { ("\($0.path)/\(rest)", $0.until, $0.tick) }
+                return MovedPlace(
+                    id: place.id, path: place.path, formers: formers.filter { !taken.contains(Place($0.path)) })
+            }
+    }
+
     package init?(_ key: FactKey, _ value: FactValue) {
         guard key.kind == Self.kind, let path = value["path"] else { return nil }
         func times(_ name: String) -> [Instant] { value.list(name).map { Instant(microseconds: Int64($0) ?? 0) } }

@@ -30,8 +30,8 @@ extension PlantDraft {
             if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { following[fact.key] = new }
         }
         // A place whose devices have all left can still have notes, so it moves too.
-        let recorded =
-            plant.all(MovedPlace.self) + tree.all(in: old).map { MovedPlace(id: $0.id, path: $0.path, formers: []) }
+        let recorded = MovedPlace.records(
+            of: tree.all(in: old).filter { old.contains($0.path) }, beside: plant.all(MovedPlace.self))
         var places: [FactKey: FactValue] = [:]
         for place in recorded where old.contains(place.path) && places[place.key] == nil {
             let formers = (place.formers + [(place.path, time, tick)]).suffix(MovedPlace.formersMax)
