@@ -16,6 +16,16 @@ extension PlantDraft {
         let places = PlaceTree(ifMovedIn: plant) ?? PlaceTree(forwards: [:])
         var names = kept.names
         for (device, fields) in kept.names.values { names.values[device]?[.place] = fields[.place].map(places.today) }
+        for device in kept.names.values.keys {
+            // A file from before the new sensor's first reading has the old one's unit, which would end the conversion.
+            for match in plant.names.fittings[device].filter({ $0.new == device }).flatMap(\.matches.all)
+            where match.forward != nil {
+                guard let field = match.new.map(NameField.unit), names.values[device]?[field] == match.oldUnit else {
+                    continue
+                }
+                names.values[device]?[field] = nil
+            }
+        }
         for (id, limit) in kept.limits where limit == nil { remove(FactKey(AlarmLimit.kind, id)) }
         // Another name puts a replaced sensor to new use. The limits that the plant has had must be with its heir by then.
         let limits = Dictionary(grouping: kept.limits.values.compactMap(\.self)) { plant.facts[$0.key] != nil }
