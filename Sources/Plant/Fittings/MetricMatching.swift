@@ -42,7 +42,8 @@ struct MetricMatching {
             guard let states = StateWord.sibling(of: from), pairs[states] == nil else { continue }
             pairs[states] = StateWord.sibling(of: to).flatMap { taken.contains($0) ? nil : $0 }
         }
-        return MetricMatches(old.union(pairs.keys).map { metric in pairs[metric].flatMap { match(metric, $0) } ?? .init(metric, nil) })
+        return MetricMatches(
+            old.union(pairs.keys).map { metric in pairs[metric].flatMap { match(metric, $0) } ?? .init(metric, nil) })
     }
 
     /// `t[1]` and `t.state` go where `t` goes.
@@ -75,7 +76,9 @@ struct MetricMatching {
             UnitConversion(from: $0, to: $0) != nil || UnitConversion.areSame($0, "%")
         }
         guard !areKnown || UnitConversion.base(of: from) == UnitConversion.base(of: to) else { return nil }
-        return .init(old, new, units: (from, to), isLive: sent.contains(new) || StateWord.origin(of: new).map(sent.contains) == true)
+        return .init(
+            old, new, units: (from, to),
+            isLive: sent.contains(new) || StateWord.origin(of: new).map(sent.contains) == true)
     }
 
     /// An unknown unit is empty. The record keeps the old one, because that sensor may be deleted or used for something else.
@@ -93,7 +96,9 @@ struct MetricMatching {
         // A person's correction of the old sensor's label holds for a new sensor that sends the same label.
         if stated != nil, stated == entry(fitting.old, .sentUnit(old))?.value { return (from, from) }
         let named = old == new ? nil : Self.unitsByName[Self.folded(new)]
-        return (from, own?.value ?? stated ?? named ?? "")
+        // The new sensor too may have been replaced and deleted since.
+        let recorded = plant.names.fittings.onward(from: fitting).count > 1 ? fitting.matches[new: new]?.newUnit : nil
+        return (from, own?.value ?? stated ?? named ?? recorded ?? "")
     }
 
     private static func folded(_ metric: Metric) -> String { metric.text.lowercased().filter { !" _-.°".contains($0) } }
