@@ -21,7 +21,13 @@ package final class MemoryPlant: PlantStore {
         }
     }
 
-    private let state = Mutex((content: Content(), failure: { nil } as @Sendable () -> StoreError?))
+    /// In a tuple, each access would wrap the closure once more.
+    private struct State {
+        var content = Content()
+        var failure: @Sendable () -> StoreError? = { nil }
+    }
+
+    private let state = Mutex(State())
 
     package init() {}
 
