@@ -1,0 +1,90 @@
+import Depth
+import Testing
+
+@testable import YearKit
+
+/// A year of a plant, on the cores.
+@Suite(.tags(.seeded)) struct YearTests {
+    private static let stepsCount = 24
+    private static let shrunkMax = 16
+
+    @Test func whatWasWatchedStaysWatched() async throws {
+        let seeds = Depth.seeds(quick: 4, deep: 300)
+        var (tally, failed) = (Year.Tally(), [UInt64]())
+        for seed in seeds {
+            let steps = Step.schedule(seed: seed, count: Self.stepsCount)
+            guard let breach = try await Year.live(steps, on: CorePremises(), tally: &tally) else { continue }
+            failed.append(seed)
+            guard failed.count <= Self.shrunkMax else { continue }
+            let least = try await Year.shrink(steps, breach) { CorePremises() }
+            Issue.record("seed \(seed): \(least.breach)\n\(least.steps)")
+        }
+        print("A year of a plant: \(failed.count) of the seeds \(seeds) failed \(failed). \(tally)")
+        #expect(tally.thawsRung >= seeds.count * Self.stepsCount / 2)
+    }
+
+    private static let mended: [String: [Step]] = [
+        "states of another make": [Step(.setLimit, 3, 4), Step(.enterReplacement, 2, 5, 1), Step(.fit)],
+        "moved before the fitter comes": [Step(.enterReplacement), Step(.moveFreezer, 0, 4, 6)],
+        "states that a spare never had": [Step(.setLimit, 3, 4), Step(.boot), Step(.fitSpare), Step(.setPhone, 0, 5)],
+        "undo after a fast clock": [
+            Step(.setClock, 2, 20), Step(.moveFreezer, 0, 3), Step(.moveFreezer, 2), Step(.renamePlace, 1, 2),
+            Step(.undo, 1),
+        ],
+        "exported before the fitter comes": [
+            Step(.enterReplacement, 2, 3, 1), Step(.keepFile), Step(.fit), Step(.applyFile),
+        ],
+        "a unit exported before the fitter comes": [
+            Step(.enterReplacement, 0, 3), Step(.fit), Step(.enterReplacement, 0, 5), Step(.keepFile), Step(.fit),
+            Step(.applyFile),
+        ],
+        "a deleted sensor between two units": [
+            Step(.enterReplacement, 0, 3), Step(.fit), Step(.enterReplacement, 0, 5), Step(.fit), Step(.fitSpare),
+            Step(.deleteOldSensor, 1), Step(.deleteOldSensor, 1),
+        ],
+        "states that reach nobody": [Step(.setPhone, 1, 4), Step(.setLimit, 11, 4), Step(.boot, 2)],
+        "a limit that only follows its place": [Step(.setLimit, 0, 0, 1), Step(.movePlace, 0, 1, 1)],
+        "a former limit for a reused sensor": [Step(.fitSpare, 2), Step(.fitSpare, 1, 1), Step(.setLimit, 1, 2, 1)],
+        "a file with an old sensor's former name": [
+            Step(.keepFile), Step(.nameFreezer, 2), Step(.fitSpare, 2), Step(.setLimit, 1, 2, 2), Step(.applyFile),
+        ],
+        "a room that was empty when its shop was renamed": [
+            Step(.moveFreezer), Step(.renamePlace, 0, 1), Step(.moveFreezer, 1, 1), Step(.movePlace, 0, 1), Step(.undo),
+        ],
+        "two losses at the same time on the clock": [
+            Step(.setLimit, 3, 0, 5), Step(.setClock, 2, 15), Step(.announce, 0, 0, 1), Step(.setClock, 2, 13),
+            Step(.announce, 0, 3, 1),
+        ],
+    ]
+
+    @Test(arguments: mended.keys.sorted())
+    func whatOnceFailedHolds(_ name: String) async throws {
+        var tally = Year.Tally()
+        if let breach = try await Year.live(#require(Self.mended[name]), on: CorePremises(), tally: &tally) {
+            Issue.record("\(breach)")
+        }
+    }
+
+    @Test(arguments: KnownSilence.allCases)
+    func aPlantedFaultIsFound(_ fault: KnownSilence) async throws {
+        var tally = Year.Tally()
+        let law: Year.Breach.Law = fault == .forgottenPhone ? .gaps : .silence
+        #expect(try await Year.live(fault.steps, on: FaultyPremises(fault), tally: &tally)?.law == law)
+        #expect(try await Year.live(fault.steps, on: CorePremises(), tally: &tally) == nil)
+    }
+
+    @Test(arguments: Depth.choose(quick: [KnownSilence.renamedPlace], deep: KnownSilence.allCases))
+    func seedsFindAPlantedFaultAndShrinkIt(_ fault: KnownSilence) async throws {
+        var tally = Year.Tally()
+        for seed in UInt64(1)...300 {
+            let steps = Step.schedule(seed: seed, count: Self.stepsCount)
+            guard let breach = try await Year.live(steps, on: FaultyPremises(fault), tally: &tally) else { continue }
+            let least = try await Year.shrink(steps, breach) { FaultyPremises(fault) }.steps
+            print("Seed \(seed) finds \(fault) in \(least.count) steps.")
+            #expect(least.count <= 6)
+            #expect(try await Year.live(least, on: CorePremises(), tally: &tally) == nil)
+            return
+        }
+        Issue.record("no seed finds it")
+    }
+}
