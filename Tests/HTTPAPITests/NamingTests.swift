@@ -31,7 +31,8 @@ import Testing
         let merged = try await patch("a%2Fb", #"{"place":null,"labels":{"x":null}}"#)
         #expect(
             merged.text
-                == #"{"device_id":"a/b","name":"Tank","labels":{"y":"2"},"metrics":[{"type":"..","unit":"°C"}]}"#)
+                == #"{"device_id":"a/b","name":"Tank","labels":{"y":"2"},"metrics":[{"type":"..","unit":"°C"}],"loses":[],"loses_total":0}"#
+        )
         try await patch("a%2Fb", #"{"name":"","labels":null}"#)
         try await patch("a%2Fb/metrics/%2E%2E", #"{"unit":null}"#)
         let long = String(repeating: "é", count: 129)

@@ -13,16 +13,16 @@ extension Handlers {
             call.headers[.contentEncoding].map({ MediaType.isEssence("identity", of: $0) }) ?? true
         else { throw Problem(kind: .mediaType, detail: "send uncompressed application/json") }
         let request = try MuteRequest(try await muteBody(call))
-        let now = node.receiptTime()
-        let mute = Mute(
-            scope: request.scope, since: now, until: request.length.map(now.advanced), reason: request.reason)
+        var json = JSONWriter()
         try await plant.change(by: call.caller.name) { draft in
+            let until = request.length.map(draft.time.advanced)
+            let mute = Mute(scope: request.scope, since: draft.time, until: until, reason: request.reason)
             guard draft.put(mute) else {
                 throw Problem.badRequest("there are \(Mute.countMax) mutes already: lift some")
             }
+            json = JSONWriter()
+            json.write(mute)
         }
-        var json = JSONWriter()
-        json.write(mute)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 

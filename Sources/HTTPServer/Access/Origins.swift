@@ -42,7 +42,7 @@ package struct Origins: Sendable {
     /// Response headers that the node sends and that browsers hide from scripts by default.
     private static let exposedHeaders =
         "accept-encoding, allow, date, etag, retry-after, www-authenticate, x-request-id, x-starling-partial, "
-        + "x-starling-truncated"
+        + "x-starling-truncated, x-starling-before"
 
     /// The request's origin, if it is allowed.
     private func origin(of headers: RequestHeaders) -> String? {

@@ -31,7 +31,7 @@ extension PlantDraft {
         }
         // A place whose devices have all left can still have notes, so it moves too.
         let recorded = MovedPlace.records(
-            of: tree.all(in: old).filter { old.contains($0.path) }, beside: plant.all(MovedPlace.self))
+            of: tree.all(in: old), beside: plant.all(MovedPlace.self))
         var places: [FactKey: FactValue] = [:]
         for place in recorded where old.contains(place.path) && places[place.key] == nil {
             let formers = (place.formers + [(place.path, time, tick)]).suffix(MovedPlace.formersMax)
