@@ -138,7 +138,8 @@ import Testing
     func sheetsAreReadAsPeopleWriteThem(sheet: String) async throws {
         let names =
             #"[{"device_id":"a","name":"Tank","place":"Hall","metrics":[{"type":"t","name":"Milk","unit":"°C"}]}]"#
-        #expect(try await send(sheet, "?dry_run=true").text.hasSuffix(#""preview":\#(names)}"#))
+        #expect(
+            try await send(sheet, "?dry_run=true").text.hasSuffix(#""preview":\#(names),"loses":[],"loses_total":0}"#))
         #expect(node.names.devices.isEmpty)
         #expect(try await send(sheet).text.hasPrefix(#"{"devices":1,"metrics":1,"unknown":["a"]"#))
         #expect(try await answer(node, .get, "/names").text == names)
