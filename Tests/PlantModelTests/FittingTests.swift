@@ -8,10 +8,10 @@ private func metric(_ text: String) -> Metric { Metric(unchecked: text) }
 private func minute(_ count: Int64) -> Instant { Instant(microseconds: count * 60_000_000) }
 
 /// A tank whose sensor `a` measures `t` in °C, with the limit 10. Each act takes a minute.
-private final class Tank {
+final class Tank {
     var plant = PlantState([])
     var minutes: Int64 = 100
-    private var rows: [DeviceID: DeviceRow] = [:]
+    var rows: [DeviceID: DeviceRow] = [:]
     private var readings: [Series: [Instant]] = [:]
 
     init() {
@@ -24,6 +24,7 @@ private final class Tank {
         minutes += 1
         var draft = PlantDraft(of: plant, by: "anna", at: minute(minutes))
         try edit(&draft)
+        draft.fitLimits()
         let parcel = draft.parcel(as: minutes)
         plant.merge(parcel.facts)
         #expect(PlantState(plant.facts.all).names == plant.names)
@@ -86,13 +87,13 @@ private final class Tank {
 @Suite struct FittingTests {
     private let tank = Tank()
 
-    @Test(arguments: ["a", "b", "a*"]) func aLimitGuardsTheOldSensorUntilTheNewOneSendsItsMetric(named: String) throws {
+    @Test(arguments: ["a", "b", "a*"]) func aLimitGuardsBothSensors(named: String) throws {
         try tank.replace("a", "b")
         tank.limit("milk", named, high: 6)
         tank.report("b", ["battery"])
         #expect([tank.highs("a"), tank.highs("b"), tank.highs("b", "battery")] == [[6], [6], []])
         tank.report("b", ["battery", "t"])
-        #expect([tank.highs("a"), tank.highs("b")] == [[], [6]])
+        #expect([tank.highs("a"), tank.highs("b")] == [[6], [6]])
         #expect(tank.plant.limits.map(\.id) == ["milk"])
     }
 
@@ -129,7 +130,7 @@ private final class Tank {
         tank.minutes = 200
         tank.report("b")
         tank.report("a")
-        #expect([tank.highs("a"), tank.highs("b")] == [[], [10]])
+        #expect([tank.highs("a"), tank.highs("b")] == [[10], [10]])
         #expect(await tank.history("b") == "aab")
     }
 
@@ -146,7 +147,7 @@ private final class Tank {
             try tank.replace(old, new)
             tank.report(new)
             tank.report(old)
-            #expect([tank.highs(old), tank.highs(new)] == [[], [10]])
+            #expect([tank.highs(old), tank.highs(new)] == [[10], [10]])
         }
         #expect(await tank.history("c") == "abac")
     }
@@ -155,7 +156,7 @@ private final class Tank {
         try tank.replace("a", "typo")
         try tank.replace("typo", "b")
         tank.report("b", ["TempF"])
-        #expect([tank.highs("a"), tank.highs("b", "TempF")] == [[], [50]])
+        #expect([tank.highs("a"), tank.highs("b", "TempF")] == [[10], [50]])
     }
 
     @Test func anOldSensorLeavesItsLimitsAndMutesBehind() async throws {

@@ -91,6 +91,13 @@ package struct DeliveryPlan {
         if alert.what == .limit, !message.isOfLimit, alert.priority == message.priority, !alarm.isOver {
             return .graver
         }
+        // The message was about the place from which a spare has come.
+        if alert.what == .limit, !alarm.isOver,
+            let arrival = names.fittings.move(of: alert.episode.series.device)?.takenOver,
+            message.created < arrival, arrival <= time
+        {
+            return .returned
+        }
         guard let told = message.value, told != alert.episode.value, !alarm.isOver else { return nil }
         let wasSeen = alarm.acknowledgement != nil
         let times =

@@ -73,7 +73,7 @@ extension SlotCore {
                 let known = limits.limits(of: name)
                 if round { open.series[at: number]?.countUnheard(min(sinceRound ?? 0, 2 * Self.roundEvery), now) }
                 guard !known.isEmpty || open.series[at: number]?.hasVigil == true else { continue }
-                if !lookout.isAhead(of: name) { check(name, known, in: &open, &hearings, isRound: round, now, noticed) }
+                if !lookout.isAhead(of: name) { check(name, known, limits, &open, &hearings, round, now, noticed) }
                 if round, let forecast = open.series[at: number]?.forecast(for: name, known) {
                     faults.forecasts.append(forecast)
                 }
@@ -88,14 +88,15 @@ extension SlotCore {
     }
 
     private mutating func check(
-        _ name: Series, _ known: [AlarmLimit], in open: inout Open, _ hearings: inout Hearings, isRound: Bool,
-        _ now: Moment, _ noticed: Instant
+        _ name: Series, _ known: [AlarmLimit], _ limits: LimitIndex, _ open: inout Open, _ hearings: inout Hearings,
+        _ isRound: Bool, _ now: Moment, _ noticed: Instant
     ) {
         if known.isEmpty, open.series[name]?.vigil?.silence != ReasonText.seriesExpired {
             open.series[name]?.keepVigil { ($0.silence, $0.rechecks) = (nil, []) }
             return
         }
-        guard let watched = open.series[name]?.hold(known, in: name, now, at: noticed),
+        let isOutdated = limits.fittings.isOutdated(name, heardAt: open.series[name]?.lastHeard ?? noticed)
+        guard let watched = open.series[name]?.hold(isOutdated ? [] : known, in: name, now, at: noticed),
             let state = open.series[name], let time = state.time
         else { return }
         faults.take(watched)
@@ -109,7 +110,8 @@ extension SlotCore {
         let isHidden =
             (isBehind || state.vigil?.isFound == true) && !state.verdict.isLate && !state.limits.isBreached
             && state.vigil?.silence == nil
-        if !state.isSilenceNoticed, !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
+        if !state.isSilenceNoticed, !isOutdated,
+            !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
             !state.isAwaited || (isBroken && isBehind)
                 || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
         {
@@ -119,8 +121,7 @@ extension SlotCore {
             if isRound { faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason)) }
             return
         }
-        guard !state.isSilenceNoticed else { return }
-        guard state.rhythm.isKnown || !state.verdict.isLate else { return }
+        guard !state.isSilenceNoticed, state.rhythm.isKnown || !state.verdict.isLate else { return }
         let due = watch.silentAt(
             heardAt: state.heardAt, silentAfter: state.silentAfter, unheardFor: state.rhythm.unheardFor)
         guard due < now else { return faults.dueAt = min(faults.dueAt, due) }

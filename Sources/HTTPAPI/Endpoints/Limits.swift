@@ -32,8 +32,8 @@ extension Handlers {
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
         try await permit { $0.owns(limit) }
         let state = try await plant.change(by: call.caller.name) { try $0.put(limit) }.plant
-        var json = JSONWriter()
-        json.write(state.today(limit), covers: await covers(of: [limit], in: state)[id] ?? 0)
+        var (json, count) = (JSONWriter(), await covers(of: [limit], in: state)[id] ?? 0)
+        json.write(state.today(limit), covers: count, warning: state.conversionWarnings[id])
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -117,7 +117,7 @@ extension AlarmLimit {
 }
 
 extension JSONWriter {
-    mutating func write(_ limit: AlarmLimit, covers: Int?, metrics: [Metric]? = nil) {
+    mutating func write(_ limit: AlarmLimit, covers: Int?, metrics: [Metric]? = nil, warning: String? = nil) {
         object { json in
             json.key("id")
             json.value(limit.id)
@@ -142,8 +142,7 @@ extension JSONWriter {
             guard let covers else { return }
             json.key("covers")
             json.value(covers)
-            guard covers == 0 else { return }
-            json.member("warning", AlarmLimit.idleWarning)
+            if let warning = covers == 0 ? AlarmLimit.idleWarning : warning { json.member("warning", warning) }
         }
     }
 }

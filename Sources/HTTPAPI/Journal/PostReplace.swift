@@ -59,7 +59,7 @@ struct PostReplace {
         return request
     }
 
-    /// A person of some places may take a sensor that has no place, but not what that has measured elsewhere.
+    /// A person of some places may take a sensor that has no place and no limit, but not what that has measured elsewhere.
     private func permit(_ request: Replacement, _ draft: PlantDraft) throws(Problem) {
         guard let view else { return }
         let names = draft.plant.names
@@ -67,6 +67,7 @@ struct PostReplace {
         guard view.has(names.places[request.old]),
             view.has(place) || place == nil && last?.old ?? request.old == request.old
         else { throw .otherPlaces }
+        if place == nil, !draft.plant.limits(naming: request.new).isEmpty { throw .otherPlaces }
         let known = last?.old == request.old ? last : nil
         let from = known.flatMap { draft.plant.record(of: $0.key) }.map { $0.place.map(Place.init) } ?? place
         guard let at = request.at, at < min(known?.at ?? draft.time, draft.time), !view.has(from),
@@ -94,14 +95,11 @@ struct PostReplace {
         for device in draft.movedSensors { _ = try await node.relearn(device, nil, by: remark.by) }
         var query = JournalQuery(.replacement)
         query.device = fitting.old
-        let lines = try await node.journal(query).filter {
-            $0.link == fitting.new.text && $0.remark.at >= fitting.entered
-        }
-        guard fitting.dating != .release, !lines.contains(where: { $0.span.lowerBound == fitting.at }) else { return }
+        guard let record = draft.plant.record(of: fitting.key) else { return }
+        let lines = try await node.journal(query).filter(record.isTold)
+        let remark = Alarm.Remark(by: remark.by, at: max(draft.time, fitting.entered), note: remark.note)
+        guard let entry = record.line(missingIn: lines, remark) else { return }
         for line in lines { try await node.withdraw(line, by: remark.by) }
-        var entry = JournalEntry(
-            .replacement, Alarm.Remark(by: remark.by, at: max(draft.time, fitting.entered), note: remark.note))
-        (entry.device, entry.link, entry.span) = (fitting.old, fitting.new.text, fitting.at..<fitting.at)
         _ = try await node.add(entry)
     }
 }

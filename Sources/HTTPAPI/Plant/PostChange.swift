@@ -32,19 +32,28 @@ struct PostChange {
         let devices = wanted.settings.names.devices
         try await handlers.permit { view in devices.allSatisfy { view.has($0) } }
         let setup = wanted.rules.isEmpty ? nil : SetupEdits(try await handlers.setUp { $0 })
+        var fitted: [DeviceID] = []
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
             let places = setup == nil ? nil : PlaceTree(ifMovedIn: draft.plant)
-            try draft.apply(wanted.settings)
+            var settings = wanted.settings
+            fitted = settings.keepFittings(of: draft.plant)
+            try draft.apply(settings)
             for (name, rules) in wanted.rules.sorted(by: { $0.value.index < $1.value.index }) {
                 let texts = rules.texts.map { PlaceTree.rule($0) { places?.today($0) ?? $0 } }
                 do throws(SetupError) { try setup?.set(rules: texts, ofReceiver: name, in: &draft) } catch {
                     throw handlers.problem(ofSetup: error).at(rules.index)
                 }
             }
+            try draft.checkFormerPaths()
+        }
+        wanted.warnings += fitted.map {
+            "\($0) keeps its name and place, because the file has those from before a replacement"
         }
         let limits = wanted.settings.limits.keys.sorted().compactMap(draft.plant.limit)
         let covers = await handlers.covers(of: limits, in: draft.plant)
         wanted.warnings += limits.filter { covers[$0.id] == nil }.map { "\($0.id): \(AlarmLimit.idleWarning)" }
+        let converted = draft.plant.conversionWarnings
+        wanted.warnings += limits.compactMap { limit in converted[limit.id].map { "\(limit.id): \($0)" } }
         return handlers.secret { json in
             json.key("edits_total")
             json.value(draft.edits.count)

@@ -14,7 +14,7 @@ extension AlertPoll {
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
         mutes = plant.mutes(at: .distantPast)
-        shelvings = try await store.shelvings(at: now, limit: Node.shelvingsMax)
+        shelvings = try await store.shelvings(at: now, limit: Node.shelvingsMax).filter(plant.names.holds)
         shelvings += plant.shelvings(at: now)
         let rows = Request.rowsMax
         faults = try await store.newFaults(limit: Request.faultsMax)
@@ -23,7 +23,7 @@ extension AlertPoll {
             handled = try await store.handledAlarms(endedSince: since, limit: rows)
         }
         guard request.isFull else { return }
-        incidentShelvings = try await IncidentMembers(store: store, now: now).shelvings()
+        incidentShelvings = try await IncidentMembers(store: store, now: now).shelvings().filter(plant.names.holds)
         alerts = try await store.alerts(endedSince: request.alertsFrom, limit: rows)
         if !targets.isEmpty {
             told = try await store.deliveries(of: Array(Set(alerts.map(\.id) + request.unsettled)))

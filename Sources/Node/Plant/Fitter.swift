@@ -11,6 +11,8 @@ struct Fitter {
     private static let othersMax = 2
     /// For so many microseconds after a takeover, a missing metric is still awaited.
     private static let metricsWait: Int64 = 3_600_000_000
+    /// For so many microseconds, the request that entered a fitting may still write its line into the log.
+    private static let lineWait: Int64 = 10_000_000
 
     let node: Node
 
@@ -42,6 +44,7 @@ struct Fitter {
             var course = draft.plant.record(of: key).map(FittingCourse.init)
             course?.advance(in: &draft, seeing: [old, new].compactMap(\.self))
         }
+        if old != nil { try await addMissingLine(of: key) }
         guard var record = node.plantKeeper.plant.record(of: key), !record.isTidied, try await tidy(record, old) else {
             return
         }
@@ -50,14 +53,39 @@ struct Fitter {
         try await change { if $0.plant[key] == untidy { $0.set(record) } }
     }
 
+    /// A restored store has the fitting from the nodes' copies, but not its line.
+    private func addMissingLine(of key: FactKey) async throws {
+        guard let record = node.plantKeeper.plant.record(of: key),
+            node.clock.instant.microseconds(since: record.fitting.entered) > Self.lineWait
+        else { return }
+        var query = JournalQuery(.replacement)
+        (query.device, query.withWithdrawn) = (record.fitting.old, true)
+        guard try await !node.store.journal(query).contains(where: record.isTold), let line = record.line(missingIn: [])
+        else { return }
+        _ = try await node.add(line)
+    }
+
+    /// A fault in the new place may continue an alarm that was shelved in the former one.
+    private func unshelve(spareOf fitting: Fitting) async throws {
+        let query = AlarmQuery(device: fitting.new, currentAt: node.clock.instant, limit: Node.shelvingsMax)
+        for alarm in try await node.store.alarms(query) where alarm.isShelved(at: node.clock.instant) {
+            guard let remark = alarm.shelved, remark.at < fitting.at else { continue }
+            _ = try await node.act(.unshelve, on: alarm.id, by: "its fitting", note: "", rev: nil)
+        }
+    }
+
     /// The pruner must not delete an old sensor, because it has a part of the history.
     /// - Returns: false if it is too early.
     private func tidy(_ record: FittingRecord, _ old: DeviceRow?) async throws -> Bool {
         let (fitting, author) = (record.fitting, "its replacement by \(record.fitting.new)")
         guard let withdrawal = record.withdrawal else {
-            guard fitting.takenOver != nil else { return false }
-            if old?.isRetired == false, fitting.reused == nil, try await !node.retire(fitting.old, by: author) {
-                return false
+            guard let takenOver = fitting.takenOver else { return false }
+            if fitting.isSpare { try await unshelve(spareOf: fitting) }
+            if let old, !old.isRetired, fitting.reused == nil {
+                // Its owner may take long to call it silent, and its alarms would ring until then.
+                let isGone = old.isHidden && old.lastHeard < takenOver
+                guard try await isGone ? node.store.retire(old.device, by: author) : node.retire(old.device, by: author)
+                else { return false }
             }
             _ = try await node.store.setKept(true, [fitting.old], by: author)
             return true

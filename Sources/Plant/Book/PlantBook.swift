@@ -74,6 +74,7 @@ package actor PlantBook {
                 var draft = PlantDraft(of: plant, by: author, at: home.time, hasOlderNodes: home.hasOlderNodes)
                 draft.tick = max(draft.time, Instant(microseconds: PlantChange.tick(of: clock) + 1))
                 try edit(&draft)
+                draft.fitLimits()
                 try await PlantReview.current?(&draft)
                 guard !draft.isDryRun, try await !commit(draft, at: clock) else { return draft }
                 await home.giveWay()

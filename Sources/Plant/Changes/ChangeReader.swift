@@ -42,9 +42,27 @@ package struct ChangeReader: Sendable {
             return values.allSatisfy { maySee(key, $0) }
                 && areas.allSatisfy { area in values.contains { area.isConcerned(by: key, $0) } }
         }
+        if let own { shown.edits = shown.edits.compactMap { withoutShelf($0, at: change.at, own) } }
         // The words may name anything that the change has edited.
         if own != nil || (!isAdministrator && shown.edits.count < change.edits.count) { shown.reason = "" }
         return shown.edits.isEmpty ? nil : shown
+    }
+
+    /// Leaves out what a spare was before it came to the reader's places.
+    private func withoutShelf(_ edit: PlantChange.Edit, at time: Instant, _ own: PlantArea) -> PlantChange.Edit? {
+        let key = edit.key
+        if key.kind == FittingRecord.kind {
+            let past: Set = ["place", "gift", "own_limit", "left_limit", "converted_limit", "unconverted_limit"]
+            return PlantChange.Edit(key, from: edit.old.without(past), to: edit.new.without(past))
+        }
+        let device =
+            key.kind == AlarmLimit.kind
+            ? (AlarmLimit(key, edit.new) ?? AlarmLimit(key, edit.old))?.device
+            : DeviceID(edit.new["device_id"] ?? key.subject)
+        guard let move = device.flatMap(plant.names.fittings.move), time <= max(move.at, move.entered) else {
+            return edit
+        }
+        return plant.record(of: move.key)?.place.map(own.has) == true ? edit : nil
     }
 
     private func maySee(_ key: FactKey, _ value: FactValue) -> Bool {

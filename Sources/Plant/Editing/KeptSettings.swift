@@ -13,6 +13,7 @@ package struct KeptSettings: Sendable {
 extension PlantDraft {
     /// Applies all of the settings, with today's path for each place that has moved.
     package mutating func apply(_ kept: KeptSettings) throws(PlantRefusal) {
+        isFromFile = true
         let places = PlaceTree(ifMovedIn: plant) ?? PlaceTree(forwards: [:])
         var names = kept.names
         for (device, fields) in kept.names.values { names.values[device]?[.place] = fields[.place].map(places.today) }

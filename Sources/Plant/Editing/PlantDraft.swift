@@ -23,6 +23,8 @@ package struct PlantDraft: Sendable {
     package var reason = ""
     var undoes: PlantChange.ID?
     package var isDryRun = false
+    /// Whether the edits are from a file, whose author may not know today's plant.
+    var isFromFile = false
     /// Whether the edit has checked the author's rights itself, because it reaches further than they could by hand.
     package var isVouchedFor = false
     private var touched: Set<FactKey> = []
@@ -73,7 +75,7 @@ package struct PlantDraft: Sendable {
         guard let author, !facts.isEmpty else { return PlantParcel(facts) }
         var change = PlantChange(id, at: time, by: author)
         (change.since, change.reason, change.undoes) = (since, reason, undoes)
-        change.edits = edits.filter { $0.key != .origin }
+        change.edits = edits.filter { $0.key != .origin && !$0.onlyFitsLimits }
         return PlantParcel(facts, changes: [change])
     }
 }

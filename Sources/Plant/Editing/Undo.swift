@@ -9,6 +9,9 @@ extension PlantDraft {
         if var course = change.enteredFitting.flatMap(plant.record).map(FittingCourse.init) {
             return try course.withdraw(in: &self)
         }
+        if change.edits.contains(where: { $0.key.kind == FittingRecord.kind && $0.new["withdrawn"] != nil }) {
+            throw .conflict("a replacement that was taken back stays so on record: replace the sensor again")
+        }
         let history = PlaceHistory(plant)
         if let (id, from, to) = change.move {
             guard MovedPlace(plant.facts[FactKey(MovedPlace.kind, id)])?.path == history.belowToday(to, of: change)

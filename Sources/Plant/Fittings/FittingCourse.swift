@@ -19,6 +19,7 @@ package struct FittingCourse {
             record.withdrawal = Alarm.Remark(by: "Starling", at: draft.time, note: "")
             return draft.set(record)
         }
+        if old != nil, new == nil, isHeirDeleted(in: draft.plant), (try? withdraw(in: &draft)) != nil { return }
         if begins { begin(new, in: &draft) }
         // A sensor that never reported, as after a mistyped id, passes on what it was given.
         let given = fittings.before(fitting).flatMap { $0.new == fitting.old ? $0.matches.all.compactMap(\.new) : nil }
@@ -29,7 +30,7 @@ package struct FittingCourse {
             new: next == nil ? new?.metrics ?? [] : passed, begins: begins, in: &draft)
         let isHeard = new.map { !fitting.isSpare || $0.lastHeard > fitting.at } ?? false
         if fitting.hasBegun, fitting.takenOver == nil, isHeard || next != nil { record.fitting.takenOver = draft.time }
-        if let end = fitting.end, let old, old.lastHeard >= end { reuse(at: end, in: &draft) }
+        if let old { follow(old: old, in: &draft) }
         save(in: &draft)
     }
 
@@ -76,9 +77,27 @@ package struct FittingCourse {
             if let back = limit.passed(through: fitting, isBack: true) { draft.set(back) }
         }
         record.takeBack(in: &draft) { _ in true }
-        (record.withdrawal, record.isTidied) = (Alarm.Remark(by: draft.author ?? "", at: draft.time, note: ""), false)
+        (record.withdrawal, record.isTidied) = (
+            Alarm.Remark(by: draft.author ?? "Starling", at: draft.time, note: ""), false
+        )
         save(in: &draft)
         draft.reason = "took back the replacement of \(fitting.old) by \(fitting.new)"
+    }
+
+    /// A restored store may lack the new sensor too, but only a deletion removes its names.
+    private func isHeirDeleted(in plant: PlantState) -> Bool {
+        guard fitting.hasBegun, fitting.reused == nil,
+            let fact = plant.facts[NameEntry(fitting.new, .predecessor, "").key]
+        else { return false }
+        return NameEntry(fact)?.value.isEmpty ?? true
+    }
+
+    /// An old sensor that has never fallen silent may still be in its place. So may one that comes back soon.
+    private mutating func follow(old: DeviceRow, in draft: inout PlantDraft) {
+        guard let start = fitting.takenOver, let end = fitting.end, fitting.reused == nil, !old.isRetired,
+            old.lastHeard > start, record.isTidied || fitting.dating == .release
+        else { return }
+        if old.lastHeard >= end { reuse(at: end, in: &draft) } else { record.isTidied = false }
     }
 
     /// Whether somebody has put the new sensor into another place while the fitting was planned.
@@ -95,11 +114,10 @@ package struct FittingCourse {
         }
         let (plant, device) = (draft.plant, fitting.new)
         let own = (new?.metrics ?? []).flatMap { plant.limitIndex.limits(of: Series(device: device, metric: $0)) }
-        let named = plant.limitsByID.values.filter {
-            $0.device == device && plant.names.fittings.carrier(of: $0) == nil
-        }
+        let named = plant.limits(naming: device)
         (record.fitting.ownLimits, record.fitting.hasBegun) = (Set((own + named).map(\.id)), true)
         record.fitting.isSpare = new != nil && (fitting.isSpare || fitting.dating == .person)
+        if draft.before.isBorrowing(fitting) { record.fitting.leftLimits = Set(named.map(\.id)) }
     }
 
     private mutating func match(old: [Metric], new: [Metric], begins: Bool, in draft: inout PlantDraft) {

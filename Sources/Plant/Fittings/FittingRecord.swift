@@ -15,6 +15,9 @@ package struct FittingRecord: PlantSetting {
     /// The matches that a person has given.
     var chosen: [Metric: Metric] = [:]
     var gifts: [FactKey: Gift] = [:]
+    /// The ids of the limits by place or pattern that are written in the unit of the old sensor.
+    var convertedLimits: Set<String> = []
+    package var author: String?
     /// Where the new sensor was when the fitting was entered.
     package var place: String?
     package var withdrawal: Alarm.Remark?
@@ -25,6 +28,20 @@ package struct FittingRecord: PlantSetting {
 
     package var key: FactKey { fitting.key }
 
+    /// The fitting's line for the log, unless it is among these entries.
+    package func line(missingIn entries: [JournalEntry], _ remark: Alarm.Remark? = nil) -> JournalEntry? {
+        guard fitting.dating != .release, withdrawal == nil,
+            !entries.contains(where: { isTold(by: $0) && $0.span.lowerBound == fitting.at })
+        else { return nil }
+        var entry = JournalEntry(.replacement, remark ?? Alarm.Remark(by: author ?? "", at: fitting.entered, note: ""))
+        (entry.device, entry.link, entry.span) = (fitting.old, fitting.new.text, fitting.at..<fitting.at)
+        return entry
+    }
+
+    package func isTold(by entry: JournalEntry) -> Bool {
+        entry.link == fitting.new.text && entry.remark.at >= fitting.entered
+    }
+
     package var factValue: FactValue {
         func flag(_ isSet: Bool) -> String? { isSet ? "yes" : nil }
         var members: [(String, String?)] = [
@@ -32,9 +49,13 @@ package struct FittingRecord: PlantSetting {
             ("dating", fitting.dating.rawValue), ("begun", flag(fitting.hasBegun)), ("spare", flag(fitting.isSpare)),
             ("taken_over", fitting.takenOver?.member), ("reused", fitting.reused?.member), ("place", place),
             ("withdrawn", withdrawal?.at.member), ("withdrawn_by", withdrawal?.by), ("tidied", flag(isTidied)),
+            ("author", author),
         ]
         for id in fitting.ownLimits.sorted() { members.append(("own_limit", id)) }
         for id in fitting.keptLimits.sorted() { members.append(("kept_limit", id)) }
+        for id in fitting.leftLimits.sorted() { members.append(("left_limit", id)) }
+        for id in fitting.unconvertedLimits.sorted() { members.append(("unconverted_limit", id)) }
+        for id in convertedLimits.sorted() { members.append(("converted_limit", id)) }
         for match in fitting.matches.all {
             let row = FactValue([
                 ("old", match.old.text), ("new", match.new?.text), ("old_unit", match.oldUnit),
@@ -65,7 +86,9 @@ package struct FittingRecord: PlantSetting {
         fitting.dating = text("dating").flatMap(Fitting.Dating.init) ?? .person
         (fitting.hasBegun, fitting.isSpare) = (text("begun") != nil, text("spare") != nil)
         (fitting.ownLimits, fitting.keptLimits) = (Set(lists["own_limit"] ?? []), Set(lists["kept_limit"] ?? []))
-        (place, isTidied) = (text("place"), text("tidied") != nil)
+        (fitting.leftLimits, convertedLimits) = (Set(lists["left_limit"] ?? []), Set(lists["converted_limit"] ?? []))
+        fitting.unconvertedLimits = Set(lists["unconverted_limit"] ?? [])
+        (place, isTidied, author) = (text("place"), text("tidied") != nil, text("author"))
         withdrawal = time("withdrawn").map { Alarm.Remark(by: text("withdrawn_by") ?? "", at: $0, note: "") }
         var matches: [MetricMatches.Match] = []
         for row in rows("match") {
@@ -149,6 +172,18 @@ extension PlantState {
         }
         entry.withdrawal = own.min { distance($0) < distance($1) }?.withdrawal
         return entry
+    }
+
+    /// The limits that have this device's id, and have not passed to an heir.
+    package func limits(naming device: DeviceID) -> [AlarmLimit] {
+        limitsByID.values.filter { $0.device == device && names.fittings.carrier(of: $0) == nil }
+    }
+
+    /// Whether the new sensor of a fitting that is about to begin has a name or a place of its own.
+    func isBorrowing(_ fitting: Fitting) -> Bool {
+        fitting.isSpare && names.fittings.exit(of: fitting.new) == nil
+            && !([nil, names.places[fitting.old]].contains(names.places[fitting.new])
+                && [nil, names[fitting.old].name].contains(names[fitting.new].name))
     }
 
     package func record(of key: FactKey) -> FittingRecord? {

@@ -60,7 +60,7 @@ package struct Replacement: Sendable {
         let earlier = fittings[old] + fittings[new] + draft.plant.fittingRecords[old, default: []].map(\.fitting)
         let entered = earlier.reduce(draft.time) { max($0, $1.entered.advanced(byMicroseconds: 1)) }
         var record = FittingRecord(Fitting(old, by: new, entered: entered))
-        (record.fitting.at, record.place) = (draft.time, names[new].place)
+        (record.fitting.at, record.place, record.author) = (draft.time, names[new].place, draft.author)
         let isElsewhere = names.places[new].map { $0 != names.places[old] } ?? false
         record.fitting.isSpare = haveOverlapped || isElsewhere || !fittings[new].isEmpty
         return record

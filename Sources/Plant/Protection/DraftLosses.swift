@@ -9,8 +9,16 @@ package struct DraftLosses: Sendable {
     private let edited: Set<FactKey>
     /// The devices whose series `find` needs; nil for all.
     package private(set) var devices: Set<DeviceID>? = []
+    private let isFromFile: Bool
+    private let withdrawn: Fitting?
+    /// The sensors that a replacement takes from other equipment.
+    private let borrowed: [DeviceID]
 
     package init(_ draft: PlantDraft, hearing: (PlantState) -> any Hearing) {
+        (isFromFile, withdrawn) = (draft.isFromFile, draft.withdrawnFitting)
+        borrowed = draft.movedSensors.filter {
+            draft.plant.names.fittings.move(of: $0).map(draft.before.isBorrowing) == true
+        }
         before = Protection(draft.before, hearing: hearing(draft.before))
         after = Protection(draft.plant, hearing: hearing(draft.plant))
         edited = Set(draft.ownKeys)
@@ -55,6 +63,12 @@ package struct DraftLosses: Sendable {
                 let former = before.cover(of: series)
                 guard !former.isEmpty else { continue }
                 var loss = after.loss(of: former, by: series, in: inventory)
+                if let back = handBack(loss) {
+                    (loss.intended, loss.cover) = (loss.cover, Cover())
+                    losses += back.cover.isEmpty ? [loss] : [loss, back]
+                    continue
+                }
+                if borrowed.contains(device) { loss.cover = former }
                 if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
                 // The old sensor may still guard, but it is known already that the new one will not.
                 if loss.isUnfed, !loss.handedOver.isEmpty { loss.cover = former }
@@ -69,14 +83,21 @@ package struct DraftLosses: Sendable {
         return losses
     }
 
+    /// What the old sensor lacks of the watches that an undo takes from the new one; nil if no sensor gets them back.
+    private mutating func handBack(_ loss: Loss) -> Loss? {
+        guard let withdrawn, withdrawn.new == loss.origin.device, !before.plant.names[withdrawn.old].isEmpty,
+            let match = withdrawn.matches[new: loss.origin.metric]
+        else { return nil }
+        let old = Series(device: withdrawn.old, metric: match.old)
+        return Loss(old, loss.cover.subtracting(after.cover(of: old)), isUnfed: false)
+    }
+
     private func intended(of loss: Loss) -> Cover {
         guard !loss.cover.isEmpty else { return loss.cover }
         let series = loss.origin
         // A replacement may edit limits, but its purpose is to keep them.
         guard loss.handedOver.isEmpty else { return Cover() }
-        let isUnfitted =
-            before.replacements.hasPredecessor(series.device) && !after.replacements.hasPredecessor(series.device)
-        if isUnfitted || after.plant.names.roles.chosenRole(of: series) == .dropped { return loss.cover }
+        if after.plant.names.roles.chosenRole(of: series) == .dropped { return loss.cover }
         func isEdited(_ hearer: Hearer) -> Bool {
             switch hearer {
             case .page: false
@@ -86,6 +107,9 @@ package struct DraftLosses: Sendable {
                     || loss.cover.hours.keys.contains { $0.hearer != .anybody && isEdited($0.hearer) }
             }
         }
-        return loss.cover.filter { edited.contains(FactKey(AlarmLimit.kind, $0.limit)) || isEdited($0.hearer) }
+        func isMeant(_ limit: String) -> Bool {
+            edited.contains(FactKey(AlarmLimit.kind, limit)) && (!isFromFile || after.plant.limit(limit) == nil)
+        }
+        return loss.cover.filter { isMeant($0.limit) || isEdited($0.hearer) }
     }
 }

@@ -24,7 +24,7 @@ package struct Loss: Sendable {
     var cover: Cover
     /// Whether the series gets no readings, so that its limits have nothing to judge.
     let isUnfed: Bool
-    /// The part of `cover` whose end is the very purpose of the act.
+    /// The watches whose end is the very purpose of the act.
     var intended = Cover()
     /// The watches that a replacement must take over. Only its readings will show whether it does.
     var handedOver = Cover()

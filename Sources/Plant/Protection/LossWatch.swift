@@ -141,7 +141,9 @@ package struct LossWatch: Sendable {
         for (series, entry) in old.entries where entry != new.entries[series] {
             let heir = protection.heir(of: series)
             let isThere = inventory.has(series) || (heir != series && inventory.devices[heir.device] != nil)
-            guard isThere || listed[key] != plant.facts[key]?.version else { continue }
+            // After an undo, the store takes a moment to bring the old sensor back.
+            let isAwaited = plant.fittingRecords[series.device]?.contains { $0.withdrawal != nil && !$0.isTidied }
+            guard isThere || isAwaited == true || listed[key] != plant.facts[key]?.version else { continue }
             // Only a person drops a series or removes a limit.
             guard plant.names.roles.chosenRole(of: heir) != .dropped else { continue }
             var kept = WatchPage.Entry(cover: entry.cover.filter { plant.limit($0.limit) != nil })

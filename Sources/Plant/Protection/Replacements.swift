@@ -18,8 +18,6 @@ struct Replacements: Equatable, Sendable {
         fittings.isTakenOut(device, lastHeard: lastHeard)
     }
 
-    func hasPredecessor(_ device: DeviceID) -> Bool { !fittings.lineage(of: device).isEmpty }
-
     /// The sensors that the device replaces, or is replaced by.
     func relatives(of device: DeviceID) -> [DeviceID] {
         fittings.ancestry(of: device) + fittings[device].flatMap { fittings.onward(from: $0).map(\.new) }

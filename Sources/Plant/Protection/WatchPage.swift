@@ -74,7 +74,7 @@ extension PlantDraft {
             for loss in own {
                 var entry = page.entries[loss.origin] ?? WatchPage.Entry()
                 entry.cover = entry.cover.union(loss.cover).union(loss.handedOver)
-                    .subtracting(areAccepted ? loss.cover : loss.intended)
+                    .subtracting(areAccepted ? loss.cover.union(loss.intended) : loss.intended)
                 page.entries[loss.origin] = entry.cover.isEmpty ? nil : entry
             }
             set(page)

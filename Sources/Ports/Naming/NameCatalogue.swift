@@ -45,6 +45,11 @@ package struct NameCatalogue: Hashable, Sendable {
         episode.kind == .silence && fittings.isTakenOut(episode.series.device, lastHeard: episode.start)
     }
 
+    /// Whether the device is still where it was shelved.
+    package func holds(_ shelving: Shelving) -> Bool {
+        fittings.holders(of: shelving.device, namedAt: shelving.since).contains(shelving.device)
+    }
+
     /// The words of a series by the numbers that stand for them.
     package func states(of series: Series) -> [Double: String] {
         statesCount == 0 ? [:] : devices[series.device]?.metrics[series.metric]?.states ?? [:]

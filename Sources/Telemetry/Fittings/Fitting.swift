@@ -27,12 +27,16 @@ package struct Fitting: Hashable, Sendable {
     package var ownLimits: Set<String> = []
     /// The ids of the limits that named the old sensor when it was reused.
     package var keptLimits: Set<String> = []
+    /// The ids of the limits that name the new sensor, but mean the equipment from which it was borrowed.
+    package var leftLimits: Set<String> = []
+    /// The ids of the limits by place or pattern that are written in the unit of the new sensor.
+    package var unconvertedLimits: Set<String> = []
 
     package init(_ old: DeviceID, by new: DeviceID, entered: Instant) {
         (self.old, self.new, self.entered, at) = (old, new, entered, entered)
     }
 
-    /// An old sensor that reports after this time is in use elsewhere.
+    /// A retired sensor that comes back after this time is in use elsewhere.
     package var end: Instant? { reused ?? takenOver?.advanced(byMicroseconds: CalendarUnit.day.length) }
 }
 

@@ -65,6 +65,26 @@ package struct Fittings: Hashable, Sendable {
         onward(from: self[device].first { $0.old == device && time < $0.reused ?? .distantFuture })
     }
 
+    /// The sensors for which work or a shelving holds, if a person named the device at this time. It stays in its place.
+    package func holders(of device: DeviceID, namedAt time: Instant) -> [DeviceID] {
+        guard heir(of: device, at: time) != nil else { return [] }
+        return heirs(of: device, namedAt: time).reduce([device]) { all, fitting in
+            Array(all.dropLast(fitting.reused == nil ? 0 : 1)) + [fitting.new]
+        }
+    }
+
+    /// The fitting that has brought the device to its place from somewhere else.
+    package func move(of device: DeviceID) -> Fitting? { lineage(of: device).first.flatMap { $0.isSpare ? $0 : nil } }
+
+    /// Whether a value says nothing of the present, because its sensor has been moved or relieved since.
+    package func isOutdated(_ series: Series, heardAt time: Instant) -> Bool {
+        guard !self[series.device].isEmpty else { return false }
+        if let exit = exit(of: series.device), let end = exit.takenOver, exit.matches[old: series.metric].isLive {
+            return time < end
+        }
+        return move(of: series.device).map { time < $0.at } ?? false
+    }
+
     /// The device itself, and then those that it has replaced, newest first.
     package func ancestry(of device: DeviceID) -> [DeviceID] { [device] + lineage(of: device).map(\.old) }
 

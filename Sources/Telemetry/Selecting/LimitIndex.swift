@@ -34,16 +34,16 @@ package struct LimitIndex: Hashable, Sendable {
 
     private func fitted(_ series: Series, _ isForRecord: Bool) -> [AlarmLimit] {
         let (device, lineage) = (series.device, fittings.lineage(of: series.device))
-        var found = inherited(by: series, through: lineage[...], at: device)
+        var found = inherited(by: series, through: lineage[...], at: device).map(\.converted)
         if !isForRecord, let entry = lineage.first, entry.isSpare, entry.takenOver == nil {
             return found.filter { entry.ownLimits.contains($0.id) }
         }
-        // A limit that names the new sensor guards the old one until the new one sends that metric.
+        // A limit that names the new sensor guards the old one too: the new one may be reporting from a bench.
         var (metric, conversions) = (series.metric, [UnitConversion?]())
         for fitting in fittings.onward(from: fittings.exit(of: device)) {
             let match = fitting.matches[old: metric]
             guard let next = match.new else { break }
-            guard fitting.takenOver == nil || !match.isLive else { return [] }
+            if fitting.dating == .release, fitting.takenOver != nil, match.isLive { return [] }
             (metric, conversions) = (next, [match.backward] + conversions)
             for limit in spelled(for: Series(device: fitting.new, metric: metric), at: device)
             where limit.device != nil && !fitting.ownLimits.contains(limit.id)
@@ -55,20 +55,25 @@ package struct LimitIndex: Hashable, Sendable {
         return found
     }
 
-    /// A limit that covers several sensors of a chain is in the unit of the oldest.
+    /// A limit that covers several sensors of a chain is in the unit of the oldest, unless a fitting says otherwise.
     private func inherited(
         by series: Series, through lineage: ArraySlice<Fitting>, at device: DeviceID, until exit: Fitting? = nil
-    ) -> [AlarmLimit] {
+    ) -> [(written: AlarmLimit, converted: AlarmLimit)] {
         let own = spelled(for: series, at: device).filter { limit in
             guard limit.device != nil else { return true }
+            guard lineage.first?.leftLimits.contains(limit.id) != true else { return false }
             let carrier = fittings.carrier(of: limit)
             return exit.map { $0.entered == carrier?.entered } ?? (carrier?.reused == nil)
-        }
+        }.map { (written: $0, converted: $0) }
         guard let fitting = lineage.first, let match = fitting.matches[new: series.metric] else { return own }
         let older = inherited(
             by: Series(device: fitting.old, metric: match.old), through: lineage.dropFirst(), at: device, until: fitting
         )
-        return older.map { $0.converted(match.forward) } + own.filter { limit in !older.contains { $0.id == limit.id } }
+        let passed = older.map { written, converted in
+            let isAsWritten = written.device == nil && fitting.unconvertedLimits.contains(written.id)
+            return (written: written, converted: isAsWritten ? written : converted.converted(match.forward))
+        }
+        return passed + own.filter { limit in !older.contains { $0.written.id == limit.written.id } }
     }
 
     /// Whether the limit has stayed in a place that its device left before this time.

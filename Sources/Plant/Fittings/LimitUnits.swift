@@ -1,0 +1,131 @@
+import Ports
+import Telemetry
+
+/// Decides in which unit a limit by place or pattern is written, when it first covers a new sensor of another unit. The
+/// fitting keeps the decision, so that no later neighbour changes what the limit means.
+struct LimitUnits {
+    private let plant: PlantState
+    /// The units of the sensors that each limit covers, by its id. An unknown one is empty.
+    private var neighbours: [String: Set<String>] = [:]
+
+    init(_ plant: PlantState) { self.plant = plant }
+
+    /// - Parameter former: The same fitting before the change.
+    mutating func decide(in record: inout FittingRecord, after former: Fitting?) {
+        let (fitting, index) = (record.fitting, plant.limitIndex)
+        let later = plant.names.fittings.onward(from: fitting).dropFirst()
+        for match in fitting.matches.all where match.forward != nil {
+            let heir = later.reduce(Series(device: fitting.new, metric: match.new ?? match.old)) {
+                Series(device: $1.new, metric: $1.matches[old: $0.metric].new ?? $0.metric)
+            }
+            let isFresh = former?.takenOver == nil || former?.matches[old: match.old].forward == nil
+            let old = fitting.reused == nil ? Series(device: fitting.old, metric: match.old) : heir
+            let inherited = isFresh ? index.limits(of: old, isForRecord: true).map(\.id) : []
+            let own = index.spelled(for: heir, at: heir.device).map(\.id)
+            for limit in index.limits(of: heir, isForRecord: true) where limit.device == nil {
+                let id = limit.id
+                guard !record.convertedLimits.contains(id), !record.fitting.unconvertedLimits.contains(id) else {
+                    continue
+                }
+                if inherited.contains(id) || isInOldUnit(limit, match, spellsHeir: own.contains(id)) {
+                    record.convertedLimits.insert(id)
+                } else {
+                    record.fitting.unconvertedLimits.insert(id)
+                }
+            }
+        }
+    }
+
+    private mutating func isInOldUnit(_ limit: AlarmLimit, _ match: MetricMatches.Match, spellsHeir: Bool) -> Bool {
+        let units = neighbours[limit.id] ?? units(under: limit)
+        neighbours[limit.id] = units
+        if units.contains(where: { UnitConversion.areSame($0, match.oldUnit) }) { return true }
+        if units.contains(where: { UnitConversion.areSame($0, match.newUnit) }) { return false }
+        // A limit without a place may cover devices of which the plant knows nothing.
+        return !units.isEmpty || !spellsHeir || limit.place == nil
+    }
+
+    private func units(under limit: AlarmLimit) -> Set<String> {
+        let (selector, names) = (limit.selector, plant.names)
+        var units: Set<String> = []
+        for (device, own) in names.devices
+        where selector.covers(Selector.Subject(device, in: names.places[device]))
+            && names.fittings.exit(of: device) == nil
+        {
+            if own.metrics.isEmpty { units.insert("") }
+            let lineage = names.fittings.lineage(of: device)
+            let changes = lineage.flatMap { fitting in
+                fitting.matches.all.filter { $0.forward != nil }.map { (key: fitting.key, match: $0) }
+            }
+            for (metric, entry) in own.metrics where selector.covers(metric) {
+                if let change = changes.last(where: { $0.match.new == metric }) {
+                    let isConverted = plant.record(of: change.key)?.convertedLimits.contains(limit.id) == true
+                    if isConverted { units.insert(change.match.oldUnit) }
+                } else {
+                    units.insert(entry.unit ?? "")
+                }
+            }
+        }
+        return units
+    }
+}
+
+extension PlantDraft {
+    /// Notes in the fittings what the edits mean for their limits. It is the last step of every change.
+    package mutating func fitLimits() {
+        guard !plant.fittingRecords.isEmpty else { return }
+        let (keys, fittings) = (keys, plant.names.fittings)
+        let limits = keys.filter { $0.kind == AlarmLimit.kind }.compactMap { plant.limit($0.subject) }
+        let devices =
+            keys.filter { $0.field == "place" }.map { DeviceID(unchecked: $0.subject) } + limits.compactMap(\.device)
+        let concerned =
+            limits.contains { $0.device == nil }
+            ? Array(plant.fittingRecords.values.joined())
+            : Set(devices.flatMap(fittings.lineage).map(\.key) + keys.filter { $0.kind == FittingRecord.kind })
+                .compactMap(plant.record)
+        var units = LimitUnits(plant)
+        let rewritten = Set(ownEdits.map(\.key).filter { $0.kind == AlarmLimit.kind }.map(\.subject))
+        for old in concerned where old.withdrawal == nil && old.fitting.hasBegun {
+            var record = old
+            record.fitting.leftLimits = old.fitting.leftLimits.filter { !rewritten.contains($0) }
+            units.decide(in: &record, after: before.record(of: old.key)?.fitting)
+            guard record.fitting != old.fitting || record.convertedLimits != old.convertedLimits else { continue }
+            follow([record.key: record.factValue])
+        }
+    }
+}
+
+extension PlantChange.Edit {
+    /// Whether `fitLimits` alone has made it. Such an edit is no part of the history, so it hinders no undo.
+    var onlyFitsLimits: Bool {
+        let notes: Set = ["converted_limit", "unconverted_limit", "left_limit"]
+        return key.kind == FittingRecord.kind && old.without(notes) == new.without(notes)
+    }
+}
+
+extension FactValue {
+    func without(_ names: Set<String>) -> FactValue {
+        isRemoved ? self : FactValue(members.filter { !names.contains($0.name) }.map { ($0.name, $0.text) })
+    }
+}
+
+extension PlantState {
+    /// A warning for each limit by place or pattern that holds in another unit for some sensor, by the limit's id.
+    package var conversionWarnings: [String: String] {
+        var warnings: [String: String] = [:]
+        let records = fittingRecords.values.joined().filter { $0.withdrawal == nil && !$0.convertedLimits.isEmpty }
+        for fitting in records.map(\.fitting).sorted(by: { $0.entered > $1.entered }) {
+            for match in fitting.matches.all where match.forward != nil {
+                let series = heir(of: Series(device: fitting.new, metric: match.new ?? match.old))
+                for own in limitIndex.limits(of: series, isForRecord: true)
+                where own.device == nil && own != limit(own.id) {
+                    guard !fitting.unconvertedLimits.contains(own.id) else { continue }
+                    warnings[own.id] =
+                        "its numbers are taken as \(match.oldUnit), and converted for \(series.device): "
+                        + "to write them in that sensor's own unit, set a limit for its id"
+                }
+            }
+        }
+        return warnings
+    }
+}
