@@ -58,12 +58,13 @@ import Testing
     }
 
     @Test func aSpareLeavesItsPastBehind() throws {
-        tank.name("b", [.name: "Secret", .place: "Secret"])
+        tank.name("b", [.name: "Secret", .place: "Secret", .role(t): "dropped"])
         tank.limit("Secret", "b", high: 30)
         tank.report("b")
         #expect(tank.plant.limits(naming: b).count == 1)
         let (earlier, change) = (now, try tank.replace("a", "b"))
         tank.report("b")
+        #expect(tank.plant.names.roles.role(of: Series(device: b, metric: t)) != .dropped)
         let fittings = tank.plant.names.fittings
         #expect([earlier, now].map { fittings.holders(of: b, namedAt: $0) } == [[], [b]])
         for series in [a, b].map({ Series(device: $0, metric: t) }) {

@@ -66,8 +66,7 @@ extension SlotCore {
             let round = faults.roundAt.map { now.microseconds(since: $0) >= Self.roundEvery } ?? true
             if round { (faults.roundAt, faults.forecasts) = (now, []) }
             faults.dueAt = (faults.roundAt ?? now).advanced(byMicroseconds: Self.roundEvery)
-            var silent: Set<DeviceID> = []
-            var hearings = Hearings()
+            var (silent, hearings) = (Set<DeviceID>(), Hearings())
             for number in open.series.indices {
                 let name = open.series.series(at: number)
                 let known = limits.limits(of: name)

@@ -125,7 +125,13 @@ package struct FittingCourse {
         record.fitting.matches = MetricMatching(record, in: draft.plant, old: old, new: new).matches
         let after = Inheritance(fitting, draft.plant.names)
         guard begins || fitting.hasBegun && Set(before.ofMetrics) != Set(after.ofMetrics) else { return }
-        record.give(after.ofMetrics + (begins ? after.ofDevices : []), in: &draft)
+        // What was dropped on the shelf is needed now.
+        let roles = fitting.matches.all.compactMap(\.new).map { NameEntry(fitting.new, .role($0), "") }.filter {
+            record.gifts[$0.key] != nil || draft.plant[$0.key]["text"] == SeriesRole.dropped.rawValue
+        }
+        let given = Set(after.ofMetrics.map(\.key))
+        record.give(
+            roles.filter { !given.contains($0.key) } + after.ofMetrics + (begins ? after.ofDevices : []), in: &draft)
     }
 
     private mutating func reuse(at time: Instant, in draft: inout PlantDraft) {
