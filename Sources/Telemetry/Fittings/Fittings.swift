@@ -88,12 +88,18 @@ package struct Fittings: Hashable, Sendable {
     /// The device itself, and then those that it has replaced, newest first.
     package func ancestry(of device: DeviceID) -> [DeviceID] { [device] + lineage(of: device).map(\.old) }
 
-    /// The metric's name, and those that it had on earlier sensors.
+    /// The metric's name, and those that it had on earlier sensors. Those of `t` count for `t[1]` and `t.state`.
     package func names(of metric: Metric, of device: DeviceID) -> [Metric] {
         var names = [metric]
-        for fitting in lineage(of: device) {
-            guard let match = names.last.flatMap({ fitting.matches[new: $0] }) else { break }
-            names.append(match.old)
+        let chain = lineage(of: device)
+        guard !chain.isEmpty else { return names }
+        metric.forEachName(withStates: true) { own, _ in
+            var name = own
+            for fitting in chain {
+                guard let match = fitting.matches[new: name] else { break }
+                name = match.old
+                names.append(name)
+            }
         }
         return names
     }

@@ -41,7 +41,7 @@ extension Serial {
                 try await walk.see("connected, 1 reading so far", in: ".setup-broker")
                 try await walk.look("broker", at: ".setup-broker")
             }
-            let files = [node.place.database, node.place.database + "-wal", node.place.dataFolder + "/setup"]
+            let files = [node.place.database, node.place.database + "-wal", node.place.dataFolder + "/plant"]
             let texts = try files.map { String(decoding: try Data(contentsOf: URL(filePath: $0)), as: UTF8.self) }
             for text in try texts + ["/broker", "/mqtt", "/audit"].map({ try node.get($0).text }) + [node.log] {
                 #expect(!text.contains("p@ss") && !text.contains("p%40ss"))

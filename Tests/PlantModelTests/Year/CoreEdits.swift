@@ -76,11 +76,13 @@ struct CoreEdits {
         }
         for limit in file.limits.map({ places.today(of: file.today($0)) })
         where limit != now.limit(limit.id).map({ now.today($0) }) { kept.limits[limit.id] = limit }
+        _ = kept.keepFittings(of: now)
         try draft.apply(kept)
         for fact in file.facts.all(of: SetupKind.receiver.rawValue) {
             guard let rule = fact.value["rule"].map({ PlaceTree.rule($0, withPaths: places.today) }) else { continue }
             if rule != now[fact.key]["rule"] { draft.setUp(.receiver, fact.key.subject, ("rule", rule)) }
         }
+        try draft.checkFormerPaths()
     }
 }
 
