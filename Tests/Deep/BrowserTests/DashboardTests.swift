@@ -36,7 +36,10 @@ extension Serial {
             let url = "http://127.0.0.1:\(node.port)"
             let fleet = try ChildProcess(
                 try Programs.starling(),
-                ["simulate", "--server", url, "--devices", "\(Self.devicesCount)", "--interval", "0.2"],
+                [
+                    "simulate", "--server", url, "--devices", "\(Self.devicesCount)", "--interval", "0.2",
+                    "--anomaly-rate", "0",
+                ],
                 output: folder.file("fleet.log"))
             try await Browser.run { browser in
                 try await browser.open(url)

@@ -1,4 +1,6 @@
 import Harness
+import Ports
+import Telemetry
 import Testing
 
 @testable import APIKit
@@ -6,7 +8,16 @@ import Testing
 /// Whether a fault reaches a person, as the page tells it. Scripts answer a route by setting `routes[path]`.
 @Suite(.drawsThePage) struct DashboardReachTests {
     @Test func thePageSaysWhyAnAlarmMightReachNobody() async throws {
-        try await inBrowser(FakeNode()) { browser, address in
+        let (node, nas) = (FakeNode(), DeviceID(unchecked: "nas"))
+        node.change { state in
+            state.names = state.names.applying([
+                NameEntry(nas, .place, "Barn/Loft"), NameEntry(nas, .unit(Metric(unchecked: "disk[sda1]")), "GB"),
+            ])
+            state.limits = [("a", "d*k", "barn"), ("b", "disk", nil), ("c", "disk", "Yard"), ("d", "dsk", nil)].map {
+                AlarmLimit(id: $0, metric: Metric(unchecked: $1), place: $2, low: nil, high: 8, priority: .high)
+            }
+        }
+        try await inBrowser(node) { browser, address in
             try await browser.resize(390, 844, isDark: false)
             try await browser.command("Emulation.setLocaleOverride", ["locale": "en-GB"])
             try await browser.command("Emulation.setTimezoneOverride", ["timezoneId": "UTC"])
