@@ -27,7 +27,9 @@ struct LimitUnits {
                 guard !record.convertedLimits.contains(id), !record.fitting.unconvertedLimits.contains(id) else {
                     continue
                 }
-                if inherited.contains(id) || isInOldUnit(limit, match, spellsHeir: own.contains(id)) {
+                // A later sensor may have gone back to the first one's metric and unit.
+                let spellsHeir = own.contains(id) && limit.selector.covers(match.new ?? match.old)
+                if inherited.contains(id) || isInOldUnit(limit, match, spellsHeir: spellsHeir) {
                     record.convertedLimits.insert(id)
                 } else {
                     record.fitting.unconvertedLimits.insert(id)

@@ -26,6 +26,10 @@ import Testing
     private static let mended: [String: [Step]] = [
         "states of another make": [Step(.setLimit, 3, 4), Step(.enterReplacement, 2, 5, 1), Step(.fit)],
         "moved before the fitter comes": [Step(.enterReplacement), Step(.moveFreezer, 0, 4, 6)],
+        "a limit for a place while its first make is awaited again": [
+            Step(.moveFreezer, 753, 580, 125), Step(.enterReplacement, 212, 752, 2), Step(.fit, 313, 648, 76),
+            Step(.enterReplacement, 659, 534, 158), Step(.setLimit, 670, 35, 417),
+        ],
         "states that a spare never had": [Step(.setLimit, 3, 4), Step(.boot), Step(.fitSpare), Step(.setPhone, 0, 5)],
         "undo after a fast clock": [
             Step(.setClock, 2, 20), Step(.moveFreezer, 0, 3), Step(.moveFreezer, 2), Step(.renamePlace, 1, 2),
