@@ -18,6 +18,8 @@ extension KeptSettings {
                     let former = (fitting.new == device ? gift.former : gift.given)["text"].map(today),
                     fields[field].map(today) == former, plant.names[device].settings[field] != former
                 else { continue }
+                // A sensor that has returned to its former place was not moved.
+                if fitting.new == device, gift.given["text"].map(today) == former { continue }
                 names.values[device]?[field] = nil
                 kept.insert(device)
             }

@@ -30,6 +30,11 @@ import Testing
             Step(.moveFreezer, 753, 580, 125), Step(.enterReplacement, 212, 752, 2), Step(.fit, 313, 648, 76),
             Step(.enterReplacement, 659, 534, 158), Step(.setLimit, 670, 35, 417),
         ],
+        "a file after a sensor has returned": [
+            Step(.fitSpare, 736, 290, 632), Step(.setLimit, 141, 31, 820), Step(.fitSpare, 271, 574, 143),
+            Step(.fitSpare, 802, 8, 490), Step(.keepFile, 71, 493, 321), Step(.moveFreezer, 85, 730, 109),
+            Step(.applyFile, 470, 88, 814),
+        ],
         "states that a spare never had": [Step(.setLimit, 3, 4), Step(.boot), Step(.fitSpare), Step(.setPhone, 0, 5)],
         "undo after a fast clock": [
             Step(.setClock, 2, 20), Step(.moveFreezer, 0, 3), Step(.moveFreezer, 2), Step(.renamePlace, 1, 2),
