@@ -56,6 +56,12 @@ struct LimitUnits {
         {
             if own.metrics.isEmpty { units.insert("") }
             let lineage = names.fittings.lineage(of: device)
+            // An heir that has not reported only repeats the units of its predecessor, which may be converted ones.
+            if lineage.first?.takenOver == nil,
+                lineage.dropFirst().flatMap(\.matches.all).contains(where: { $0.forward != nil })
+            {
+                continue
+            }
             let changes = lineage.flatMap { fitting in
                 fitting.matches.all.filter { $0.forward != nil }.map { (key: fitting.key, match: $0) }
             }
