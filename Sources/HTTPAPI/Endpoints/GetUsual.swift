@@ -7,8 +7,9 @@ import Telemetry
 extension Handlers {
     func getUsual(_ call: Call) async throws -> Answer {
         let range = try range(of: call.query())
+        let times = (range.from..<max(range.from, range.to)).clamped(to: recordableTimes)
         let usual = try await asking { () async throws(StoreError) in
-            try await node.usual(of: range.series, from: range.from, to: range.to)
+            try await node.usual(of: range.series, from: times.lowerBound, to: times.upperBound)
         }
         var json = JSONWriter(capacity: 64 + usual.spans.count * 128)
         json.object { json in
@@ -22,10 +23,7 @@ extension Handlers {
                     json.writeBounds(of: span.values)
                 }
             }
-            if let until = usual.learnsUntil {
-                json.key("learns_until")
-                json.value(until)
-            }
+            json.member("learns_until", usual.learnsUntil?.description)
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
