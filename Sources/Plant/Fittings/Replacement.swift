@@ -20,7 +20,11 @@ package struct Replacement: Sendable {
     /// - Parameter rows: What the store knows of the two sensors.
     @discardableResult
     package func enter(in draft: inout PlantDraft, seeing rows: [DeviceRow]) throws(PlantRefusal) -> Fitting {
-        let last = draft.plant.names.fittings[old].last.flatMap { $0.old == old && $0.reused == nil ? $0 : nil }
+        let fittings = draft.plant.names.fittings
+        // A person can still correct the metrics when the old sensor is in use elsewhere.
+        let last = fittings[old].last.flatMap {
+            $0.old == old && ($0.reused == nil || fittings[new].last == $0) ? $0 : nil
+        }
         if let last, last.new != new {
             throw .conflict("\(last.new) replaces it already: replace that one, or undo that change")
         }

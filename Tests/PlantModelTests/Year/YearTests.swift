@@ -35,6 +35,10 @@ import Testing
             Step(.fitSpare, 802, 8, 490), Step(.keepFile, 71, 493, 321), Step(.moveFreezer, 85, 730, 109),
             Step(.applyFile, 470, 88, 814),
         ],
+        "metrics explained after the old sensor has moved": [
+            Step(.keepFile, 734, 498, 454), Step(.moveFreezer, 102, 761, 215), Step(.enterReplacement, 258, 538, 635),
+            Step(.fit, 413, 835, 689), Step(.applyFile, 822, 392, 295), Step(.fit, 790, 341, 699),
+        ],
         "states that a spare never had": [Step(.setLimit, 3, 4), Step(.boot), Step(.fitSpare), Step(.setPhone, 0, 5)],
         "undo after a fast clock": [
             Step(.setClock, 2, 20), Step(.moveFreezer, 0, 3), Step(.moveFreezer, 2), Step(.renamePlace, 1, 2),
