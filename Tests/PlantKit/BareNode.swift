@@ -82,7 +82,8 @@ extension PlantService {
     }
 
     package func put(_ limit: AlarmLimit, by author: String) async throws -> Bool {
-        try await edit(by: author) { (try? $0.put(limit)) != nil }
+        do { try await change(by: author) { $0.put(limit) } } catch is PlantRefusal { return false }
+        return true
     }
 }
 

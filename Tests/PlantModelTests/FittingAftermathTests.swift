@@ -66,7 +66,7 @@ import Testing
         tank.report("b")
         #expect(tank.plant.names.roles.role(of: Series(device: b, metric: t)) != .dropped)
         let fittings = tank.plant.names.fittings
-        #expect([earlier, now].map { fittings.holders(of: b, namedAt: $0) } == [[], [b]])
+        #expect([earlier, now].map { fittings.holders(of: b, namedAt: $0).map { $0.device } } == [[], [b]])
         for series in [a, b].map({ Series(device: $0, metric: t) }) {
             #expect([earlier, now].map { fittings.isOutdated(series, heardAt: $0) } == [true, false])
         }
@@ -75,11 +75,43 @@ import Testing
         #expect(!edits.contains { ($0.old.text + $0.new.text).contains("Secret") })
         var file = KeptSettings(by: "anna")
         file.names.values[b] = [.name: "Other", .place: "Secret"]
-        let kept = file.keepFittings(of: tank.plant)
-        #expect(kept == [b] && file.names.values[b] == [.name: "Other"])
+        var kept: [DeviceID] = []
+        try tank.change { kept = try $0.apply(file) }
+        #expect(kept == [b] && tank.plant.names[b].name == "Other" && tank.plant.names[b].place == "Barn")
         #expect(tank.highs("b") == [10])
         tank.limit("Secret", "b", high: 20)
         #expect(tank.highs("b") == [20, 10])
+    }
+
+    @Test(arguments: [false, true]) func aRetiredHeirTakesNothingAlongToOtherEquipment(isFirstReused: Bool) throws {
+        tank.change { _ = $0.put(Mute(scope: .init(device: a), since: $0.time, until: nil, reason: "")) }
+        try swap()
+        if isFirstReused { tank.name("a", [.name: "Boiler"]) }
+        tank.limit("later", "b", high: 20)
+        tank.name("c", [.name: "Chest", .place: "Shop"])
+        tank.limit("chest", "c", high: -15)
+        tank.report("c")
+        #expect(throws: PlantRefusal.self) { try tank.replace("c", "b") }
+        tank.rows[b] = DeviceRow(device: b, metrics: [t], firstSeen: now, lastHeard: now, isHidden: true, readings: 1)
+        let change = try tank.replace("c", "b")
+        tank.report("b")
+        #expect(tank.highs("b") == [-15] && tank.plant.names[b].place == "Shop")
+        #expect(tank.plant.mutes(at: now).map { $0.scope.device } == (isFirstReused ? [] : [a]))
+        #expect(tank.plant.names.fittings.heir(of: Series(device: a, metric: t)).device == a)
+        #expect(tank.plant.limit("milk").map(tank.plant.today)?.device == a)
+        try tank.change { try $0.undo(change) }
+        #expect(tank.highs("b") == [20, 10] && tank.plant.names[b].place == "Barn")
+    }
+
+    @Test func aRestoreThatForgetsARetirementPutsNoSensorToNewUse() throws {
+        try swap()
+        tank.minutes += 2_000
+        tank.report("a")
+        var retired = try record()
+        (retired.isTidied, retired.oldLastHeard) = (true, tank.rows[a]?.lastHeard)
+        tank.change { $0.set(retired) }
+        tank.report("b")
+        #expect(try record().fitting.reused == nil && !record().isTidied)
     }
 
     @Test func aFittingGivesItsMissingLineOnce() throws {
@@ -118,7 +150,7 @@ import Testing
         shop.write { $0.name(.place, "Cellar", of: "b") }
         var draft = PlantDraft(of: shop.plant, by: "anna", at: .epoch)
         try draft.apply(file)
-        #expect(throws: PlantRefusal.self) { try draft.checkFormerPaths() }
+        #expect(throws: PlantRefusal.self) { try draft.finish() }
         try shop.request { try $0.apply(file) }
         #expect(shop.wait().count == 1)
     }

@@ -24,7 +24,7 @@ final class Tank {
         minutes += 1
         var draft = PlantDraft(of: plant, by: "anna", at: minute(minutes))
         try edit(&draft)
-        draft.fitLimits()
+        #expect(throws: Never.self) { try draft.finish() }
         let parcel = draft.parcel(as: minutes)
         plant.merge(parcel.facts)
         #expect(PlantState(plant.facts.all).names == plant.names)

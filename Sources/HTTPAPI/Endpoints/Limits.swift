@@ -31,7 +31,7 @@ extension Handlers {
                 body, members: AlarmLimit.members,
                 example: #"{"type":"temperature","devices":"fridge-*","high":8,"for":"10m"}"#))
         try await permit { $0.owns(limit) }
-        let state = try await plant.change(by: call.caller.name) { try $0.put(limit) }.plant
+        let state = try await plant.change(by: call.caller.name) { $0.put(limit) }.plant
         var (json, count) = (JSONWriter(), await covers(of: [limit], in: state)[id] ?? 0)
         json.write(state.today(limit), covers: count, warning: state.conversionWarnings[id])
         return Answer(json: json, headers: [.cacheControl: "no-store"])

@@ -54,7 +54,6 @@ extension Handlers {
         switch draft.rename(change) {
         case .done:
             if let fault = draft.formulaFault { throw JSONObject.bad("formula", fault) }
-            try draft.checkCounts()
         case .tooManyLabels(let device):
             throw Problem.badRequest("\(device) would have more than \(NameLimits.labelsMax) labels: remove some first")
         case .full:

@@ -35,16 +35,13 @@ struct PostChange {
         var fitted: [DeviceID] = []
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in
             let places = setup == nil ? nil : PlaceTree(ifMovedIn: draft.plant)
-            var settings = wanted.settings
-            fitted = settings.keepFittings(of: draft.plant)
-            try draft.apply(settings)
+            fitted = try draft.apply(wanted.settings)
             for (name, rules) in wanted.rules.sorted(by: { $0.value.index < $1.value.index }) {
                 let texts = rules.texts.map { PlaceTree.rule($0) { places?.today($0) ?? $0 } }
                 do throws(SetupError) { try setup?.set(rules: texts, ofReceiver: name, in: &draft) } catch {
                     throw handlers.problem(ofSetup: error).at(rules.index)
                 }
             }
-            try draft.checkFormerPaths()
         }
         wanted.warnings += fitted.map {
             "\($0) keeps its name and place, because the file has those from before a replacement"

@@ -49,7 +49,7 @@ struct Fitter {
             return
         }
         let untidy = record.factValue
-        record.isTidied = true
+        (record.isTidied, record.oldLastHeard) = (true, old?.lastHeard)
         try await change { if $0.plant[key] == untidy { $0.set(record) } }
     }
 

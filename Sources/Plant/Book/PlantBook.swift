@@ -74,7 +74,7 @@ package actor PlantBook {
                 var draft = PlantDraft(of: plant, by: author, at: home.time, hasOlderNodes: home.hasOlderNodes)
                 draft.tick = max(draft.time, Instant(microseconds: PlantChange.tick(of: clock) + 1))
                 try edit(&draft)
-                draft.fitLimits()
+                try draft.finish()
                 try await PlantReview.current?(&draft)
                 guard !draft.isDryRun, try await !commit(draft, at: clock) else { return draft }
                 await home.giveWay()
@@ -93,7 +93,7 @@ package actor PlantBook {
     /// The wall clock in an id only orders changes that did not know of each other, as before and after a restore.
     private func commit(_ draft: PlantDraft, at clock: PlantChange.ID) async throws(StoreError) -> Bool {
         let versions = draft.keys.compactMap { draft.before.facts[$0]?.version }
-        let tick = max(draft.time.microseconds, PlantChange.tick(of: versions.reduce(clock, max)) + 1)
+        let tick = max(draft.tick.microseconds, PlantChange.tick(of: versions.max() ?? 0) + 1)
         let parcel = draft.parcel(as: PlantChange.id(at: tick, salt: Int64(truncatingIfNeeded: random.next())))
         guard !parcel.isEmpty else { return true }
         let replaced = parcel.facts.reduce(0) { $0 &+ (draft.before.facts[$1.key]?.digest ?? 0) }

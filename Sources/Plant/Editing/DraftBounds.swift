@@ -5,16 +5,28 @@ import Telemetry
 extension PlantDraft {
     /// The most derived metrics of a device.
     private static let formulasMax = 64
+    /// A node of 0.3 reads no more limits than these.
+    static let olderLimitsMax = 1_000
+
+    /// The last step of every change.
+    package mutating func finish() throws(PlantRefusal) {
+        if author != nil { try checkCounts() }
+        if isFromFile { try checkFormerPaths() }
+        fitLimits()
+    }
 
     /// Refuses a change that makes more of something than a plant may have.
-    package func checkCounts() throws(PlantRefusal) {
+    private func checkCounts() throws(PlantRefusal) {
         func check(_ what: String, _ max: Int, _ count: (PlantState) -> Int) throws(PlantRefusal) {
             guard count(plant) <= max || count(plant) <= count(before) else {
                 throw .conflict("there would be more than \(max) \(what): remove some")
             }
         }
         let keys = keys
-        try check("limits", limitsMax) { $0.limitsByID.count }
+        if hasOlderNodes {
+            try check("limits before all nodes are upgraded", Self.olderLimitsMax) { $0.limitsByID.count }
+        }
+        try check("limits", AlarmLimit.countMax) { $0.limitsByID.count }
         try check("names, places, labels and units", NameLimits.entriesMax) { $0.names.count }
         try check("roles by pattern", RoleRule.countMax) { $0.names.roles.rules.count }
         if keys.contains(where: { $0.kind == Mute.kind }) {

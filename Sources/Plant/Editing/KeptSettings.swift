@@ -12,7 +12,11 @@ package struct KeptSettings: Sendable {
 
 extension PlantDraft {
     /// Applies all of the settings, with today's path for each place that has moved.
-    package mutating func apply(_ kept: KeptSettings) throws(PlantRefusal) {
+    /// - Returns: The sensors that keep their name and place, because the file has those from before a replacement.
+    @discardableResult
+    package mutating func apply(_ kept: KeptSettings) throws(PlantRefusal) -> [DeviceID] {
+        var kept = kept
+        let fitted = kept.keepFittings(of: plant)
         isFromFile = true
         let places = PlaceTree(ifMovedIn: plant) ?? PlaceTree(forwards: [:])
         var names = kept.names
@@ -30,7 +34,7 @@ extension PlantDraft {
         for (id, limit) in kept.limits where limit == nil { remove(FactKey(AlarmLimit.kind, id)) }
         // Another name puts a replaced sensor to new use. The limits that the plant has had must be with its heir by then.
         let limits = Dictionary(grouping: kept.limits.values.compactMap(\.self)) { plant.facts[$0.key] != nil }
-        for limit in limits[true] ?? [] { try put(places.today(of: limit), isKept: true) }
+        for limit in limits[true] ?? [] { put(places.today(of: limit), isKept: true) }
         switch rename(names) {
         case .done: break
         case .tooManyLabels(let device):
@@ -38,9 +42,9 @@ extension PlantDraft {
         case .full:
             throw .conflict("there would be more than \(names.entriesMax) names, places, labels and units: remove some")
         }
-        for limit in limits[false] ?? [] { try put(places.today(of: limit)) }
+        for limit in limits[false] ?? [] { put(places.today(of: limit)) }
         if let fault = formulaFault { throw .conflict("a formula \(fault)") }
-        try checkCounts()
+        return fitted
     }
 }
 

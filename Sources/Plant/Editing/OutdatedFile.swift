@@ -1,11 +1,11 @@
 import Ports
-package import Telemetry
+import Telemetry
 
 /// Keeps a file that is older than the plant from taking back a replacement or a move in part.
 extension KeptSettings {
     /// Leaves out the name and place that a sensor had before a replacement moved it.
     /// - Returns: Those sensors.
-    package mutating func keepFittings(of plant: PlantState) -> [DeviceID] {
+    mutating func keepFittings(of plant: PlantState) -> [DeviceID] {
         var kept: Set<DeviceID> = []
         let places = PlaceTree(ifMovedIn: plant) ?? PlaceTree(forwards: [:])
         for (device, fields) in names.values {
@@ -30,7 +30,7 @@ extension KeptSettings {
 
 extension PlantDraft {
     /// Refuses to give a limit or a rule the former path of its place, if another place has that path now.
-    package func checkFormerPaths() throws(PlantRefusal) {
+    func checkFormerPaths() throws(PlantRefusal) {
         let moved = Dictionary(before.all(MovedPlace.self).map { (Place($0.path), $0) }) { $1 }
         for key in keys.filter({ $0.kind != NameEntry.kind }).sorted() where !moved.isEmpty {
             let (old, new) = (before[key].places(of: key), plant[key].places(of: key))

@@ -43,7 +43,6 @@ extension PlantDraft {
             )
         }
         if let fault = formulaFault { throw .conflict("the formula \(fault): remove the other formula first") }
-        try checkCounts()
     }
 
     /// The receivers whose edits the change's new names would cause again. An operator may put those back too.

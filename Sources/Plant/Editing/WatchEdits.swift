@@ -3,11 +3,6 @@ package import Telemetry
 
 /// The edits of names, limits, mutes and work.
 extension PlantDraft {
-    /// A node of 0.3 reads no more limits than these.
-    static let olderLimitsMax = 1_000
-
-    var limitsMax: Int { hasOlderNodes ? Self.olderLimitsMax : AlarmLimit.countMax }
-
     /// Edits nothing unless the outcome is `done`.
     package mutating func rename(_ change: NameChange) -> NameChange.Outcome {
         var change = change
@@ -25,13 +20,11 @@ extension PlantDraft {
     }
 
     /// - Parameter isKept: Whether the limit is from a file, in which the id of a reused sensor can mean its former place.
-    package mutating func put(_ limit: AlarmLimit, isKept: Bool = false) throws(PlantRefusal) {
-        let count = plant.limitsByID.count
-        guard plant.limit(limit.id) != nil || count < limitsMax else {
-            throw .conflict(
-                "there are \(count) limits already: remove some" + (hasOlderNodes ? ", or upgrade all nodes" : ""))
-        }
-        let isAsShown = plant.limit(limit.id).map { plant.today($0).device } == limit.device
+    package mutating func put(_ limit: AlarmLimit, isKept: Bool = false) {
+        let (old, fittings) = (plant.limit(limit.id), plant.names.fittings)
+        let isAsShown =
+            old.map { plant.today($0).device } == limit.device
+            && !fittings.onward(from: old.flatMap(fittings.carrier)).isEmpty
         set(limit)
         if !isKept, !isAsShown { FittingCourse.release(limit, in: &self) }
     }

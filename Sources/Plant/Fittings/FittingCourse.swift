@@ -93,11 +93,13 @@ package struct FittingCourse {
     }
 
     /// An old sensor that has never fallen silent may still be in its place. So may one that comes back soon.
+    /// A restored store has forgotten the retirement, but has heard nothing new.
     private mutating func follow(old: DeviceRow, in draft: inout PlantDraft) {
         guard let start = fitting.takenOver, let end = fitting.end, fitting.reused == nil, !old.isRetired,
-            old.lastHeard > start, record.isTidied || fitting.dating == .release
+            old.lastHeard > start || old.isHidden, record.isTidied || fitting.dating == .release
         else { return }
-        if old.lastHeard >= end { reuse(at: end, in: &draft) } else { record.isTidied = false }
+        let isBack = old.lastHeard >= end && old.lastHeard > record.oldLastHeard ?? .distantPast
+        if isBack { reuse(at: end, in: &draft) } else { record.isTidied = false }
     }
 
     /// Whether somebody has put the new sensor into another place while the fitting was planned.
@@ -121,6 +123,8 @@ package struct FittingCourse {
     }
 
     private mutating func match(old: [Metric], new: [Metric], begins: Bool, in draft: inout PlantDraft) {
+        // Sensors that have left for other equipment get no more names from this one.
+        guard begins || !fitting.hasBegun || !draft.plant.names.fittings.onward(from: fitting).isEmpty else { return }
         let before = Inheritance(fitting, draft.plant.names)
         record.fitting.matches = MetricMatching(record, in: draft.plant, old: old, new: new).matches
         let after = Inheritance(fitting, draft.plant.names)

@@ -23,6 +23,8 @@ package struct FittingRecord: PlantSetting {
     package var withdrawal: Alarm.Remark?
     /// Whether the store has retired the old sensor, or has brought it back after a withdrawal.
     package var isTidied = false
+    /// When the old sensor was last heard before it was retired.
+    package var oldLastHeard: Instant?
 
     init(_ fitting: Fitting) { self.fitting = fitting }
 
@@ -49,7 +51,7 @@ package struct FittingRecord: PlantSetting {
             ("dating", fitting.dating.rawValue), ("begun", flag(fitting.hasBegun)), ("spare", flag(fitting.isSpare)),
             ("taken_over", fitting.takenOver?.member), ("reused", fitting.reused?.member), ("place", place),
             ("withdrawn", withdrawal?.at.member), ("withdrawn_by", withdrawal?.by), ("tidied", flag(isTidied)),
-            ("author", author),
+            ("author", author), ("old_last_heard", oldLastHeard?.member),
         ]
         for id in fitting.ownLimits.sorted() { members.append(("own_limit", id)) }
         for id in fitting.keptLimits.sorted() { members.append(("kept_limit", id)) }
@@ -89,6 +91,7 @@ package struct FittingRecord: PlantSetting {
         (fitting.leftLimits, convertedLimits) = (Set(lists["left_limit"] ?? []), Set(lists["converted_limit"] ?? []))
         fitting.unconvertedLimits = Set(lists["unconverted_limit"] ?? [])
         (place, isTidied, author) = (text("place"), text("tidied") != nil, text("author"))
+        oldLastHeard = time("old_last_heard")
         withdrawal = time("withdrawn").map { Alarm.Remark(by: text("withdrawn_by") ?? "", at: $0, note: "") }
         var matches: [MetricMatches.Match] = []
         for row in rows("match") {
@@ -124,12 +127,6 @@ extension PlantState {
         names.fittings.isTakenOut(device, lastHeard: lastHeard)
     }
 
-    /// The series that should go on from this one, or else this one. Without a match, it has none of this one's limits.
-    package func heir(of series: Series) -> Series {
-        let last = names.fittings.onward(from: names.fittings.exit(of: series.device)).last
-        return Series(device: last?.new ?? series.device, metric: names.fittings.heir(of: series).metric)
-    }
-
     /// A limit that names a replaced sensor, as it reads for the sensor of today. Until that has sent the metric, its
     /// name and unit there are guesses, which must not get into a kept file.
     package func today(_ limit: AlarmLimit) -> AlarmLimit {
@@ -148,18 +145,9 @@ extension PlantState {
     /// A mute, and what it amounts to for the sensors that have replaced its own. A spare's mute stays on the shelf.
     func withHeirs(_ mute: Mute) -> [Mute] {
         guard let device = mute.scope.device else { return [mute] }
-        guard names.fittings.heir(of: device, at: mute.since) != nil else { return [] }
-        var (all, metric) = ([mute], mute.scope.metric)
-        for fitting in names.fittings.heirs(of: device, namedAt: mute.since) {
-            if fitting.reused != nil { all.removeLast() }
-            if let old = metric {
-                guard let new = fitting.matches[old: old].new else { break }
-                metric = new
-            }
-            let scope = Mute.Scope(device: fitting.new, metric: metric)
-            all.append(Mute(scope: scope, since: mute.since, until: mute.until, reason: mute.reason))
+        return names.fittings.holders(of: device, mute.scope.metric, namedAt: mute.since).map {
+            Mute(scope: .init(device: $0, metric: $1), since: mute.since, until: mute.until, reason: mute.reason)
         }
-        return all
     }
 
     /// The entry of a replacement, withdrawn if its fitting is.
@@ -179,11 +167,12 @@ extension PlantState {
         limitsByID.values.filter { $0.device == device && names.fittings.carrier(of: $0) == nil }
     }
 
-    /// Whether the new sensor of a fitting that is about to begin has a name or a place of its own.
+    /// Whether the new sensor of a fitting that is about to begin has a name, a place or a predecessor of its own.
     func isBorrowing(_ fitting: Fitting) -> Bool {
         fitting.isSpare && names.fittings.exit(of: fitting.new) == nil
             && !([nil, names.places[fitting.old]].contains(names.places[fitting.new])
-                && [nil, names[fitting.old].name].contains(names[fitting.new].name))
+                && [nil, names[fitting.old].name].contains(names[fitting.new].name)
+                && names.fittings.lineage(of: fitting.new).isEmpty)
     }
 
     package func record(of key: FactKey) -> FittingRecord? {

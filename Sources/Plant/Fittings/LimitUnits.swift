@@ -13,13 +13,11 @@ struct LimitUnits {
     /// - Parameter former: The same fitting before the change.
     mutating func decide(in record: inout FittingRecord, after former: Fitting?) {
         let (fitting, index) = (record.fitting, plant.limitIndex)
-        let later = plant.names.fittings.onward(from: fitting).dropFirst()
         for match in fitting.matches.all where match.forward != nil {
-            let heir = later.reduce(Series(device: fitting.new, metric: match.new ?? match.old)) {
-                Series(device: $1.new, metric: $1.matches[old: $0.metric].new ?? $0.metric)
-            }
+            let series = Series(device: fitting.old, metric: match.old)
+            let heir = plant.names.fittings.heir(of: series, from: fitting, isPresumed: true)
             let isFresh = former?.takenOver == nil || former?.matches[old: match.old].forward == nil
-            let old = fitting.reused == nil ? Series(device: fitting.old, metric: match.old) : heir
+            let old = fitting.reused == nil ? series : heir
             let inherited = isFresh ? index.limits(of: old, isForRecord: true).map(\.id) : []
             let own = index.spelled(for: heir, at: heir.device).map(\.id)
             for limit in index.limits(of: heir, isForRecord: true) where limit.device == nil {
@@ -79,8 +77,8 @@ struct LimitUnits {
 }
 
 extension PlantDraft {
-    /// Notes in the fittings what the edits mean for their limits. It is the last step of every change.
-    package mutating func fitLimits() {
+    /// Notes in the fittings what the edits mean for their limits.
+    mutating func fitLimits() {
         guard !plant.fittingRecords.isEmpty else { return }
         let (keys, fittings) = (keys, plant.names.fittings)
         let limits = keys.filter { $0.kind == AlarmLimit.kind }.compactMap { plant.limit($0.subject) }
@@ -124,7 +122,7 @@ extension PlantState {
         let records = fittingRecords.values.joined().filter { $0.withdrawal == nil && !$0.convertedLimits.isEmpty }
         for fitting in records.map(\.fitting).sorted(by: { $0.entered > $1.entered }) {
             for match in fitting.matches.all where match.forward != nil {
-                let series = heir(of: Series(device: fitting.new, metric: match.new ?? match.old))
+                let series = names.fittings.heir(of: Series(device: fitting.old, metric: match.old), from: fitting)
                 for own in limitIndex.limits(of: series, isForRecord: true)
                 where own.device == nil && own != limit(own.id) {
                     guard !fitting.unconvertedLimits.contains(own.id) else { continue }

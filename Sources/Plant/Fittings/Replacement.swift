@@ -25,11 +25,15 @@ package struct Replacement: Sendable {
         let last = fittings[old].last.flatMap {
             $0.old == old && ($0.reused == nil || fittings[new].last == $0) ? $0 : nil
         }
+        if let last, fittings.isVacated(last) {
+            throw .conflict(
+                "\(last.new) replaced it, and has gone elsewhere: undo that, or name the new sensor by hand")
+        }
         if let last, last.new != new {
             throw .conflict("\(last.new) replaces it already: replace that one, or undo that change")
         }
         let known = last.flatMap { draft.plant.record(of: $0.key) }
-        var record = if let known { known } else { try fresh(in: draft) }
+        var record = if let known { known } else { try fresh(in: draft, spare: rows.first { $0.device == new }) }
         if let at {
             try check(at, of: record.fitting, in: draft)
             (record.fitting.at, record.fitting.dating, draft.since) = (at, .person, at)
@@ -41,18 +45,23 @@ package struct Replacement: Sendable {
         record.chosen = record.chosen.filter { !targets.contains($0.value) }.merging(metrics) { $1 }
         var course = FittingCourse(record)
         course.advance(in: &draft, seeing: rows)
-        try check(course.record.fitting, rows, in: draft)
+        try check(course.record.fitting, rows)
         draft.reason = "replaced the sensor \(old) by \(new)"
         return course.record.fitting
     }
 
-    private func fresh(in draft: PlantDraft) throws(PlantRefusal) -> FittingRecord {
+    private func fresh(in draft: PlantDraft, spare: DeviceRow?) throws(PlantRefusal) -> FittingRecord {
         let (names, fittings) = (draft.plant.names, draft.plant.names.fittings)
         guard old != new else { throw .conflict("a sensor cannot replace itself: give the id of the new one") }
-        if let last = fittings[new].last, last.new == new || last.takenOver == nil {
-            throw .conflict(
-                "\(new) is in use until another sensor has taken over from it: replace it first, or undo its replacement"
-            )
+        if let last = fittings[new].last {
+            guard last.takenOver != nil else {
+                throw .conflict(
+                    "\(last.new) has not taken over from \(last.old) yet: wait for that, or undo that change")
+            }
+            guard last.old == new || isOutOfService(spare, in: draft.plant) else {
+                throw .conflict(
+                    "\(new) is in use in place of \(last.old): replace it first, or switch it off and retire it")
+            }
         }
         guard fittings[old].last?.hasBegun != false else {
             throw .conflict("\(old) is not fitted yet: undo that replacement, and enter the right one")
@@ -70,6 +79,14 @@ package struct Replacement: Sendable {
         return record
     }
 
+    /// A sensor whose replacement was taken back is out of service until it is heard again.
+    private func isOutOfService(_ row: DeviceRow?, in plant: PlantState) -> Bool {
+        guard let row, !row.isHidden else { return true }
+        return plant.fittingRecords[row.device, default: []].contains {
+            $0.fitting.takenOver != nil && row.lastHeard < $0.withdrawal?.at ?? .distantPast
+        }
+    }
+
     private func check(_ at: Instant, of fitting: Fitting, in draft: PlantDraft) throws(PlantRefusal) {
         guard !fitting.hasBegun || at <= draft.time else {
             throw .conflict("this replacement holds already: undo it, and enter it with the later time")
@@ -81,8 +98,7 @@ package struct Replacement: Sendable {
         }
     }
 
-    private func check(_ fitting: Fitting, _ rows: [DeviceRow], in draft: PlantDraft) throws(PlantRefusal) {
-        let names = draft.plant.names
+    private func check(_ fitting: Fitting, _ rows: [DeviceRow]) throws(PlantRefusal) {
         let sent = rows.first { $0.device == old }.map { Set($0.metrics + $0.metrics.compactMap(\.family)) }
         for (from, to) in metrics.sorted(by: { $0.key < $1.key }) {
             guard sent?.contains(from) ?? true else {
@@ -92,8 +108,5 @@ package struct Replacement: Sendable {
                 throw .conflict("the unit of \(from) cannot be converted to that of \(to): correct one of them")
             }
         }
-        guard names.count <= max(NameLimits.entriesMax, draft.before.names.count),
-            names[new].labels.count <= NameLimits.labelsMax
-        else { throw .conflict("the store holds too many names or labels: remove some") }
     }
 }

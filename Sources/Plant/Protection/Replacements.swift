@@ -9,9 +9,7 @@ struct Replacements: Equatable, Sendable {
 
     /// The series that should continue this one, even if the new sensor has no such metric; else this one.
     func heir(of series: Series) -> Series {
-        fittings.onward(from: fittings.exit(of: series.device)).reduce(series) {
-            Series(device: $1.new, metric: $1.matches[old: $0.metric].new ?? $0.metric)
-        }
+        fittings.heir(of: series, isPresumed: true)
     }
 
     func isTakenOut(_ device: DeviceID, lastHeard: Instant) -> Bool {

@@ -142,7 +142,7 @@ extension [JournalEntry] {
         filter { $0.span.contains(now) }.flatMap { work in
             let selector = work.selector
             let devices =
-                work.device.map { names.fittings.holders(of: $0, namedAt: work.remark.at) }
+                work.device.map { names.fittings.holders(of: $0, namedAt: work.remark.at).map(\.device) }
                 ?? names.places.filter { selector.covers(place: $0.value) }.map(\.key)
             return devices.map {
                 Shelving(device: $0, since: work.span.lowerBound, until: work.span.upperBound, remark: work.remark)

@@ -47,7 +47,7 @@ package struct NameCatalogue: Hashable, Sendable {
 
     /// Whether the device is still where it was shelved.
     package func holds(_ shelving: Shelving) -> Bool {
-        fittings.holders(of: shelving.device, namedAt: shelving.since).contains(shelving.device)
+        fittings.holders(of: shelving.device, namedAt: shelving.since).contains { $0.device == shelving.device }
     }
 
     /// The words of a series by the numbers that stand for them.

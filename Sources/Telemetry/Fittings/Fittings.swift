@@ -44,12 +44,26 @@ package struct Fittings: Hashable, Sendable {
         return chain
     }
 
-    /// A fitting and those that have followed it in its place, oldest first.
+    /// The fittings from this one to the last sensor that still belongs to its place, oldest first.
     package func onward(from first: Fitting?) -> [Fitting] {
+        let chain = chain(from: first)
+        guard let last = chain.last, isVacated(last) else { return chain }
+        return Array(chain.prefix(chain.lastIndex { $0.reused == nil } ?? 0))
+    }
+
+    /// Whether the new sensor has gone on to other equipment, and none has taken over from it.
+    package func isVacated(_ fitting: Fitting) -> Bool {
+        after(fitting).map { $0.new == fitting.new && $0.hasBegun } ?? false
+    }
+
+    private func after(_ fitting: Fitting) -> Fitting? { self[fitting.new].first { $0.entered > fitting.entered } }
+
+    /// A fitting and all that have followed it in its place, oldest first.
+    private func chain(from first: Fitting?) -> [Fitting] {
         var (chain, next) = ([Fitting](), first)
         while let fitting = next, fitting.hasBegun, chain.count < Self.chainMax {
             chain.append(fitting)
-            next = self[fitting.new].first { $0.entered > fitting.entered }.flatMap { $0.old == fitting.new ? $0 : nil }
+            next = after(fitting).flatMap { $0.old == fitting.new ? $0 : nil }
         }
         return chain
     }
@@ -60,17 +74,21 @@ package struct Fittings: Hashable, Sendable {
         return self[device].first { $0.old == device && ($0.reused == nil || $0.keptLimits.contains(limit.id)) }
     }
 
-    /// The fittings through which a mute or planned work passes, if a person named the device at this time.
-    package func heirs(of device: DeviceID, namedAt time: Instant) -> [Fitting] {
-        onward(from: self[device].first { $0.old == device && time < $0.reused ?? .distantFuture })
-    }
-
-    /// The sensors for which work or a shelving holds, if a person named the device at this time. It stays in its place.
-    package func holders(of device: DeviceID, namedAt time: Instant) -> [DeviceID] {
-        guard heir(of: device, at: time) != nil else { return [] }
-        return heirs(of: device, namedAt: time).reduce([device]) { all, fitting in
-            Array(all.dropLast(fitting.reused == nil ? 0 : 1)) + [fitting.new]
+    /// What a mute, work or a shelving holds back, if a person named the device at this time. A hold stays in its place.
+    package func holders(of device: DeviceID, _ metric: Metric? = nil, namedAt time: Instant)
+        -> [(device: DeviceID, metric: Metric?)]
+    {
+        guard !wasSpare(device, at: time) else { return [] }
+        var (all, metric) = ([(device: device, metric: metric)], metric)
+        for fitting in chain(from: self[device].first { $0.old == device && time < $0.reused ?? .distantFuture }) {
+            if fitting.reused != nil { all.removeLast() }
+            if let old = metric {
+                guard let new = fitting.matches[old: old].new else { break }
+                metric = new
+            }
+            if !isVacated(fitting) { all.append((fitting.new, metric)) }
         }
+        return all
     }
 
     /// The fitting that has brought the device to its place from somewhere else.
@@ -105,20 +123,36 @@ package struct Fittings: Hashable, Sendable {
     }
 
     /// The series that continues this one today, or else this one.
-    package func heir(of series: Series) -> Series {
+    /// - Parameters:
+    ///   - first: The fitting to begin with, if that is not the one which takes the device out.
+    ///   - isPresumed: Whether a metric without a match goes on under its own name. Else the answer is its last sensor.
+    package func heir(of series: Series, from first: Fitting? = nil, isPresumed: Bool = false) -> Series {
         var heir = series
-        for fitting in onward(from: exit(of: series.device)) {
-            guard let metric = fitting.matches[old: heir.metric].new else { break }
+        for fitting in onward(from: first ?? exit(of: series.device)) {
+            guard let metric = fitting.matches[old: heir.metric].new ?? (isPresumed ? heir.metric : nil) else { break }
             heir = Series(device: fitting.new, metric: metric)
         }
         return heir
     }
 
-    /// The device that is today where this one was at that time; nil if it was waiting as a spare.
+    /// The device that is today where this one was at that time; nil if it was a spare, or if all have left that place.
     package func heir(of device: DeviceID, at time: Instant) -> DeviceID? {
-        let next = self[device].first { $0.hasBegun && time < ($0.old == device ? $0.reused ?? .distantFuture : $0.at) }
-        guard let next else { return device }
-        return next.new == device && next.isSpare ? nil : onward(from: next).last?.new
+        guard let next = next(of: device, after: time) else { return device }
+        guard !wasSpare(device, at: time) else { return nil }
+        return onward(from: next).last?.new ?? (next.reused == nil ? next.old : nil)
+    }
+
+    private func wasSpare(_ device: DeviceID, at time: Instant) -> Bool {
+        next(of: device, after: time).map { $0.new == device && $0.isSpare } ?? false
+    }
+
+    private func next(of device: DeviceID, after time: Instant) -> Fitting? {
+        self[device].first { $0.hasBegun && time < ($0.old == device ? $0.reused ?? .distantFuture : $0.at) }
+    }
+
+    /// The sensors that the device replaces, or is replaced by.
+    package func relatives(of device: DeviceID) -> [DeviceID] {
+        ancestry(of: device) + self[device].flatMap { chain(from: $0).map(\.new) }
     }
 
     package func isTakenOut(_ device: DeviceID, lastHeard: Instant) -> Bool {

@@ -30,7 +30,7 @@ struct CoreEdits {
             if let old = rows[old.id], let new = rows[new.id] { request.haveOverlapped = old.lastHeard > new.firstSeen }
             try request.enter(in: &draft, seeing: [old, new].compactMap { rows[$0.id] })
         case .setLimit(let text):
-            try draft.put(
+            draft.put(
                 AlarmLimit(
                     id: text.id, metric: Metric(unchecked: text.type),
                     devices: GlobPattern(escaped: text.device ?? "*"),
@@ -76,13 +76,11 @@ struct CoreEdits {
         }
         for limit in file.limits.map({ places.today(of: file.today($0)) })
         where limit != now.limit(limit.id).map({ now.today($0) }) { kept.limits[limit.id] = limit }
-        _ = kept.keepFittings(of: now)
         try draft.apply(kept)
         for fact in file.facts.all(of: SetupKind.receiver.rawValue) {
             guard let rule = fact.value["rule"].map({ PlaceTree.rule($0, withPaths: places.today) }) else { continue }
             if rule != now[fact.key]["rule"] { draft.setUp(.receiver, fact.key.subject, ("rule", rule)) }
         }
-        try draft.checkFormerPaths()
     }
 }
 

@@ -39,6 +39,10 @@ import Testing
             Step(.keepFile, 734, 498, 454), Step(.moveFreezer, 102, 761, 215), Step(.enterReplacement, 258, 538, 635),
             Step(.fit, 413, 835, 689), Step(.applyFile, 822, 392, 295), Step(.fit, 790, 341, 699),
         ],
+        "a sensor from a shop whose last one was deleted": [
+            Step(.fitSpare, 719, 234, 633), Step(.fitSpare, 284, 562, 584), Step(.closeShop, 155, 154, 497),
+            Step(.fitSpare, 528, 485, 265),
+        ],
         "states that a spare never had": [Step(.setLimit, 3, 4), Step(.boot), Step(.fitSpare), Step(.setPhone, 0, 5)],
         "undo after a fast clock": [
             Step(.setClock, 2, 20), Step(.moveFreezer, 0, 3), Step(.moveFreezer, 2), Step(.renamePlace, 1, 2),
