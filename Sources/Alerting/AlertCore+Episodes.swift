@@ -204,9 +204,9 @@ extension AlertCore {
         keepEntries { !($0.isOver && gone.contains($0)) }
         let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
         fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
-        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(troubles.keys).union(
-            outbox.keys.lazy.map(\.alert))
-        conversations = conversations.filter { known.contains($0.key) || unwritten.alerts[$0.key] != nil }
+        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(troubles.keys)
+        let writes = outbox.writes
+        outbox.forget { !known.contains($0) && !writes.has($0) }
     }
 
     /// Evicts a tenth of the entries at once to amortise the cost, ended ones first.
@@ -217,7 +217,7 @@ extension AlertCore {
         }
         let gone = Set(order.prefix(max(1, limits.entriesMax / 10)).map(\.episode.id))
         keepEntries { !gone.contains($0.episode.id) }
-        for id in gone.subtracting(outbox.keys.lazy.map(\.alert)) { conversations[id] = nil }
+        outbox.forget(where: gone.contains)
     }
 
     private mutating func keepEntries(_ isKept: (AlertEntry) -> Bool) {

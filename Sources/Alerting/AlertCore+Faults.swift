@@ -120,9 +120,7 @@ extension AlertCore {
         where entry.isSame(episode) && !entry.isPast(episode)
             && sendingSince.microseconds(since: end) >= entry.alert.offDelay
         {
-            for (target, conversation) in conversations[entry.episode.id] ?? [:] where conversation.isInherited {
-                conversations[entry.episode.id]?[target]?.mayHaveEnded = true
-            }
+            outbox.conversations.doubtEnd(of: entry.episode.id)
         }
     }
 
@@ -170,7 +168,7 @@ extension AlertCore {
                 let later = $0.episode.start.microseconds(since: fault.start)
                 return $0.isSame(fault) && (fault.end != nil || later <= ($0.isOver ? 0 : limits.feedLagMax))
             }
-            if !alarms.isEmpty, alarms.allSatisfy(isWritten) { unwritten.taken[fault.id] = fault }
+            if !alarms.isEmpty, alarms.allSatisfy(isWritten) { outbox.writes.add(taken: fault) }
         }
     }
 

@@ -17,10 +17,7 @@ extension AlertCore {
         var request = AlertPoll.Request(
             isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
             followed: isFull ? followed(outside: from..<max(from, to)) : [], known: Set(fleets.keys))
-        if isFull {
-            request.unsettled = conversations.filter { $0.value.values.contains { $0.firstPending != nil } }.keys
-                .sorted()
-        }
+        if isFull { request.unsettled = outbox.conversations.unsettled }
         step.effects.append(.look(request))
     }
 
@@ -53,9 +50,10 @@ extension AlertCore {
         answersSince = answersSince ?? step.moment
         activeDevices = look.activeDevices
         taken = Dictionary(look.alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
-        restoreConversations(look, step)
+        let stored = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
+        for message in look.told { outbox.learn(of: message, about: stored[message.key.alert], at: step.time) }
         for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
-        for delivery in look.deliveries { restore(delivery, &step) }
+        for delivery in look.deliveries { outbox.restore(delivery, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
         for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
             follow(id, episodes, look, &step)
@@ -87,24 +85,6 @@ extension AlertCore {
     }
 
     // MARK: Restoring another sender's state
-
-    /// A message of 0.1 or 0.2 is taken to have described its alarm as that is now.
-    private mutating func restoreConversations(_ look: AlertPoll, _ step: Step) {
-        let alerts = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
-        for var message in look.told {
-            let key = message.key
-            if message.priority == nil {
-                let known = conversations[key.alert]?[key.target]?.messages.first { $0.key == key }
-                message.priority = known?.priority ?? alerts[key.alert]?.priority
-                message.value = known?.value ?? alerts[key.alert]?.episode.value
-            }
-            let isExpired = step.time.microseconds(since: message.created) >= limits.givenUpAfter
-            if message.state == .pending, isExpired, outbox[key] == nil { message.state = .givenUp }
-            // Another sender has finished it.
-            if message.state != .pending, outbox[key]?.isInFlight == false { outbox[key] = nil }
-            remember(message, isStored: true)
-        }
-    }
 
     private mutating func restore(_ alert: Alert, _ request: AlertPoll.Request, _ step: inout Step) {
         if alert.cause == .system { return restore(system: alert, step) }
@@ -143,8 +123,9 @@ extension AlertCore {
     /// Whether a target's last message about the alert is a start.
     private func isAwaitingEnd(_ alert: Alert) -> Bool {
         alert.episode.end != nil
-            && conversations[alert.id]?.values.contains { $0.lastWord(ofAlarmOver: true)?.key.event.isEnd == false }
-                == true
+            && outbox.conversations[alert.id].values.contains {
+                $0.lastWord(ofAlarmOver: true)?.key.event.isEnd == false
+            }
     }
 
     private mutating func awaitEnd(of alert: Alert) {

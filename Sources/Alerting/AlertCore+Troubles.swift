@@ -135,13 +135,13 @@ extension AlertCore {
     // MARK: Receivers
 
     private func hasFailed(_ target: AlertTarget, now: Moment) -> Bool {
-        lanes[target.id]?.failingSince.map { now.microseconds(since: $0) >= limits.receiverPatience } ?? false
+        outbox.lanes[target.id]?.failingSince.map { now.microseconds(since: $0) >= limits.receiverPatience } ?? false
     }
 
     private func failingReceivers(_ step: Step) -> [Trouble] {
-        let waiting = Set(outbox.values.lazy.filter { !$0.delivery.trouble.isEmpty }.map(\.delivery.key.target))
+        let waiting = outbox.troubledTargets
         return settings.targets.compactMap { target in
-            let lane = lanes[target.id] ?? Lane()
+            let lane = outbox.lanes[target.id] ?? Lane()
             guard lane.failingSince != nil || waiting.contains(target.id) else { return nil }
             var trouble = Trouble(
                 .receiver, of: target.name, .high,

@@ -74,14 +74,14 @@ package struct AlertCore: Hashable, Sendable {
         case gaveUp(AlertDelivery.Key, reason: String)
     }
 
-    package var settings: AlertSettings
+    package var settings: AlertSettings { didSet { outbox.follow(settings) } }
     /// The names for messages and for the filter. The driver keeps them current.
     package var names = NameCatalogue()
     /// The value limits, which give a silence its priority. The driver keeps them current too.
     package var valueLimits = LimitIndex()
     package internal(set) var isSender = false
     var sendingSince = Instant.distantPast
-    var random: SeededGenerator
+    var outbox: Outbox
 
     // Known episodes and incidents
     var lines: [AlertLine: [AlertEntry]] = [:]
@@ -120,22 +120,10 @@ package struct AlertCore: Hashable, Sendable {
     /// The start of the current run of successful polls; nil after a failure.
     var answersSince: Moment?
 
-    // Pending writes and deliveries
-    var unwritten = Unwritten()
-    var recording: WriteInFlight?
-    var recordsCount: UInt64 = 0
-    var recordAt = Moment(microseconds: .min)
-    var upkeepAt = Moment(microseconds: .min)
-    var isStoreAway = false
-    var outbox: [AlertDelivery.Key: Outgoing] = [:]
-    /// What each target was told about each alert.
-    var conversations: [AlertID: [String: Conversation]] = [:]
-    var lanes: [String: Lane] = [:]
-
     /// - Parameter seed: the random seed for this process run; different on every node.
     package init(settings: AlertSettings, seed: UInt64) {
         self.settings = settings
-        random = SeededGenerator(seed: seed)
+        outbox = Outbox(settings, seed: seed)
     }
 
     package var limits: AlertLimits { settings.limits }
@@ -163,7 +151,7 @@ package struct AlertCore: Hashable, Sendable {
     ///   - time: wall-clock time, for stored timestamps.
     package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
         var step = Step(moment: now, time: time)
-        if !event.isAnswer { for index in lanes.indices { lanes.values[index].turns = [] } }
+        if !event.isAnswer { outbox.discardRankings() }
         switch event {
         case .tick: break
         case .sending(let isSender): send(isSender, &step)
@@ -174,12 +162,12 @@ package struct AlertCore: Hashable, Sendable {
         case .examined(let health): take(health, &step)
         case .foreseen(let forecasts, let isWhole): take(forecasts, isWhole: isWhole, &step)
         case .compared(let alarms, let kind): take(alarms, of: kind, &step)
-        case .composed(let deliveries): take(composed: deliveries, &step)
+        case .composed(let deliveries): for one in deliveries { outbox.add(composed: one, &step) }
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
-        case .recorded(let number, let fresh): noteRecorded(number, fresh, &step)
-        case .recordFailed(let number): noteRecordFailed(number, &step)
-        case .posted(let key, let answer): note(answer, to: key, &step)
+        case .recorded(let number, let fresh): if outbox.noteRecorded(number, fresh, at: now) { lookAt = now }
+        case .recordFailed(let number): outbox.writes.fail(number, limits, at: now)
+        case .posted(let key, let answer): outbox.note(answer, to: key, &step)
         }
         if isSender {
             if hasPolled {
@@ -193,9 +181,21 @@ package struct AlertCore: Hashable, Sendable {
             }
             look(&step)
         }
-        record(&step)
-        post(&step)
+        outbox.writes.start(limits, &step)
+        for target in settings.targets where !outbox.isEmpty {
+            if target.forgets { repeatAlarms(to: target, &step) }
+            outbox.post(to: target, &step)
+        }
         return step.effects
+    }
+
+    mutating func write(_ alert: Alert) { outbox.writes.add(alert, limits) }
+
+    /// A new receiver hears of the active alarms with the next review, after a poll has shown what it has heard before.
+    private mutating func take(_ audience: Audience, _ step: inout Step) {
+        let isAdded = audience.targets.contains { new in !settings.targets.contains { $0.id == new.id } }
+        settings.audience = audience
+        if isAdded { (lookAt, reviewAt) = (step.moment, step.moment.advanced(byMicroseconds: limits.reviewEvery)) }
     }
 
     private mutating func send(_ isSender: Bool, _ step: inout Step) {
@@ -210,15 +210,13 @@ package struct AlertCore: Hashable, Sendable {
         changedGroups = []
         fleets = [:]
         (troubles, causes) = ([:], [])
-        for target in lanes.keys { lanes[target]?.failingSince = nil }
         taken = [:]
         hasRestored = false
         hasPolled = false
         answersSince = nil
         lookAt = step.moment
         mutesAt = step.moment
-        // The next sender finds the stored deliveries; only this node knows the others.
-        if !isSender { outbox = outbox.filter { $0.value.isInFlight || !$0.value.isRecorded } }
+        outbox.send(since: isSender ? step.time : nil)
     }
 }
 

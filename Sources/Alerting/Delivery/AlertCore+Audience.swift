@@ -14,8 +14,8 @@ extension AlertCore {
         var plan = plan(for: alarm(of: entry, beside: others), step)
         (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
         // A sender that died in a store outage may have used the id of the start, for a milder value.
-        if entry.hasVaried, entry.episode.start < sendingSince, conversations[entry.episode.id] == nil {
-            conversations[entry.episode.id] = Dictionary(settings.targets.map { ($0.id, Conversation.doubtful) }) { $1 }
+        if entry.hasVaried, entry.episode.start < sendingSince {
+            outbox.conversations.doubtStart(of: entry.episode.id, to: settings.targets)
         }
         // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".
         // Any other held episode may continue this one.
@@ -51,7 +51,7 @@ extension AlertCore {
 
     private func plan(for alarm: Alarm, _ step: Step) -> DeliveryPlan {
         var plan = DeliveryPlan(
-            alarm, conversations: conversations[alarm.id] ?? [:], settings: settings, names: names, at: step.time)
+            alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names, at: step.time)
         plan.isMuted = isMuted(alarm.alert.episode, at: step.time) || alarm.isShelved(at: step.time)
         return plan
     }
@@ -86,9 +86,9 @@ extension AlertCore {
     /// Whether a worse value has a lower score than the alarm's, as under a less urgent limit, and is still news to a target.
     private func isWorseThanTold(_ entry: AlertEntry) -> Bool {
         guard let present = entry.present, present.isWorse(than: entry.episode.value, times: 1) else { return false }
-        return conversations[entry.episode.id]?.values.contains {
+        return outbox.conversations[entry.episode.id].values.contains {
             $0.lastWord?.value.map { present.isWorse(than: $0, times: limits.worseTimesSeen) } == true
-        } == true
+        }
     }
 
     /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.
@@ -98,7 +98,7 @@ extension AlertCore {
     )] {
         var ends: [(AlertTarget, Int64)] = []
         for target in settings.targets {
-            let conversation = conversations[stored.id]?[target.id] ?? Conversation()
+            let conversation = outbox.conversations[stored.id][target.id] ?? Conversation()
             switch plan.owed(to: target) {
             case .start(let occasion):
                 // A message that was dropped for lack of room would only push out another.
@@ -107,7 +107,7 @@ extension AlertCore {
                 }
                 let rise: AlertDelivery.Event = stored.priority == .high ? .high : .medium
                 let named = occasion == .graver || isRise(stored, in: conversation) ? rise : .start
-                let event = event(preferring: named, of: stored, to: target)
+                let event = outbox.takeEvent(preferring: named, of: stored, to: target)
                 write(stored)
                 queue(plan.alarm.alert, event, on: occasion, to: target, &step)
                 if stored.episode.end != nil { ends.append((target, plan.endDelay(in: conversation))) }
@@ -126,15 +126,7 @@ extension AlertCore {
         let isPlain = alert.times == 1 || alert.priority == .low
         let named: AlertDelivery.Event = isPlain ? .end : alert.priority == .high ? .endOfHigh : .endOfMedium
         write(alert)
-        queue(alert, event(preferring: named, of: alert, to: target), on: nil, to: target, &step)
-    }
-
-    private mutating func event(preferring named: AlertDelivery.Event, of alert: Alert, to target: AlertTarget)
-        -> AlertDelivery.Event
-    {
-        let isRecurring = alert.times > 1
-        return conversations[alert.id, default: [:]][target.id, default: Conversation()]
-            .takeEvent(preferring: named, isRecurring: isRecurring, &random)
+        queue(alert, outbox.takeEvent(preferring: named, of: alert, to: target), on: nil, to: target, &step)
     }
 
     private mutating func queue(
@@ -143,7 +135,7 @@ extension AlertCore {
     ) {
         // The list may show the alarms of one line as one, and then needs their messages in order.
         let ids = [alert.id] + (lines[AlertLine(alert.episode)] ?? []).map(\.episode.id)
-        let created = ids.compactMap { conversations[$0]?[target.id]?.next(at: step.time) }.max() ?? step.time
+        let created = ids.compactMap { outbox.conversations[$0][target.id]?.next(at: step.time) }.max() ?? step.time
         var delivery = AlertDelivery(
             key: AlertDelivery.Key(alert: alert.id, event: event, target: target.id),
             body: body(of: alert, event, on: occasion),
@@ -153,7 +145,7 @@ extension AlertCore {
         if step.told.insert(AlertDelivery.Key(alert: alert.id, event: event, target: "")).inserted {
             step.effects.append(.note(.told(alert, event)))
         }
-        push(delivery, &step)
+        outbox.push(delivery, &step)
     }
 
     private func body(of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?) -> [UInt8] {
@@ -186,13 +178,14 @@ extension AlertCore {
         }
     }
 
-    /// Posts the present state of the target's next alarms as one JSON array. A repetition is neither stored nor
-    /// retried, because the next one replaces it. The lane must be idle, or a repetition could overtake an end.
-    mutating func postRepetition(to target: AlertTarget, in lane: inout Lane, _ step: inout Step) {
+    /// Posts the present state of the target's next alarms, if that is due.
+    mutating func repeatAlarms(to target: AlertTarget, _ step: inout Step) {
+        let lane = outbox.lanes[target.id] ?? Lane()
+        guard lane.isRepetitionDue(at: step.moment) else { return }
         var alerts = lines.values.joined().filter { $0.fate == .told }.map(\.presentAlert)
         alerts += fleets.values.map(\.alert) + troubles.values.map(\.alert)
         let due = alerts.sorted { $0.id < $1.id }.compactMap { alert -> (alert: Alert, isEnded: Bool)? in
-            guard let last = conversations[alert.id]?[target.id]?.lastWord, last.state == .delivered,
+            guard let last = outbox.conversations[alert.id][target.id]?.lastWord, last.state == .delivered,
                 lane.repeatedThrough.map({ $0 < alert.id }) ?? true
             else { return nil }
             guard last.key.event.isEnd else { return (alert, false) }
@@ -200,15 +193,9 @@ extension AlertCore {
             return alert.episode.end != nil && sinceEnd < limits.endsRepeatedFor ? (alert, true) : nil
         }
         let part = due.prefix(limits.repeatedMax)
-        lane.repeatedThrough = part.count < due.count ? part.last?.alert.id : nil
-        let pause = lane.repeatedThrough == nil ? limits.repeatEvery : limits.repeatPartsEvery
-        lane.repeatAt = step.moment.advanced(byMicroseconds: pause)
-        guard !part.isEmpty else { return }
         let bodies = part.map { body(of: $0.alert, $0.isEnded ? .end : .start, on: nil) }
-        let list = Array("[".utf8) + bodies.joined(separator: ",".utf8) + "]".utf8
-        lane.isRepeating = true
-        step.effects.append(
-            .post(AlertDelivery(key: .repetition(to: target.id), body: list, created: step.time, next: step.time)))
+        outbox.post(
+            repetition: bodies, through: part.count < due.count ? part.last?.alert.id : nil, to: target.id, &step)
     }
 }
 

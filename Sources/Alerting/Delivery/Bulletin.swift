@@ -113,16 +113,3 @@ package struct Bulletin: Hashable, Sendable {
         return AlertDelivery(key: key, body: body, created: now, next: now)
     }
 }
-
-extension AlertCore {
-    /// Queues bulletins, and stores the marks that come with them.
-    mutating func take(composed deliveries: [AlertDelivery], _ step: inout Step) {
-        for delivery in deliveries where isSender && outbox[delivery.key] == nil {
-            if delivery.state == .pending {
-                push(delivery, &step)
-            } else {
-                unwritten.deliveries[delivery.key] = delivery
-            }
-        }
-    }
-}

@@ -1,0 +1,47 @@
+import Ports
+import Telemetry
+
+/// What each target was told about each alert.
+struct Conversations: Hashable, Sendable {
+    private var all: [AlertID: [String: Conversation]] = [:]
+
+    var isEmpty: Bool { all.isEmpty }
+
+    /// The alerts with a pending message.
+    var unsettled: [AlertID] { all.filter { $0.value.values.contains { $0.firstPending != nil } }.keys.sorted() }
+
+    /// By the ids of the targets.
+    subscript(alert: AlertID) -> [String: Conversation] { all[alert] ?? [:] }
+    subscript(key: AlertDelivery.Key) -> Conversation? { all[key.alert]?[key.target] }
+
+    func message(_ key: AlertDelivery.Key) -> AlertDelivery? { self[key]?.messages.first { $0.key == key } }
+
+    mutating func add(_ message: AlertDelivery, isStored: Bool = false) {
+        all[message.key.alert, default: [:]][message.key.target, default: Conversation()].merge(
+            message, isStored: isStored)
+    }
+
+    /// See `Conversation.takeEvent`.
+    mutating func takeEvent(
+        preferring named: AlertDelivery.Event, of alert: Alert, to target: String, _ random: inout SeededGenerator
+    ) -> AlertDelivery.Event {
+        all[alert.id, default: [:]][target, default: Conversation()]
+            .takeEvent(preferring: named, isRecurring: alert.times > 1, &random)
+    }
+
+    mutating func markOwn(_ key: AlertDelivery.Key) { all[key.alert]?[key.target]?.isOwn = true }
+
+    /// Notes that an earlier sender may have sent a start without storing it.
+    mutating func doubtStart(of alert: AlertID, to targets: [AlertTarget]) {
+        if all[alert] == nil { all[alert] = Dictionary(targets.map { ($0.id, Conversation.doubtful) }) { $1 } }
+    }
+
+    /// Notes that an earlier sender may have sent an end without storing it.
+    mutating func doubtEnd(of alert: AlertID) {
+        for (target, conversation) in self[alert] where conversation.isInherited {
+            all[alert]?[target]?.mayHaveEnded = true
+        }
+    }
+
+    mutating func forget(where isGone: (AlertID) -> Bool) { all = all.filter { !isGone($0.key) } }
+}

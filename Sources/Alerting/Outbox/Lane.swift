@@ -1,0 +1,66 @@
+import Ports
+import Telemetry
+
+/// A pending delivery.
+struct Outgoing: Hashable, Sendable {
+    var delivery: AlertDelivery
+    /// The earliest time of the next attempt.
+    var due: Moment
+    /// Whether the delivery has been stored.
+    var isRecorded: Bool
+    var isInFlight = false
+    /// Nil if another sender queued it.
+    var queuedAt: Moment?
+
+    var priority: AlarmPriority { delivery.priority ?? .low }
+}
+
+/// A message's place in its target's queue. The lesser goes first.
+struct Turn: Hashable, Comparable, Sendable {
+    let rank: Int
+    let created: Instant
+    let key: AlertDelivery.Key
+
+    static func < (one: Turn, other: Turn) -> Bool {
+        (one.rank, one.created, one.key) < (other.rank, other.created, other.key)
+    }
+}
+
+/// The delivery state of one target.
+struct Lane: Hashable, Sendable {
+    var inFlight = 0
+    /// The messages that were due when the outbox was last ranked, the next one last. Answers use the ranking up, and any
+    /// other event or new message discards it.
+    var turns: [Turn] = []
+    /// Since when all requests have failed, and why the last one did.
+    var failingSince: Moment?
+    var trouble = ""
+    var isWell: Bool { failingSince == nil }
+    /// The end of the pause that the receiver requested, or that its spacing requires.
+    private var pausedUntil = Moment(microseconds: .min)
+    /// The number of 429 answers since the last success.
+    private var throttled = 0
+    /// Whether a repetition is in flight, when the next one is due, and the last alert of an unfinished round.
+    var isRepeating = false
+    var repeatAt = Moment(microseconds: .min)
+    var repeatedThrough: AlertID?
+
+    /// Keeps all requests from the target for its spacing, or for as long as its answer asks.
+    mutating func pause(after answer: PostAnswer, spacing: Int64, _ limits: AlertLimits, at now: Moment) {
+        var wait: Int64 = 0
+        if case .again(_, let after?) = PostVerdict(answer) {
+            wait = min(max(0, after), limits.retryAfterMax)
+        } else if case .answered(status: 429, _, _) = answer {
+            wait = min(limits.throttledMax, limits.backOffMin << Int64(min(throttled, 30)))
+            throttled += 1
+        } else {
+            throttled = 0
+        }
+        pausedUntil = max(pausedUntil, now.advanced(byMicroseconds: max(wait, spacing)))
+    }
+
+    func isOpen(at now: Moment) -> Bool { now >= pausedUntil && !isRepeating }
+
+    /// A repetition waits for an idle lane, because it must not overtake an end.
+    func isRepetitionDue(at now: Moment) -> Bool { isOpen(at: now) && now >= repeatAt && inFlight == 0 }
+}
