@@ -34,7 +34,7 @@ extension AlertCore {
         switch old.fate {
         case .told: break
         // The old alarm was suppressed, but the new episode should be sent.
-        case .muted where !isMuted(new.episode, at: step.time): return false
+        case .muted where !isPaused(new.alert, at: step.time): return false
         case .unwanted where old.isPart || new.episode.isUnconfirmed: break
         case .unwanted where isWanted(new.episode, at: step.time) && settings.filter.after.isEmpty: return false
         case .muted, .unwanted: break
@@ -77,17 +77,17 @@ extension AlertCore {
         follow(entry, isNews: isNews || isAdmitted || hasRisen, hasRisen: hasRisen, &step)
     }
 
-    /// Lets an alarm go to the receivers once no filter, mute or other alarm of its device holds it back.
+    /// Lets an alarm go to the receivers once nothing holds it back.
     /// - Parameter isNews: It may be sent although it is over.
     /// - Returns: Whether its fate changed.
     mutating func admit(_ entry: inout AlertEntry, isNews: Bool = false, _ step: inout Step) -> Bool {
         // An alarm that ends is sent only if it has just lasted long enough.
         let mayBeDue =
             !entry.isOver || isNews || (entry.fate == .unwanted && !entry.isPart && !settings.filter.after.isEmpty)
-        guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, isWanted(entry.episode, at: step.time),
-            settings.filter.hasLasted(entry.alert, at: step.time), !isMuted(entry.episode, at: step.time),
-            !isLed(entry, step)
-        else { return false }
+            || (entry.fate == .muted && pauses.isBeforeItsMutes(entry.episode, at: step.time))
+        guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, hold(on: entry, step) == nil else {
+            return false
+        }
         entry.fate = .told
         write(entry.written(.told))
         return true

@@ -49,7 +49,7 @@ extension AlertCore {
         var entry = AlertEntry(Alert(episode, fate: .unwanted), .held, touched: step.moment)
         entry.isWorse = isWorse
         entry.alert.priority = priority(of: entry, at: step.time)
-        if isMuted(episode, at: step.time) {
+        if isPaused(entry.alert, at: step.time) {
             entry.fate = .muted
             add(entry, to: line)
             if !resume(from: episode.start, in: line, &step) { noteMuted(entry, &step) }
@@ -64,7 +64,7 @@ extension AlertCore {
             step.effects.append(.note(.grouped))
         } else {
             let wait = min(episode.due.microseconds(since: episode.start) / 4, limits.silenceHoldMax)
-            hold(line, from: episode.start, until: step.moment.advanced(byMicroseconds: max(limits.holdBack, wait)))
+            gather(line, from: episode.start, until: step.moment.advanced(byMicroseconds: max(limits.holdBack, wait)))
             // Episodes truncated by the row limit only appear to start together.
             if source != .storeCut, mayGroup {
                 groups[line.group, default: []].append(
@@ -78,7 +78,7 @@ extension AlertCore {
     }
 
     /// Keeps `held` in the order in which its episodes are due.
-    mutating func hold(_ line: AlertLine, from start: Instant, until: Moment) {
+    mutating func gather(_ line: AlertLine, from start: Instant, until: Moment) {
         let place = held.lastIndex { $0.until <= until }.map { $0 + 1 } ?? 0
         held.insert(HeldEpisode(line: line, start: start, until: until), at: place)
     }
@@ -145,12 +145,6 @@ extension AlertCore {
         step.effects.append(.note(.muted(alert)))
     }
 
-    func isShelved(_ series: Series, at time: Instant) -> Bool { shelved[series.device].map { time < $0 } ?? false }
-
-    func isMuted(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
-        isShelved(episode.series, at: time) || Mute.holding(episode, among: mutes, at: time) != nil
-    }
-
     // MARK: Notifying
 
     /// Releases episodes whose hold time has elapsed and that joined no incident.
@@ -171,28 +165,34 @@ extension AlertCore {
     }
 
     private mutating func release(_ entry: inout AlertEntry, _ step: inout Step) {
-        guard isWanted(entry.episode, at: step.time), settings.filter.hasLasted(entry.alert, at: step.time) else {
-            entry.fate = .unwanted
-            return write(entry.written(.unwanted))
+        let hold = hold(on: entry, step)
+        let fate = hold?.fate ?? .told
+        entry.fate = fate.entryFate
+        guard fate != .muted else { return noteMuted(entry, &step) }
+        write(entry.written(fate))
+        if case .leader = hold {
+            entry.isPart = true
+            step.effects.append(.note(.joined(entry.written(fate))))
         }
-        // The series may have been muted during the hold.
-        if isMuted(entry.episode, at: step.time) {
-            entry.fate = .muted
-            return noteMuted(entry, &step)
-        }
-        if isLed(entry, step) {
-            (entry.fate, entry.isPart) = (.unwanted, true)
-            step.effects.append(.note(.joined(entry.written(.unwanted))))
-            return write(entry.written(.unwanted))
-        }
-        entry.fate = .told
-        write(entry.written(.told))
         follow(entry, isNews: true, &step)
     }
 
-    /// Whether there are targets, the filter accepts the episode, and no system alarm is told in its place.
-    func isWanted(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
-        hasTargets && settings.filter.accepts(episode, names: names) && !isExplained(episode, at: time)
+    // MARK: Holds
+
+    func holds(at time: Instant) -> HoldSearch {
+        HoldSearch(settings: settings, names: names, pauses: pauses, causes: causes, time: time)
+    }
+
+    func hold(on entry: AlertEntry, _ step: Step) -> Hold? {
+        holds(at: step.time).first(on: alarm(of: entry.written(entry.fate.written ?? .unwanted))) {
+            leader(of: entry, step)
+        }
+    }
+
+    func isWanted(_ episode: AnomalyEpisode, at time: Instant) -> Bool { holds(at: time).exclusion(of: episode) == nil }
+
+    func isPaused(_ alert: Alert, at time: Instant) -> Bool {
+        pauses.hold(on: Alarm(alert), isKnown: false, at: time) != nil
     }
 
     // MARK: Eviction

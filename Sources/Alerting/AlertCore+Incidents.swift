@@ -59,7 +59,7 @@ extension AlertCore {
                 continue
             }
             lines[member.line]?[index].fate = .held
-            hold(member.line, from: member.start, until: step.moment)
+            gather(member.line, from: member.start, until: step.moment)
         }
     }
 
@@ -185,7 +185,9 @@ extension AlertCore {
     }
 
     func fate(of fleet: FleetIncident, _ step: Step) -> Alert.Fate {
-        guard hasTargets, fleet.isWanted, !isExplained(fleet.alert.episode, at: step.time) else { return .unwanted }
-        return isMuted(fleet.alert.episode, at: step.time) ? .muted : .told
+        guard hasTargets, fleet.isWanted, holds(at: step.time).cause(of: fleet.alert.episode) == nil else {
+            return .unwanted
+        }
+        return isPaused(fleet.alert, at: step.time) ? .muted : .told
     }
 }

@@ -33,9 +33,8 @@ extension AlertCore {
     mutating func take(_ look: AlertPoll, _ step: inout Step) {
         isLooking = false
         guard isSender else { return }
-        mutes = look.mutes
         if look.request.isFull { incidentShelvings = look.incidentShelvings }
-        shelved = Dictionary((look.shelvings + incidentShelvings).map { ($0.device, $0.until) }, uniquingKeysWith: max)
+        pauses = Pauses(mutes: look.mutes, shelvings: look.shelvings + incidentShelvings)
         mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
         handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
         guard look.request.isFull else {
@@ -233,7 +232,7 @@ extension AlertCore {
 }
 
 extension Alert.Fate {
-    fileprivate var entryFate: AlertEntry.Fate {
+    var entryFate: AlertEntry.Fate {
         switch self {
         case .told: .told
         case .muted: .muted

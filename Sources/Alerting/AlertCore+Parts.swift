@@ -17,22 +17,19 @@ extension AlertCore {
         if entry.fate == .told { deviceLines[line.series.device]?.told.insert(line) }
     }
 
-    /// Whether all who would get this alarm have heard of another that leads it, and not yet of that one's end.
-    func isLed(_ entry: AlertEntry, _ step: Step) -> Bool {
-        guard let told = deviceLines[entry.episode.series.device]?.told, entry.alert.mayBePart else { return false }
-        return told.contains { line in
-            (lines[line] ?? []).contains { other in
-                // Alarms that ended before the sender heard of them come together, and are told together.
-                let isPresent =
-                    !other.alert.isEndSure(at: step.time)
-                    || (entry.isOver && other.episode.meets(entry.episode))
-                guard other.fate == .told, isPresent else { return false }
-                var leader = alarm(of: other.alert)
-                // All parts of an incident rise in priority at about the same time.
-                leader.alert.priority = max(other.alert.priority, priority(of: other, at: step.time))
-                return leader.leads(entry.alert) && reaches(leader.alert, asFarAs: entry.alert)
-            }
-        }
+    /// An alarm that leads this one. All who would get this one have heard of it, and not yet of its end.
+    func leader(of entry: AlertEntry, _ step: Step) -> Alert? {
+        guard let told = deviceLines[entry.episode.series.device]?.told, entry.alert.mayBePart else { return nil }
+        return told.lazy.flatMap { lines[$0] ?? [] }.first { other in
+            // Alarms that ended before the sender heard of them come together, and are told together.
+            let isPresent =
+                !other.alert.isEndSure(at: step.time) || (entry.isOver && other.episode.meets(entry.episode))
+            guard other.fate == .told, isPresent else { return false }
+            var leader = alarm(of: other.alert)
+            // All parts of an incident rise in priority at about the same time.
+            leader.alert.priority = max(other.alert.priority, priority(of: other, at: step.time))
+            return leader.leads(entry.alert) && reaches(leader.alert, asFarAs: entry.alert)
+        }?.alert
     }
 
     /// A receiver of some metrics only must not miss one of them.

@@ -21,7 +21,7 @@ extension AlertCore {
 
     /// Whether all alarms are muted for good, or there are receivers and all of them have failed for some time.
     package func reachesNobody(now: Moment) -> Bool {
-        mutes.contains(where: \.isTotal) || hasTargets && settings.targets.allSatisfy { hasFailed($0, now: now) }
+        pauses.muteAllForGood || hasTargets && settings.targets.allSatisfy { hasFailed($0, now: now) }
     }
 
     mutating func take(_ health: FlockHealth, _ step: inout Step) {
@@ -53,11 +53,6 @@ extension AlertCore {
         alarm.alert = alert.joined(with: alarm.alert)
         troubles[alert.id] = alarm
         causes = causes.filter { $0.id != alert.id } + [alarm.alert]
-    }
-
-    /// Whether a system alarm is told in place of this silence.
-    func isExplained(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
-        causes.contains { $0.explains(episode, at: time) }
     }
 
     private mutating func begin(system new: Alert, _ step: inout Step) {

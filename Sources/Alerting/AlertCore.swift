@@ -96,9 +96,7 @@ package struct AlertCore: Hashable, Sendable {
     var causes: [Alert] = []
     /// The series of each alert id in the last poll. Ids written by release 0.1 may collide with new ones.
     var taken: [AlertID: Series] = [:]
-    var mutes: [Mute] = []
-    /// When each device's shelving ends, whether it was shelved individually or with an incident.
-    var shelved: [DeviceID: Instant] = [:]
+    var pauses = Pauses()
     var incidentShelvings: [Shelving] = []
     package var activeDevices = 0
     /// The alarms that operators have acknowledged or shelved.

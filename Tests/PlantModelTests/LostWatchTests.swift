@@ -117,7 +117,7 @@ import Testing
         alert.priority = priority
         let plan = DeliveryPlan(Alarm(alert), conversations: [:], settings: settings, names: plant.names, at: .epoch)
         #expect(plan.isUntaken == (!isTaken && priority == .high))
-        #expect(plan.statuses(mutes: []).map { $0.state == .waiting } == [plan.isUntaken, isTaken])
+        #expect(plan.statuses.map { $0.state == .waiting } == [plan.isUntaken, isTaken])
         #expect(shop.request { $0.phone("other", "only place Cellar") } == [])
     }
 

@@ -50,10 +50,9 @@ extension AlertCore {
     }
 
     private func plan(for alarm: Alarm, _ step: Step) -> DeliveryPlan {
-        var plan = DeliveryPlan(
-            alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names, at: step.time)
-        plan.isMuted = isMuted(alarm.alert.episode, at: step.time) || alarm.isShelved(at: step.time)
-        return plan
+        DeliveryPlan(
+            alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names, pauses: pauses,
+            at: step.time)
     }
 
     func alarm(of alert: Alert) -> Alarm {
@@ -112,7 +111,7 @@ extension AlertCore {
                 queue(plan.alarm.alert, event, on: occasion, to: target, &step)
                 if stored.episode.end != nil { ends.append((target, plan.endDelay(in: conversation))) }
             case .end(let delay): ends.append((target, delay))
-            case .nothing, .held, .muted: break
+            case .nothing, .held: break
             }
         }
         return ends

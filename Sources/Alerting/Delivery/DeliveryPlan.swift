@@ -13,8 +13,7 @@ package struct DeliveryPlan {
         case start(Occasion)
         /// The end is due when the alarm has been over for this many microseconds.
         case end(after: Int64)
-        case held(by: AlertRule)
-        case muted
+        case held(by: Hold)
     }
 
     let settings: AlertSettings
@@ -29,46 +28,48 @@ package struct DeliveryPlan {
     package var causes: [Alert] = []
     /// The alarm of the same device that was sent in this one's place.
     package var leader: Alert?
-    var isMuted = false
+    private let pause: Hold?
     /// Whether the sender has just learned of the fault, which is then told even if it is over.
     var isNews = false
     var hasRisen = false
 
     package init(
         _ alarm: Alarm, conversations: [String: Conversation], settings: AlertSettings, names: NameCatalogue,
-        at time: Instant
+        pauses: Pauses = Pauses(), at time: Instant
     ) {
         (self.alarm, self.conversations, self.settings, self.names, self.time) = (
             alarm, conversations, settings, names, time
         )
+        let isKnown = conversations.values.contains { $0.lastWord?.key.event.isEnd == false }
+        pause = pauses.hold(on: alarm, isKnown: isKnown, at: time)
     }
 
     private var alert: Alert { alarm.alert }
     private var limits: AlertLimits { settings.limits }
     private var isUnseen: Bool { alarm.acknowledgement(at: time) == nil && !alarm.isShelved(at: time) }
 
-    /// A receiver could hear of its own failure only when that is over.
     private func isAbout(_ target: AlertTarget) -> Bool {
         alert.part == .receiver && alert.subject == target.name
             && settings.targets.count { $0.name == target.name } == 1
     }
 
     func owed(to target: AlertTarget) -> Owed {
-        guard !isAbout(target) else { return .nothing }
+        guard !isAbout(target) else { return .held(by: .ownFailure) }
         let conversation = conversations[target.id] ?? Conversation()
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
         if !alarm.isOver || isNews {
             if let start {
                 if let occasion = change(since: start) ?? (conversation.mayHaveEnded ? .returned : nil) {
-                    if !isMuted { return .start(occasion) }
-                    if !alarm.isOver { return .muted }
-                } else if !isMuted, isReminderDue(for: target, after: start), obstacle(to: target)?.isWait != false {
+                    guard let pause else { return .start(occasion) }
+                    if !alarm.isOver { return .held(by: pause) }
+                } else if pause == nil, isReminderDue(for: target, after: start), obstacle(to: target)?.isWait != false
+                {
                     return .start(.reminder)
                 }
-            } else if isMuted {
-                return .muted
+            } else if let hold = pause ?? obstacle(to: target).map(Hold.rule) {
+                return .held(by: hold)
             } else {
-                return obstacle(to: target).map(Owed.held) ?? .start(conversation.lastWord == nil ? .first : .returned)
+                return .start(conversation.lastWord == nil ? .first : .returned)
             }
         }
         guard alarm.isOver, start != nil else { return .nothing }
@@ -222,14 +223,15 @@ package struct DeliveryPlan {
     // MARK: Explaining
 
     /// Where the alarm stands with each receiver.
-    package func statuses(mutes: [Mute]) -> [DeliveryStatus] {
-        let mute = Mute.holding(alert.episode, among: mutes, at: time)
-        var plan = self
-        plan.isMuted = mute != nil || alarm.isShelved(at: time)
-        return settings.targets.map { plan.status(for: $0, mute) }
+    package var statuses: [DeliveryStatus] {
+        let search = HoldSearch(
+            settings: settings, names: names, pauses: Pauses(), causes: causes,
+            time: min(time, alert.episode.end ?? time))
+        let common = alert.fate == .unwanted ? search.first(on: Alarm(alert)) { leader } : nil
+        return settings.targets.map { status(for: $0, common.map(Owed.held) ?? owed(to: $0)) }
     }
 
-    private func status(for target: AlertTarget, _ mute: Mute?) -> DeliveryStatus {
+    private func status(for target: AlertTarget, _ owed: Owed) -> DeliveryStatus {
         let (name, conversation) = (target.name, conversations[target.id] ?? Conversation())
         if let pending = conversation.firstPending {
             return pending.trouble.isEmpty
@@ -238,24 +240,8 @@ package struct DeliveryPlan {
         if let last = conversation.messages.last, last.state == .givenUp {
             return DeliveryStatus(name, .failing, at: last.tried, "given up: \(last.trouble)")
         }
-        if alert.fate == .unwanted, let filter = filterHolding {
-            return DeliveryStatus(name, .held, filter)
-        }
-        if isAbout(target) { return DeliveryStatus(name, .held, "because it is about this receiver") }
-        if alert.fate == .unwanted,
-            let cause = causes.first(where: { $0.explains(alert.episode, at: min(time, alert.episode.end ?? time)) })
-        {
-            return DeliveryStatus(name, .held, "because its cause is told: Starling's \(cause.whatName)")
-        }
-        if alert.fate == .unwanted, let metric = leader?.episode.series.metric {
-            let shown = names.of(alert.episode).metrics[metric]?.name ?? metric.text
-            return DeliveryStatus(name, .held, "because the alarm of \(shown) tells of this device")
-        }
-        switch owed(to: target) {
-        case .muted:
-            return DeliveryStatus(
-                name, .muted, at: mute.map(\.until) ?? alarm.shelvedUntil, mute?.reason ?? "under repair")
-        case .held(let rule): return DeliveryStatus(name, .held, at: release(for: target), "by the rule \"\(rule)\"")
+        switch owed {
+        case .held(let hold): return hold.status(for: name, of: alarm, names) { release(for: target) }
         case .start(let occasion) where occasion != .reminder: return DeliveryStatus(name, .waiting)
         case .end(let delay) where alarm.end(at: time) != nil:
             return DeliveryStatus(
@@ -269,16 +255,5 @@ package struct DeliveryPlan {
         let rule = obstacle(to: target, at: alert.through).map { "by the rule \"\($0)\" " }
         return DeliveryStatus(
             name, .held, rule.map { $0 + "until it was over" } ?? "it was over before it could be sent here")
-    }
-
-    /// What keeps the alarm from all receivers.
-    private var filterHolding: String? {
-        if let refusal = settings.filter.refusal(of: alert.episode, names: names) { return refusal }
-        guard !settings.filter.hasLasted(alert, at: time) else { return nil }
-        return alert.isDoubtful
-            ? (alarm.isOver
-                ? "for the digest" : "until it has lasted \(SpanText(microseconds: AlertFilter.doubtedFor))")
-                + ", because the device's other metrics do not confirm it"
-            : "by the setting --webhook-after"
     }
 }

@@ -28,10 +28,14 @@ extension Node {
         }
         if query.device != nil || query.among != nil { found.removeAll { names.fittings.isOfShelf($0.alert.episode) } }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
-        let shelved = try await store.shelvings(at: now, limit: Self.shelvingsMax) + members.shelvings()
-        let shelvings = try await shelved.filter(names.holds) + plannedWork(at: now)
+        let shelvings = try await shelvings(at: now) + members.shelvings().filter(names.holds)
         let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
         return Alarm.inOrder(alarms, at: now)
+    }
+
+    /// Those of single alarms, and of planned work.
+    func shelvings(at now: Instant) async throws(StoreError) -> [Shelving] {
+        try await store.shelvings(at: now, limit: Self.shelvingsMax).filter(names.holds) + plannedWork(at: now)
     }
 
     package func act(

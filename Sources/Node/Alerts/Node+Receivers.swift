@@ -27,6 +27,7 @@ extension Node {
         let told = Dictionary(
             grouping: try await store.deliveries(of: alarms.flatMap { [$0.id] + $0.twins }), by: \.key.alert)
         let (mutes, names, now) = (try await plantKeeper.freshPlant().mutes(at: .distantPast), names, clock.instant)
+        let pauses = Pauses(mutes: mutes, shelvings: try await shelvings(at: now))
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
         let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
         var causes: [Alert] = []
@@ -41,9 +42,10 @@ extension Node {
             let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues {
                 Conversation(ofTwins: $0, at: now)
             }
-            var plan = DeliveryPlan(alarm, conversations: conversations, settings: alerting, names: names, at: now)
+            var plan = DeliveryPlan(
+                alarm, conversations: conversations, settings: alerting, names: names, pauses: pauses, at: now)
             (plan.members, plan.causes, plan.leader) = (alarm.members.map(Set.init), causes, leaders[alarm.id])
-            (alarm.deliveries, alarm.isUntaken) = (plan.statuses(mutes: mutes), plan.isUntaken)
+            (alarm.deliveries, alarm.isUntaken) = (plan.statuses, plan.isUntaken)
             return alarm
         }
     }

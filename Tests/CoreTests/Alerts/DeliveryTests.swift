@@ -149,7 +149,7 @@ import Testing
             DeliveryPlan(
                 alarm, conversations: ["p": Conversation([message])], settings: bench.core.settings,
                 names: NameCatalogue(), at: bench.time
-            ).statuses(mutes: []).first?.state
+            ).statuses.first?.state
         }
         alarm.alert.priority = .medium
         var message = bench.start(of: alarm.alert, to: "p")
@@ -237,8 +237,8 @@ import Testing
         func statuses(_ messages: [AlertDelivery] = [], mutes: [Mute] = []) -> [DeliveryStatus] {
             DeliveryPlan(
                 alarm, conversations: ["p": Conversation(messages)], settings: bench.core.settings,
-                names: NameCatalogue(), at: bench.time
-            ).statuses(mutes: mutes)
+                names: NameCatalogue(), pauses: Pauses(mutes: mutes), at: bench.time
+            ).statuses
         }
         #expect(
             statuses() == [

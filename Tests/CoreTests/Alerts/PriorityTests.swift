@@ -50,10 +50,40 @@ import Testing
         var bench = AlertBench.sender()
         #expect(Self.sent(&bench, wasTold ? [Self.episode(0)] : []).count == (wasTold ? 1 : 0))
         let until = bench.time.advanced(byMicroseconds: 60_000_000)
-        let shelving = Shelving(device: DeviceID(unchecked: "d"), since: bench.time, until: until)
+        let since = wasTold ? bench.time : Self.episode(0).start
+        let shelving = Shelving(device: DeviceID(unchecked: "d"), since: since, until: until)
         bench.answerLook { $0.shelvings = [shelving] }
         #expect(Self.sent(&bench, [Self.episode(0, value: 9)], wait: 59) == [])
         #expect(Self.sent(&bench, [Self.episode(0, value: 9)]) == [Self.id + (wasTold ? "/high/start" : "/start")])
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func aThawFromBeforeAHoldIsSentWhenItArrivesDuringIt(isMute: Bool, comesInParts: Bool) {
+        var bench = AlertBench.sender()
+        bench.wait(7_200)
+        let (device, since) = (DeviceID(unchecked: "d"), bench.time)
+        bench.answerLook {
+            if isMute {
+                $0.mutes = [Mute(scope: .init(device: device), since: since, until: nil, reason: "")]
+            } else {
+                $0.shelvings = [Shelving(device: device, since: since, until: .distantFuture)]
+            }
+        }
+        let first = comesInParts ? Self.sent(&bench, [Self.episode(0, value: 9)]) : []
+        #expect(first + Self.sent(&bench, [Self.episode(0, 600, value: 9)]) == ["\(Self.id)/start", "\(Self.id)/end"])
+        #expect(Self.sent(&bench, [Self.episode(7_201, value: 9)]) == [])
+    }
+
+    @Test func workThatIsExtendedGoesOnHolding() {
+        var bench = AlertBench.sender()
+        bench.wait(3)
+        for _ in 0..<3 {
+            let until = bench.time.advanced(byMicroseconds: 60_000_000)
+            let work = Shelving(device: DeviceID(unchecked: "d"), since: bench.time, until: until)
+            bench.answerLook { $0.shelvings = [work] }
+            #expect(Self.sent(&bench, [Self.episode(3, value: 9)], wait: 59) == [])
+        }
+        #expect(Self.sent(&bench, []).count == 1)
     }
 
     @Test func onlyThePresentAlarmIsAcceptedAndOnlyAnAcceptedOneReopened() {

@@ -10,13 +10,13 @@ struct CoreSender {
     var limits: LimitIndex
     var names: NameCatalogue
     var settings = AlertSettings(targets: [], node: "")
-    private let mutes: [Mute]
-    private let shelvings: [Shelving]
+    private let pauses: Pauses
     private let time: Instant
 
     init(_ plant: PlantState, _ audience: Audience, at time: Instant) {
         (limits, names, self.time) = (plant.limitIndex, plant.names, time)
-        (mutes, shelvings, settings.audience) = (plant.mutes(at: time), plant.shelvings(at: time), audience)
+        pauses = Pauses(mutes: plant.mutes(at: time), shelvings: plant.shelvings(at: time))
+        settings.audience = audience
     }
 
     func phones(at mishap: Mishap, of sensor: Sensor) -> [String] {
@@ -44,9 +44,8 @@ struct CoreSender {
             model: model)
         guard !names.expects(episode) else { return [] }
         let alert = Alert(episode, cause: kind, through: time, devices: 1, fate: .told, priority: priority)
-        let shelving = shelvings.first { $0.covers(alert) }
-        let alarm = Alarm(alert, shelved: shelving?.remark, shelvedUntil: shelving?.until)
-        let plan = DeliveryPlan(alarm, conversations: [:], settings: settings, names: names, at: time)
-        return plan.statuses(mutes: mutes).compactMap { $0.state == .waiting ? $0.receiver : nil }
+        let plan = DeliveryPlan(
+            Alarm(alert), conversations: [:], settings: settings, names: names, pauses: pauses, at: time)
+        return plan.statuses.compactMap { $0.state == .waiting ? $0.receiver : nil }
     }
 }

@@ -132,8 +132,9 @@ extension OracleWorld {
             Conversation(ofTwins: $0, at: wall)
         }
         let plan = DeliveryPlan(
-            alarm, conversations: conversations, settings: settings, names: NameCatalogue(), at: wall)
-        return plan.statuses(mutes: store.mutes).map { status in
+            alarm, conversations: conversations, settings: settings, names: NameCatalogue(),
+            pauses: Pauses(mutes: store.mutes), at: wall)
+        return plan.statuses.map { status in
             switch (fault, status.state) {
             case (.failingShownAsSent, .failing), (.heldShownAsSent, .held), (.heldShownAsSent, .muted):
                 DeliveryStatus(status.receiver, .sent)

@@ -1,0 +1,42 @@
+package import Ports
+import Telemetry
+
+/// The holds that people set for a time: mutes, shelvings and planned work.
+///
+/// A person who sets one cannot know of a fault whose readings are still on their way. So it does not hide such a fault.
+package struct Pauses: Hashable, Sendable {
+    private let mutes: [Mute]
+    private let shelvings: [DeviceID: [Shelving]]
+
+    package init(mutes: [Mute] = [], shelvings: [Shelving] = []) {
+        (self.mutes, self.shelvings) = (mutes, Dictionary(grouping: shelvings, by: \.device))
+    }
+
+    var muteAllForGood: Bool { mutes.contains(where: \.isTotal) }
+
+    /// - Parameter isKnown: Whether a receiver has heard that the fault is there.
+    func hold(on alarm: Alarm, isKnown: Bool, at time: Instant) -> Hold? {
+        let alert = alarm.alert
+        if let mute = Mute.holding(alert.episode, among: mutes, at: time), !isBeforeItsMutes(alert.episode, at: time) {
+            return .mute(mute)
+        }
+        // Work that follows other work takes over what that has held back.
+        let own = shelvings[alert.episode.series.device, default: []].filter {
+            alert.episode.kind.isOfDevice
+                && (isKnown || alert.fate == .muted || alert.through >= $0.since || $0.covers(alert))
+        }
+        guard let until = (own.map(\.until) + [alarm.shelvedUntil].compactMap(\.self)).max(), time < until else {
+            return nil
+        }
+        return .repair(until: until)
+    }
+
+    /// Whether a limit of a muted series was broken and kept again before any of its mutes began.
+    func isBeforeItsMutes(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
+        guard let end = episode.end, episode.kind == .anomaly, episode.isWatchedFault,
+            let since = mutes.filter({ $0.isInForce(at: time) && $0.covers(episode.series) }).map(\.since).min()
+        else { return false }
+        // A mute that begins in the future dates from before the clock was set back.
+        return end < since && since <= time
+    }
+}
