@@ -39,7 +39,7 @@ struct Fitter {
 
     private func look(at key: FactKey) async throws {
         guard let fitting = node.plantKeeper.plant.record(of: key)?.fitting else { return }
-        let (old, new) = (try await node.store.device(fitting.old), try await node.store.device(fitting.new))
+        let (old, new) = (try await node.store.device(fitting.old), try await newSensor(of: fitting))
         try await change { draft in
             var course = draft.plant.record(of: key).map(FittingCourse.init)
             course?.advance(in: &draft, seeing: [old, new].compactMap(\.self))
@@ -51,6 +51,15 @@ struct Fitter {
         let untidy = record.factValue
         (record.isTidied, record.oldLastHeard) = (true, old?.lastHeard)
         try await change { if $0.plant[key] == untidy { $0.set(record) } }
+    }
+
+    /// A device's row has the time of storing, by which a spare's last reading on the shelf can seem to follow its fitting.
+    private func newSensor(of fitting: Fitting) async throws -> DeviceRow? {
+        guard var row = try await node.store.device(fitting.new) else { return nil }
+        guard fitting.isSpare, fitting.takenOver == nil, row.lastHeard > fitting.at else { return row }
+        let series = try await node.store.latest(in: [Slot(of: row.device)]).filter { $0.series.device == row.device }
+        row.lastHeard = series.map(\.lastHeard).max() ?? row.lastHeard
+        return row
     }
 
     /// A restored store has the fitting from the nodes' copies, but not its line.

@@ -109,7 +109,7 @@ package struct DeviceRow: Hashable, Sendable {
     /// The device's metrics, sorted.
     package let metrics: [Metric]
     package let firstSeen: Instant
-    package let lastHeard: Instant
+    package var lastHeard: Instant
     package let isHidden: Bool
     package var readings: UInt64
     /// A retired device is hidden too.

@@ -26,6 +26,13 @@ extension Serial {
             )
         }
 
+        @Test func aSpareDoesNotTakeOverByItsLastReadingOnTheShelf() async throws {
+            var tally = Year.Tally()
+            let steps = [Step(.setPhone, 582, 789, 160), Step(.fitSpare, 30, 530, 380)]
+            let premises = try await RealPremises(onPostgres: false)
+            #expect(try await Year.live(steps, on: premises, tally: &tally)?.description == nil)
+        }
+
         /// With `STARLING_BINARY` set to release 0.3, each of these fails.
         @Test(arguments: KnownSilence.allCases)
         func aKnownSilenceIsGone(_ silence: KnownSilence) async throws {
