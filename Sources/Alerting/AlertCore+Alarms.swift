@@ -141,9 +141,11 @@ extension AlertEntry {
         return episode.start.microseconds(since: end) < limits.sameWithin && !episode.isOnOtherSide(of: new.episode)
     }
 
-    /// Whether `new` is an active alarm of its own that began after this one had ended.
-    func isReplaced(by new: AlertEntry, _ limits: AlertLimits) -> Bool {
-        !new.isOver && episode.end.map { $0 <= new.episode.start } == true && !isContinued(by: new, limits)
+    /// Whether `new` is an alarm of its own that began after this one had ended, and is active.
+    /// - Parameter sendingSince: If `new` was active before this time, an earlier sender may have told of this one's end.
+    func isReplaced(by new: AlertEntry, sendingSince: Instant, _ limits: AlertLimits) -> Bool {
+        (!new.isOver || new.episode.start < sendingSince) && episode.end.map { $0 <= new.episode.start } == true
+            && !isContinued(by: new, limits)
     }
 
     /// Adds a recurrence to this alarm, unless it is already included.

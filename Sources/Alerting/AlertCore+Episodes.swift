@@ -74,7 +74,9 @@ extension AlertCore {
         }
         add(entry, to: line)
         guard closing.contains(line) else { return }
-        for old in lines[line] ?? [] where old.isReplaced(by: entry, limits) { follow(old, &step) }
+        for old in lines[line] ?? [] where old.isReplaced(by: entry, sendingSince: sendingSince, limits) {
+            follow(old, &step)
+        }
     }
 
     /// Keeps `held` in the order in which its episodes are due.

@@ -19,7 +19,7 @@ extension AlertCore {
         }
         // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".
         // Any other held episode may continue this one.
-        let isReplaced = others.contains { entry.isReplaced(by: $0, limits) }
+        let isReplaced = others.contains { entry.isReplaced(by: $0, sendingSince: sendingSince, limits) }
         let mayGoOn = others.contains { $0.fate == .held }
         for (target, delay) in tellStarts(plan, of: entry.written(.told), &step) {
             if isReplaced || (entry.alert.hasBeenOver(for: delay, at: step.time) && (delay == 0 || !mayGoOn)) {

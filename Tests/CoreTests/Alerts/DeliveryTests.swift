@@ -231,6 +231,14 @@ import Testing
         #expect(Self.run(&bench, for: 60) == ["p end"])
     }
 
+    @Test func aThawIsToldAfterARestoreHasRepeatedTheLastOne() {
+        var bench = Self.sender()
+        bench.give(.heard([Self.broken(-20, -15), Self.broken(-14, -10, value: 1)]))
+        #expect(Self.run(&bench, for: 5).sorted() == ["p end", "p first", "p first"])
+        bench.give(.heard([Self.broken(5)]))
+        #expect(Self.run(&bench, for: 5).contains("p returned"))
+    }
+
     @Test func anAlarmSaysWhyAReceiverHasNotHeardOfIt() throws {
         let bench = Self.sender("phone: sat-sun: only high", "log: unseen for 1h", to: [Self.phone, Self.program])
         let alarm = Alarm(Alert(Self.broken(0, nil, .medium), fate: .told))
