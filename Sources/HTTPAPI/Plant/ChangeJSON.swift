@@ -33,10 +33,7 @@ extension JSONWriter {
         array(change.edits.prefix(Self.editsMax)) { json, edit in
             let key = edit.key
             json.object { json in
-                json.member("kind", key.kind)
-                json.member("subject", key.subject)
-                json.member("type", key.metric.isEmpty ? nil : key.metric)
-                json.member("field", key.field.isEmpty ? nil : key.field)
+                key.writeMembers(to: &json)
                 json.key("old")
                 json.write(MovedPlace(key, edit.new).map { FactValue([("path", $0.formerPath)]) } ?? edit.old, of: key)
                 json.key("new")
@@ -66,5 +63,14 @@ extension JSONWriter {
                 }
             }
         }
+    }
+}
+
+extension FactKey {
+    func writeMembers(to json: inout JSONWriter) {
+        json.member("kind", kind)
+        json.member("subject", subject)
+        json.member("type", metric.isEmpty ? nil : metric)
+        json.member("field", field.isEmpty ? nil : field)
     }
 }

@@ -54,6 +54,7 @@ struct PostChange {
         return handlers.secret { json in
             json.key("edits_total")
             json.value(draft.edits.count)
+            ChangeOutcome(of: wanted.settings, receivers: Array(wanted.rules.keys), in: draft).writeMembers(to: &json)
             json.member("warnings", Array(wanted.warnings.prefix(Self.warningsMax)))
         }
     }

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Formats
 import Foundation
 import HTTPClient
 import Platform
@@ -76,6 +77,15 @@ enum NodeClient {
         struct Problem: Decodable { let detail: String }
         let problem = try? JSONDecoder().decode(Problem.self, from: Data(body))
         return Failure("\(url) answered \(status): \(problem?.detail ?? "check --url and the node's log")")
+    }
+
+    /// Whether an answer means that the node's release lacks a path. A proxy answers 404 too, and so does a node that
+    /// misses what the request names. So the answer must be a node's, and that node's list of paths must agree.
+    static func lacks(_ path: String, answering status: Int, _ body: [UInt8], at url: String) async throws -> Bool {
+        guard status == 404, JSONTree(parsing: body[...])?["type"]?.text == "urn:starling:problem:not-found",
+            let paths = JSONTree(parsing: try await fetch("/openapi.json", from: url)[...])?["paths"]
+        else { return false }
+        return paths[path] == nil
     }
 
     /// Checks readiness. On loopback the certificate, which is issued for another name, is not verified. This is safe

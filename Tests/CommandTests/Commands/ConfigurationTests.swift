@@ -76,6 +76,30 @@ import Testing
         #expect(try plan(file).others == ["role of rssi on *"])
     }
 
+    @Test func theLinesSayWhatTheNodeHasDone() throws {
+        let file = #"""
+            {"limits":[{"id":"cold","type":"old","high":48.2,"for":"90m","priority":"high"}],
+             "devices":[{"device_id":"t3","name":"Spare","place":"Hall","metrics":[{"type":"t","unit":"K"}]}]}
+            """#
+        let text = #"""
+            {"unchanged":[{"kind":"name","subject":"t3","field":"name"},
+                          {"kind":"name","subject":"t3","type":"t","field":"unit"}],
+             "followed":[{"kind":"receiver","subject":"phone"}],
+             "restated":[{"id":"cold","type":"t","high":9,"for":"90m","priority":"high"}]}
+            """#
+        let answer = try #require(JSONTree(parsing: Array(text.utf8)[...]))
+        #expect(
+            try plan(file).lines(after: answer) == [
+                #"device t3: place none → "Hall""#, "limit cold: high 8 → 9", "receiver phone: follows these changes",
+            ])
+        #expect(try plan(file).lines(after: .null) == nil)
+    }
+
+    @Test(arguments: ["", "<h1>Not Found</h1>", #"{"message":"no route"}"#])
+    func theRefusalOfAProxyIsNoOlderNode(body: String) async throws {
+        #expect(try await !NodeClient.lacks("/changes", answering: 404, Array(body.utf8), at: ""))
+    }
+
     @Test func aFormulaIsExportedAndApplied() throws {
         let file = #"{"devices":[{"device_id":"t3","metrics":[{"type":"f","formula":{"of":["t"],"scale":1.8}}]}]}"#
         let exported = String(decoding: try Configuration(file: Array(file.utf8)).text, as: UTF8.self)

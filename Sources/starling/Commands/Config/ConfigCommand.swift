@@ -73,8 +73,7 @@ struct ConfigCommand: ParsableCommand {
                 throw Failure("\(file): \(fault). Nothing was changed")
             }
             try await warnOfUnheard(wanted.devices.map(\.id))
-            let count = plan.changes.count
-            if count > 0 { try await apply(plan) }
+            let count = plan.changes.isEmpty ? 0 : try await apply(plan)
             if !plan.others.isEmpty {
                 StandardOutput.put("Not in the file, and kept without --remove-others: \(plan.others.abridged)")
             }
@@ -83,7 +82,8 @@ struct ConfigCommand: ParsableCommand {
             StandardOutput.put("\(count == 0 ? "Nothing to change." : summary)")
         }
 
-        private func apply(_ plan: ConfigPlan) async throws {
+        /// - Returns: The number of changes that it has printed.
+        private func apply(_ plan: ConfigPlan) async throws -> Int {
             let (status, body) = try await NodeClient.ask(
                 .post, "/changes" + (dryRun ? "?dry_run=true" : ""), of: url, json: plan.body,
                 seconds: NodeClient.listSecondsMax)
@@ -93,20 +93,27 @@ struct ConfigCommand: ParsableCommand {
                 plan.changes.indices.contains(index)
             {
                 place = "at \(plan.changes[index].text). "
-            } else if status == 404 || (status == 403 && dryRun) {
+            } else if try await NodeClient.lacks("/changes", answering: status, body, at: url)
+                || (status == 403 && dryRun)
+            {
                 let why =
                     status == 404 ? "a node of 0.3 takes the changes one by one" : "this key may not make these changes"
-                StandardError.put("Warning: \(why), so nothing says what they leave unguarded.")
-                return try await applyOneByOne(plan)
+                StandardError.put("Warning: \(why), so nothing says which have no effect or what they leave unguarded.")
+                try await applyOneByOne(plan)
+                return plan.changes.count
             }
             guard status == 200 else {
                 let state = status < 500 ? "Nothing was changed" : "All or nothing was changed: apply the file again"
                 throw Failure("\(place)\(NodeClient.failure(status, body, from: url)). \(state)")
             }
-            for change in plan.changes { StandardOutput.put("\(change.text)") }
+            guard let lines = plan.lines(after: answer) else {
+                throw Failure("cannot read the response from \(url), so it may have changed nothing; check --url")
+            }
+            for line in lines { StandardOutput.put("\(line)") }
             for warning in answer["warnings"]?.elements.compactMap(\.text) ?? [] {
                 StandardError.put("Warning: \(warning).")
             }
+            return lines.count
         }
 
         private func applyOneByOne(_ plan: ConfigPlan) async throws {

@@ -1,20 +1,33 @@
 import Formats
 import Foundation
 import HTTPClient
+import Plant
 import Ports
 import Telemetry
 
 /// The edits that bring a flock from its configuration to that of a file.
 struct ConfigPlan {
+    /// The words for each difference, with the `FactKey.field` of its setting.
+    typealias Words = [(field: String, text: String)]
+
     struct Change {
         enum What: String { case device, metric, limit, receiver }
 
-        let text: String
+        let title: String
+        var words: Words
         let what: What
         let id: String
         var type: String?
         /// Nil removes a limit.
         let body: [UInt8]?
+
+        var text: String { "\(title): \(words.map(\.text).joined(separator: ", "))" }
+
+        func key(of field: String) -> FactKey {
+            let kind =
+                what == .limit ? AlarmLimit.kind : what == .receiver ? SetupKind.receiver.rawValue : NameEntry.kind
+            return FactKey(kind, id, metric: type ?? "", field: field)
+        }
 
         /// The request that makes this change alone, for a node of 0.3.
         var method: HTTPCall.Method { body == nil ? .delete : what == .limit || what == .receiver ? .put : .patch }
@@ -32,6 +45,8 @@ struct ConfigPlan {
     private(set) var changes: [Change] = []
     /// The limits and roles by pattern that stay although the file does not have them.
     private(set) var others: [String] = []
+    /// Those of the flock before the plan, by their ids.
+    private let limits: [String: AlarmLimit]
 
     /// The body of `POST /changes`.
     var body: [UInt8] {
@@ -54,7 +69,8 @@ struct ConfigPlan {
     /// - Parameter removesOthers: Removes the limits and roles by pattern that the file does not have.
     init(from now: Configuration, to file: Configuration, removesOthers: Bool = false) throws(ConfigFault) {
         let strayRules = now.roles.filter { old in !file.roles.contains { $0.hasPatterns(of: old) } }
-        let (kept, limits) = (Set(file.limits.map(\.id)), Dictionary(now.limits.map { ($0.id, $0) }) { $1 })
+        let kept = Set(file.limits.map(\.id))
+        limits = Dictionary(now.limits.map { ($0.id, $0) }) { $1 }
         let strayLimits = now.limits.filter { !kept.contains($0.id) }
         // The others count even if they go, because they go last.
         guard file.roles.count + strayRules.count <= RoleRule.countMax else {
@@ -80,15 +96,32 @@ struct ConfigPlan {
             }
         }
         for rule in file.roles { set(rule, from: now.roles.first { $0.hasPatterns(of: rule) }?.role, to: rule.role) }
-        for limit in file.limits { add(limit, to: limits[limit.id]) }
+        changes += file.limits.map(change(to:)).filter { !$0.words.isEmpty }
         guard removesOthers else {
             others = strayLimits.map { "limit \($0.id)" } + strayRules.map(\.title)
             return
         }
         for rule in strayRules { set(rule, from: rule.role, to: nil) }
         changes += strayLimits.map {
-            Change(text: "limit \($0.id): removed", what: .limit, id: $0.id, body: nil)
+            Change(title: "limit \($0.id)", words: [("", "removed")], what: .limit, id: $0.id, body: nil)
         }
+    }
+
+    /// What the node has made of the plan, by its answer to `POST /changes`.
+    /// - Returns: nil if that is no such answer.
+    func lines(after answer: JSONTree) -> [String]? {
+        guard let kept = answer["unchanged"], let followed = answer["followed"], let listed = answer["restated"],
+            let read = try? Configuration(answers: ["limits": listed])
+        else { return nil }
+        let unchanged = Set(kept.elements.map(FactKey.init(edit:)))
+        let restated = Dictionary(read.limits.map { ($0.id, $0) }) { $1 }
+        let own: [String] = changes.compactMap { planned in
+            var made = planned
+            if planned.what == .limit, let limit = restated[planned.id] { made = change(to: limit) }
+            made.words.removeAll { unchanged.contains(planned.key(of: $0.field)) }
+            return made.words.isEmpty ? nil : made.text
+        }
+        return own + followed.elements.map { "\(FactKey(edit: $0).title): follows these changes" }
     }
 
     private mutating func add(_ receivers: [Configuration.Receiver], to now: [Configuration.Receiver])
@@ -111,21 +144,22 @@ struct ConfigPlan {
             guard rules(old.rules) != rules(receiver.rules) else { continue }
             changes.append(
                 Change(
-                    text: "receiver \(receiver.name): " + Self.words("rules", old.rules, receiver.rules),
+                    title: "receiver \(receiver.name)", words: [("", Self.words("rules", old.rules, receiver.rules))],
                     what: .receiver, id: receiver.name,
                     body: JSONWriter.object { $0.member("rules", receiver.rules) }))
         }
     }
 
     private mutating func add(_ device: Configuration.Device, to old: Configuration.Device) {
-        var words: [String] = []
+        var words: Words = []
         let body = JSONWriter.object { json in
             json.member("name", Self.changed("name", old.name, device.name, &words))
             json.member("place", Self.changed("place", old.place, device.place, &words))
             guard let labels = device.labels else { return }
             var patch: [LabelKey: String] = [:]
             for key in Set(labels.keys).union((old.labels ?? [:]).keys).sorted() {
-                patch[key] = Self.changed("label \(key)", old.labels?[key], labels[key] ?? "", &words)
+                patch[key] = Self.changed(
+                    "label \(key)", as: NameField.label(key).stored.field, old.labels?[key], labels[key] ?? "", &words)
             }
             if !patch.isEmpty { json.write(labels: patch) }
         }
@@ -137,7 +171,7 @@ struct ConfigPlan {
         _ metric: Configuration.OfMetric, of device: DeviceID, to old: Configuration.OfMetric,
         ruled: (old: String?, new: String?)
     ) {
-        var words: [String] = []
+        var words: Words = []
         let body = JSONWriter.object { json in
             json.member("name", Self.changed("name", old.name, metric.name, &words))
             json.member("unit", Self.changed("unit", old.unit, metric.unit, &words))
@@ -145,18 +179,19 @@ struct ConfigPlan {
             if let role = metric.role {
                 let (before, after) = (old.role ?? ruled.old, role.isEmpty ? ruled.new : role)
                 if before != after || ruled.old != ruled.new {
-                    words.append(before == after ? "role stays \(after ?? "")" : Self.words("role", before, after))
+                    let text = before == after ? "role stays \(after ?? "")" : Self.words("role", before, after)
+                    words.append(("role", text))
                     json.key("role")
                     json.value(role.isEmpty ? nil : role)
                 }
             }
             if let valid = metric.valid, valid != old.valid ?? nil {
-                words.append("valid \(Self.words(of: old.valid ?? nil)) → \(Self.words(of: valid))")
+                words.append(("valid", "valid \(Self.words(of: old.valid ?? nil)) → \(Self.words(of: valid))"))
                 json.key("valid")
                 json.write(valid)
             }
             if let formula = metric.formula, formula != old.formula ?? nil {
-                words.append("formula \(Self.words(of: old.formula ?? nil)) → \(Self.words(of: formula))")
+                words.append(("formula", "formula \(Self.words(of: old.formula ?? nil)) → \(Self.words(of: formula))"))
                 json.key("formula")
                 json.write(formula)
             }
@@ -168,11 +203,13 @@ struct ConfigPlan {
         guard old != new else { return }
         let body: JSONTree = ["role": new.map { .text($0.rawValue) } ?? .null]
         patch(
-            rule.title, ["\(old?.rawValue ?? "none") → \(new?.rawValue ?? "none")"],
+            rule.title, [("role rule", "\(old?.rawValue ?? "none") → \(new?.rawValue ?? "none")")],
             of: rule.devices.text, rule.metrics.text, body.bytes)
     }
 
-    private mutating func add(_ limit: AlarmLimit, to old: AlarmLimit?) {
+    /// It has no words if the flock has the limit already.
+    private func change(to limit: AlarmLimit) -> Change {
+        let old = limits[limit.id]
         let body = JSONWriter.object { $0.writeMembers(of: limit) }
         let after = JSONTree(parsing: body[...]) ?? .null
         var words = after.members.map { "\($0.key) \(JSONLayout.line(of: $0.value))" }
@@ -183,23 +220,24 @@ struct ConfigPlan {
                 return was.utf8.elementsEqual(now.utf8) ? nil : "\(key) \(was) → \(now)"
             }
         }
-        guard !words.isEmpty else { return }
-        let text = "limit \(limit.id): \(old == nil ? "new, with " : "")\(words.joined(separator: ", "))"
-        changes.append(Change(text: text, what: .limit, id: limit.id, body: body))
+        let text = (old == nil ? "new, with " : "") + words.joined(separator: ", ")
+        return Change(
+            title: "limit \(limit.id)", words: words.isEmpty ? [] : [("", text)], what: .limit, id: limit.id, body: body
+        )
     }
 
-    private mutating func patch(_ title: String, _ words: [String], of id: String, _ type: String?, _ body: [UInt8]) {
+    private mutating func patch(_ title: String, _ words: Words, of id: String, _ type: String?, _ body: [UInt8]) {
         guard !words.isEmpty else { return }
         changes.append(
-            Change(
-                text: "\(title): \(words.joined(separator: ", "))", what: type == nil ? .device : .metric, id: id,
-                type: type, body: body))
+            Change(title: title, words: words, what: type == nil ? .device : .metric, id: id, type: type, body: body))
     }
 
     /// - Returns: The text to send, or nil if the field stays.
-    private static func changed(_ field: String, _ old: String?, _ new: String?, _ words: inout [String]) -> String? {
+    private static func changed(
+        _ field: String, as stored: String? = nil, _ old: String?, _ new: String?, _ words: inout Words
+    ) -> String? {
         guard let new, !new.utf8.elementsEqual((old ?? "").utf8) else { return nil }
-        words.append(Self.words(field, old, new))
+        words.append((stored ?? field, Self.words(field, old, new)))
         return new
     }
 

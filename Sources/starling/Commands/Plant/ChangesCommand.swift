@@ -69,8 +69,7 @@ struct ChangesCommand: ParsableCommand {
     private static func lines(of change: JSONTree) -> [String] {
         if let moved = change["moved"] { return ["place " + difference(moved["from"], moved["to"])] }
         var lines = (change["edits"]?.elements ?? []).map { edit in
-            let texts = ["kind", "subject", "type", "field"].map { edit[$0]?.text ?? "" }
-            let title = FactKey(texts[0], texts[1], metric: texts[2], field: texts[3]).title
+            let title = FactKey(edit: edit).title
             return "\(title): \(edit["old"] == edit["new"] ? "set again" : difference(edit["old"], edit["new"]))"
         }
         if case .number(let number)? = change["edits_total"], let total = Int(exactly: number), total > lines.count {
@@ -92,5 +91,13 @@ struct ChangesCommand: ParsableCommand {
         guard !value.members.isEmpty else { return value.elements.map(JSONLayout.line).joined(separator: " and ") }
         return value.members.filter { $0.value != .null && $0.key != "id" }.map { "\($0.key) \(words($0.value))" }
             .joined(separator: ", ")
+    }
+}
+
+extension FactKey {
+    /// The setting that an edit in a node's answer names.
+    init(edit: JSONTree) {
+        let texts = ["kind", "subject", "type", "field"].map { edit[$0]?.text ?? "" }
+        self.init(texts[0], texts[1], metric: texts[2], field: texts[3])
     }
 }

@@ -86,8 +86,9 @@ struct PlaceText: Decodable {
     /// Where former paths lead. A node of 0.3 knows none.
     static func tree(at url: String) async throws -> PlaceTree {
         let (status, body) = try await NodeClient.ask(.get, "/places", of: url, seconds: NodeClient.listSecondsMax)
-        guard status == 200 || status == 404 else { throw NodeClient.failure(status, body, from: url) }
-        let places = status == 404 ? [] : try NodeClient.decode([PlaceText].self, body, from: url)
+        if try await NodeClient.lacks("/places", answering: status, body, at: url) { return PlaceTree(forwards: [:]) }
+        guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+        let places = try NodeClient.decode([PlaceText].self, body, from: url)
         let forwards = places.flatMap { place in (place.former_paths ?? []).map { (Place($0), place.path) } }
         return PlaceTree(forwards: Dictionary(forwards) { $1 })
     }
