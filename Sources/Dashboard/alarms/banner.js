@@ -45,12 +45,15 @@ function failingText(failing) {
   return ended(t`Receiver ${who} failing, ${waiting} waiting${last_error ? `: ${isolated(cut(last_error))}` : ""}`);
 }
 
+/** @param {Alarm} alarm */
+const isTold = ({ deliveries = [] }) => deliveries.some(({ state }) => state === "sent");
+
 /** @param {Alarm[]} untaken */
 function untakenText(untaken) {
   const [{ device_id }] = untaken;
   const sentence = untaken.length > 1 || device_id === "*" ? t`High alarms that no receiver takes: ${count(untaken.length)}.` : t`No receiver takes the high alarm of ${isolated(names.device(device_id))}.`;
-  const isTold = untaken.every(({ deliveries = [] }) => deliveries.some(({ state }) => state === "sent"));
-  return isTold ? `${sentence} ${t("The fallback was told.")}` : sentence;
+  if (untaken.every(isTold)) return `${sentence} ${t("The fallback was told.")}`;
+  return untaken.some(isTold) ? sentence : `${sentence} ${t("Nobody was told.")}`;
 }
 
 /**
@@ -69,7 +72,7 @@ export function reachTrouble({ receivers, mutes }) {
     work.length > 0 && workText(work),
     failing.length > 0 && failingText(failing),
   ];
-  return { text: sentences.filter(Boolean).join(" "), isFailing: failing.length > 0 };
+  return { text: sentences.filter(Boolean).join(" "), isFailing: failing.length > 0 || !untaken.every(isTold) };
 }
 
 export function showBanner() {

@@ -4,6 +4,7 @@ import { NAMELESS } from "../alarms/person.js";
 import { button } from "../device/editor.js";
 import { json, query as queryText, request } from "../live/api.js";
 import { names } from "../live/names.js";
+import { reach } from "../live/reach.js";
 import { may } from "../live/session.js";
 import { deviceAddress, setQuery } from "../parts/address.js";
 import { element, say } from "../parts/dom.js";
@@ -12,6 +13,7 @@ import { confirmed, tell } from "../parts/notice.js";
 import { PlaceSelect } from "../parts/place-select.js";
 import { tabs } from "../records/tabs.js";
 import { t } from "../words/language.js";
+import { heirIn } from "./fittings.js";
 import { MOVE_MILLISECONDS } from "./places.js";
 import { changeText } from "./words.js";
 
@@ -78,10 +80,8 @@ export class ChangesPage {
     const state = isUndone ? t("undone") : change.undoes && t("undoes an earlier change");
     return element(
       "li.entry",
-      {},
-      element("b", { text: when(Date.parse(change.at)) }),
-      change.by === NAMELESS ? null : element("bdi", { text: change.by }),
-      state ? element("span.quiet", { text: state }) : null,
+      { data: { undone: String(isUndone) } },
+      element("span.setting-facts", {}, element("b", { text: when(Date.parse(change.at)) }), change.by === NAMELESS ? null : element("bdi", { text: change.by }), state ? element("span.quiet", { text: state }) : null),
       may("operate") && !isUndone ? element("button.link", { type: "button", text: t("Undo"), data: { act: "undo" }, on: { click: () => this.#undo(change) } }) : null,
       element("p.entry-text", { text: changeText(change, LINES_MAX) }),
     );
@@ -97,7 +97,11 @@ export class ChangesPage {
       const trial = await json(`/changes/${id}/undo?dry_run=true`, options);
       if (!(await confirmed(t("Undo this change?"), `${t("The list will then say:")}\n${changeText(trial, LINES_MAX)}`, t("Undo")))) return;
       await request(`/changes/${id}/undo`, options);
-      await Promise.all([names.refresh(), this.#ask("")]);
+      tell(t("The change is undone."));
+      // The equipment is with its old sensor again, and the reader may have no right to the new one.
+      const back = /** @type {PlantEdits} */ (trial).edits.find((edit) => edit.new?.withdrawn && heirIn(edit) === this.#device);
+      if (back) location.hash = `#/changes?${new URLSearchParams({ device: back.subject })}`;
+      await Promise.all([names.refresh(), reach.now(), this.#ask("")]);
     } catch (error) {
       tell(t`Not done: ${error.message}.`, "bad");
     }

@@ -1,8 +1,9 @@
 // Renames a place, or moves it into another.
 
-import { Editor, button, field, input, select } from "../device/editor.js";
+import { Editor, field, input, select } from "../device/editor.js";
 import { json } from "../live/api.js";
 import { names } from "../live/names.js";
+import { reach } from "../live/reach.js";
 import { hasSomePlaces, may } from "../live/session.js";
 import { element } from "../parts/dom.js";
 import { isolated } from "../parts/format.js";
@@ -14,8 +15,9 @@ export const MOVE_MILLISECONDS = 120000;
 
 export class PlaceEditor {
   #editor = new Editor();
-  #open = button("edit-place", t("Rename or move a place"), () => this.#ask());
-  element = element("div.place-editor", {}, this.#open, this.#editor.element);
+  #open = element("button.button", { type: "button", text: t("Rename or move a place"), data: { act: "edit-place" }, on: { click: () => this.#ask() } });
+  #help = element("div.sheet-help", {}, element("h2", { text: t("Places") }), element("p.quiet", { text: t("A place keeps its devices, limits, notes, people and receivers when you rename or move it.") }));
+  element = element("section.panel.sheet.place-editor", { "aria-label": t("Places") }, this.#help, element("div.buttons", {}, may("operate") ? this.#open : null), this.#editor.element);
   #chosen;
 
   /** @param {() => string} chosen the path with which the form opens */
@@ -55,9 +57,9 @@ function placeForm(places, offered, path) {
   const save = async () => {
     const moved = await json(`/places/${which.value}`, { method: "PATCH", body: { name: name.value, parent: parent.value || null }, timeout: MOVE_MILLISECONDS });
     tell(t`${isolated(offered[which.selectedIndex].path)} is now ${isolated(moved.path)}.`);
-    await names.refresh();
+    await Promise.all([names.refresh(), reach.now()]);
     if (path) location.hash = `#/names?${new URLSearchParams({ place: moved.path })}`;
   };
-  const hint = element("p.editor-hint", { text: t("Its devices, limits, notes, people and receivers follow. Those who have the place around it see it too.") });
-  return { title: t("Rename or move a place"), fields: [field(t("Place"), which), field(t("Name"), name), field(t("Lies in"), parent), hint], save };
+  const hint = element("p.editor-hint", { text: t("After a move, the limits, people and receivers of the new place around it apply, and no longer those of the old one.") });
+  return { title: t("Rename or move a place"), fields: [field(t("Place"), which), field(t("New name"), name), field(t("Lies in"), parent), hint], save };
 }

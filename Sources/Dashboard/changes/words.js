@@ -1,17 +1,20 @@
-// A change of the plant in plain words.
+// A change of the plant, and what it leaves unguarded, in plain words.
 
-import { limitRule, scopeText } from "../device/limits.js";
+import { heldFor, limitRule, scopeText } from "../device/limits.js";
+import { limitsOf } from "../device/requests.js";
 import { names } from "../live/names.js";
 import { count, exact, isolated, when } from "../parts/format.js";
 import { t } from "../words/language.js";
+import { fittingText, heirIn } from "./fittings.js";
 
+const ALL_HOURS = "00:00-24:00";
 /** @type {Record<string, string>} */
 const FIELDS = {
   name: t("Name"), place: t("Place"), unit: t("Unit"), role: t("Role"), "role rule": t("Role"), valid: t("Valid range"), formula: t("Derived metric"),
-  rule: t("Rules"), device: t("Devices"), topic: t("Topics"), receiver: t("Receiver"),
+  rule: t("Rules"), device: t("Devices"), topic: t("Topics"),
 };
 /** @type {Record<string, string>} */
-const KINDS = { person: t("Person"), key: t("Key"), receiver: t("Receiver"), broker: t("Broker"), link: "Modbus", fallback: t("Fallback") };
+const KINDS = { person: t("Person"), key: t("Key"), receiver: t("Receiver"), broker: t("Broker"), link: "Modbus" };
 
 /** @param {string} what @param {string | null | undefined} old @param {string | null | undefined} now */
 function difference(what, old, now) {
@@ -37,7 +40,7 @@ function valueText(field, text) {
 function nameText({ subject, type, field = "", old, new: now }) {
   // The edit of the replacement itself says this better.
   if (["predecessor", "successor"].includes(field)) return "";
-  const owner = [names.device(subject), ...(type ? [names.metric(subject, type)] : [])].map(isolated);
+  const owner = (type ? [names.device(subject), field === "name" ? type : names.metric(subject, type)] : [field === "name" ? subject : names.device(subject)]).map(isolated);
   return difference([...owner, FIELDS[field] ?? isolated(field.replace(/^label:/, ""))].join(" · "), valueText(field, old), valueText(field, now));
 }
 
@@ -66,16 +69,34 @@ function settingText({ kind, subject, type, old, new: now }) {
     const what = [subject ? names.device(subject) : t("all devices"), ...(type ? [type] : [])].map(isolated).join(" · ");
     return isOver ? t`${what}: no longer muted.` : until ? t`${what}: muted until ${until}.` : t`${what}: muted without an end.`;
   }
-  if (kind === "fitting") return isOver ? t`The replacement of ${isolated(subject)} was taken back.` : t`${isolated(text("by"))} replaces ${isolated(subject)}.`;
+  if (kind === "fallback") return difference(t("Fallback"), old?.receiver?.[0], now?.receiver?.[0]);
   const title = `${KINDS[kind] ?? kind} ${isolated(text("name") || subject)}`;
   if (!old || !now) return now ? t`${title} was added.` : t`${title} was removed.`;
   const changed = Object.keys(FIELDS).filter((name) => String(old[name]) !== String(now[name]));
   return changed.map((name) => difference(`${title} · ${FIELDS[name]}`, valueText(name, old[name]?.join(", ")), valueText(name, now[name]?.join(", ")))).join("\n") || t`${title} was changed.`;
 }
 
+/** @type {Record<string, (edit: PlantEdit<any>) => string>} */
+const WORDERS = { name: nameText, limit: limitText, fitting: fittingText };
+
 /** @param {PlantEdits} change @param {number} linesMax */
 export function changeText({ moved, edits, edits_total: total }, linesMax) {
   if (moved) return difference(t("Place"), moved.from, moved.to);
-  const lines = edits.slice(0, linesMax).map((edit) => (edit.kind === "name" ? nameText(edit) : edit.kind === "limit" ? limitText(edit) : settingText(edit)));
-  return [...lines, total > lines.length && t`And ${count(total - lines.length)} more.`].filter(Boolean).join("\n") || t`${isolated(edits[0]?.subject ?? "")} was changed.`;
+  // A new sensor always gets the names of the old one. The list only says which of its own they overwrite.
+  const heirs = new Set(edits.map(heirIn));
+  const told = edits.filter((edit) => edit.kind !== "name" || !heirs.has(edit.subject) || (edit.old && edit.new));
+  const lines = told.flatMap((edit) => (WORDERS[edit.kind] ?? settingText)(edit).split("\n")).filter(Boolean);
+  const more = total - edits.length + Math.max(0, lines.length - linesMax);
+  return [...lines.slice(0, linesMax), more > 0 && t`And ${count(more)} more.`].filter(Boolean).join("\n") || t`${isolated(edits[0]?.subject ?? "")} was changed.`;
+}
+
+/** @param {LostWatch} loss */
+export async function lossText({ device_id, device_name, type, what, limit = "", receiver, hours = [] }) {
+  const series = t`${isolated(names.metric(device_id, type))} of ${isolated(device_name ?? device_id)}`;
+  if (what !== "nobody") {
+    const known = (await limitsOf(device_id).catch(() => [])).find(({ id }) => id === limit);
+    return t`${series} loses the limit “${known ? limitRule(heldFor(known, type), names.unit(device_id, type)) : isolated(limit)}”.`;
+  }
+  const during = hours.length === 0 || hours[0] === ALL_HOURS ? "" : ` (${hours.join(", ")})`;
+  return receiver ? t`${isolated(receiver)} no longer hears of ${series}${during}.` : t`Nobody hears of ${series} any more${during}.`;
 }

@@ -24,11 +24,13 @@ export class DeviceHead {
   #heard = element("span");
   #retire = button("retire", t("Retire"), async () => this.#retire.toggleAttribute("disabled", await retire(this.#context.id)));
   #sets = element("span");
+  #replacement = element("p.notice.replacement", { role: "status", hidden: true });
+  #planned = "";
   #types;
   #acts;
 
-  /** @param {DeviceContext} context @param {Set<string>} types */
-  constructor(context, types) {
+  /** @param {DeviceContext} context @param {Set<string>} types @param {() => unknown} askStored */
+  constructor(context, types, askStored) {
     this.#context = context;
     const rename = button("name-device", t("Name, place"), () => this.#editor.open(deviceForm(context.id)));
     const relearn = button("relearn", t("Relearn"), () => this.#editor.open(relearnForm(context.id, [...types].sort())));
@@ -37,10 +39,10 @@ export class DeviceHead {
     const note = button("note-device", t("Note"), () => this.#editor.open(noteForm({ device_id: context.id })));
     const work = button("work", t("Planned work"), () => this.#editor.open(workForm(context.id, context.site.feed.now)));
     const derive = button("derive", t("Derived metric"), () => this.#editor.open(formulaForm(context.id, [...types].sort())));
-    const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort())));
+    const replace = button("replace", t("Replace"), () => this.#editor.open(replaceForm(context.id, context.site, [...types].sort(), this.#planned, askStored)));
     this.#types = types;
     this.#acts = element("div.device-acts", {}, rename, note, work, derive, replace, relearn, this.#retire, remove);
-    this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#editor.element);
+    this.element = element("header.device-head", {}, this.#name, this.#state, this.#acts, this.#about, this.#replacement, this.#editor.element);
   }
 
   showNames() {
@@ -58,6 +60,17 @@ export class DeviceHead {
       element("a", { href: `#/changes?${new URLSearchParams({ device: id })}`, text: t("Changes") }),
       this.#sets,
     );
+  }
+
+  /** @param {StoredDevice | null} stored @param {boolean} isUnheard whether the node has said that it knows no such device */
+  showReplacement(stored, isUnheard) {
+    const { id } = this.#context;
+    const [plan, old] = [stored?.planned_replacement, names.predecessor(id)];
+    const awaited = isUnheard && old ? t`This sensor has not reported yet, so ${isolated(old)} stays watched. If the id is wrong, undo the replacement under “Changes”.` : "";
+    const text = plan ? t`${isolated(plan.by)} will replace this sensor from ${when(Date.parse(plan.at))}. You can undo that under “Changes”.` : awaited;
+    this.#planned = plan?.by ?? "";
+    this.#replacement.hidden = !text;
+    say(this.#replacement, text);
   }
 
   /** @param {StoredDevice | null} stored */

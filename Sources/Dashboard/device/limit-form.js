@@ -7,10 +7,11 @@ import { counted, exact, isolated, parseNumber } from "../parts/format.js";
 import { confirmed, tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { field, input, mistake, select } from "./editor.js";
-import { delayText, hasWildcard, limitText, ownType } from "./limits.js";
+import { conversionOf, delayText, hasWildcard, limitText, ownType } from "./limits.js";
 import { coverage } from "./requests.js";
 
 const DELAYS = ["0s", "1m", "5m", "10m", "30m", "1h", "4h"];
+const CONVERTED_DIGITS = 4;
 const PRIORITIES = ["low", "medium", "high"];
 /** The end of a receiver's rule that admits only some priorities, or none (AlertRule.swift). */
 const PRIORITY_RULE = /(?:^|: )(?:nothing|only ((?:low|medium|high|[| ])+))$/;
@@ -43,6 +44,9 @@ function boundIn(control, unit) {
   return Number.isNaN(value) ? null : value;
 }
 
+/** @param {number} value a converted one */
+const rounded = (value) => Number(value.toPrecision(CONVERTED_DIGITS));
+
 export class LimitForm {
   id;
   title;
@@ -53,7 +57,9 @@ export class LimitForm {
   #type;
   #limit;
   #stop;
+  /** The unit in which the limit is written. The chart has another if there is a conversion. */
   #unit;
+  #conversion;
   #part;
   #changed;
   /** The field that a click on the chart fills. */
@@ -72,7 +78,8 @@ export class LimitForm {
     this.#type = type;
     this.#limit = limit;
     this.#changed = changed;
-    this.#unit = names.unit(context.id, type);
+    this.#conversion = conversionOf(limit, type);
+    this.#unit = this.#conversion ? (this.#conversion.written_unit ?? "") : names.unit(context.id, type);
     const chosen = (limit.is ?? []).join("\n");
     const states = [...new Set([chosen, ...names.states(context.id, type).map((one) => one.state)])].filter(Boolean);
     // The bounds are text fields, because a phone's decimal keypad may have no minus sign.
@@ -89,6 +96,11 @@ export class LimitForm {
     const unit = this.#unit ? ` (${isolated(this.#unit)})` : "";
     this.fields = [field(t`Warn above${unit}`, part.high), field(t`Warn below${unit}`, part.low), field(t("When"), part.delay), field(t("Priority"), part.priority), field(t("Devices"), part.devices), part.hint, part.held];
     if (states.length > 0) this.fields.unshift(field(t("Warn on the state"), part.state));
+    if (this.#conversion) {
+      // With other devices the same numbers could be in another unit.
+      part.devices.readOnly = true;
+      this.fields.push(element("p.editor-hint.setting-doubt", { text: t`This limit is written in the unit of another sensor${unit}. Starling converts it for this one.` }));
+    }
     this.#picked = part.high;
     for (const control of [part.high, part.low]) {
       control.addEventListener("input", changed);
@@ -103,13 +115,21 @@ export class LimitForm {
     this.remove = limit.low === null && limit.high === null && !chosen ? undefined : () => this.#remove();
   }
 
+  /** In the unit of the chart. */
   get bounds() {
+    const [{ low, high }, conversion] = [this.#typed, this.#conversion];
+    /** @param {number | null} value */
+    const drawn = (value) => (value === null || !conversion ? value : rounded(value * conversion.scale + conversion.offset));
+    return { low: drawn(low), high: drawn(high) };
+  }
+
+  get #typed() {
     return { low: boundIn(this.#part.low, this.#unit), high: boundIn(this.#part.high, this.#unit) };
   }
 
   /** @param {number} value */
   pick(value) {
-    this.#picked.value = exact(value);
+    this.#picked.value = exact(this.#conversion ? rounded((value - this.#conversion.offset) / this.#conversion.scale) : value);
     this.#picked.focus({ preventScroll: true });
     this.#changed();
   }
@@ -136,7 +156,7 @@ export class LimitForm {
 
   save = async () => {
     const part = this.#part;
-    const { low, high } = this.bounds;
+    const { low, high } = this.#typed;
     for (const control of [part.high, part.low]) {
       if (control.value.trim() && boundIn(control, this.#unit) === null) throw mistake(control, t`type a number, such as ${exact(7.5)}`);
     }
@@ -147,9 +167,10 @@ export class LimitForm {
     const limit = { ...this.#limit, low, high, is, for: part.delay.value, priority: part.priority.value, devices: part.devices.value };
     const covered = limit.devices === this.#limit.devices ? null : await coverage(limit, this.#context.id);
     if (!limit.devices || (covered && covered.devices < covered.of)) throw mistake(part.devices, t`“Devices” must match this device's id, ${isolated(this.#context.id)}`);
-    const { warning } = await this.#context.limits.put(limit);
+    const { warning, covers } = await this.#context.limits.put(limit);
     const saved = t`Saved: ${limitText(limit, this.#unit, this.#type)}.`;
-    if (warning) tell(t`${saved} Warning: ${warning}`, "bad");
+    // The form has told of the conversion, which is the only warning of a limit that covers something.
+    if (warning && !(this.#conversion && covers)) tell(t`${saved} Warning: ${warning}`, "bad");
     else tell(t`${saved} It applies from the next reading.`);
   };
 

@@ -35,6 +35,23 @@ export function limitRule(limit, unit) {
   return t`Warn ${[...bounds, ...states].join(t(" or "))} ${delayText(limit.for)} · ${t(limit.priority)} priority`;
 }
 
+/**
+ * How a limit is converted for a metric of its device, if a replacement has brought another unit.
+ * @param {ValueLimit} limit
+ * @param {string} type
+ */
+export const conversionOf = (limit, type) => limit.converted?.find((one) => one.type === type);
+
+/**
+ * A limit with its bounds in the unit of this metric. It is for showing, and must not be saved.
+ * @param {ValueLimit} limit
+ * @param {string} type
+ */
+export function heldFor(limit, type) {
+  const { low, high } = conversionOf(limit, type) ?? limit;
+  return { ...limit, low, high };
+}
+
 /** @param {string} devices a pattern with a wildcard */
 const groupText = (devices) => (devices === "*" ? t("all devices") : t`all ${isolated(devices)}`);
 

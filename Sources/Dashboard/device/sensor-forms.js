@@ -14,27 +14,33 @@ const MATCHED_MAX = 64;
 /** @type {Record<string, string>} */
 const SIGNS = { difference: "−", sum: "+", ratio: "÷" };
 
-/** @param {string} id @param {Site} site @param {string[]} types */
-export function replaceForm(id, site, types) {
-  const next = input("by", names.heir(id) === id ? "" : names.heir(id), { required: "", ...VERBATIM });
+/** @param {string} id @param {Site} site @param {string[]} types @param {string} planned the new sensor of a planned replacement @param {() => unknown} saved */
+export function replaceForm(id, site, types, planned, saved) {
+  const next = input("by", names.heir(id) === id ? planned : names.heir(id), { required: "", ...VERBATIM });
   const note = input("note", "", { size: "30", maxlength: "1000" });
   const at = input("at", "", { type: "datetime-local" });
   const sent = types.filter((type) => !names.formula(id, type)).slice(0, MATCHED_MAX);
   const matches = sent.map((type, index) => input(`metric-${index}`, "", { placeholder: type, ...VERBATIM }));
-  const make = element("details", {}, element("summary", { text: t("The new sensor has other names for its metrics") }), ...sent.map((type, index) => field(names.metric(id, type), matches[index])));
+  const pairs = element("div", {}, ...sent.map((type, index) => field(t`${isolated(names.metric(id, type))} is now sent as`, matches[index])));
+  const offers = element("span");
+  const offer = () => offers.replaceChildren(...matches.map((match) => suggestions(match, [...(site.fleet.get(next.value.trim())?.metrics.keys() ?? [])].slice(0, SUGGESTED_MAX))));
+  next.addEventListener("change", offer);
+  offer();
+  const make = element("details.metric-matches", {}, element("summary", { text: t("The new sensor has other names for its metrics") }), pairs, offers);
   const unnamed = [...site.fleet.devices].map((device) => device.id).filter((other) => other !== id && names.device(other) === other);
   const text = t("The new sensor takes over the name, place, limits and history of this one, and learns anew what is usual. This one stays watched until the new one reports.");
   return {
     title: t("Replace the sensor"),
     word: t("Replace"),
-    fields: [field(t("Id of the new sensor"), next), suggestions(next, unnamed.slice(0, SUGGESTED_MAX)), field(t("Fitted at, if not now"), at), field(t("Note"), note), make, element("p.editor-hint", { text })],
+    fields: [field(t("Id of the new sensor"), next), suggestions(next, unnamed.slice(0, SUGGESTED_MAX)), field(next.value ? t("Fitted at, if the time was wrong") : t("Fitted at, if not now"), at), field(t("Note"), note), make, element("p.editor-hint", { text })],
     async save() {
       const by = next.value.trim();
       const metrics = Object.fromEntries(sent.map((type, index) => [type, matches[index].value.trim()]).filter(([, to]) => to));
       await json(named("/devices", "device_id", id, "/replace"), { method: "POST", body: { by, note: note.value.trim(), metrics, at: at.value ? new Date(at.value).toISOString() : null } });
       await names.refresh();
-      if (names.heir(id) === id) tell(t("The replacement is planned."));
-      else location.hash = deviceAddress(by);
+      if (names.heir(id) === id) return void (await saved());
+      tell(t`${isolated(by)} replaces ${isolated(id)}. You can undo that under “Changes”.`);
+      location.hash = deviceAddress(by);
     },
   };
 }

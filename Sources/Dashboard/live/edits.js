@@ -1,6 +1,6 @@
 // Every edit of the plant is first a dry run. If it would leave something unguarded, the user decides.
 
-import { count, isolated } from "../parts/format.js";
+import { count } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
 import { t } from "../words/language.js";
 
@@ -12,7 +12,6 @@ const EDITS = [
   /^\/devices\/[^/]+(\/(metrics\/[^/]+|replace|retire))?$/,
 ];
 const LOSSES_MAX = 8;
-const ALL_HOURS = "00:00-24:00";
 
 /**
  * A request that has `dry_run` or `accept_losses` already goes as it is.
@@ -29,18 +28,12 @@ export async function sendEdit(path, send) {
   // A node of 0.3 names no losses. It knows a dry run only for a sheet, and has made any other edit by now.
   if (!Array.isArray(loses)) return path === "/names" ? send(path) : trial;
   if (loses.length === 0 && !isPartial) return send(path);
-  const lines = [...new Set(loses.slice(0, LOSSES_MAX).map(lossText))];
+  // The words need the names, whose module needs this one.
+  const { lossText } = await import("../changes/words.js");
+  const lines = [...new Set(await Promise.all(loses.slice(0, LOSSES_MAX).map(lossText)))];
   if (total > LOSSES_MAX) lines.push(t`And ${count(total - LOSSES_MAX)} more.`);
   if (isPartial) lines.push(t("Some devices could not be checked."));
   if (!(await confirmed(t("Alarms could be missed after this. Go on?"), lines.join("\n"), t("Go on")))) throw new Error(t("you have cancelled it"));
   // Nobody can consent to losses that the node could not list.
   return send(isPartial ? path : `${start}accept_losses=true`);
-}
-
-/** @param {LostWatch} loss */
-function lossText({ device_id, device_name, type, what, limit = "", receiver, hours = [] }) {
-  const series = t`${isolated(type)} of ${isolated(device_name ?? device_id)}`;
-  if (what !== "nobody") return t`${series} loses the limit ${isolated(limit)}.`;
-  const during = hours.length === 0 || hours[0] === ALL_HOURS ? "" : ` (${hours.join(", ")})`;
-  return receiver ? t`${isolated(receiver)} no longer hears of ${series}${during}.` : t`Nobody hears of ${series} any more${during}.`;
 }

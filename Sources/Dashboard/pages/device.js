@@ -63,7 +63,7 @@ export class DevicePage {
     const [notes, types] = [() => this.#journal.notes, () => [...this.#metrics.types].sort()];
     this.#context = { site, id, range: this.#bar.range, moved: this.#bar.moved, limits, notes, types, choose: (type) => this.#metrics.choose(type) };
     this.#metrics = new MetricList(this.#context, query);
-    this.#head = new DeviceHead(this.#context, this.#metrics.types);
+    this.#head = new DeviceHead(this.#context, this.#metrics.types, () => this.#askStored());
     this.#past = new PastEvents(this.#context);
     this.#alarms = new DeviceAlarms(this.#context, (current) => {
       this.#metrics.takeAlarms(current);
@@ -145,18 +145,21 @@ export class DevicePage {
   async #askStored() {
     const { id } = this.#context;
     let refused = null;
+    let isUnheard = false;
     let trouble = t("It sent nothing yet.");
     try {
       this.#stored = await api.device(id);
       refused = this.#stored.rejected ?? null;
     } catch (error) {
-      if (error.status === 404) [refused] = await api.rejected({ device: id }).catch(() => []);
+      isUnheard = error.status === 404;
+      if (isUnheard) [refused] = await api.rejected({ device: id }).catch(() => []);
       // A new sensor shows the history of the old one before its own first reading.
-      if (error.status === 404 && names.predecessor(id)) this.#metrics.add((await api.device(names.predecessor(id)).catch(() => null))?.types ?? []);
+      if (isUnheard && names.predecessor(id)) this.#metrics.add((await api.device(names.predecessor(id)).catch(() => null))?.types ?? []);
       const unknown = refused ? t("Nothing of it was accepted yet.") : t("There is no such device.");
-      trouble = error.status === 404 ? unknown : t`Not known: ${error.message}.`;
+      trouble = isUnheard ? unknown : t`Not known: ${error.message}.`;
     }
     if (this.#isDisposed) return;
+    this.#head.showReplacement(this.#stored, isUnheard);
     this.#part.refused.hidden = !refused;
     if (refused) say(this.#part.refused, refusal(refused));
     const reasons = this.#stored?.unstored ?? refused?.reasons ?? [];

@@ -5,7 +5,7 @@ import { isTogether } from "../device/events.js";
 import { exportReadings } from "../device/export.js";
 import { metricForm } from "../device/forms.js";
 import { LimitForm } from "../device/limit-form.js";
-import { limitText, newLimit, proposedBound } from "../device/limits.js";
+import { heldFor, limitText, newLimit, proposedBound } from "../device/limits.js";
 import { MetricChart } from "../device/metric-chart.js";
 import { formulaForm, formulaText } from "../device/sensor-forms.js";
 import { names } from "../live/names.js";
@@ -82,7 +82,7 @@ export class MetricPanel {
     for (const control of [part.limit, part.rename, part.note, part.strike, part.compare, part.save]) control.setAttribute("aria-label", `${control.textContent}: ${name}`);
     part.limit.hidden = part.rename.hidden = part.note.hidden = part.strike.hidden = !may("operate");
     const keys = own.map((limit) => {
-      const text = limitText(limit, unit, this.#type);
+      const text = limitText(heldFor(limit, this.#type), unit, this.#type);
       if (!may("operate")) return element("span.limit-key", { text });
       return element("button.limit-key", { type: "button", text, title: t("Change or remove this limit"), on: { click: () => this.editLimit(limit) } });
     });
@@ -133,6 +133,6 @@ export class MetricPanel {
   /** @returns {Bounds[]} the limits, one of them perhaps as it stands in its form */
   #bounds() {
     const draft = this.#draft;
-    return [...this.#context.limits.of(this.#type).filter((limit) => limit.id !== draft?.id), ...(draft ? [draft.bounds] : [])];
+    return [...this.#context.limits.of(this.#type).filter((limit) => limit.id !== draft?.id).map((limit) => heldFor(limit, this.#type)), ...(draft ? [draft.bounds] : [])];
   }
 }

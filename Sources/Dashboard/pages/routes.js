@@ -15,6 +15,7 @@ const OTHERS = {
   log: async () => (await import("../records/log-page.js")).LogPage,
   "hand-over": async () => (await import("../records/hand-over-page.js")).HandOverPage,
   changes: async () => (await import("../changes/page.js")).ChangesPage,
+  protection: async () => (await import("../records/protection-page.js")).ProtectionPage,
   wall: async () => (await import("../wall/page.js")).WallPage,
   names: async () => (await import("./names.js")).NamesPage,
   cluster: async () => (await import("./cluster.js")).ClusterPage,
@@ -32,7 +33,7 @@ let charts = null;
  * The page whose link in the header stands for a page.
  * @param {string} name
  */
-export const headOf = (name) => (["use", "log", "hand-over", "changes", "wall"].includes(name) ? "compare" : name);
+export const headOf = (name) => (["use", "log", "hand-over", "changes", "protection", "wall"].includes(name) ? "compare" : name);
 
 /** Resolves even if the node lacks the library, because the device's page works without charts. */
 function loadCharts() {

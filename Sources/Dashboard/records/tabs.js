@@ -3,7 +3,7 @@
 import { element } from "../parts/dom.js";
 import { t } from "../words/language.js";
 
-const TABS = { compare: t("Compare"), use: t("Use"), log: t("Monthly log"), "hand-over": t("Hand-over"), changes: t("Changes"), wall: t("Wall") };
+const TABS = { compare: t("Compare"), use: t("Use"), log: t("Monthly log"), "hand-over": t("Hand-over"), changes: t("Changes"), protection: t("Protection"), wall: t("Wall") };
 
 /** @param {keyof typeof TABS} page */
 export function tabs(page) {

@@ -31,13 +31,19 @@ function freeName(kind) {
   return name;
 }
 
+/** @param {Receiver[]} receivers */
+function fallbackAdvice(receivers) {
+  const isNeeded = receivers.every(({ rules, fallback }) => rules?.length && !fallback);
+  return isNeeded ? t("Make one receiver the fallback. It then gets the high alarms that the rules give to nobody, such as those of a new place.") : "";
+}
+
 export class ReceiversSetup {
   #panel = new Panel({ name: "receivers", title: t("Receivers"), purpose: t("The phones, mailboxes and chats that are told of alarms."), manual: "use/receivers.md#on-the-page" }, button("add", t("Add a receiver"), () => this.add()));
   element = this.#panel.element;
 
   show() {
     const { receivers, trouble } = reach;
-    const note = !receivers ? (trouble ? t`Not known: ${trouble}.` : t("asking…")) : receivers.length === 0 ? t("There is none, so no phone rings.") : "";
+    const note = !receivers ? (trouble ? t`Not known: ${trouble}.` : t("asking…")) : receivers.length === 0 ? t("There is none, so no phone rings.") : fallbackAdvice(receivers);
     this.#panel.show((receivers ?? []).map((one) => this.#item(one)), note);
   }
 
@@ -48,7 +54,7 @@ export class ReceiversSetup {
       state === "failing" ? element("span.setting-more.setting-state", { dir: "auto", text: t`failing: ${last_error}` }) : null,
       ...warnings.map((text) => element("span.setting-more.setting-doubt", { dir: "auto", text: t`The rule ${text}.` })),
       rules.length > 0 ? element("span.setting-more.quiet", { text: t`Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
-      fallback ? element("span.setting-more.quiet", { text: t("Fallback: it gets the high alarms that no receiver takes.") }) : null,
+      fallback ? element("span.setting-more", { text: t("Fallback: it gets the high alarms that no receiver takes.") }) : null,
     ];
     const buttons = [button("test", t("Send a test"), () => this.#test(name)), source === "store" ? button("change", t("Change"), () => this.#change(name)) : null];
     // A receiver without rules takes every alarm, and leaves none to a fallback.
@@ -63,6 +69,7 @@ export class ReceiversSetup {
     return attempt(async () => {
       await setFallback(name);
       await reach.now();
+      tell(name ? t`${isolated(name)} is now the fallback.` : t("There is no fallback any more."));
     });
   }
 

@@ -1,7 +1,8 @@
 // The Protection panel: limits that watch nothing, alarms that would reach nobody, and series without a limit.
 
-import { json } from "../live/api.js";
+import { json, query } from "../live/api.js";
 import { names } from "../live/names.js";
+import { deviceAddress } from "../parts/address.js";
 import { renew } from "../parts/arrange.js";
 import { element, say } from "../parts/dom.js";
 import { count, isolated } from "../parts/format.js";
@@ -12,7 +13,7 @@ const ALL_HOURS = "00:00-24:00";
 
 /** @param {ProtectionGap} gap */
 function gapText({ what, limit = "", hours = [] }) {
-  if (what === "no_limit") return t("It has no limit.");
+  if (what === "no_limit") return t("No limit");
   if (what === "idle_limit") return t`The limit ${limit} watches nothing. Check its metric, devices and place.`;
   if (hours[0] === ALL_HOURS) return t("Its alarm would reach nobody. Check the receivers, their rules and the mutes.");
   return t`Its alarm would reach nobody in these hours: ${hours.join(", ")}.`;
@@ -21,12 +22,13 @@ function gapText({ what, limit = "", hours = [] }) {
 /** @param {ProtectionGap} gap */
 function gapItem(gap) {
   const { device_id: id, type, place = "" } = gap;
-  const subject = [place, ...(id === null ? [type] : [names.device(id), names.metric(id, type)])];
+  const text = (id === null ? [type] : [names.device(id), names.metric(id, type)]).map(isolated).join(" · ");
   return element(
     "li.setting",
     { data: { gap: gap.what, tone: gap.fault ? "medium" : "none" } },
-    element("b", { text: subject.filter(Boolean).map(isolated).join(" · ") }),
-    element(gap.fault ? "span.setting-state" : "span.quiet", { text: gapText(gap) }),
+    id === null ? element("b", { text }) : element("a", { href: deviceAddress(id), text }),
+    place ? element("bdi.quiet", { text: place }) : null,
+    element(gap.fault ? "span.setting-more.setting-state" : "span", { text: gapText(gap) }),
   );
 }
 
@@ -36,17 +38,22 @@ export class ProtectionPanel {
   #summary = element("summary");
   #folded = element("details", {}, this.#summary, this.#others);
   #said = element("p.quiet", { text: t("asking…") });
-  element = element("section.panel.wide.protection", { "aria-label": t("Protection") }, element("h2", { text: t("Protection") }), this.#faults, this.#said, this.#folded);
+  #round = 0;
+  element;
 
-  constructor() {
-    this.#folded.hidden = true;
+  /** @param {HTMLElement} head @param {boolean} isUnfolded whether the gaps that are no faults show at once */
+  constructor(head = element("h2", { text: t("Protection") }), isUnfolded = false) {
+    this.element = element("section.panel.wide.protection", { "aria-label": t("Protection") }, head, this.#faults, this.#said, this.#folded);
+    [this.#folded.hidden, this.#folded.open] = [true, isUnfolded];
   }
 
-  async ask() {
+  async ask(place = "") {
+    const round = ++this.#round;
     try {
-      this.#show(await json(`/protection?limit=${GAPS_MAX}`));
+      const answer = await json(`/protection${query({ limit: GAPS_MAX, place })}`);
+      if (round === this.#round) this.#show(answer);
     } catch (error) {
-      say(this.#said, t`Not known: ${error.message}.`);
+      if (round === this.#round) say(this.#said, t`Not known: ${error.message}.`);
     }
   }
 

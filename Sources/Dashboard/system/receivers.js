@@ -8,7 +8,7 @@ import { counted, isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
 
 /** @param {Receiver} receiver */
-function receiverItem({ name, form, state, waiting, last_error, rules = [] }) {
+function receiverItem({ name, form, state, waiting, last_error, rules = [], fallback }) {
   const isFailing = state === "failing";
   return element(
     "li.setting",
@@ -18,6 +18,7 @@ function receiverItem({ name, form, state, waiting, last_error, rules = [] }) {
     element("span.setting-state", { text: `${isFailing ? t("failing") : t("no failure known")}${waiting > 0 ? t`, ${counted(waiting, "message")} waiting` : ""}` }),
     last_error ? element("span.setting-more.setting-state", { dir: "auto", text: last_error }) : null,
     rules.length > 0 ? element("span.setting-more.quiet", { text: t`Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
+    fallback ? element("span.setting-more", { text: t("Fallback: it gets the high alarms that no receiver takes.") }) : null,
   );
 }
 

@@ -191,6 +191,13 @@ extension JSONWriter {
         value(row.state.rawValue)
         key("readings")
         value(row.readings)
+        if let plan = catalogue.fittings[row.device].last, plan.old == row.device, !plan.hasBegun {
+            key("planned_replacement")
+            object {
+                $0.member("by", plan.new.text)
+                $0.member("at", plan.at.description)
+            }
+        }
         writeMembers(of: names)
         if !names.metrics.isEmpty { writeMetrics(of: row.device, in: catalogue) }
     }

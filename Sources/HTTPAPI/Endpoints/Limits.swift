@@ -117,7 +117,10 @@ extension AlarmLimit {
 }
 
 extension JSONWriter {
-    mutating func write(_ limit: AlarmLimit, covers: Int?, metrics: [Metric]? = nil, warning: String? = nil) {
+    mutating func write(
+        _ limit: AlarmLimit, covers: Int?, metrics: [Metric]? = nil, converted: [ConvertedLimit]? = nil,
+        warning: String? = nil
+    ) {
         object { json in
             json.key("id")
             json.value(limit.id)
@@ -139,6 +142,10 @@ extension JSONWriter {
             json.key("priority")
             json.value(limit.priority.name)
             if let metrics { json.member("metrics", metrics.map(\.text)) }
+            if let converted {
+                json.key("converted")
+                json.array(converted) { $1.write(to: &$0) }
+            }
             guard let covers else { return }
             json.key("covers")
             json.value(covers)

@@ -25,9 +25,12 @@ struct LimitReach {
                 covered[limit.id, default: []].append(metric)
             }
         }
+        let converted = ConvertedLimit.all(of: device, covered: covered, in: plant)
         var json = JSONWriter()
         json.array(covered.keys.sorted().compactMap(plant.limit)) {
-            $0.write(plant.today($1), covers: covered[$1.id]?.count ?? 0, metrics: covered[$1.id])
+            $0.write(
+                plant.today($1), covers: covered[$1.id]?.count ?? 0, metrics: covered[$1.id],
+                converted: converted[$1.id])
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }

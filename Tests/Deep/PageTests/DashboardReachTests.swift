@@ -24,7 +24,9 @@ import Testing
             try await browser.command("Page.addScriptToEvaluateOnNewDocument", ["source": Self.spy])
             try await browser.open(address)
             try await browser.wait(until: "page.firstChild")
-            for script in [Self.banner, Self.deliveries, Self.urgent, Self.seriesSilence, Self.limits, Self.system] {
+            for script in [
+                Self.banner, Self.deliveries, Self.urgent, Self.seriesSilence, Self.limits, Self.system, Self.changes,
+            ] {
                 #expect(try await browser.failedChecks(of: Self.helpers + script) == [])
                 #expect(try await browser.audit() == [])
             }
@@ -134,6 +136,22 @@ import Testing
         find('.editor form').requestSubmit();
         await until(() => text('.note').includes('check the place'));
         same([saved.type, saved.place, saved.priority], 'd*k,barn,medium');
+        """#
+
+    private static let changes = #"""
+        const { changeText, lossText } = await import(folder + 'changes/words.js');
+        const plain = words => words.replace(/[\u2066-\u2069]/g, '');
+        const told = (...edits) => plain(changeText({ edits, edits_total: edits.length }, 10));
+        const fitting = { by: ['b'], at: [at('07:00')], match: ['old=t\nnew=TempF\nold_unit=°C\nnew_unit=°F'] };
+        same(told({ kind: 'fitting', subject: 'a', old: null, new: fitting }, { kind: 'name', subject: 'b', field: 'name', old: null, new: 'Tank' }),
+            'b will replace a from 5 Mar 2020, 07:00. t (°C) goes on as TempF (°F).');
+        same(told({ kind: 'fallback', subject: '', old: null, new: { receiver: ['phone'] } }), 'Fallback: set to “phone”.');
+        routes['/limits?device_id=b'] = [{ id: 'x', type: 't', devices: '*', low: null, high: -15, for: '0s', priority: 'high',
+            metrics: ['TempF'], converted: [{ type: 'TempF', low: null, high: 5 }] }];
+        same(plain(await lossText({ device_id: 'b', type: 'TempF', what: 'no_limit', limit: 'x' })),
+            'TempF of b loses the limit “Warn above 5 at once · high priority”.');
+        location.hash = '#/protection';
+        await until(() => text('.explore [data-gap=nobody] a').includes('nas'));
         """#
 
     private static let system = """

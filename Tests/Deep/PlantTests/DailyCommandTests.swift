@@ -160,6 +160,24 @@ extension Serial {
             #expect(try dairy.run("config", "export") == empty)
         }
 
+        @Test func aReplacementShowsInLimitsAndOutlastsAnOlderFile() throws {
+            let dairy = try Dairy()
+            let client = SetupClient(port: dairy.node.port)
+            for device in ["old", "spare"] { try dairy.report(device, -20) }
+            let text = #"""
+                {"limits":[{"id":"warm","type":"t","place":"Cellar","high":-15}],
+                 "devices":[{"device_id":"old","place":"Cellar","metrics":[{"type":"t","unit":"°C"}]},
+                            {"device_id":"spare","place":"Shelf","metrics":[{"type":"t","unit":"°F"}]}]}
+                """#
+            let file = try dairy.folder.write(text, to: "plant.json")
+            try dairy.run("config", "apply", file)
+            try client.must("POST", "/devices/old/replace", #"{"by":"spare"}"#)
+            try dairy.report("spare", -4)
+            let converted = #"{"type":"t","low":null,"high":5,"written_unit":"°C","scale":1.8,"offset":32}"#
+            try dairy.wait("the limit in °F") { try dairy.node.get("/limits?device_id=spare").text.contains(converted) }
+            #expect(try dairy.run("config", "apply", file) == "Nothing to change.\n")
+        }
+
         @Test func aRunningNodeRefusesARevokedKey() throws {
             let folder = try TemporaryFolder()
             let keys = [

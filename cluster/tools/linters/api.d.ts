@@ -242,6 +242,7 @@ interface StoredDevice {
   last_heard: string;
   state: string;
   readings: number;
+  planned_replacement?: { by: string; at: string };
   rejected?: Rejected;
   unstored?: Unstored[];
 }

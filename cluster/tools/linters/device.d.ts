@@ -10,6 +10,7 @@ interface ValueLimit {
   is?: string[];
   /** Those that it covers, of the device that was asked for. */
   metrics?: string[];
+  converted?: { type: string; low: number | null; high: number | null; written_unit?: string; scale: number; offset: number }[];
   hysteresis: number | null;
   for: string;
   priority: string;

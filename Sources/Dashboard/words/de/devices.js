@@ -144,7 +144,6 @@ export const devices = {
   "The new sensor takes over the name, place, limits and history of this one, and learns anew what is usual. This one stays watched until the new one reports.": "Der neue Sensor übernimmt Name, Ort, Grenzwerte und Verlauf von diesem und lernt das Übliche neu. Dieser bleibt überwacht, bis der neue sich meldet.",
   "The new sensor has other names for its metrics": "Der neue Sensor nennt seine Messgrößen anders",
   "Fitted at, if not now": "Eingebaut am, falls nicht jetzt",
-  "The replacement is planned.": "Der Austausch ist geplant.",
   "Replace the sensor": "Sensor ersetzen",
   "Id of the new sensor": "Kennung des neuen Sensors",
   "nothing": "nichts",

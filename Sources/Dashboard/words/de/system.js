@@ -85,7 +85,6 @@ export const system = {
   "There is none. “Add limit” on a device's page sets one.": "Es gibt keinen. „Grenzwert anlegen“ auf der Seite eines Geräts setzt einen.",
   "Remove the limit on {}": "Den Grenzwert für {} entfernen",
   "Protection": "Schutz",
-  "It has no limit.": "Sie hat keinen Grenzwert.",
   "The limit {} watches nothing. Check its metric, devices and place.": "Der Grenzwert {} überwacht nichts. Prüfen Sie Messgröße, Geräte und Ort.",
   "Its alarm would reach nobody. Check the receivers, their rules and the mutes.": "Ein Alarm würde niemanden erreichen. Prüfen Sie die Empfänger, ihre Regeln und die Stummschaltungen.",
   "Its alarm would reach nobody in these hours: {}.": "Ein Alarm würde zu diesen Zeiten niemanden erreichen: {}.",
