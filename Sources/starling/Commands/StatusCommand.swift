@@ -54,7 +54,7 @@ struct StatusCommand: AsyncParsableCommand {
     private func protection(_ receivers: Result<[ReceiverText], any Error>) async -> StatusCheck? {
         do {
             let (status, body) = try await NodeClient.get("/protection", from: url)
-            guard status != 404 else { return nil }
+            if try await NodeClient.lacks("/protection", answering: status, body, at: url) { return nil }
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
             let devices: [StatusCheck.Device] = try await NodeClient.list("/latest?all=true&limit=1", from: url)
             guard !devices.isEmpty else {
