@@ -134,11 +134,12 @@ extension Report {
             + (remark.note.isEmpty ? "" : ": " + remark.note)
     }
 
-    /// The notes that the Sparkplug reader writes.
+    /// The notes and reasons that the Sparkplug reader writes.
     private func spanNotes(_ say: Language) -> [String] {
         [
             say("The clock of the edge node seems to have changed, so readings in this span may have wrong times"),
             say("Presumed values: the edge node never confirmed what Starling repeated in this span"),
+            say("A Sparkplug birth may have been missed, so these values may be outdated or of another metric"),
         ]
     }
 
@@ -148,7 +149,7 @@ extension Report {
             switch entry.kind {
             case .strike where entry.metric == nil:
                 say("Sparkplug messages may have been lost or late, so these values may have been outdated")
-            case .note where !entry.span.isEmpty:
+            case .note where !entry.span.isEmpty, .strike:
                 zip(spanNotes(.english), spanNotes(say)).first { $0.0 == entry.remark.note }?.1 ?? entry.remark.note
             default: entry.remark.note
             }
@@ -191,6 +192,7 @@ extension Report {
             case (.strike, let struck?):
                 what = say(
                     "\(struck.count) readings were struck out: \(say.number(struck.low)) to \(say.number(struck.high))")
+            case (.strike, nil) where entry.metric != nil: what = say("The readings in this span were struck out")
             case (.strike, nil): what = say("The repeated values of the device were struck out")
             case (.deletion, _): what = say("Readings were deleted")
             case (.replacement, _):

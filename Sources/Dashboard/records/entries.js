@@ -43,6 +43,9 @@ function spanOf(...ends) {
  */
 export function textOf({ kind, type, to, text, note, reason }) {
   if (kind === "strike" && !type) return t("Sparkplug messages may have been lost or late, so these values may have been outdated");
+  if (reason === "A Sparkplug birth may have been missed, so these values may be outdated or of another metric") {
+    return t("A Sparkplug birth may have been missed, so these values may be outdated or of another metric");
+  }
   if (to && text === "The clock of the edge node seems to have changed, so readings in this span may have wrong times") {
     return t("The clock of the edge node seems to have changed, so readings in this span may have wrong times");
   }
@@ -57,6 +60,7 @@ function headOf({ kind, device_id = "", type = "", at = "", from = "", to = "", 
   if (kind === "note") return to ? spanOf(at, to) : when(Date.parse(at));
   if (kind === "work") return t`Planned work from ${when(Date.parse(from))} until ${when(Date.parse(until))}`;
   if (!type) return t`${spanOf(from, to)}: repeated values struck out`;
+  if (!struck) return t`${spanOf(from, to)}: readings struck out`;
   const values = [...new Set([min, max])].map((value) => names.value(device_id, type, value)).join(t(" to "));
   return t`${moment(Date.parse(from))}: ${counted(struck, "reading")} struck out, ${values}`;
 }

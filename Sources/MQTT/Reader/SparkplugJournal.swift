@@ -19,6 +19,7 @@ enum SparkplugJournal {
     private static func text(of kind: SparkplugCorrection.Kind) -> String {
         switch kind {
         case .strike: "Sparkplug messages may have been lost or late, so these values may have been outdated"
+        case .disputed: "A Sparkplug birth may have been missed, so these values may be outdated or of another metric"
         case .unconfirmed: "Presumed values: the edge node never confirmed what Starling repeated in this span"
         case .shifted: "The clock of the edge node seems to have changed, so readings in this span may have wrong times"
         }
@@ -35,12 +36,15 @@ enum SparkplugJournal {
         guard try await journal.journal(last).isEmpty else { return 0 }
         for (index, one) in corrections.enumerated() {
             var entry = JournalEntry(
-                one.kind == .strike ? .strike : .note, Alarm.Remark(by: author, at: time, note: text(of: one.kind)))
-            entry.device = one.device
+                [.strike, .disputed].contains(one.kind) ? .strike : .note,
+                Alarm.Remark(by: author, at: time, note: text(of: one.kind)))
+            (entry.device, entry.metric) = (one.device, one.metric)
             entry.span = one.span.lowerBound..<one.span.upperBound.advanced(byMicroseconds: 1)
             var same = JournalQuery(entry.kind, in: one.span.upperBound..<entry.span.upperBound)
-            (same.device, same.author, same.withWithdrawn) = (one.device, author, true)
-            if try await journal.journal(same).contains(where: { $0.span == entry.span }) { continue }
+            (same.device, same.metric, same.author, same.withWithdrawn) = (one.device, one.metric, author, true)
+            if try await journal.journal(same).contains(where: { $0.span == entry.span && $0.metric == entry.metric }) {
+                continue
+            }
             guard try await journal.add(entry) != nil else { return index }
         }
         return corrections.count

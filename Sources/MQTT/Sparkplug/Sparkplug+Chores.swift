@@ -194,6 +194,7 @@ extension Sparkplug {
         former.adopt(state: state)
         _ = former.timeline.resume(listening, with: former.devices)
         edges[name, default: SparkplugEdge(name)].timeline.unproven.inherit(former.timeline.unproven)
+        edges[name]?.timeline.credit.inherit(former.timeline.credit)
     }
 
     func hasRoom(for name: String) -> Bool { edges.count < Self.edgesMax || edges.keys.contains(name) }

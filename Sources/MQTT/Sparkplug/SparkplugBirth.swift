@@ -42,9 +42,23 @@ struct SparkplugBirth: Hashable, Sendable {
         names[alias] = names[alias].map { $0 == name ? name : "" } ?? name
     }
 
+    var hasAliases: Bool { !names.isEmpty }
+
+    /// The names that can have readings.
+    var seriesNames: [String] {
+        definitions.filter { !Self.isControl($0.key) && $0.value.type != Self.templateType }.map(\.key)
+    }
+
+    /// Whether an alias has another name or a name another alias. A metric that is only added or removed moves none.
+    func movesAliases(of former: Self) -> Bool {
+        former.names.contains { alias, name in
+            names[alias] ?? name != name || definitions[name]?.alias ?? alias != alias
+        }
+    }
+
     /// - Returns: Whether there were any.
     mutating func forgetAliases() -> Bool {
-        guard !names.isEmpty else { return false }
+        guard hasAliases else { return false }
         names = [:]
         for (name, one) in definitions { add(name, Definition(type: one.type, unit: one.unit)) }
         return true

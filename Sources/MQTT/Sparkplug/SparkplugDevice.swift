@@ -53,10 +53,17 @@ struct SparkplugDevice: Sendable {
     /// Without a birth, no session is known whose death would end the repetitions.
     var isRepeated: Bool { isSure && !birth.definitions.isEmpty && hasMetrics }
 
+    /// The values that are held, with the times of their newest readings.
+    var marks: SparkplugMarks {
+        held.reduce(into: [:]) {
+            $0[$1.key.text] = SparkplugMark(hash: SparkplugMark.hash(of: $1.value.sample), time: $1.value.newest)
+        }
+    }
+
     /// A hash of the values that are held, in any order.
     var valuesDigest: UInt64 {
         held.reduce(0) { sum, one in
-            let value = one.value.sample.word.map { FNV1a.hash($0) } ?? one.value.sample.value.bitPattern
+            let value = SparkplugMark.hash(of: one.value.sample)
             return sum &+ SeededGenerator.mixed(FNV1a.hash(one.key.text) &+ SeededGenerator.mixed(value))
         }
     }
@@ -238,8 +245,9 @@ struct SparkplugDevice: Sendable {
 
     // MARK: In the store
 
-    func record(session: UInt64?) -> JSONTree {
-        ["bdSeq": .whole(session), "sure": .boolean(isSure), "metrics": birth.tree]
+    func record(session: UInt64?) -> JSONTree? {
+        guard !birth.definitions.isEmpty else { return nil }
+        return ["bdSeq": .whole(session), "sure": .boolean(isSure), "metrics": birth.tree]
     }
 
     init(_ id: DeviceID, record: JSONTree) {

@@ -125,6 +125,7 @@ struct SparkplugEdge: Sendable {
         // A whole session may have passed unseen while the device counted as dead.
         if before == 0, past.exists, device.hasMetrics { news.warn(.sessionEnd, of: [id], after: past.end) }
         news.size += device.size - before
+        if device.lacksBirth, timeline.credit.isGiven(to: id), device.birth.forgetAliases() { news.changed.insert(id) }
         if device.lacksBirth || mayBeOutdated { rebirths.isWanted = true }
         if mayBeOutdated {
             device.presume(now)
@@ -139,11 +140,13 @@ struct SparkplugEdge: Sendable {
         let time = message.sent.map(clock.corrected) ?? message.receivedAt
         let doubt = timeline.interruption.takeDoubt(ofMessageAt: time)
         guard confirmed == nil, !devices.isEmpty || !awaited.isEmpty && !message.beginsSession else { return }
-        guard doubt != .unsaved, order.isCounting, message.payload.seq != nil,
-            !order.mayHaveSent(SparkplugOrder.cycle, by: time)
-        else { return lose(.unconfirmed, aliases: false, &news, now) }
-        if doubt == .unheard { warn(.unconfirmed, &news) }
-        timeline.checkForMissedBirth(before: message, sentAt: time, order, among: devices)
+        let mayHideBirth = timeline.checkForMissedBirth(before: message, sentAt: time, order, among: devices)
+        if doubt == .unsaved || !order.showsLosses(before: message, sentAt: time) {
+            lose(.unconfirmed, aliases: mayHideBirth && doubt == .unsaved, &news, now)
+        } else if doubt == .unheard {
+            warn(.unconfirmed, &news)
+        }
+        if mayHideBirth, !timeline.credit.give(to: devices) { lose(.lostSession, aliases: true, &news, now) }
     }
 
     /// A message in its turn shows that all values which are still held are true, and that their devices live.
@@ -267,10 +270,7 @@ struct SparkplugEdge: Sendable {
 
     // MARK: In the store
 
-    func record(of id: DeviceID) -> String {
-        guard let device = devices[id], !device.birth.definitions.isEmpty else { return "" }
-        return device.record(session: session.number).json
-    }
+    func record(of id: DeviceID) -> String { devices[id]?.record(session: session.number)?.json ?? "" }
 
     mutating func adopt(record tree: JSONTree, of id: DeviceID) {
         devices[id] = SparkplugDevice(id, record: tree)

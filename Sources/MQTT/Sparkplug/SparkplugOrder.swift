@@ -74,6 +74,11 @@ struct SparkplugOrder: Sendable {
         return Double(time.microseconds(since: last)) > pause * Double(count)
     }
 
+    /// Whether `seq` counts, and cannot have gone around before the message.
+    func showsLosses(before message: SparkplugMessage, sentAt time: Instant) -> Bool {
+        isCounting && message.payload.seq != nil && !mayHaveSent(Self.cycle, by: time)
+    }
+
     /// - Parameter isOfEndedSession: Whether the message has a `bdSeq` that says so.
     mutating func take(_ message: SparkplugMessage, isOfEndedSession: Bool, _ now: Moment) -> [Step] {
         let (isBirth, sent) = (message.beginsSession, message.sent)

@@ -6,6 +6,7 @@ import Telemetry
 struct SparkplugTimeline: Sendable {
     var clock = SparkplugClock()
     var unproven = SparkplugUnproven()
+    var credit = SparkplugCredit()
     var unsaved = SparkplugUnsaved()
     var interruption = SparkplugInterruption()
     private var unchecked = SparkplugUncheckedTimes()
@@ -18,16 +19,19 @@ struct SparkplugTimeline: Sendable {
 
     /// Call this before a message whose `seq` fits after an interruption. If a missed birth can have started `seq` again,
     /// the message proves no reading before it.
+    /// - Returns: Whether a birth can have been missed.
     mutating func checkForMissedBirth(
         before message: SparkplugMessage, sentAt time: Instant, _ order: SparkplugOrder, among devices: SparkplugDevices
-    ) {
-        let pause = clock.isMeasured ? lastTime.map { time.microseconds(since: $0) } : nil
-        if let pause, (0...SparkplugUnsaved.spanMin).contains(pause) { return }
+    ) -> Bool {
         let isQueued = clock.isMeasured && message.hasBeenQueued(since: time)
-        guard let seq = message.payload.seq, let room = interruption.room(isQueued: isQueued) else { return }
+        guard let room = interruption.room(isQueued: isQueued) else { return false }
+        guard order.isCounting, let seq = message.payload.seq else { return true }
         // The births of a new session come at once, so only its other messages take time.
         let needed = (seq == 0 ? SparkplugOrder.cycle : Int(seq)) - max(devices.count, unsaved.seen.count + 1)
-        if needed <= room || order.mayHaveSent(needed, by: time) { unproven.doubtAll(unlessReborn: true) }
+        guard needed <= room || order.mayHaveSent(needed, by: time) else { return false }
+        let pause = clock.isMeasured ? lastTime.map { time.microseconds(since: $0) } : nil
+        if !(0...SparkplugUnsaved.spanMin).contains(pause ?? .max) { unproven.doubtAll(unlessReborn: true) }
+        return true
     }
 
     /// Call this for the messages in the order of `seq`.
@@ -73,7 +77,12 @@ struct SparkplugTimeline: Sendable {
     ) {
         let start = values.samples.count
         device.read(message, at: time, by: clock, into: &values, now)
-        if message.topic.kind == .birth, let time { unproven.noteBirth(of: device, at: time) }
+        unproven.note(message, at: time, of: device, values.samples[start...])
+        if message.topic.kind == .birth {
+            credit.noteBirth(of: device)
+        } else {
+            credit.note(data: message, readBy: device.birth, as: values.samples[start...])
+        }
         if device.hasMetrics || device.lacksBirth { unsaved.meet(device.id) }
         guard mayBeStraggler else { return }
         for time in Set(values.samples[start...].compactMap(\.time)).sorted() {
@@ -106,8 +115,11 @@ struct SparkplugTimeline: Sendable {
             devices[id] = device
             values.samples += samples
             var times = Set(samples.lazy.filter { $0.series.metric != SparkplugDevice.lifeMetric }.compactMap(\.time))
+            for time in times { credit.note(SparkplugRun(at: time), of: id) }
             if let proven, !mayBeStraggler { times.remove(proven) }
-            for time in times.sorted() { unproven.add(SparkplugRun(at: time), of: id, digest: device.valuesDigest) }
+            for time in times.sorted() {
+                unproven.add(SparkplugRun(at: time), of: id, digest: device.valuesDigest) { device.marks }
+            }
             if !times.isEmpty { isUnproven = true }
         }
         return isUnproven
@@ -121,24 +133,34 @@ struct SparkplugTimeline: Sendable {
         if !devices.isEmpty || !gone.isEmpty {
             unchecked.include(from: clock.earliest, to: listening.interruption?.end, of: devices.keys)
         }
+        if let start = unsaved.formerSavedAt {
+            credit.noteCrash(from: start, to: listening.connectedAt, among: devices)
+        }
         let known = devices.withMetrics
         if let run = unsaved.resume(at: listening.connectedAt, sureAt: clock.earliest, known: known) {
-            for id in known { unproven.add(run, of: id, digest: devices[id]?.valuesDigest) }
+            for id in known {
+                unproven.add(run, of: id, digest: devices[id]?.valuesDigest) { devices[id]?.marks ?? [:] }
+            }
         }
         return gone
     }
 
     // MARK: In the journal
 
-    var hasCorrections: Bool { unproven.hasDoubts || unchecked.hasNotes }
+    var hasCorrections: Bool { unproven.hasDoubts || unchecked.hasNotes || credit.hasStrikes }
 
     mutating func collect(into corrections: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
         unproven.collect(into: &corrections, limit: limit, now)
         unchecked.collect(into: &corrections, limit: limit)
+        credit.collect(into: &corrections, limit: limit)
     }
 
     mutating func settle(_ correction: SparkplugCorrection) {
-        if correction.kind == .shifted { unchecked.settle(correction) } else { unproven.settle(correction) }
+        switch correction.kind {
+        case .strike, .unconfirmed: unproven.settle(correction)
+        case .disputed: credit.settle(correction)
+        case .shifted: unchecked.settle(correction)
+        }
     }
 
     // MARK: In the store
@@ -146,7 +168,7 @@ struct SparkplugTimeline: Sendable {
     var tree: JSONTree {
         [
             "clock": clock.tree, "unchecked": unchecked.tree, "unproven": unproven.tree, "unsaved": unsaved.tree,
-            "interruption": interruption.tree,
+            "interruption": interruption.tree, "credit": credit.tree,
         ]
     }
 
@@ -154,5 +176,6 @@ struct SparkplugTimeline: Sendable {
         (clock, unchecked) = (SparkplugClock(tree?["clock"]), SparkplugUncheckedTimes(tree?["unchecked"]))
         (unproven, unsaved) = (SparkplugUnproven(tree?["unproven"]), SparkplugUnsaved(tree?["unsaved"]))
         interruption = SparkplugInterruption(tree?["interruption"])
+        credit = SparkplugCredit(tree?["credit"])
     }
 }

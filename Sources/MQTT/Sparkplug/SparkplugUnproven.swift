@@ -6,6 +6,8 @@ struct SparkplugCorrection: Hashable, Sendable {
     enum Kind {
         /// The readings of a `SparkplugRun` count nowhere.
         case strike
+        /// No reading of one series in the span counts, because a birth may have been missed.
+        case disputed
         /// A note says that values stay although nothing has proved them.
         case unconfirmed
         /// A note says that times may be wrong.
@@ -15,6 +17,7 @@ struct SparkplugCorrection: Hashable, Sendable {
     let kind: Kind
     let device: DeviceID
     let span: ClosedRange<Instant>
+    var metric: Metric?
 }
 
 /// The readings of one edge node that no `seq` has proved yet. Each ends up proved, struck out or under a note
@@ -29,6 +32,8 @@ struct SparkplugUnproven: Sendable {
         var doubtedAt: Moment?
         /// The last time at which a reader is known to have heard the broker.
         var heard = Instant.distantPast
+        /// The values, once they have been presumed for so long that a strike would spare some.
+        var values: SparkplugMarks = [:]
 
         var isEmpty: Bool { runs.isEmpty && noted == nil }
 
@@ -79,6 +84,7 @@ struct SparkplugUnproven: Sendable {
 
     private var open: [DeviceID: Readings] = [:]
     private var doubted: [DeviceID: Readings] = [:]
+    private var spared = SparkplugSpared()
     /// No open reading is older.
     private var oldest = Instant.distantPast
 
@@ -86,9 +92,11 @@ struct SparkplugUnproven: Sendable {
 
     var hasDoubts: Bool { !doubted.isEmpty }
 
-    mutating func add(_ run: SparkplugRun, of id: DeviceID, digest: UInt64?) {
+    mutating func add(_ run: SparkplugRun, of id: DeviceID, digest: UInt64?, values: () -> SparkplugMarks = { [:] }) {
         var readings = open.removeValue(forKey: id) ?? Readings()
         readings.extend(by: run)
+        let length = run.last.microseconds(since: readings.runs.first?.first ?? run.first)
+        readings.values = length >= Self.unnoticedMax ? values() : [:]
         (readings.digest, readings.heard) = (digest, run.first)
         (open[id], oldest) = (readings, min(oldest, run.first))
     }
@@ -112,6 +120,7 @@ struct SparkplugUnproven: Sendable {
         // The values of a straggler were never true, however good the connection was.
         let start = unsure.runs.allSatisfy(\.isPresumed) ? min(fault, unsure.heard) : .distantPast
         unsure.spare(until: start.advanced(byMicroseconds: -Self.unnoticedMax))
+        if let run = unsure.noted, run.isPresumed { spared.add(run, of: id, values: unsure.values) }
         queue(unsure, of: id, unlessReborn: unlessReborn)
     }
 
@@ -133,6 +142,7 @@ struct SparkplugUnproven: Sendable {
     mutating func inherit(_ former: Self) {
         var former = former
         former.doubtAll(unlessReborn: false)
+        spared.inherit(former.spared)
         for (id, readings) in former.doubted { queue(readings, of: id, unlessReborn: false) }
     }
 
@@ -148,7 +158,15 @@ struct SparkplugUnproven: Sendable {
         for id in id.map({ [$0] }) ?? Array(doubted.keys) { doubted[id]?.digest = nil }
     }
 
-    mutating func noteBirth(of device: SparkplugDevice, at time: Instant) {
+    /// Call this when the device has read the message into those samples.
+    mutating func note(
+        _ message: SparkplugMessage, at time: Instant?, of device: SparkplugDevice, _ samples: ArraySlice<Sample>
+    ) {
+        if let run = spared.takeRefuted(by: message, at: time, of: device, samples) {
+            settle(SparkplugCorrection(kind: .unconfirmed, device: device.id, span: run.span))
+            queue(Readings(runs: [run]), of: device.id, unlessReborn: false)
+        }
+        guard message.topic.kind == .birth, let time else { return }
         guard let digest = doubted[device.id]?.digest.take(), digest == device.valuesDigest else { return }
         doubted[device.id] = doubted[device.id]?.part(after: time.advanced(byMicroseconds: SparkplugClock.tolerance))
     }
@@ -186,10 +204,11 @@ struct SparkplugUnproven: Sendable {
                     [
                         "id": .text($0.text), "runs": .array($1.runs.map(\.tree)), "digest": .whole($1.digest),
                         "heard": .whole($1.heard.microseconds), "noted": $1.noted?.tree,
+                        "values": $1.values.isEmpty ? nil : $1.values.marksTree,
                     ]
                 })
         }
-        return ["open": list(open), "doubted": list(doubted)]
+        return ["open": list(open), "doubted": list(doubted), "spared": spared.tree]
     }
 
     init(_ tree: JSONTree?) {
@@ -202,9 +221,11 @@ struct SparkplugUnproven: Sendable {
                         .add(run)
                 }
                 if let noted = SparkplugRun(one["noted"]) { all[id, default: Readings()].note(noted) }
+                all[id]?.values = SparkplugMarks(marks: one["values"])
             }
             return all
         }
         (open, doubted) = (read("open"), read("doubted"))
+        spared = SparkplugSpared(tree?["spared"])
     }
 }

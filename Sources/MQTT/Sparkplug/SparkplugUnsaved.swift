@@ -9,7 +9,7 @@ struct SparkplugUnsaved: Sendable {
 
     /// The time of the state that this reader is saving; nil if it is the reader's last.
     private var savedAt: Instant?
-    private var formerSavedAt: Instant?
+    private(set) var formerSavedAt: Instant?
     /// The devices of the state that this reader is saving, and those that the stored state surely has.
     private var saving: Set<DeviceID> = []
     private var recorded: Set<DeviceID> = []

@@ -94,6 +94,9 @@ extension Language {
             "Die Uhr des Edge-Nodes wurde wohl verstellt, daher haben Messwerte in dieser Spanne womöglich falsche Zeiten",
         "Presumed values: the edge node never confirmed what Starling repeated in this span":
             "Vermutete Werte: Der Edge-Node hat nie bestätigt, was Starling in dieser Spanne wiederholt hat",
+        "A Sparkplug birth may have been missed, so these values may be outdated or of another metric":
+            "Eine Sparkplug-Birth-Nachricht wurde vielleicht verpasst, daher sind diese Werte womöglich veraltet oder gehören zu einer anderen Messgröße",
+        "The readings in this span were struck out": "Die Messwerte in dieser Spanne wurden gestrichen",
         "One reading was struck out: {}": "Ein Messwert wurde gestrichen: {}",
         "{} readings were struck out: {} to {}": "{} Messwerte wurden gestrichen: {} bis {}",
         "Readings were deleted": "Messwerte wurden gelöscht",

@@ -17,7 +17,10 @@ struct SimulatedEdge {
         let at: Int
         let values: [Int]
         let clockLead: Int
+        /// The aliases of the series in the message. An edge node that sends names has fixed numbers here.
+        let aliases: [String: Int]
 
+        var device: String { "g/e/\(message.topic.suffix(1))" }
         var isBirth: Bool { message.topic.contains("BIRTH") }
         var isOfSession: Bool { message.topic.contains("/N") }
     }
@@ -53,18 +56,23 @@ struct SimulatedEdge {
         "g/e/\(device) \(Self.metrics[index])" + (index == 3 ? "/rpm" : "")
     }
 
-    private mutating func send(_ topic: String, _ metrics: [[UInt8]], values: [Int] = []) {
+    private mutating func send(_ topic: String, _ metrics: [[UInt8]], values: [Int] = [], aliases: [String: Int] = [:])
+    {
         let own = topic == "NDEATH/e" ? nil : exchange(&seq, with: seq &+ 1)
         let payload = field(1, stamp(age: 0)) + Array(metrics.joined()) + field(3, own.map { Int($0) })
         count += 1
         outbox.append(
             Sent(
                 message: MQTTMessage("spBv1.0/g/" + topic, payload), number: count, seq: own, at: now, values: values,
-                clockLead: clockLead))
+                clockLead: clockLead, aliases: aliases))
     }
 
     private mutating func end(_ series: String) {
         if let old = present.removeValue(forKey: series) { truths[old].until = now }
+    }
+
+    private func numbers(_ device: String, _ indices: some Sequence<Int>) -> [String: Int] {
+        indices.reduce(into: [:]) { $0[series(device, $1)] = usesAliases ? aliases[device]?[$1] : $1 }
     }
 
     private func head(_ device: String, _ index: Int, isBirth: Bool) -> [UInt8] {
@@ -97,18 +105,28 @@ struct SimulatedEdge {
         aliases[device] = [1, 2, 3, 4].shuffled(using: &random)
         let first = truths.count
         let metrics = Self.metrics.indices.map { newValue(device, $0, isBirth: true) }
-        send("DBIRTH/e/" + device, metrics, values: Array(first..<truths.count))
+        send(
+            "DBIRTH/e/" + device, metrics, values: Array(first..<truths.count),
+            aliases: numbers(device, Self.metrics.indices))
     }
 
     mutating func change() {
         let (device, index) = (Self.devices[random.draw(below: 2)], max(0, random.draw(below: 12) - 8))
         guard index == 3, random.draw(below: 2) == 0 else {
             let metric = newValue(device, index, isBirth: false)
-            return send("DDATA/e/" + device, [metric], values: [truths.count - 1])
+            return send("DDATA/e/" + device, [metric], values: [truths.count - 1], aliases: numbers(device, [index]))
         }
         end(series(device, index))
         let stale = field(9, [name("Quality"), field(2, [field(3, 500)])])
-        send("DDATA/e/" + device, [field(2, [head(device, index, isBirth: false), stale])])
+        send(
+            "DDATA/e/" + device, [field(2, [head(device, index, isBirth: false), stale])],
+            aliases: numbers(device, [index]))
+    }
+
+    /// Sends births, and then changes until `seq` is the given one again.
+    mutating func startAgain(upTo next: UInt8) {
+        sendBirths()
+        while seq != next { change() }
     }
 
     mutating func die() {

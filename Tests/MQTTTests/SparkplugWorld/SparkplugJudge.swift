@@ -14,7 +14,12 @@ struct SparkplugJudge {
         /// The clock has changed since the last prompt messages, and this one was delayed too.
         case unseenClock
         /// A birth is missing, and `seq` goes on as if it were not. The interruption must have a warning.
+        /// The device has no further birth in the run.
         case unseenBirth
+        /// The same, but the next birth moves no alias that was in use, and data has replaced the value before it.
+        case tracelessBirth
+        /// The same, but the reader has crashed before it could save its doubt.
+        case forgottenBirth
         /// The clock was set back while no node read, so a fresh message looks queued. A warning must name the span.
         case seemedQueued
     }
@@ -24,6 +29,9 @@ struct SparkplugJudge {
         var counts: [String: Int] = [:]
     }
 
+    /// When a birth was sent whose loss `seq` does not show, and the place of the next message that arrived.
+    private typealias MissedBirth = (at: Int, place: Int)
+
     private struct Reading {
         let series: String
         let value: Int
@@ -31,8 +39,8 @@ struct SparkplugJudge {
         let storedAt: Int
         /// The oldest message that the reader cannot know to be missing.
         let hidden: SimulatedEdge.Sent?
-        /// When the birth was sent whose loss `seq` does not show.
-        let missedBirth: Int?
+        let missedBirth: MissedBirth?
+        let place: Int
         /// By how much the clock has changed unseen.
         let clockChange: Int
 
@@ -54,7 +62,8 @@ struct SparkplugJudge {
     private var strikes: [JournalEntry] = []
     private var signs = SparkplugSigns()
     private var seemingQueue = SparkplugSeemingQueue()
-    private var missedBirth: Int?
+    private var evidence = SparkplugEvidence()
+    private var missedBirth: MissedBirth?
     private var clockChange = 0
     /// When the broker got the messages that the reader has not taken yet.
     private var atBroker: [Int: Int] = [:]
@@ -62,7 +71,7 @@ struct SparkplugJudge {
     private var shown: (lead: Int, since: Int, until: Int)?
     /// The clocks that a reader may believe in.
     private var leads: Set<Int> = [0]
-    private var saved: (last: SimulatedEdge.Sent?, leads: Set<Int>, missedBirth: Int?) = (nil, [], nil)
+    private var saved: (last: SimulatedEdge.Sent?, leads: Set<Int>, missedBirth: MissedBirth?) = (nil, [], nil)
     private var (hasSession, hasReturned) = (true, false)
 
     mutating func note(_ message: SimulatedEdge.Sent, isHidden: Bool) {
@@ -79,6 +88,7 @@ struct SparkplugJudge {
 
     mutating func noteReturn(hasSession: Bool) {
         hasReturned = true
+        evidence.noteReturn()
         if !hasSession { missedBirth = nil }
         self.hasSession = self.hasSession && hasSession
     }
@@ -93,8 +103,9 @@ struct SparkplugJudge {
         } else if let last, let before = last.seq, let seq = message.seq, hasSession, message.number > last.number + 1,
             seq == before &+ 1, let birth = sent[last.number..<message.number - 1].first(where: \.isBirth)
         {
-            missedBirth = birth.at
+            missedBirth = (birth.at, evidence.place)
         }
+        evidence.note(message)
         let isPrompt = now - message.at <= 1
         if isPrompt { seemingQueue.note(prompt: message, leads: leads, at: now) }
         if isPrompt { shown = (message.clockLead, shown?.lead == message.clockLead ? shown?.since ?? now : now, now) }
@@ -118,31 +129,39 @@ struct SparkplugJudge {
                     series: "\(sample.series.device) \(sample.series.metric)", value: Int(sample.value),
                     time: sample.time?.microseconds ?? 0, storedAt: now,
                     hidden: isBlameless ? hidden.first : nil,
-                    missedBirth: missedBirth, clockChange: clockChange))
+                    missedBirth: missedBirth, place: evidence.place, clockChange: clockChange))
         }
     }
 
-    mutating func noteSave() { saved = (last, leads, missedBirth) }
+    mutating func noteSave() {
+        saved = (last, leads, missedBirth)
+        evidence.noteSave()
+    }
 
     /// The next reader knows only the messages up to the last save.
     mutating func noteLostState(since start: Int, at now: Int) {
         shown = nil
+        evidence.noteLostState()
         for second in start...now { seemingQueue.noteAbsence(at: second) }
         (last, leads, missedBirth) = (saved.last, leads.union(saved.leads), saved.missedBirth)
     }
 
     mutating func note(_ corrections: [SparkplugCorrection]) {
-        for one in corrections where one.kind == .strike {
+        for one in corrections where one.kind == .strike || one.kind == .disputed {
             var entry = JournalEntry(.strike, Alarm.Remark(by: "", at: .epoch, note: ""))
             (entry.device, entry.span) = (
                 one.device, one.span.lowerBound..<one.span.upperBound.advanced(byMicroseconds: 1)
             )
+            entry.metric = one.metric
             strikes.append(entry)
         }
     }
 
     private func isStruck(_ reading: Reading) -> Bool {
-        let (metric, time) = (Metric(unchecked: "any"), Instant(microseconds: reading.time))
+        let (metric, time) = (
+            Metric(unchecked: String(reading.series.drop { $0 != " " }.dropFirst())),
+            Instant(microseconds: reading.time)
+        )
         return strikes.contains {
             $0.strikes(metric, at: time) && reading.series.hasPrefix("\($0.device?.text ?? "") ")
         }
@@ -151,6 +170,7 @@ struct SparkplugJudge {
     func verdict(on edge: SimulatedEdge, isHarmless: Bool, isClockRight: Bool) -> Verdict {
         var verdict = Verdict(counts: ["readings": readings.count, "values": edge.truths.count])
         let slack = isClockRight ? Self.slack.rightClock : Self.slack.wrongClock
+        let stored = Set(readings.map(\.value))
         for reading in readings {
             let truth = edge.truths[reading.value]
             let isNamed = truth.series == reading.series
@@ -162,10 +182,7 @@ struct SparkplugJudge {
                 isNamed && reading.seconds > truth.until && reading.hidden?.at ?? .max <= truth.until
                 && isCalledOutdated(reading, since: truth.until)
             let isShifted = isNamed && !isClockRight && error <= reading.clockChange
-            let isWarned = reading.missedBirth.map {
-                signs.has(.outdated, reading.series, from: $0, to: reading.storedAt)
-            }
-            let birth = isWarned == true ? Excuse.unseenBirth : nil
+            let birth = excuseByBirth(reading, isStruck: isStruck, stored: stored)
             let queue = isNamed && isCalledShifted(reading, from: truth, by: error) ? Excuse.seemedQueued : nil
             // A strike mends only what the reader could not know, because limits have seen the reading by then.
             let isLast = isUnseen && last?.number ?? 0 < reading.hidden?.number ?? 0
@@ -188,6 +205,19 @@ struct SparkplugJudge {
             }
         }
         return verdict
+    }
+
+    private func excuseByBirth(_ reading: Reading, isStruck: Bool, stored: Set<Int>) -> Excuse? {
+        guard let birth = reading.missedBirth,
+            signs.has(.outdated, reading.series, from: birth.at, to: reading.storedAt)
+        else { return nil }
+        if evidence.isForgotten(birth.place) { return .forgottenBirth }
+        guard !isStruck,
+            let next = evidence.around(reading.place, of: reading.series, stored: stored, since: birth.place)
+        else {
+            return .unseenBirth
+        }
+        return next.movesAliases || next.changesValue ? nil : .tracelessBirth
     }
 
     /// A value that holds needs a reading each minute, also after a change of readers.
@@ -225,7 +255,12 @@ struct SparkplugJudge {
         // A strike is its own sign.
         let struck = stored.subtracting(readings.filter { !isStruck($0) }.map(\.value))
         verdict.counts["missingByStrike"] = struck.count
-        if isHarmless, !struck.isEmpty { verdict.faults.append("all readings of \(struck.count) values are struck") }
+        // A restart with other aliases at the next birth gives the same messages as a birth that the restart has hidden.
+        for reading in readings where isHarmless && struck.contains(reading.value) {
+            if evidence.around(reading.place, of: reading.series, stored: stored)?.movesAliases == true { continue }
+            verdict.faults.append("at \(reading.storedAt): all readings of a value of \(reading.series) are struck")
+        }
+        if isHarmless { verdict.counts["struckAfterHarmlessRestart"] = struck.count }
         for message in sent {
             let missing = message.values.filter { !stored.contains($0) }
             guard let series = missing.first.map({ truths[$0].series }) else { continue }

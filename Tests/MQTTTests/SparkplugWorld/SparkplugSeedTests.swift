@@ -2,10 +2,11 @@ import Depth
 import Testing
 
 @Suite(.tags(.seeded)) struct SparkplugSeedTests {
-    @Test(arguments: [false, true]) func aValueMayBeMissingWithASignButIsNeverWrong(losesStore: Bool) throws {
+    @Test(arguments: [(false, false), (true, false), (false, true)])
+    func aValueMayBeMissingWithASignButIsNeverWrong(losesStore: Bool, hidesBirths: Bool) throws {
         var counts: [String: Int] = [:]
-        for seed in Depth.seeds(quick: losesStore ? 1 : 4, deep: 400) {
-            var world = try SparkplugWorld(seed: seed, losesStore: losesStore)
+        for seed in Depth.seeds(quick: losesStore || hidesBirths ? 1 : 4, deep: 400) {
+            var world = try SparkplugWorld(seed: seed, losesStore: losesStore, hidesBirths: hidesBirths)
             let verdict = try world.run()
             if let first = verdict.faults.first {
                 Issue.record("seed \(seed), first of \(verdict.faults.count): \(first)")
@@ -13,7 +14,8 @@ import Testing
             counts.merge(verdict.counts, uniquingKeysWith: +)
         }
         print(
-            losesStore ? "Sparkplug, with a failing store:" : "Sparkplug:",
+            losesStore
+                ? "Sparkplug, with a failing store:" : hidesBirths ? "Sparkplug, with hidden births:" : "Sparkplug:",
             counts.map { "\($0) \($1)" }.sorted().joined(separator: ", "))
     }
 

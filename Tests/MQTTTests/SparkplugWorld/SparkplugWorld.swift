@@ -35,12 +35,17 @@ struct SparkplugWorld {
     /// Whether the store fails for a while before each crash.
     private let losesStore: Bool
     private var storeOutage: ClosedRange<Int>?
+    /// Whether each unqueued restart hides a birth behind a fitting `seq`, if it has a second for each message.
+    private let hidesBirths: Bool
+    private var lastRead: (seq: UInt8?, at: Int) = (nil, 0)
 
-    init(seed: UInt64, losesStore: Bool = false) throws {
-        self.losesStore = losesStore
+    init(seed: UInt64, losesStore: Bool = false, hidesBirths: Bool = false) throws {
+        (self.losesStore, self.hidesBirths) = (losesStore, hidesBirths)
         var random = SeededGenerator(seed: seed)
         let drawn = seed.isMultiple(of: 4) ? Fault.harmless : Fault.allCases.filter { _ in random.draw(below: 2) == 0 }
-        faults = drawn + (losesStore ? [.crash, .loss] : [])
+        faults =
+            (hidesBirths ? Fault.harmless + [.unqueuedRestart, .unqueuedRestart] : drawn)
+            + (losesStore ? [.crash, .loss] : [])
         (mayAsk, changeEvery) = (random.draw(below: 2) == 0, [1, 3, 10, 60][random.draw(below: 4)])
         edge = SimulatedEdge(seed: random.next(), usesAliases: random.draw(below: 4) > 0)
         (self.random, reader) = (random, try Interpreter())
@@ -69,6 +74,11 @@ struct SparkplugWorld {
             if !edge.isAlive, now >= edgeReturnsAt { edge.sendBirths() }
             if edge.isAlive, random.draw(below: changeEvery) == 0 || now == Self.length - 100, now < Self.length - 60 {
                 edge.change()
+            }
+            if hidesBirths, edge.isAlive, absence?.fault == .unqueuedRestart, absence?.until == now,
+                let seq = lastRead.seq, seq >= 2, Int(seq) < now - lastRead.at
+            {
+                edge.startAgain(upTo: seq &+ 1)
             }
             carry()
             if let absence, now >= absence.until { try comeBack(from: absence.fault) }
@@ -146,6 +156,7 @@ struct SparkplugWorld {
             // The reader writes a birth at once.
             if sent.isBirth || sent.isOfSession { save(isFinal: false) }
         }
+        lastRead = (queue.prefix(50).last.map(\.seq) ?? lastRead.seq, now)
         queue = Array(queue.dropFirst(50))
     }
 

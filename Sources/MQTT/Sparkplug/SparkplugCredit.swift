@@ -1,0 +1,125 @@
+import Formats
+import Telemetry
+
+/// The aliases and values that the reader goes on using although it may have missed a birth. Each device's next birth
+/// decides which of its readings stay (docs/develop/decisions/0059).
+struct SparkplugCredit: Sendable {
+    private struct Account {
+        let birth: SparkplugBirth
+        /// The values from before an absence that no message has replaced.
+        var carried: SparkplugMarks = [:]
+        /// The times of the readings since the absence.
+        var times: SparkplugRun?
+        var hasUsedAliases = false
+
+        mutating func include(_ run: SparkplugRun) { if times == nil { times = run } else { times?.join(run) } }
+    }
+
+    private var accounts: [DeviceID: Account] = [:]
+    private var strikes: Set<SparkplugCorrection> = []
+
+    init() {}
+
+    var hasStrikes: Bool { !strikes.isEmpty }
+
+    func isGiven(to id: DeviceID) -> Bool { accounts[id] != nil }
+
+    /// - Returns: false if too many metrics wait for a birth or for the journal.
+    mutating func give(to devices: SparkplugDevices) -> Bool {
+        let size = accounts.values.reduce(strikes.count) { $0 + max($1.birth.definitions.count, $1.carried.count) }
+        guard size < Sparkplug.sizeMax else { return false }
+        for (id, device) in devices where device.hasMetrics {
+            let marks = device.marks
+            guard device.birth.hasAliases || !marks.isEmpty else { continue }
+            accounts[id, default: Account(birth: device.birth)].carried.merge(marks) { older, _ in older }
+        }
+        return true
+    }
+
+    mutating func note(data message: SparkplugMessage, readBy birth: SparkplugBirth, as samples: ArraySlice<Sample>) {
+        guard var account = accounts.removeValue(forKey: message.device) else { return }
+        for item in message.payload.items {
+            guard let name = birth.name(of: item) else { continue }
+            if name != item.name { account.hasUsedAliases = true }
+            if !item.isHistorical { account.carried[name] = nil }
+        }
+        // A sample without a time gets that of its delivery, which may have waited for its turn.
+        let delivery = [message.receivedAt, message.receivedAt.advanced(byMicroseconds: SparkplugUnsaved.spanMin)]
+        let times = samples.compactMap(\.time)
+        for time in times + (times.count < samples.count ? delivery : []) { account.include(SparkplugRun(at: time)) }
+        accounts[message.device] = account
+    }
+
+    /// Call this for the times at which a reader has or may have repeated the device's values.
+    mutating func note(_ run: SparkplugRun, of id: DeviceID) { accounts[id]?.include(run) }
+
+    /// A reader that has crashed may have stored anything since its last save.
+    mutating func noteCrash(from start: Instant, to end: Instant, among devices: SparkplugDevices) {
+        for (id, device) in devices {
+            for time in [start, end] { note(SparkplugRun(at: time), of: id) }
+            if device.birth.hasAliases { accounts[id]?.hasUsedAliases = true }
+        }
+    }
+
+    /// Nothing shows whether a difference has come with this birth or with a missed one, so each difference strikes.
+    mutating func noteBirth(of device: SparkplugDevice) {
+        guard let account = accounts.removeValue(forKey: device.id), let times = account.times else { return }
+        var starts: [String: Instant] = [:]
+        for (name, mark) in device.marks {
+            guard let old = account.carried[name], old.hash != mark.hash else { continue }
+            starts[name] = max(times.first, old.time.advanced(byMicroseconds: 1))
+        }
+        if account.hasUsedAliases, device.birth.movesAliases(of: account.birth) {
+            for name in account.birth.seriesNames { starts[name] = times.first }
+        }
+        for (name, start) in starts where start <= times.last {
+            guard let metric = Metric(name) else { continue }
+            strikes.insert(.init(kind: .disputed, device: device.id, span: start...times.last, metric: metric))
+        }
+    }
+
+    /// Takes over from a former reader whose state this one does not continue.
+    mutating func inherit(_ former: Self) {
+        accounts.merge(former.accounts) { _, older in older }
+        strikes.formUnion(former.strikes)
+    }
+
+    func collect(into corrections: inout [SparkplugCorrection], limit: Int) {
+        corrections += strikes.prefix(max(0, limit - corrections.count))
+    }
+
+    mutating func settle(_ correction: SparkplugCorrection) { strikes.remove(correction) }
+
+    // MARK: In the store
+
+    var tree: JSONTree {
+        let accounts = accounts.map { id, one -> JSONTree in
+            [
+                "id": .text(id.text), "birth": one.birth.tree, "carried": one.carried.marksTree,
+                "times": one.times?.tree, "aliases": .boolean(one.hasUsedAliases),
+            ]
+        }
+        let strikes = strikes.map { one -> JSONTree in
+            [
+                "id": .text(one.device.text), "name": one.metric.map { .text($0.text) },
+                "first": .whole(one.span.lowerBound.microseconds), "last": .whole(one.span.upperBound.microseconds),
+            ]
+        }
+        return ["accounts": .array(accounts), "strikes": .array(strikes)]
+    }
+
+    init(_ tree: JSONTree?) {
+        for one in tree?["accounts"]?.elements ?? [] {
+            guard let id = one["id"]?.text.flatMap({ DeviceID($0) }) else { continue }
+            accounts[id] = Account(
+                birth: SparkplugBirth(one["birth"] ?? .null), carried: SparkplugMarks(marks: one["carried"]),
+                times: SparkplugRun(one["times"]), hasUsedAliases: one["aliases"] == .boolean(true))
+        }
+        for one in tree?["strikes"]?.elements ?? [] {
+            guard let id = one["id"]?.text.flatMap({ DeviceID($0) }), let run = SparkplugRun(one),
+                let metric = one["name"]?.text.flatMap({ Metric($0) })
+            else { continue }
+            strikes.insert(.init(kind: .disputed, device: id, span: run.span, metric: metric))
+        }
+    }
+}

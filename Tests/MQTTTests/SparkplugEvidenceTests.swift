@@ -1,0 +1,99 @@
+import Formats
+import Telemetry
+import Testing
+
+@testable import MQTT
+
+/// What a later birth takes back. Times are in seconds.
+struct SparkplugEvidenceTests {
+    private typealias Bench = SparkplugTests.Bench
+
+    private func stamp(_ time: Int64, field: UInt64 = 1) -> [UInt8] {
+        SparkplugTests.field(field, UInt64(Interpreter.receivedAt.microseconds / 1_000 + time * 1_000))
+    }
+
+    private func metric(_ name: String?, _ alias: UInt64, _ value: UInt64, _ more: [UInt8] = []) -> [UInt8] {
+        SparkplugTests().metric(name, alias: alias, type: 4, value, more)
+    }
+
+    private func quiet(for seconds: Int) throws -> Bench {
+        var bench = try Bench()
+        bench.send("NBIRTH", stamp(0), metric("door", 1, 0), metric("leak", 2, 0))
+        bench.wait(seconds)
+        return bench
+    }
+
+    private func struck(_ bench: inout Bench, _ kind: SparkplugCorrection.Kind) -> [String] {
+        func second(_ time: Instant) -> Int64 { (time.microseconds(since: Interpreter.receivedAt) + 500) / 1_000_000 }
+        _ = bench.reader.sparkplug.corrections(bench.now)
+        bench.wait(10)
+        let all = bench.reader.sparkplug.corrections(bench.now)
+        bench.reader.sparkplug.settle(all)
+        #expect(bench.reader.sparkplug.corrections(bench.now) == [])
+        return all.filter { $0.kind == kind }.map {
+            "\($0.metric?.text ?? "all") \(second($0.span.lowerBound))-\(second($0.span.upperBound))"
+        }.sorted()
+    }
+
+    @Test(
+        arguments: [
+            (1, 2, 0, []), (1, 2, 1, ["leak 100-140"]), (2, 1, 0, ["door 100-140", "leak 100-140"]),
+            (4, 5, 0, ["door 100-140", "leak 100-140"]),
+        ] as [(UInt64, UInt64, UInt64, [String])], [false, true])
+    func theNextBirthSettlesWhatARestartHasLeftOpen(row: (UInt64, UInt64, UInt64, [String]), dies: Bool) throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(100), metric(nil, 1, 1))
+        #expect(bench.wait(40).isSuperset(of: ["door=1.0", "leak=0.0"]))
+        bench.send("NDATA", stamp(140), metric(nil, 1, 0))
+        if dies { bench.send("NDEATH") }
+        bench.wait(1)
+        var next = bench
+        try next.changeReader(after: 1)
+        for var one in [bench, next] {
+            one.send(
+                "NBIRTH", stamp(one.seconds), metric("door", row.0, 7), metric("leak", row.1, row.2),
+                metric("new", 3, 0))
+            try one.changeReader(after: 1)
+            #expect(struck(&one, .disputed) == row.3)
+        }
+    }
+
+    @Test(arguments: [(50, nil), (100, "door")] as [(Int64, String?)])
+    func otherAliasesStrikeNothingAfterAQueueOrDataByName(sent: Int64, name: String?) throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(sent), metric(name, 1, 1))
+        bench.wait(40)
+        bench.send("NBIRTH", stamp(140), metric("door", 2, 1), metric("leak", 1, 0))
+        #expect(struck(&bench, .disputed) == [])
+    }
+
+    @Test(arguments: [false, true]) func aLongCrashOrAnUnknownAliasEndsTheAliases(isCrash: Bool) throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90, isFinal: !isCrash)
+        if !isCrash { bench.send("NDATA", stamp(100), metric(nil, 9, 1)) }
+        #expect(bench.send("NDATA", stamp(100), metric(nil, 1, 1)).samples == [])
+        #expect(bench.reader.sparkplug.troubles.count == 1)
+    }
+
+    @Test(
+        arguments: [(1, 10, true), (1, 200, true), (0, 200, false), (1, 700, false), (1, 920, false)]
+            as [(UInt64, Int64, Bool)], [0, 3_600] as [Int64])
+    func aBirthCanShowAnOldLoss(row: (UInt64, Int64, Bool), lead: Int64) throws {
+        var bench = try quiet(for: 910)
+        bench.send("NDEATH")
+        #expect(struck(&bench, .strike) == ["all 301-900"])
+        try bench.changeReader(after: 1)
+        bench.send("NBIRTH", stamp(921 + lead), metric("door", 1, row.0, stamp(row.1 + lead, field: 3)))
+        #expect(struck(&bench, .strike) == (row.2 ? ["all 30-300"] : []))
+    }
+
+    @Test(arguments: [0, 1] as [UInt64]) func historyCanShowAnOldLoss(value: UInt64) throws {
+        var bench = try quiet(for: 910)
+        bench.send("NDEATH")
+        bench.send("NBIRTH", stamp(910), metric("door", 1, 0))
+        bench.send("NDATA", stamp(910), metric(nil, 1, value, stamp(200, field: 3) + SparkplugTests.field(5, 1)))
+        #expect(struck(&bench, .strike) == (value == 1 ? ["all 30-300"] : []) + ["all 301-900"])
+    }
+}
