@@ -61,6 +61,13 @@ struct SparkplugStrikeTests {
         #expect(struck(&bench) == [30...120])
     }
 
+    @Test func theStampsOfALongDelayProveNoRepetition() throws {
+        var bench = try steady(for: 200)
+        for time: Int64 in [100, 120] { bench.send("DDATA", value(7, at: time)) }
+        bench.send("NDATA", value(3, at: 130))
+        #expect(struck(&bench) == [30...180])
+    }
+
     @Test func aSlightlyLateChangeProvesTheTimeBeforeIt() throws {
         var bench = try steady(for: 125)
         bench.send("NDATA", value(3, at: 110))
@@ -113,6 +120,15 @@ struct SparkplugStrikeTests {
         try bench.changeReader(after: 10)
         bench.wait(10)
         try bench.changeReader(after: 100)
+        bench.send("NDATA", value(3, at: 150))
+        #expect(struck(&bench) == [30...90])
+    }
+
+    @Test func theQueueOfAStallSaysNothingAboutAnEarlierAbsence() throws {
+        var bench = try steady(for: 100)
+        try bench.changeReader(after: 10)
+        bench.wait(10)
+        bench.seconds += 100
         bench.send("NDATA", value(3, at: 150))
         #expect(struck(&bench) == [30...90])
     }

@@ -46,9 +46,10 @@ struct SparkplugInterruption: Sendable {
     }
 
     /// How many messages a quiet edge node can have sent unseen, besides births; nil if not even a birth can have passed.
-    /// - Parameter isQueued: Whether the broker has queued during the last absence.
-    func room(isQueued: Bool) -> Int? {
-        (isQueued ? unseen.despiteQueue : unseen.all).map { Int(($0 + Self.pauseMin - 1) / Self.pauseMin) }
+    /// - Parameter queuedAt: When a message from the broker's queue was sent. The queue of a later stall proves nothing.
+    func room(queuedAt: Instant?) -> Int? {
+        let isQueued = queuedAt ?? .distantFuture < oldest?.other ?? .distantPast
+        return (isQueued ? unseen.despiteQueue : unseen.all).map { Int(($0 + Self.pauseMin - 1) / Self.pauseMin) }
     }
 
     /// Call this for each message in its turn. Only the first after an interruption can be in doubt.

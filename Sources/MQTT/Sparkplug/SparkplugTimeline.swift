@@ -24,7 +24,7 @@ struct SparkplugTimeline: Sendable {
         before message: SparkplugMessage, sentAt time: Instant, _ order: SparkplugOrder, among devices: SparkplugDevices
     ) -> Bool {
         let isQueued = clock.isMeasured && message.hasBeenQueued(since: time)
-        guard let room = interruption.room(isQueued: isQueued) else { return false }
+        guard let room = interruption.room(queuedAt: isQueued ? time : nil) else { return false }
         guard order.isCounting, let seq = message.payload.seq else { return true }
         // The births of a new session come at once, so only its other messages take time.
         let needed = (seq == 0 ? SparkplugOrder.cycle : Int(seq)) - max(devices.count, unsaved.seen.count + 1)
@@ -51,8 +51,11 @@ struct SparkplugTimeline: Sendable {
             // A stamp that is good enough for the change also shows until when the old values held.
             let stamp = former.corrected(sent)
             let held = time == stamp ? stamp.advanced(byMicroseconds: SparkplugClock.tolerance) : limit
-            unproven.doubt(id, after: held, fault: stamp)
-            if let since { unproven.prove(until: since) }
+            // A long delay can hide that the clock has gone forward, so its stamps prove no repetition.
+            let isDelayed =
+                clock.isCatchingUp && message.receivedAt.microseconds(since: stamp) > SparkplugClock.doubtMax
+            unproven.doubt(id, after: isDelayed ? .distantPast : held, fault: stamp)
+            if let since, !isDelayed { unproven.prove(until: since) }
             unchecked.check(
                 message, at: time, clock.finding(after: former), of: devices.keys, withValues: unsaved.seen, &news)
         } else if let time {
