@@ -4,7 +4,6 @@ import Telemetry
 
 /// Writes a change of the plant.
 extension JSONWriter {
-    private static let editsMax = 50
     /// The gifts of a fitting are edits of their own, which not every reader may see.
     private static let hidden = [FactValue.secret, "gift"]
     /// A Modbus map can be far longer.
@@ -30,7 +29,7 @@ extension JSONWriter {
             }
         }
         key("edits")
-        array(change.edits.prefix(Self.editsMax)) { json, edit in
+        array(change.edits.prefix(ChangeReader.listedMax)) { json, edit in
             let key = edit.key
             json.object { json in
                 key.writeMembers(to: &json)
@@ -41,7 +40,7 @@ extension JSONWriter {
             }
         }
         key("edits_total")
-        value(change.edits.count)
+        value(change.edits.count + change.unreadCount)
     }
 
     /// A name or a path is a text, a limit is as in `/limits`, and any other setting has a list of texts for each member.

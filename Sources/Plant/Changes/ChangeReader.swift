@@ -14,9 +14,11 @@ extension FactKey {
 
 /// Shows the list of changes to one reader, without what that reader could not see directly.
 package struct ChangeReader: Sendable {
+    /// How many edits of a change are listed.
+    package static let listedMax = 50
     /// How many changes one page looks at, and how many of them are read at once.
     private static let searchedMax = 20_000
-    private static let batchMax = 500
+    private static let batchMax = 4_000
 
     private let plant: PlantState
     private let history: PlaceHistory
@@ -81,6 +83,8 @@ package struct ChangeReader: Sendable {
         // A reader of some places must not learn where another device is from the limits that cover it.
         guard areas.allSatisfy({ own?.devices.isDisjoint(with: $0.devices) != true }) else { return ([], nil) }
         var query = ChangeQuery(limit: Self.batchMax)
+        // A reader of all places sees all names, so those that are not listed need only be counted.
+        query.namesMax = Self.listedMax
         query.subjects = (areas.first ?? own).map { area in
             // Work never changes its subject, so its present value says whom it concerns.
             let others = plant.factsBesideNames.filter {
@@ -91,7 +95,9 @@ package struct ChangeReader: Sendable {
         var (found, next, searched) = ([PlantChange](), before, 0)
         while searched < Self.searchedMax {
             guard next > 0 else { return (found, nil) }
-            (query.ids, query.limit) = (0...next - 1, min(Self.batchMax, limit + searched + 1))
+            (query.ids, query.limit) = (
+                0...next - 1, min(Self.batchMax, limit + searched + 1, Self.searchedMax - searched)
+            )
             let batch = try await service.changes(query)
             for change in batch {
                 if let one = shown(change, in: areas) {

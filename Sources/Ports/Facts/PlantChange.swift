@@ -25,6 +25,8 @@ package struct PlantChange: Sendable {
     package var reason = ""
     package var undoes: ID?
     package var edits: [Edit] = []
+    /// How many edits `ChangeQuery.namesMax` has left out.
+    package var unreadCount = 0
 
     package init(_ id: ID, at: Instant, by: String) { (self.id, self.at, since, self.by) = (id, at, at, by) }
 
@@ -44,6 +46,8 @@ package struct ChangeQuery: Sendable {
     package var ids: ClosedRange<PlantChange.ID> = 0 ... .max
     /// Selects the changes that edit one of these, and of each only those edits.
     package var subjects: [String]?
+    /// Without `subjects`, the store may leave out the edits of names after so many of a change. A sheet has very many.
+    package var namesMax = Int.max
     package var limit: Int
 
     package init(limit: Int) { self.limit = limit }

@@ -41,23 +41,49 @@ struct ChangeRows<Connection: SQLConnection> {
             room -= row.int64(6)
             return Self.change(row)
         }
-        return try withEdits(found, of: nil)
+        return try withEdits(found)
     }
 
     func read(_ query: ChangeQuery) throws -> [PlantChange] {
         var values: [SQLValue] = [.int64(query.ids.lowerBound), .int64(query.ids.upperBound), .limit(query.limit)]
-        let chosen = query.subjects.map { " AND id IN (SELECT change FROM plant_edits WHERE \(among($0, &values)))" }
-        let sql = "SELECT * FROM plant_changes WHERE id >= $1 AND id <= $2\(chosen ?? "") ORDER BY id DESC LIMIT $3"
-        return try withEdits(try connection.select(sql, values) { Self.change($0) }, of: query.subjects)
+        let chosen = query.subjects.map { "id IN (SELECT change FROM plant_edits WHERE \(among($0, &values)))" }
+        let sql = "SELECT * FROM plant_changes WHERE \(chosen ?? "id >= $1 AND id <= $2") ORDER BY id DESC LIMIT $3"
+        let found = try connection.select(sql, values) {
+            (change: Self.change($0), isLong: $0.int64(6) > query.namesMax)
+        }
+        guard let oldest = found.last?.change else { return [] }
+        if let subjects = query.subjects {
+            values = [.int64(oldest.id), .int64(query.ids.upperBound)]
+            let edits = "SELECT * FROM plant_edits WHERE \(among(subjects, &values))"
+            return try fill(found.map(\.change), from: edits, values)
+        }
+        let long = try found.filter(\.isLong).flatMap { try withEdits($0.change, namesMax: query.namesMax) }
+        return try (long + withEdits(found.filter { !$0.isLong }.map(\.change))).sorted { $0.id > $1.id }
     }
 
-    private func withEdits(_ changes: [PlantChange], of subjects: [String]?) throws -> [PlantChange] {
-        guard !changes.isEmpty else { return [] }
-        var values: [SQLValue] = [.rows(changes.map { ["\($0.id)"] })]
-        let chosen = subjects.map { " AND " + among($0, &values) } ?? ""
-        let sql =
-            "SELECT * FROM plant_edits WHERE change IN (\(listedIDs))\(chosen) ORDER BY change, \(PlantSchema.key)"
-        let rows = try connection.select(sql, values) { row in
+    private func withEdits(_ changes: [PlantChange]) throws -> [PlantChange] {
+        let sql = "SELECT * FROM plant_edits WHERE change IN (\(listedIDs))"
+        return changes.isEmpty ? [] : try fill(changes, from: sql, [.rows(changes.map { ["\($0.id)"] })])
+    }
+
+    /// The column `edits` cannot give the count, because a deleted device takes its edits along.
+    private func withEdits(_ change: PlantChange, namesMax: Int) throws -> [PlantChange] {
+        func edits(_ relation: String) -> String {
+            "FROM plant_edits WHERE change = $1 AND kind \(relation) '\(NameEntry.kind)'"
+        }
+        var change = change
+        let count = try connection.select("SELECT count(*) \(edits("="))", [.int64(change.id)]) { $0.int64(0) }.first
+        change.unreadCount = max(0, Int(count ?? 0) - namesMax)
+        // Unlike `<>`, two ranges skip the names in the index.
+        let sql = """
+            SELECT * \(edits("<")) UNION ALL SELECT * \(edits(">"))
+            UNION ALL SELECT * FROM (SELECT * \(edits("=")) ORDER BY \(PlantSchema.key) LIMIT $2) AS first_names
+            """
+        return try fill([change], from: sql, [.int64(change.id), .limit(namesMax)])
+    }
+
+    private func fill(_ changes: [PlantChange], from sql: String, _ values: [SQLValue]) throws -> [PlantChange] {
+        let rows = try connection.select("\(sql) ORDER BY \(PlantSchema.key)", values) { row in
             let (old, new) = (FactValue(unchecked: row.text(4)), FactValue(unchecked: row.text(5)))
             return (id: row.int64(6), edit: PlantChange.Edit(row.factKey, from: old, to: new))
         }
@@ -69,8 +95,9 @@ struct ChangeRows<Connection: SQLConnection> {
         }
     }
 
+    /// The first two values are the range of the changes.
     private func among(_ subjects: [String], _ values: inout [SQLValue]) -> String {
-        "subject IN (\(connection.dialect.rows(values.add(.rows(subjects.map { [$0] })), 1)))"
+        "change >= $1 AND change <= $2 AND subject IN (\(connection.dialect.rows(values.add(.rows(subjects.map { [$0] })), 1)))"
     }
 
     private static func change(_ row: some SQLRow) -> PlantChange {

@@ -38,6 +38,20 @@ extension ConformanceCase {
             #expect(
                 try await store.plant.changes(ChangeQuery(limit: 9)).flatMap(\.edits).map { $0.new["secret"] } == [""])
         },
+        .init("a long change gives its first names and all other edits") { store throws in
+            let node = BareNode(store.plant)
+            try await node.edit { draft in
+                for id in ["c", "a", "b"] { draft.set(NameEntry(DeviceID(unchecked: id), .place, "Barn")) }
+                draft.set(AlarmLimit(id: "cold", metric: Metric(unchecked: "t"), low: nil, high: 8))
+                draft.set(Shift("late", place: "Barn"))
+            }
+            try await node.edit { $0.set(Shift("early", place: "Shed")) }
+            var query = ChangeQuery(limit: 9)
+            query.namesMax = 2
+            let changes = try await node.changes(query)
+            #expect(changes.map { $0.edits.map(\.key.subject) } == [["early"], ["cold", "a", "b", "late"]])
+            #expect(changes.map(\.unreadCount) == [0, 1])
+        },
         .init("a new kind of setting is stored, copied, audited and undone") { store throws in
             let elsewhere = BareNode(MemoryPlant())
             try await elsewhere.edit { $0.set(Shift("late", place: "Barn")) }
