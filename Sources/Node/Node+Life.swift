@@ -17,10 +17,10 @@ extension Node {
         setState(.starting("asking the store"))
         var flock = await prepareStore()
         let isPrepared = flock != nil
-        if let neighbourhood {
-            flock = flock ?? neighbourhood.file.flock
-            if !isPrepared || !names.isKnown, !neighbourhood.seeds.isEmpty { flock = await waitForPlant(of: flock) }
-        }
+        flock = flock ?? neighbourhood?.file.flock
+        // A store that has opened will most likely give the plant at a later try.
+        let isWorthWaiting = isPrepared ? !names.isKnown : neighbourhood?.seeds.isEmpty == false
+        if isWorthWaiting { flock = await waitForPlant(of: flock) }
         if let flock {
             await belong(to: flock)
             setState(.starting("joining the flock"))
@@ -72,10 +72,10 @@ extension Node {
     private func prepareStore() async -> FlockID? {
         do {
             let flock = try await store.prepare()
+            try? await plantKeeper.book.sync()
             await loadModels(try await store.models())
             noteIfReplaced(by: flock)
             try await takeLinkKey()
-            try? await plantKeeper.book.sync()
             await askStore()
             remember(flock)
             return flock

@@ -16,7 +16,11 @@ extension MemoryStore: RecordStore {
 extension MemoryStore: PlantHolding {
     var plant: any PlantStore {
         settings.fail { [weak self] in
-            self?.content.withLock { $0.isAway } == false ? nil : StoreError(.unavailable, "away")
+            let fails = self?.content.withLock { content in
+                content.plantFailuresCount -= 1
+                return content.isAway || content.plantFailuresCount >= 0
+            }
+            return fails == false ? nil : StoreError(.unavailable, "away")
         }
         return settings
     }

@@ -20,6 +20,8 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var sourceRecords: [SourceRecord.Key: String] = [:]
         var journal: [JournalEntry] = []
         var isAway = false
+        /// How many more calls for the plant fail, though all others work.
+        var plantFailuresCount = 0
         var answersLost = 0
         /// Makes `latest` hang until the test releases it.
         var latestHangs = false

@@ -25,6 +25,12 @@ struct NodeTests {
         #expect(store.content.withLock { $0.readings.count } == 1_000)
     }
 
+    @Test func aLoneNodeIsNotReadyBeforeItHasReadThePlant() async throws {
+        let store = MemoryStore()
+        store.content.withLock { $0.plantFailuresCount = 4 }
+        try await withNode(store: store) { node in #expect(node.names.isKnown) }
+    }
+
     @Test func theSameBatchTwiceIsStoredOnce() async throws {
         let store = MemoryStore()
         try await withNode(store: store) { node in
