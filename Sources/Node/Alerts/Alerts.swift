@@ -260,6 +260,7 @@ actor Alerts {
     private nonisolated func look(_ request: AlertPoll.Request) async -> (AlertPoll?, StoreError?) {
         var look = AlertPoll(request)
         do {
+            // `AlertLimits.holdBack` counts on a poll having every mute that any node has confirmed.
             try await look.read(
                 from: node.store, at: node.clock.instant, plant: node.plant.freshPlant(),
                 targets: poster.targets.map(\.id),

@@ -33,7 +33,7 @@ extension Node {
         try await restudy(after: entry)
     }
 
-    /// The shelvings that planned work amounts to.
+    /// The shelvings that planned work amounts to. A person may have announced or ended it on another node a moment ago.
     func plannedWork(at now: Instant) async throws(StoreError) -> [Shelving] {
         try await plantKeeper.freshPlant().shelvings(at: now)
     }
