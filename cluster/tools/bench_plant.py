@@ -29,11 +29,22 @@ def place(number: int, options: argparse.Namespace) -> str:
     return f"Region {number % options.places % 10}/Shop {number % options.places}"
 
 
+def put_limit(node: Node, number: int, high: float, options: argparse.Namespace) -> None:
+    limit = {"type": "t", "place": place(number, options), "high": high}
+    node.ask("PUT", f"/limits/l{number}", json.dumps(limit).encode())
+
+
 def fill(node: Node, options: argparse.Namespace) -> None:
     node.ask("PUT", "/receivers/phone", json.dumps({"address": node.url + "/nowhere"}).encode())
+    if options.devices_first:
+        add_devices(node, options)
     for number in range(options.limits):
-        limit = {"type": "t", "place": place(number, options), "high": 8}
-        node.ask("PUT", f"/limits/l{number}", json.dumps(limit).encode())
+        put_limit(node, number, 8, options)
+    if not options.devices_first:
+        add_devices(node, options)
+
+
+def add_devices(node: Node, options: argparse.Namespace) -> None:
     for first in range(0, options.devices, BATCH):
         numbers = range(first, min(first + BATCH, options.devices))
         rows = "".join(f"d{number},Fridge {number},{place(number, options)}\n" for number in numbers)
@@ -71,7 +82,19 @@ def edit(node: Node, other: Node, path: str, body: dict[str, str]) -> None:
     wait_until("the other node has the edit", lambda: text in other.ask("GET", "/devices/d0"))
 
 
+def edit_limit(node: Node, other: Node, high: float, options: argparse.Namespace) -> None:
+    """The other node reads the store for this question, so the time lacks the wait for its poll: up to 0.5 s."""
+    put_limit(node, 0, high, options)
+    wait_until("the other node has the limit", lambda: str(high).encode() in other.ask("GET", "/limits?device_id=d0"))
+
+
+def report(what: str, times: list[float]) -> None:
+    print(f"{what}: on both nodes in {statistics.median(times):.2f} s, at most {max(times):.2f} s")
+
+
 def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
+    times = [seconds(functools.partial(edit_limit, node, other, 8.5 + n, options)) for n in range(EDITS)]
+    report("a limit is changed", times)
     home = place(0, options)
     home_id = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == home)
     for what, path, member, text in (
@@ -79,8 +102,9 @@ def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
         ("a place is renamed", f"/places/{home_id}", "name", "Store"),
     ):
         times = [seconds(functools.partial(edit, node, other, path, {member: f"{text} {n}"})) for n in range(EDITS)]
-        print(f"{what}: on both nodes in {statistics.median(times):.2f} s, at most {max(times):.2f} s")
-    print(f"the changes of a device: {seconds(lambda: node.ask('GET', '/changes?device_id=d1')):.2f} s")
+        report(what, times)
+    for path in "/changes?device_id=d1", "/changes", "/limits", "/protection", "/places":
+        print(f"GET {path}: {seconds(functools.partial(node.ask, 'GET', path)):.2f} s")
 
 
 def main() -> None:
@@ -90,6 +114,7 @@ def main() -> None:
     parser.add_argument("--program", required=True, help="the starling program")
     for name, count in ("devices", 100_000), ("places", 5_000), ("limits", 5_000), ("changes", 1_000_000):
         parser.add_argument(f"--{name}", type=int, default=count, help=f"their number (default: {count})")
+    parser.add_argument("--devices-first", action="store_true", help="enter the devices before the limits")
     options = parser.parse_args()
     gossip = f"127.0.0.1:{free_port()}"
     with temporary_node(options.program, [f"--gossip={gossip}"], None) as node:
