@@ -6,7 +6,7 @@ package struct PlantState: Sendable {
     package private(set) var facts = FactTable()
     package private(set) var names = NameCatalogue()
     package private(set) var limitIndex = LimitIndex()
-    private(set) var limitsByID: [String: AlarmLimit] = [:]
+    private(set) var limitsByID = SplitMap<String, AlarmLimit>()
     /// The limits that only nodes of 0.3 read.
     private(set) var copiedLimits: Set<FactKey> = []
     /// By their old sensors, with those that were withdrawn.
@@ -67,8 +67,11 @@ package struct PlantState: Sendable {
         let sweep = facts[.sweep]
         let news = facts.merge(offered)
         if facts[.sweep] != sweep, isKnown { facts.forgetRemoved(of: NameEntry.kind) }
-        var entries: [NameEntry] = []
+        var (entries, fitted) = ([NameEntry](), Set<DeviceID>())
         for fact in news {
+            if fact.key.kind == FittingRecord.kind || ReleasedFittings.isSuccessor(fact.key) {
+                fitted.insert(DeviceID(unchecked: fact.key.subject))
+            }
             if fact.key.kind != NameEntry.kind { kindsBesideNames.insert(fact.key.kind) }
             switch fact.key.kind {
             case NameEntry.kind: if let entry = NameEntry(fact.key, fact.value) { entries.append(entry) }
@@ -79,8 +82,7 @@ package struct PlantState: Sendable {
             }
         }
         if !entries.isEmpty || !isKnown { take(entries) }
-        let fitted = news.lazy.map(\.key).filter { $0.kind == FittingRecord.kind || ReleasedFittings.isSuccessor($0) }
-        for device in Set(fitted.map { DeviceID(unchecked: $0.subject) }) { takeFittings(of: device) }
+        for device in fitted { takeFittings(of: device) }
         limitIndex.fittings = names.fittings
         return news
     }
@@ -103,12 +105,8 @@ package struct PlantState: Sendable {
         let old = names
         names = old.applying(entries)
         limitIndex.places = names.places
-        var paths: [String: Int] = [:]
-        for device in Set(entries.filter { $0.field == .place }.map(\.device)) {
-            if let path = old[device].place { paths[path, default: 0] -= 1 }
-            if let path = names[device].place { paths[path, default: 0] += 1 }
-        }
-        for (path, count) in paths { census.add(count, to: path) }
+        for (path, devices) in old.paths(editedBy: entries) { census.remove(devices, from: path) }
+        for (path, devices) in names.paths(editedBy: entries) { census.add(devices, to: path) }
     }
 }
 

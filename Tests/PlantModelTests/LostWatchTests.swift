@@ -121,6 +121,24 @@ import Testing
         #expect(shop.request { $0.phone("other", "only place Cellar") } == [])
     }
 
+    @Test func aLargePlantRecordsANewSeriesAtOnce() {
+        var shop = ProtectedShop()
+        for number in 0..<2_000 { shop.report("d\(number)") }
+        shop.write { $0.name(.place, "Cellar", of: "box") }
+        shop.wait(5)
+        #expect(shop.listsCount == 1)
+        shop.report("box")
+        shop.wait(1)
+        shop.write { $0.name(.place, "Yard", of: "box") }
+        #expect(shop.wait(1).count == 1)
+        // The box is no longer in the place of the limit, and still its alarm ends with that limit.
+        shop.wait(3)
+        let count = shop.pagesCount
+        shop.write { $0.remove(FactKey(AlarmLimit.kind, "cold")) }
+        #expect(shop.wait(1) == [])
+        #expect(shop.pagesCount - count <= 2)
+    }
+
     @Test func aQuietPlantAndASmallEditCostLittle() {
         var shop = ProtectedShop()
         for number in 0..<2_000 { shop.report("d\(number)") }

@@ -13,6 +13,8 @@ struct ProtectedShop {
     var watch = LossWatch()
     var isStoreAway = false
     private(set) var pagesCount = 0
+    private(set) var listsCount = 0
+    private var tally: UInt64 = 0
     private var time = Instant.epoch
 
     init() {
@@ -28,6 +30,7 @@ struct ProtectedShop {
 
     mutating func report(_ device: String, _ metric: String = "air") {
         inventory.add(DeviceID(unchecked: device), [Metric(unchecked: metric)], lastHeard: time)
+        tally += 1
     }
 
     /// A change that no request has made.
@@ -55,7 +58,10 @@ struct ProtectedShop {
     mutating func wait(_ seconds: Int = 12, seen: [Trouble] = []) -> [Trouble] {
         for _ in 0..<seconds {
             time = time.advanced(byMicroseconds: 1_000_000)
-            if watch.needsInventory(for: plant) { watch.take(inventory, listedAfter: plant) }
+            if watch.needsInventory(for: plant, tally: tally) {
+                watch.take(inventory, listedAfter: plant, tally: tally)
+                listsCount += 1
+            }
             let hearing = hearing(plant)
             pagesCount += watch.look(at: Protection(plant, hearing: hearing), seen: Set(seen.map(\.key)), time: time)
             guard watch.hasUnsaved, !isStoreAway else { continue }

@@ -80,7 +80,7 @@ import Testing
         limit: 800,
         exceptions: [
             "AlertCore": 1_934,
-            "Handlers": 2_969,
+            "Handlers": 2_964,
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Node": 2_186,

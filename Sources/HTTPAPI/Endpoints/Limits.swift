@@ -49,15 +49,10 @@ extension Handlers {
 
     /// The number of known series that each limit covers, by its id.
     func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
-        guard !limits.isEmpty else { return [:] }
-        var all = LatestQuery()
-        all.all = true
-        if limits.count == 1, let device = limits[0].device, plant.names.fittings[device].isEmpty {
-            all.device = device
-        }
+        let answers = await SeriesListing.answers(for: plant.devices(under: limits), from: node)
         let index = plant.limitIndex
         var counts: [String: Int] = [:]
-        for device in await node.latest(all).devices where !plant.isTakenOut(device.device, lastHeard: device.time) {
+        for device in answers.flatMap(\.devices) where !plant.isTakenOut(device.device, lastHeard: device.time) {
             for metric in device.metrics {
                 for limit in index.limits(of: Series(device: device.device, metric: metric.metric)) {
                     counts[limit.id, default: 0] += 1

@@ -7,8 +7,6 @@ import Telemetry
 /// What a request leaves unguarded, and its members in the answer.
 struct LossReport: Sendable {
     private static let listedMax = 1_000
-    /// For more devices than these, one list of all costs less than a question for each.
-    private static let askedSinglyMax = 32
 
     private(set) var losses: [Loss] = []
     /// From before the change.
@@ -30,20 +28,11 @@ struct LossReport: Sendable {
         (names, isWhole) = (plant.names, inventory.isWhole)
     }
 
-    /// It has at least these devices, whatever the caller's places are.
+    /// It has these devices, whatever the caller's places are.
     /// - Parameter devices: nil for all.
     static func inventory(of devices: Set<DeviceID>?, _ handlers: Handlers) async -> Inventory {
         let node = (handlers.node as? PlaceView)?.node ?? handlers.node
-        var asked: [DeviceID?] = [nil]
-        if let devices, devices.count <= askedSinglyMax { asked = Array(devices) }
-        return await withTaskGroup(of: LatestAnswer.self) { group in
-            for device in asked {
-                var query = LatestQuery()
-                (query.all, query.device) = (true, device)
-                group.addTask { [query] in await node.latest(query) }
-            }
-            return Inventory(await group.reduce(into: []) { $0.append($1) })
-        }
+        return Inventory(await SeriesListing.answers(for: devices, from: node))
     }
 
     /// Adds the members to a body that is a JSON object.

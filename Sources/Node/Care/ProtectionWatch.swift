@@ -1,3 +1,4 @@
+import Distributed
 import Pipeline
 import Plant
 import Platform
@@ -35,6 +36,14 @@ final class ProtectionWatch: TroubleSource {
         }
     }
 
+    /// - Returns: nil unless all owners tell theirs. Release 0.3 cannot.
+    private func tally(_ node: Node) async -> UInt64? {
+        guard !node.plantKeeper.hasOlderNodes, let own = try? await node.scoring.tally() else { return nil }
+        let peers = node.peers
+        let others = await peers.ask(peers.owners, within: Node.peerTimeout) { try await peers.scoring(of: $0).tally() }
+        return others.missing.isEmpty ? others.given.reduce(own.hash) { $0 &+ $1.answer.hash } : nil
+    }
+
     private func look(_ watch: inout LossWatch, _ node: Node) async {
         var seen: Set<Metric> = []
         if !watch.troubles.isEmpty, node.store.isReachable {
@@ -43,14 +52,14 @@ final class ProtectionWatch: TroubleSource {
             seen = Set(alarms.filter { $0.acknowledgement != nil }.map(\.alert.episode.series.metric))
         }
         let plant = node.plantKeeper.plant
-        if watch.needsInventory(for: plant) {
-            var all = LatestQuery()
-            all.all = true
-            watch.take(Inventory([await node.latest(all)]), listedAfter: plant)
-        }
+        let tally = plant.limitIndex.isEmpty ? nil : await tally(node)
+        var all = LatestQuery()
+        all.all = true
+        let list = watch.needsInventory(for: plant, tally: tally) ? await node.latest(all) : nil
         let protection = Protection(plant, hearing: node.audience.hearing(in: plant))
         watch = await queue.run { [watch, seen] in
             var watch = watch
+            if let list { watch.take(Inventory([list]), listedAfter: plant, tally: tally) }
             watch.look(at: protection, seen: seen, time: node.clock.instant)
             return watch
         }

@@ -47,19 +47,23 @@ final class NodeHome: PlantHome {
     func keep(_ copy: PlantCopy, news: PlantParcel?) async {
         let kinds = news.map { Set($0.facts.map(\.key.kind)) }
         // Readers must not wait while the former plant is freed.
-        _ = present.withLock { exchange(&$0, with: copy.plant) }
+        let former = present.withLock { exchange(&$0, with: copy.plant) }
         await queue.run { [self] in observers.withLock { for observer in $0 { observer(copy.plant, kinds) } } }
-        if kinds?.allSatisfy({ SetupKind(rawValue: $0) != nil }) != true { await instructRoles() }
+        if kinds?.allSatisfy({ SetupKind(rawValue: $0) != nil }) != true {
+            await instructRoles(changedFor: await queue.run { copy.plant.devices(withOtherLimitsThanIn: former) })
+        }
         await queue.run { [self] in save(copy, news) }
     }
 
-    func instructRoles() async {
+    /// - Parameter devices: Those whose limits may have changed; nil for all.
+    func instructRoles(changedFor devices: Set<DeviceID>? = nil) async {
         await roles.ingest.use { [self] in present.withLock { $0.names } }
+        let slots = devices?.map { Slot(of: $0) } ?? SlotSet().missing.slots
         await roles.scoring.whenLocal { [self] scoring in
             let plant = present.withLock { $0 }
             guard plant.isKnown else { return }
             scoring.use(plant.names)
-            if scoring.models.limits != plant.limitIndex { scoring.use(plant.limitIndex) }
+            if scoring.models.limits != plant.limitIndex { scoring.use(plant.limitIndex, changedIn: slots) }
         }
     }
 

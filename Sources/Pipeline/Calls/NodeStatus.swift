@@ -53,6 +53,17 @@ package struct NodeStatus: Hashable, Sendable, WireValue {
     }
 }
 
+/// A hash of how many series each slot of an owner has. It shows cheaply that series have come or gone.
+package struct SeriesTally: Hashable, Sendable, WireValue {
+    package let hash: UInt64
+
+    init(_ counts: [Int]) { hash = counts.reduce(1) { SeededGenerator.mixed($0 &+ UInt64($1)) } }
+
+    package func encode(into writer: inout ByteWriter) throws(FormatError) { writer.write(hash) }
+
+    package init(decoding reader: inout ByteReader) throws(FormatError) { hash = try reader.readUInt64() }
+}
+
 /// A Boolean that can be sent between nodes.
 package struct Flag: Hashable, Sendable, WireValue {
     package let isTrue: Bool

@@ -31,6 +31,7 @@ extension Scoring: WireActor {
                 let series = Series(device: DeviceID(unchecked: "-"), metric: Metric(unchecked: "-"))
                 _ = try await $0.adopt(DetectorCall(series, DetectorState()))
             },
+            WireCall(16, "tally") { _ = try await $0.tally() },
         ]
     }
 }

@@ -115,9 +115,8 @@ extension Scoring {
         }
     }
 
-    package var devicesCount: Int {
-        slots.indices.reduce(0) { $0 + slots[$1].status().devicesCount }
-    }
+    package var devicesCount: Int { slots.indices.reduce(0) { $0 + slots[$1].status().devicesCount } }
+    package distributed func tally() async throws -> SeriesTally { SeriesTally(slots.map { $0.series?.count ?? 0 }) }
 
     /// Whether any slot still holds state to hand over.
     package var hasStates: Bool { slots.contains { $0.series?.isEmpty == false } }

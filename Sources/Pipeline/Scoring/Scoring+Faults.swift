@@ -27,9 +27,9 @@ package struct FaultLog {
 
 /// Passes on the faults that the slots find.
 extension Scoring {
-    package func use(_ limits: LimitIndex) {
+    package func use(_ limits: LimitIndex, changedIn changed: [Slot]) {
         models.limits = limits
-        for index in slots.indices { slots[index].checkLimitsAgain() }
+        for slot in changed { slots[Int(slot.number)].checkLimitsAgain() }
     }
 
     func noticeFaults(in index: Int) {

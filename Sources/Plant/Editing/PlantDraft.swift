@@ -28,6 +28,8 @@ package struct PlantDraft: Sendable {
     /// Whether the edit has checked the author's rights itself, because it reaches further than they could by hand.
     package var isVouchedFor = false
     private var touched: Set<FactKey> = []
+    /// Those of `touched` that have not got their first value back.
+    private var changed: Set<FactKey> = []
     private var followers: Set<FactKey> = []
 
     package init(of plant: PlantState, by author: String?, at time: Instant, hasOlderNodes: Bool = false) {
@@ -48,7 +50,9 @@ package struct PlantDraft: Sendable {
         let facts = values.compactMap { plant[$0.key] == $0.value ? nil : plant.successor(of: $0.key, $0.value) }
         touched.formUnion(facts.map(\.key))
         followers.subtract(facts.map(\.key))
-        plant.merge(facts)
+        for fact in plant.merge(facts) {
+            if before[fact.key] == fact.value { changed.remove(fact.key) } else { changed.insert(fact.key) }
+        }
     }
 
     /// Lets settings keep their meaning after a place or a device got a new name. The author needs no right for that.
@@ -67,7 +71,7 @@ package struct PlantDraft: Sendable {
     }
 
     var ownKeys: [FactKey] { keys.filter { !followers.contains($0) } }
-    var keys: [FactKey] { touched.filter { before[$0] != plant[$0] } }
+    var keys: [FactKey] { Array(changed) }
 
     /// What to store, as the change with this id.
     package func parcel(as id: PlantChange.ID) -> PlantParcel {

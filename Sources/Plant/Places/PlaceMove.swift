@@ -22,9 +22,7 @@ extension PlantDraft {
             }
             return known[text] ?? text
         }
-        let placed = plant.names.places.filter { old.contains($0.value) }.compactMap {
-            plant.facts[NameEntry($0.key, .place, "").key]
-        }
+        let placed = plant.census.devices(in: old).compactMap { plant.facts[NameEntry($0, .place, "").key] }
         var following: [FactKey: FactValue] = [:]
         for fact in placed + plant.factsBesideNames {
             if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { following[fact.key] = new }

@@ -66,10 +66,7 @@ package struct PlaceTree: Sendable {
         return path
     }
 
-    package static func levels(of path: String) -> [String] {
-        path.split(separator: "/").map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
-            .filter { !$0.isEmpty }
-    }
+    package static func levels(of path: String) -> [String] { Place.levels(of: path) }
 
     /// A moved place has taken the id of its first path along, so a new place at that path needs another.
     static func id(of place: Place, beside taken: Set<String>) -> String {

@@ -36,9 +36,7 @@ package struct DraftLosses: Sendable {
             return [DeviceID(unchecked: key.subject)]
         case AlarmLimit.kind:
             guard let old = before.plant.limit(key.subject) else { return [] }
-            if let device = old.device { return [device] }
-            guard let place = old.place.map(Place.init), place != .whole else { return nil }
-            return before.plant.names.places.filter { place.contains($0.value) }.map(\.key)
+            return before.plant.devices(under: [old]).map(Array.init)
         case Mute.kind:
             guard let mute = after.plant.mutes[key], mute.until == nil else { return [] }
             return mute.scope.device.map { [$0] }

@@ -18,13 +18,15 @@ struct LossAlarms: Sendable {
     private var starts: Set<Instant> = []
     private var accepted: [Instant] = []
 
+    var pages: [FactKey] { Array(losses.keys) }
+
     mutating func note(_ found: [Series: Noted], on page: FactKey) { losses[page] = found.isEmpty ? nil : found }
 
     /// - Returns: The pages that may have such losses.
     mutating func accept(_ seen: Set<Metric>) -> [FactKey] {
         let new = starts.filter { seen.contains(Self.trouble(at: $0, .low, "").key) && !accepted.contains($0) }
         accepted = (accepted + new).suffix(Self.acceptedMax)
-        return new.isEmpty ? [] : Array(losses.keys)
+        return new.isEmpty ? [] : pages
     }
 
     /// The time of the alarm to which a loss belongs; nil if a person has accepted that.

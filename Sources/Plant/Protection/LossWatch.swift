@@ -7,7 +7,6 @@ package struct LossWatch: Sendable {
     /// What can concern any device.
     private struct Basis: Equatable {
         let roles: [RoleRule]
-        var limits: LimitIndex
         let hearing: Int
         let replacements: Replacements
     }
@@ -17,15 +16,19 @@ package struct LossWatch: Sendable {
     private static let devicesPerSave = 2_000
     /// The looks between two inventories: the least, the devices that add one, and the most while a watch is lost.
     private static let inventoryLooks = (least: 2, devicesPerMore: 200, whileLost: 20)
+    /// The devices that add a look between two inventories while series come and go.
+    private static let devicesPerRestingLook = 5_000
 
     private var inventory = Inventory(isWhole: false)
-    private var devices: [FactKey: [DeviceID]] = [:]
+    private var devices: [FactKey: Set<DeviceID>] = [:]
     /// The versions of the pages that are older than a whole inventory. Only of these does it show that a series is gone.
     private var listed: [FactKey: Int64] = [:]
     private var looksUntilInventory = 0
-    private var names = NameCatalogue()
+    private var restingLooks = 0
+    private var tally: UInt64?
+    /// The plant of the last look.
+    private var former = PlantState()
     private var basis: Basis?
-    private var digest: Int64?
     private var versions: [FactKey: Int64] = [:]
     /// The pages that are to be compared, the most urgent last.
     private var due: [FactKey] = []
@@ -40,18 +43,23 @@ package struct LossWatch: Sendable {
     package var hasUnsaved: Bool { !unsaved.isEmpty }
 
     /// An inventory costs as much as there are devices, so a large plant takes it seldom, or for a reason.
-    package func needsInventory(for plant: PlantState) -> Bool {
+    /// - Parameter tally: A number that changes when series come or go; nil if it is not known.
+    package func needsInventory(for plant: PlantState, tally: UInt64?) -> Bool {
         guard !plant.limitIndex.isEmpty else { return false }
+        if restingLooks <= 0, tally == nil || tally != self.tally { return true }
         return looksUntilInventory <= 0 || basis?.replacements != Replacements(plant)
     }
 
-    /// - Parameter plant: As it was before the nodes were asked.
-    package mutating func take(_ new: Inventory, listedAfter plant: PlantState) {
+    /// The plant and the tally must be from before the nodes were asked.
+    package mutating func take(_ new: Inventory, listedAfter plant: PlantState, tally: UInt64? = nil) {
         let (old, replacements) = (exchange(&inventory, with: new).devices, Replacements(plant))
         var changed = old.keys.filter { new.devices[$0] == nil }
+        for device in changed { devices[WatchPage.key(of: device)]?.remove(device) }
         for (device, (metrics, time)) in new.devices {
-            let wasOut = old[device].map { replacements.isTakenOut(device, lastHeard: $0.lastHeard) }
-            if metrics != old[device]?.metrics || wasOut != replacements.isTakenOut(device, lastHeard: time) {
+            let known = old[device]
+            if known == nil { devices[WatchPage.key(of: device), default: []].insert(device) }
+            let wasOut = known.map { replacements.isTakenOut(device, lastHeard: $0.lastHeard) }
+            if metrics != known?.metrics || wasOut != replacements.isTakenOut(device, lastHeard: time) {
                 changed.append(device)
             }
         }
@@ -59,7 +67,8 @@ package struct LossWatch: Sendable {
         let pages = new.isWhole ? plant.facts.all(of: WatchPage.kind) : []
         queue(Set(pages.filter { listed[$0.key] != $0.version }.map(\.key)))
         listed = Dictionary(pages.map { ($0.key, $0.version) }) { $1 }
-        devices = Dictionary(grouping: new.devices.keys, by: WatchPage.key(of:))
+        self.tally = tally
+        restingLooks = Self.inventoryLooks.least + new.devices.count / Self.devicesPerRestingLook
         looksUntilInventory = Self.inventoryLooks.least + new.devices.count / Self.inventoryLooks.devicesPerMore
     }
 
@@ -76,7 +85,7 @@ package struct LossWatch: Sendable {
         }
         let known = Set(troubles.map(\.key))
         if exchange(&isOutdated, with: false) || pagesCount > 0 { troubles = alarms.troubles(in: protection.plant) }
-        looksUntilInventory -= 1
+        (looksUntilInventory, restingLooks) = (looksUntilInventory - 1, restingLooks - 1)
         if !troubles.isEmpty || !inventory.isWhole {
             // A new loss may be that of a device which was deleted since the inventory.
             let isNew = !known.isSuperset(of: troubles.map(\.key))
@@ -102,24 +111,29 @@ package struct LossWatch: Sendable {
     private mutating func plan(_ protection: Protection, urgent: [FactKey]) {
         let plant = protection.plant
         var urgent = Set(urgent)
-        if exchange(&digest, with: plant.facts.digest) != plant.facts.digest {
+        let old = exchange(&former, with: plant)
+        if old.facts.digest != plant.facts.digest {
             for fact in plant.facts.all(of: WatchPage.kind)
             where versions.updateValue(fact.version, forKey: fact.key) != fact.version { urgent.insert(fact.key) }
         }
-        let old = exchange(&names, with: plant.names)
-        var new = Basis(
-            roles: names.roles.rules, limits: plant.limitIndex, hearing: protection.hearing.revision,
-            replacements: protection.replacements)
-        new.limits.places = DeviceMap()
-        if exchange(&basis, with: new) != new {
+        let new = Basis(
+            roles: plant.names.roles.rules, hearing: protection.hearing.revision, replacements: protection.replacements)
+        if exchange(&basis, with: new) == new, let changed = changedDevices(from: old, to: plant) {
+            queue(changed, new.replacements)
+            // A series that has lost a limit is no longer among that limit's devices.
+            if old.limitsByID != plant.limitsByID { queue(Set(alarms.pages)) }
+        } else {
             queue(Set(devices.keys).union(versions.keys))
-        } else if old.digest != names.digest, !new.limits.isEmpty {
-            let changed =
-                names.devices.filter { old.devices[$0.key] != $0.value }
-                + old.devices.filter { names.devices[$0.key] == nil }
-            queue(changed.map(\.key), new.replacements)
         }
         if !urgent.isEmpty { due = due.filter { !urgent.contains($0) } + urgent }
+    }
+
+    /// - Returns: nil for all.
+    private func changedDevices(from old: PlantState, to new: PlantState) -> [DeviceID]? {
+        guard !old.limitIndex.isEmpty || !new.limitIndex.isEmpty else { return [] }
+        return new.devices(withOtherLimitsThanIn: old).map {
+            Array($0.union(new.names.devices.keys(differingFrom: old.names.devices)))
+        }
     }
 
     private mutating func queue(_ changed: [DeviceID], _ replacements: Replacements) {

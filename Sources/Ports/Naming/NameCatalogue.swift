@@ -67,10 +67,20 @@ package struct NameCatalogue: Hashable, Sendable {
         }
     }
 
+    /// The devices whose place the entries edit, by the path that they have in this catalogue.
+    package func paths(editedBy entries: [NameEntry]) -> [String: Set<DeviceID>] {
+        var paths: [String: Set<DeviceID>] = [:]
+        for entry in entries where entry.field == .place {
+            if let path = devices[entry.device]?.place { paths[path, default: []].insert(entry.device) }
+        }
+        return paths
+    }
+
     package func applying(_ entries: [NameEntry]) -> NameCatalogue {
         var next = self
         next.isKnown = true
         var rules = Dictionary(roles.rules.map { ([$0.devices.text, $0.metrics.text], $0) }) { first, _ in first }
+        var parsed: [String: Place] = [:]
         for entry in entries {
             var names = next.devices.removeValue(forKey: entry.device) ?? DeviceNames()
             let old = names.set(entry.field, to: entry.value.isEmpty ? nil : entry.value)
@@ -78,7 +88,9 @@ package struct NameCatalogue: Hashable, Sendable {
             let growth = (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
             next.count += growth
             switch entry.field {
-            case .place: next.places[entry.device] = names.place.map(Place.init)
+            case .place:
+                if let path = names.place, parsed[path] == nil { parsed[path] = Place(path) }
+                next.places[entry.device] = names.place.flatMap { parsed[$0] }
             case .label(LabelKey(unchecked: "peers")): next.peers[entry.device] = names.text(entry.field)?.lowercased()
             case .formula(let metric):
                 var own = next.formulas[entry.device] ?? [:]

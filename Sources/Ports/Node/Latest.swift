@@ -52,6 +52,10 @@ package struct LatestAnswer: Hashable, Sendable {
         }
         self.init(devices: devices, missing: missing)
     }
+
+    package func only(_ wanted: Set<DeviceID>) -> LatestAnswer {
+        LatestAnswer(devices: devices.filter { wanted.contains($0.device) }, missing: missing)
+    }
 }
 
 package struct LatestDevice: Hashable, Sendable {

@@ -1,13 +1,23 @@
 /// A place with its levels, such as `Hall 1/Line 2`. Letter case and blanks around a level do not count.
 package struct Place: Hashable, Sendable {
-    private let levels: [String]
+    private var levels: [String]
 
     /// The plant itself, which contains all places and the devices without one.
     package static let whole = Place("")
 
-    package init(_ text: String) {
-        levels = text.lowercased().split(separator: "/")
-            .map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }.filter { !$0.isEmpty }
+    package init(_ text: String) { levels = Self.levels(of: text.lowercased()) }
+
+    /// In the letter case of the path.
+    package static func levels(of path: String) -> [String] {
+        path.split(separator: "/").map { $0.split(whereSeparator: \.isWhitespace).joined(separator: " ") }
+            .filter { !$0.isEmpty }
+    }
+
+    /// `whole` is its own parent.
+    package var parent: Place {
+        var parent = self
+        _ = parent.levels.popLast()
+        return parent
     }
 
     /// In lower case.

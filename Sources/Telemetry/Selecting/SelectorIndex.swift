@@ -8,9 +8,9 @@ package struct SelectorIndex<Value: Hashable & Sendable>: Hashable, Sendable {
         let value: Value
     }
 
-    private typealias Shelves = [Facet: [UInt64: [Entry]]]
+    private typealias Shelves = [Facet: SplitMap<ShelfKey, [Entry]>]
 
-    private var named: [Metric: Shelves] = [:]
+    private var named = SplitMap<Metric, Shelves>()
     /// The selectors of all metrics, or of a pattern.
     private var unnamed: Shelves = [:]
     private var reachingStatesCount = 0
@@ -30,19 +30,21 @@ package struct SelectorIndex<Value: Hashable & Sendable>: Hashable, Sendable {
     private mutating func edit(_ selector: Selector, _ change: (inout [Entry]) -> Void) {
         var growth = 0
         func edit(_ shelves: inout Shelves) {
-            for (facet, key) in Facet.keys(of: selector) {
+            for (facet, hash) in Facet.keys(of: selector) {
+                let key = ShelfKey(hash: hash)
                 var entries = shelves[facet]?.removeValue(forKey: key) ?? []
                 growth -= entries.count
                 change(&entries)
                 growth += entries.count
-                if !entries.isEmpty { shelves[facet, default: [:]][key] = entries }
+                if !entries.isEmpty { shelves[facet, default: SplitMap()][key] = entries }
                 if shelves[facet]?.isEmpty == true { shelves[facet] = nil }
             }
         }
         if let metrics = selector.metrics, metrics.allSatisfy(\.isLiteral) {
             for metric in metrics.map({ Metric(unchecked: $0.unescaped) }) {
-                edit(&named[metric, default: [:]])
-                if named[metric]?.isEmpty == true { named[metric] = nil }
+                var shelves = named.removeValue(forKey: metric) ?? [:]
+                edit(&shelves)
+                if !shelves.isEmpty { named[metric] = shelves }
             }
         } else {
             edit(&unnamed)
@@ -60,7 +62,7 @@ package struct SelectorIndex<Value: Hashable & Sendable>: Hashable, Sendable {
         func search(_ shelves: Shelves, _ subject: Selector.Subject, _ hasMetric: (Selector) -> Bool) {
             for (facet, shelf) in shelves {
                 facet.forEachKey(of: subject) { key in
-                    guard let entries = shelf[key] else { return }
+                    guard let entries = shelf[ShelfKey(hash: key)] else { return }
                     triedCount += entries.count
                     for entry in entries where hasMetric(entry.selector) && entry.selector.covers(subject) {
                         visit(entry.value)
@@ -73,6 +75,15 @@ package struct SelectorIndex<Value: Hashable & Sendable>: Hashable, Sendable {
         }
         if !unnamed.isEmpty { search(unnamed, subject()) { $0.covers(metric) } }
         return triedCount
+    }
+}
+
+/// Saves a dictionary the SipHash of what is a hash already.
+private struct ShelfKey: Hashable {
+    let hash: UInt64
+
+    func _rawHashValue(seed: Int) -> Int {
+        Int(truncatingIfNeeded: SeededGenerator.mixed(hash &+ UInt64(truncatingIfNeeded: seed)))
     }
 }
 

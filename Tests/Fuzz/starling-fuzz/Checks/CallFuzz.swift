@@ -48,6 +48,7 @@ enum CallFuzz: FuzzCheck {
         { check(MarkCall.self, $0) }, { check(ReportReply.self, $0) }, { check(PlantCall.self, $0) },
         { check(PlantPage.self, $0) },
         { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try PlantParcel(decoding: &reader) } },
+        { check(SeriesTally.self, $0) },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

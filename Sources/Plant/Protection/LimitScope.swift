@@ -1,0 +1,26 @@
+import Ports
+package import Telemetry
+
+/// Narrows the work for a limit to the devices that it can concern. A result may have more than those, and nil means all.
+extension PlantState {
+    package func devices(under limits: [AlarmLimit]) -> Set<DeviceID>? {
+        var (named, places) = ([DeviceID](), Set<Place>())
+        for limit in limits {
+            if let device = limit.device { named.append(device) } else { places.insert(Place(limit.place ?? "")) }
+        }
+        guard !places.contains(.whole) else { return nil }
+        // A limit for one id passes along fittings in both directions.
+        var found: Set<DeviceID> = []
+        while let device = named.popLast() {
+            if found.insert(device).inserted { named += names.fittings[device].flatMap { [$0.old, $0.new] } }
+        }
+        return found.union(places.flatMap(census.devices))
+    }
+
+    package func devices(withOtherLimitsThanIn former: PlantState) -> Set<DeviceID>? {
+        guard former.isKnown, names.fittings == former.names.fittings else { return nil }
+        let ids = limitsByID.keys(differingFrom: former.limitsByID)
+        return devices(under: ids.compactMap(limit) + ids.compactMap(former.limit))?
+            .union(names.places.keys(differingFrom: former.names.places))
+    }
+}
