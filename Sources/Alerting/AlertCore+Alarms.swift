@@ -100,6 +100,7 @@ extension AlertCore {
         else { return }
         for (index, var entry) in (lines[line] ?? []).enumerated() where episode.score > entry.episode.score {
             guard entry.isSame(episode), end <= entry.episode.end ?? entry.alert.through else { continue }
+            if lines[line]?.contains(where: { $0.runsAcross(entry) }) == true { continue }
             entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)
             if entry.isOver, !episode.isWatchedFault {
                 entry.alert.priority = max(entry.alert.priority, priority(of: entry, at: step.time))
@@ -148,12 +149,17 @@ extension AlertEntry {
             && !isContinued(by: new, limits)
     }
 
+    /// Whether this fault began before an ended alarm and lasts by its owner's word, as after the clock went back.
+    func runsAcross(_ other: AlertEntry) -> Bool {
+        other.isOver && !isOver && standing != nil && alert.through < other.episode.start
+    }
+
     /// Adds a recurrence to this alarm, unless it is already included.
     mutating func take(_ new: AlertEntry, _ now: Moment) {
         touched = now
         missingSince = nil
         standing = new.standing ?? standing
-        episode.limitSince = [episode.limitSince, new.episode.limitSince].compactMap(\.self).max()
+        episode.limitSince = alert.limitSince(joining: new.alert)
         if isSame(new.episode) {
             // A sender that subscribed late sees a later start for the same episode.
             if !isPast(new.episode), let end = new.episode.end {

@@ -18,6 +18,7 @@ extension AlertCore {
             isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
             followed: isFull ? followed(outside: from..<max(from, to)) : [], known: Set(fleets.keys))
         if isFull { request.unsettled = outbox.conversations.unsettled }
+        if isFull, !held.isEmpty { request.doubt(among: lines.values.joined(), atMost: limits.followedMax) }
         step.effects.append(.look(request))
     }
 
@@ -58,8 +59,14 @@ extension AlertCore {
             follow(id, episodes, look, &step)
         }
         let cut = look.cut(limits.cutMargin)
-        for episode in look.episodes.sorted(by: Self.isBefore)
+        for var episode in look.episodes.sorted(by: Self.isBefore)
         where episode.start < look.request.to || episode.end == nil {
+            // While a fault stands, only a new record moves its `limitSince`. A clock that went back meets old ones.
+            if let since = episode.limitSince,
+                lines[AlertLine(episode)]?.contains(where: { $0.stood(before: since) }) == true
+            {
+                episode.limitSince = nil
+            }
             let isCut = episode.kind == .anomaly && episode.start < cut
             hearStored(episode, isCut ? .storeCut : .store, &step)
         }
@@ -228,6 +235,13 @@ extension AlertCore {
         let silent = max(since, answersSince ?? step.moment).advanced(byMicroseconds: limits.goneAfter)
         guard silent <= step.moment else { return }
         endDeleted(entry.episode, at: step.time, &step)
+    }
+}
+
+extension AlertEntry {
+    /// Whether the owner has seen the limit broken without a pause since before `time`.
+    fileprivate func stood(before time: Instant) -> Bool {
+        !isOver && episode.limitSince != nil && standing?.start ?? time < time
     }
 }
 

@@ -17,6 +17,9 @@ package struct AlertPoll: Hashable, Sendable {
         package let known: Set<AlertID>
         /// The alerts with messages that the sender takes to be pending.
         package var unsettled: [AlertID] = []
+        /// New silences that began before `alertsFrom`. A cancelled silence ends at its start, so the store may have such
+        /// an id among its old alerts.
+        package var doubted: [AlertID] = []
 
         package init(
             isFull: Bool, from: Instant, to: Instant, alertsFrom: Instant, followed: [Followed],
@@ -28,6 +31,13 @@ package struct AlertPoll: Hashable, Sendable {
             self.alertsFrom = alertsFrom
             self.followed = followed
             self.known = known
+        }
+
+        mutating func doubt(among entries: some Sequence<AlertEntry>, atMost max: Int) {
+            let old = entries.filter {
+                $0.fate == .held && $0.episode.kind == .silence && $0.episode.start < alertsFrom
+            }
+            doubted = Array(old.map(\.episode.id).sorted().prefix(max))
         }
 
         /// Maximum number of rows read of each kind.

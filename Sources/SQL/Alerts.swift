@@ -49,6 +49,15 @@ package enum AlertTable {
         """
     }.joined(separator: ", ")
 
+    /// The assignment of an upsert that follows `Alert.limitSince(joining:)`.
+    package static let limitSince = """
+        limit_since = CASE
+            WHEN alerts.through < excluded.through AND alerts.limit_since > excluded.through THEN excluded.limit_since
+            WHEN excluded.through < alerts.through AND excluded.limit_since > alerts.through THEN alerts.limit_since
+            WHEN excluded.limit_since > alerts.limit_since THEN excluded.limit_since
+            ELSE coalesce(alerts.limit_since, excluded.limit_since) END
+        """
+
     /// - Returns: nil if the row has unknown values, written by a newer version.
     static func row(_ row: some SQLRow) -> Alert? {
         guard let kind = AnomalyEpisode.Kind(rawValue: row.text(1)),

@@ -13,8 +13,8 @@ extension AlertCore {
         let others = (lines[line] ?? []).filter { $0.episode.id != entry.episode.id }
         var plan = plan(for: alarm(of: entry, beside: others), step)
         (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
-        // A sender that died in a store outage may have used the id of the start, for a milder value.
-        if entry.hasVaried, entry.episode.start < sendingSince {
+        // A sender that died in a store outage may have used the id of the start, for a milder value or an earlier occurrence.
+        if entry.hasVaried || entry.alert.times > 1, entry.episode.start < sendingSince {
             outbox.conversations.doubtStart(of: entry.episode.id, to: settings.targets)
         }
         // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".

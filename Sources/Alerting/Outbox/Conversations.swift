@@ -32,8 +32,9 @@ struct Conversations: Hashable, Sendable {
     mutating func markOwn(_ key: AlertDelivery.Key) { all[key.alert]?[key.target]?.isOwn = true }
 
     /// Notes that an earlier sender may have sent a start without storing it.
+    /// A rule may have held it back from one target until the store was away.
     mutating func doubtStart(of alert: AlertID, to targets: [AlertTarget]) {
-        if all[alert] == nil { all[alert] = Dictionary(targets.map { ($0.id, Conversation.doubtful) }) { $1 } }
+        for target in targets where all[alert]?[target.id] == nil { all[alert, default: [:]][target.id] = .doubtful }
     }
 
     /// Notes that an earlier sender may have sent an end without storing it.

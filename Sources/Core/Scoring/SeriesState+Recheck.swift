@@ -17,8 +17,23 @@ struct Recheck: Hashable, Sendable {
     var stored: Vigil.Receipt?
     /// The breaches that the owner has taken over, and reports itself.
     var adopted: Set<LimitWatch.Run> = []
+    /// The last values of `through` since the clock went back. The owner has seen these readings itself.
+    var gapEnds: [Instant] = []
+
+    private static let gapEndsMax = 64
 
     var isBeforeStep: Bool { through == .distantFuture }
+
+    mutating func extend(through time: Instant, isBehindStep: Bool) {
+        through = max(through, time)
+        if isBehindStep, gapEnds.last != time { gapEnds = gapEnds.suffix(Self.gapEndsMax - 1) + [time] }
+    }
+
+    /// Whether a stored reading may date from before the clock went back from `step`.
+    func mayBeOlder(_ point: HistoryPoint, thanStepFrom step: Instant?) -> Bool {
+        !isBeforeStep && point.result != .unscored && point.time < min(through, step ?? .distantPast)
+            && !gapEnds.contains(point.time)
+    }
 }
 
 /// Replays stored readings against the limits, so that a `for` also runs across what the owner has missed
@@ -65,7 +80,7 @@ extension SeriesState {
             if from < span.from { (span.from, span.limits) = (from, limits) }
             // A backlog may still be on its way to the store.
             if isMissed, through <= span.through { span.stored = nil }
-            span.through = max(span.through, through)
+            span.extend(through: through, isBehindStep: vigil.timeBeforeStep ?? through > through)
             if isMissed { span.missedThrough = span.through }
             vigil.rechecks.append(span)
         }
@@ -147,10 +162,10 @@ extension SeriesState {
     ) -> (faults: [AnomalyEpisode], atMark: LimitWatch, last: LimitWatch) {
         var (faults, atMark, watch) = ([AnomalyEpisode](), span.limits, span.limits)
         var last: HistoryPoint?
-        let mingledUntil = span.isBeforeStep ? .distantPast : min(span.through, vigil?.timeBeforeStep ?? .distantPast)
+        let step = vigil?.timeBeforeStep
         for point in points {
             // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
-            if last?.result == .unscored, point.result != .unscored, point.time < mingledUntil { continue }
+            if last?.result == .unscored, span.mayBeOlder(point, thanStepFrom: step) { continue }
             if let last, watch.isBreached {
                 let held = fault(holding: last.value, from: last.time, until: point.time, in: series, watch, known)
                 faults += held.map { [$0] } ?? []

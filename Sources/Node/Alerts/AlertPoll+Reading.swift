@@ -25,6 +25,9 @@ extension AlertPoll {
         guard request.isFull else { return }
         incidentShelvings = try await IncidentMembers(store: store, now: now).shelvings().filter(plant.names.holds)
         alerts = try await store.alerts(endedSince: request.alertsFrom, limit: rows)
+        for id in Set(request.doubted).subtracting(alerts.map(\.id)) {
+            alerts += try await store.alarms(AlarmQuery(id: id, limit: 1)).map(\.alert)
+        }
         if !targets.isEmpty {
             told = try await store.deliveries(of: Array(Set(alerts.map(\.id) + request.unsettled)))
         }

@@ -19,13 +19,21 @@ extension Alert {
             id: id, kind: episode.kind, series: episode.series, start: min(episode.start, other.episode.start),
             peak: peak.peak, end: end, score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
         alert.episode.types = episode.types
-        alert.episode.limitSince = [episode.limitSince, other.episode.limitSince].compactMap(\.self).max()
+        alert.episode.limitSince = limitSince(joining: other)
         alert.through = max(through, other.through)
         alert.devices = max(devices, other.devices)
         alert.times = max(times, other.times)
         alert.priority = max(priority, other.priority)
         if other.fate == .told { alert.fate = .told }
         return alert
+    }
+
+    /// The later start of a breach. That of an earlier occurrence does not count if it lies after the alarm's return,
+    /// because it then dates from before the clock went back.
+    package func limitSince(joining other: Alert) -> Instant? {
+        [(self, other), (other, self)].compactMap { one, next in
+            one.episode.limitSince.flatMap { one.through < next.through && $0 > next.through ? nil : $0 }
+        }.max()
     }
 
     private func isAsBad(as other: Alert) -> Bool {

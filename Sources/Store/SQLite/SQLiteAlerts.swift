@@ -18,8 +18,7 @@ enum SQLiteAlerts {
             \(AlertTable.peak),
             devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
             priority = max(alerts.priority, excluded.priority),
-            limit_since = coalesce(
-                max(alerts.limit_since, excluded.limit_since), alerts.limit_since, excluded.limit_since),
+            \(AlertTable.limitSince),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                 THEN excluded.fate ELSE alerts.fate END,
             rev = alerts.rev + (excluded.priority > alerts.priority OR excluded.devices > alerts.devices)

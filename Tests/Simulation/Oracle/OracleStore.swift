@@ -123,8 +123,10 @@ struct OracleStore {
         look.handled = alarms.values.filter { $0.acknowledgement != nil && $0.alert.episode.end ?? since >= since }
             .sorted { $0.id < $1.id }
         guard request.isFull else { return look }
-        look.alerts = alarms.values.map(\.alert).filter { $0.episode.end ?? .distantFuture >= request.alertsFrom }
-            .sorted { $0.id < $1.id }
+        look.alerts = alarms.values.map(\.alert).filter {
+            $0.episode.end ?? .distantFuture >= request.alertsFrom || request.doubted.contains($0.id)
+        }
+        .sorted { $0.id < $1.id }
         let ids = Set(look.alerts.map(\.id) + request.unsettled)
         look.told = deliveries.filter { ids.contains($0.key.alert) }
         let oldest = now.advanced(byMicroseconds: -settings.limits.givenUpAfter)

@@ -107,6 +107,13 @@ extension ConformanceCase {
         _ = try await store.act(AlarmAct(.acknowledge, by: "anna", at: Make.time(20)), on: alerts[0].id)
         let found = try await store.handledAlarms(endedSince: .epoch, limit: 10)
         #expect(found.map(\.alert) == [alerts[0]] && found.first?.acknowledgement?.by == "anna")
+        // The alarm returns after the clock went back.
+        var (ahead, back) = (alerts[0], alerts[0])
+        ahead.episode.limitSince = Make.time(900)
+        (back.through, back.episode.limitSince) = (Make.time(100), Make.time(90))
+        for alert in [ahead, back, ahead] { _ = try await store.record(AlertChange(alerts: [alert])) }
+        let returned = try await store.handledAlarms(endedSince: .epoch, limit: 10)
+        #expect(returned.map(\.alert.episode.limitSince) == [Make.time(90)])
     }
 
     private static func settingsOfAlarms(_ store: any Store) async throws {

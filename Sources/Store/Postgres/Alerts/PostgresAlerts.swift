@@ -48,7 +48,7 @@ enum PostgresAlerts {
                 \(AlertTable.peak),
                 devices = greatest(alerts.devices, excluded.devices), times = greatest(alerts.times, excluded.times),
                 priority = greatest(alerts.priority, excluded.priority),
-                limit_since = greatest(alerts.limit_since, excluded.limit_since),
+                \(AlertTable.limitSince),
                 fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                     THEN excluded.fate ELSE alerts.fate END,
                 rev = alerts.rev
