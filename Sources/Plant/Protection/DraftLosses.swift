@@ -48,7 +48,7 @@ package struct DraftLosses: Sendable {
 
     /// The device, and those that it replaces or is replaced by.
     private func relatives(of device: DeviceID) -> [DeviceID] {
-        [device] + [before, after].flatMap { $0.replacements.relatives(of: device) }
+        [device] + [before, after].flatMap { $0.fittings.relatives(of: device) }
     }
 
     package mutating func find(in inventory: Inventory) -> [Loss] {

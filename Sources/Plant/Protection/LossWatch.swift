@@ -8,7 +8,7 @@ package struct LossWatch: Sendable {
     private struct Basis: Equatable {
         let roles: [RoleRule]
         let hearing: Int
-        let replacements: Replacements
+        let fittings: Fittings
     }
 
     /// How many devices one look compares, and one change saves, rounded up to whole pages.
@@ -47,23 +47,23 @@ package struct LossWatch: Sendable {
     package func needsInventory(for plant: PlantState, tally: UInt64?) -> Bool {
         guard !plant.limitIndex.isEmpty else { return false }
         if restingLooks <= 0, tally == nil || tally != self.tally { return true }
-        return looksUntilInventory <= 0 || basis?.replacements != Replacements(plant)
+        return looksUntilInventory <= 0 || basis?.fittings != plant.names.fittings
     }
 
     /// The plant and the tally must be from before the nodes were asked.
     package mutating func take(_ new: Inventory, listedAfter plant: PlantState, tally: UInt64? = nil) {
-        let (old, replacements) = (exchange(&inventory, with: new).devices, Replacements(plant))
+        let (old, fittings) = (exchange(&inventory, with: new).devices, plant.names.fittings)
         var changed = old.keys.filter { new.devices[$0] == nil }
         for device in changed { devices[WatchPage.key(of: device)]?.remove(device) }
         for (device, (metrics, time)) in new.devices {
             let known = old[device]
             if known == nil { devices[WatchPage.key(of: device), default: []].insert(device) }
-            let wasOut = known.map { replacements.isTakenOut(device, lastHeard: $0.lastHeard) }
-            if metrics != known?.metrics || wasOut != replacements.isTakenOut(device, lastHeard: time) {
+            let wasOut = known.map { fittings.isTakenOut(device, lastHeard: $0.lastHeard) }
+            if metrics != known?.metrics || wasOut != fittings.isTakenOut(device, lastHeard: time) {
                 changed.append(device)
             }
         }
-        queue(changed, replacements)
+        queue(changed, fittings)
         let pages = new.isWhole ? plant.facts.all(of: WatchPage.kind) : []
         queue(Set(pages.filter { listed[$0.key] != $0.version }.map(\.key)))
         listed = Dictionary(pages.map { ($0.key, $0.version) }) { $1 }
@@ -117,9 +117,9 @@ package struct LossWatch: Sendable {
             where versions.updateValue(fact.version, forKey: fact.key) != fact.version { urgent.insert(fact.key) }
         }
         let new = Basis(
-            roles: plant.names.roles.rules, hearing: protection.hearing.revision, replacements: protection.replacements)
+            roles: plant.names.roles.rules, hearing: protection.hearing.revision, fittings: protection.fittings)
         if exchange(&basis, with: new) == new, let changed = changedDevices(from: old, to: plant) {
-            queue(changed, new.replacements)
+            queue(changed, new.fittings)
             // A series that has lost a limit is no longer among that limit's devices.
             if old.limitsByID != plant.limitsByID { queue(Set(alarms.pages)) }
         } else {
@@ -136,8 +136,8 @@ package struct LossWatch: Sendable {
         }
     }
 
-    private mutating func queue(_ changed: [DeviceID], _ replacements: Replacements) {
-        queue(Set((changed + changed.flatMap(replacements.relatives)).map(WatchPage.key(of:))))
+    private mutating func queue(_ changed: [DeviceID], _ fittings: Fittings) {
+        queue(Set((changed + changed.flatMap(fittings.relatives)).map(WatchPage.key(of:))))
     }
 
     private mutating func queue(_ pages: Set<FactKey>) { due = pages.subtracting(due) + due }

@@ -11,11 +11,11 @@ package struct Protection: Sendable {
     }
 
     let plant: PlantState
-    let replacements: Replacements
+    let fittings: Fittings
     private(set) var hearing: any Hearing
 
     package init(_ plant: PlantState, hearing: any Hearing) {
-        (self.plant, self.hearing, replacements) = (plant, hearing, Replacements(plant))
+        (self.plant, self.hearing, fittings) = (plant, hearing, plant.names.fittings)
     }
 
     /// - Parameters:
@@ -74,13 +74,13 @@ package struct Protection: Sendable {
 
     /// A sensor that was taken out has none.
     func series(of device: DeviceID, in inventory: Inventory) -> [Series] {
-        guard let (metrics, time) = inventory.devices[device], !replacements.isTakenOut(device, lastHeard: time) else {
+        guard let (metrics, time) = inventory.devices[device], !fittings.isTakenOut(device, lastHeard: time) else {
             return []
         }
         return metrics.map { Series(device: device, metric: $0) }
     }
 
-    func heir(of series: Series) -> Series { replacements.heir(of: series) }
+    func heir(of series: Series) -> Series { fittings.heir(of: series, isPresumed: true) }
 
     private func isDropped(_ series: Series) -> Bool { plant.names.roles.role(of: series) == .dropped }
 
