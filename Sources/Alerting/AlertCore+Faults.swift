@@ -163,12 +163,26 @@ extension AlertCore {
     mutating func take(faults: [AnomalyEpisode], _ step: inout Step) {
         for fault in faults.sorted(by: { ($0.start, $0.id) < ($1.start, $1.id) }) {
             hearStored(fault, .store, &step)
+            tell(beforeRepair: fault, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
             let alarms = (lines[AlertLine(fault)] ?? []).filter {
                 let later = $0.episode.start.microseconds(since: fault.start)
                 return $0.isSame(fault) && (fault.end != nil || later <= ($0.isOver ? 0 : limits.feedLagMax))
             }
             if !alarms.isEmpty, alarms.allSatisfy(isWritten) { outbox.writes.add(taken: fault) }
+        }
+    }
+
+    /// A logger may send its present reading first. A fault from before a repair then joins an alarm that the repair
+    /// already holds back.
+    private mutating func tell(beforeRepair fault: AnomalyEpisode, _ step: inout Step) {
+        guard fault.kind == .anomaly, !isPaused(Alert(fault, fate: .unwanted), at: step.time) else { return }
+        for (index, var entry) in (lines[AlertLine(fault)] ?? []).enumerated() where entry.isSame(fault) {
+            guard entry.fate.written != nil, case .repair? = hold(on: entry, step) else { continue }
+            let isNews = exchange(&entry.fate, with: .told) != .told
+            lines[AlertLine(fault)]?[index] = entry
+            write(entry.written(.told))
+            follow(entry, isNews: isNews, under: Pauses(), &step)
         }
     }
 

@@ -6,12 +6,16 @@ import Telemetry
 extension AlertCore {
     /// Queues the messages that the targets are owed about an alarm.
     /// - Parameter isNews: The sender has just learned of the alarm, or of its return.
-    mutating func follow(_ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, _ step: inout Step) {
+    /// - Parameter pauses: Those that apply, if not all do.
+    mutating func follow(
+        _ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, under pauses: Pauses? = nil,
+        _ step: inout Step
+    ) {
         guard entry.fate == .told, hasTargets else { return }
         index(entry)
         let line = AlertLine(entry.episode)
         let others = (lines[line] ?? []).filter { $0.episode.id != entry.episode.id }
-        var plan = plan(for: alarm(of: entry, beside: others), step)
+        var plan = plan(for: alarm(of: entry, beside: others), under: pauses, step)
         (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
         // A sender that died in a store outage may have used the id of the start, for a milder value or an earlier occurrence.
         if entry.hasVaried || entry.alert.times > 1, entry.episode.start < sendingSince {
@@ -49,9 +53,10 @@ extension AlertCore {
         }
     }
 
-    private func plan(for alarm: Alarm, _ step: Step) -> DeliveryPlan {
+    private func plan(for alarm: Alarm, under pauses: Pauses? = nil, _ step: Step) -> DeliveryPlan {
         DeliveryPlan(
-            alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names, pauses: pauses,
+            alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names,
+            pauses: pauses ?? self.pauses,
             at: step.time)
     }
 
