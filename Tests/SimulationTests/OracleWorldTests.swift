@@ -3,18 +3,18 @@ import Simulation
 import Testing
 
 @Suite(.tags(.seeded)) struct OracleWorldTests {
+    /// A second run of this seed must tell the same story.
+    private static let replayed: UInt64 = 2
+
     @Test func everyFaultReachesAPersonOrItsAlarmSaysWhyNot() {
         var duties = 0
         for seed in Depth.seeds(quick: 4, deep: 40) {
-            let world = OracleWorld(seed: seed)
+            let world = OracleWorld(seed: seed, isTelling: seed == Self.replayed)
             #expect(world.findings == [], "seed \(seed)")
             duties += world.dutiesCount
+            guard seed == Self.replayed else { continue }
+            #expect(world.story == OracleWorld(seed: seed, isTelling: true).story && world.story.count > 100)
         }
         #expect(duties > Depth.choose(quick: 8, deep: 200))
-    }
-
-    @Test func aSeedReplaysIdentically() {
-        let stories = (0..<2).map { _ in OracleWorld(seed: 6, isTelling: true).story }
-        #expect(stories[0] == stories[1] && stories[0].count > 100)
     }
 }

@@ -84,7 +84,7 @@ import Testing
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Node": 2_186,
-            "OracleWorld": 877,
+            "OracleWorld": 858,
             "Scoring": 1_040,
             "SeriesState": 997,
             "SlotCore": 928,

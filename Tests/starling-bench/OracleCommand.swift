@@ -23,6 +23,9 @@ struct OracleCommand: ParsableCommand {
     @Option(help: .init("Plant a mistake: the seeds should find it.", valueName: "name"))
     var fault: OracleWorld.Fault?
 
+    @Flag(help: "Leave out shelving, planned work, forecasts, peers and digests.")
+    var narrow = false
+
     @Flag(help: "Print each reading, alarm and message.")
     var story = false
 
@@ -30,7 +33,7 @@ struct OracleCommand: ParsableCommand {
         var tally = SeedTally()
         var (faults, excused, alarms, messages) = (0, 0, 0, 0)
         for seed in try SeedRange.parse(seeds) {
-            let world = OracleWorld(seed: seed, fault: fault, isTelling: story)
+            let world = OracleWorld(seed: seed, isWide: !narrow, fault: fault, isTelling: story)
             for line in world.story { print(line) }
             faults += world.dutiesCount
             excused += world.excusedCount

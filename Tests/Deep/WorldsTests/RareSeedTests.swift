@@ -17,7 +17,7 @@ import Testing
         7749, 7776, 8056, 8434, 8568, 8831, 8833, 8901, 9244, 9432, 9637, 9932, 502_149, 502_294, 502_494, 502_818,
         503_204, 503_281,
     ])
-    func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+    func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed, isWide: false).findings == []) }
 
     /// In these, three or four devices fall silent at about the same time.
     @Test(

@@ -60,6 +60,13 @@ struct OraclePlant {
         }
     }
 
+    /// Adds a series whose readings do not pass the owner.
+    /// - Returns: The probe's index.
+    mutating func add(_ series: Series) -> Int {
+        probes.append(Probe(series: series, interval: 0, route: .stamped))
+        return probes.count - 1
+    }
+
     private mutating func addProbe(of name: String, _ route: Route) {
         let device = DeviceID(unchecked: name)
         let (metric, spelled) = random.pick([

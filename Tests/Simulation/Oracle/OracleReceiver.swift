@@ -33,6 +33,15 @@ struct OracleReceiver {
         let priority: AlarmPriority
         let value: Double
         let occasion: Substring?
+        let kind: OracleTruth.Kind?
+        /// The parts of the alarm's id.
+        let parts: [String]
+
+        func isAbout(_ series: Series, isSilence: Bool) -> Bool {
+            guard (parts[2] == "silence") == isSilence else { return false }
+            return parts[0] == "fleet"
+                || (parts[0] == series.device.text && (isSilence || parts[1] == series.metric.text))
+        }
     }
 
     static let bossWaits = 600
@@ -50,6 +59,8 @@ struct OracleReceiver {
     private(set) var log: [Message] = []
     /// The last message about each alarm.
     private(set) var lastWords: [AlertID: Message] = [:]
+    /// The digests taken, and whether each names the pump.
+    private(set) var digests: [AlertID: Bool] = [:]
 
     init(_ role: Role, _ random: inout SeededGenerator) {
         self.role = role
@@ -61,6 +72,11 @@ struct OracleReceiver {
                 (random.pick(Failure.allCases), at..<at + random.even(in: random.pick([2..<60, 60..<800]))))
         }
         if random.oneIn(8) { (validFrom, isMended) = (random.even(in: 400..<3_400), random.oneIn(2)) }
+    }
+
+    /// Whether it takes only high alarms.
+    func isOffDuty(at wall: Instant) -> Bool {
+        role == .duty && !(6..<22).contains(wall.microseconds / OracleWorld.micro(3_600) % 24)
     }
 
     func target(at time: Int) -> AlertTarget? {
@@ -87,10 +103,15 @@ struct OracleReceiver {
         }
         guard delivery.key.target == role.rawValue else { return status(401) }
         let failure = failures.first { $0.span.contains(time) }?.failure
-        if failure == nil || failure == .answerLost, !log.contains(where: { $0.key == delivery.key }) {
+        let isTaken = failure == nil || failure == .answerLost
+        if isTaken, delivery.key.alert.text.hasPrefix("*/digest/") {
+            digests[delivery.key.alert] = String(decoding: delivery.body, as: UTF8.self).split(separator: " ").contains(
+                "pump,")
+        } else if isTaken, !log.contains(where: { $0.key == delivery.key }) {
             let message = Message(
                 key: delivery.key, at: time, priority: delivery.priority ?? .low, value: delivery.value ?? 0,
-                occasion: delivery.occasion)
+                occasion: delivery.occasion, kind: delivery.key.alert.kind,
+                parts: delivery.key.alert.text.split(separator: "/").map(String.init))
             log.append(message)
             lastWords[delivery.key.alert] = message
         } else if failure == nil, lastWords[delivery.key.alert]?.key == delivery.key {

@@ -18,7 +18,10 @@ struct OracleStore {
     private var faults: [(episode: AnomalyEpisode, isTaken: Bool)] = []
     var alarms: [AlertID: Alarm] = [:]
     private(set) var deliveries: [AlertDelivery] = []
+    /// The alarms that were ever shelved.
+    private var shelved: [AlertID] = []
     var mutes: [Mute] = []
+    var work: [Shelving] = []
 
     // MARK: Writing
 
@@ -102,7 +105,35 @@ struct OracleStore {
         return fresh
     }
 
+    /// Like a real node, it first merges the rows that are listed as one alarm into its main row.
+    /// - Returns: false if the act is refused.
+    mutating func act(_ act: AlarmAct, on shown: Alarm) -> Bool {
+        _ = record(AlertChange(alerts: [shown.alert]))
+        guard case .done(let changed) = alarms[shown.id]?.after(act) else { return false }
+        alarms[shown.id] = changed
+        if changed.shelved != nil, !shelved.contains(shown.id) { shelved.append(shown.id) }
+        return true
+    }
+
+    mutating func unshelve(_ device: DeviceID) {
+        for id in shelved where alarms[id]?.alert.episode.series.device == device {
+            alarms[id]?.shelved = nil
+            alarms[id]?.shelvedUntil = nil
+        }
+    }
+
     // MARK: Reading
+
+    /// Those of alarms, and of planned work.
+    func shelvings(at now: Instant) -> [Shelving] {
+        guard !work.isEmpty || !shelved.isEmpty else { return [] }
+        return work.filter { $0.since <= now && now < $0.until }
+            + shelved.compactMap { id -> Shelving? in
+                guard let alarm = alarms[id], let since = alarm.shelvedAt, let until = alarm.shelvedUntil, now < until
+                else { return nil }
+                return Shelving(device: alarm.alert.episode.series.device, since: since, until: until)
+            }
+    }
 
     func history(of series: Series, from: Instant) -> [HistoryPoint] {
         rows(of: series, from: from).prefix(SlotCore.pointsMax).map {
@@ -117,11 +148,13 @@ struct OracleStore {
 
     func look(_ request: AlertPoll.Request, _ settings: AlertSettings, at now: Instant) -> AlertPoll {
         var look = AlertPoll(request)
-        look.mutes = mutes
+        (look.mutes, look.shelvings) = (mutes, shelvings(at: now))
         look.faults = faults.filter { !$0.isTaken }.map { withEnd($0.episode) }
         let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
-        look.handled = alarms.values.filter { $0.acknowledgement != nil && $0.alert.episode.end ?? since >= since }
-            .sorted { $0.id < $1.id }
+        look.handled = alarms.values.filter {
+            ($0.acknowledgement != nil || $0.shelved != nil) && $0.alert.episode.end ?? since >= since
+        }
+        .sorted { $0.id < $1.id }
         guard request.isFull else { return look }
         look.alerts = alarms.values.map(\.alert).filter {
             $0.episode.end ?? .distantFuture >= request.alertsFrom || request.doubted.contains($0.id)

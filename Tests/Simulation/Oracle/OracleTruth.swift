@@ -3,7 +3,13 @@ import Telemetry
 
 /// What was wrong in the plant, computed from the readings alone. No production code takes part.
 struct OracleTruth {
-    enum Kind: Equatable { case above, below, silence }
+    enum Kind: Equatable {
+        case above, below, silence, forecast, peers
+
+        var isOfLimit: Bool { self == .above || self == .below }
+        /// Whether the store has no trace of the fault, so that the flock can learn of it only while it lasts.
+        var isFleeting: Bool { self == .forecast || self == .peers }
+    }
 
     /// A run of readings that break one limit on one side. A value holds until the next reading.
     struct Breach {
@@ -31,6 +37,8 @@ struct OracleTruth {
         let known: Range<Int>
         /// Whether the fault has become much worse, and must be told again while it stays so.
         var isWorse = false
+        /// Whether planned work must not hold it back.
+        var isBeforeWork = false
     }
 
     private(set) var breaches: [Breach] = []
@@ -44,7 +52,7 @@ struct OracleTruth {
     /// The seconds that it takes to check those readings again, after other nodes have had time to store theirs.
     private static let recheck = 60
 
-    init(_ plant: OraclePlant, _ weather: OracleWeather) {
+    init(_ plant: OraclePlant, _ weather: OracleWeather, _ extras: OracleExtras) {
         self.weather = weather
         for (index, probe) in plant.probes.enumerated() where !probe.limits.isEmpty && !probe.samples.isEmpty {
             let losses = losses(of: probe)
@@ -57,6 +65,22 @@ struct OracleTruth {
             }
             if probe.interval > 0 { addSilences(of: probe, index, plant) }
         }
+        duties += extras.duties(beside: self, plant, weather)
+    }
+
+    /// How often a series has stayed without a fault for the off-delay, or has swung to the other side.
+    func recoveries(of probe: Int, by now: Int) -> Int {
+        let all = breaches.filter { $0.probe == probe && $0.span.count >= $0.patience }
+        let ends = all.filter { breach in
+            let (end, sure) = (breach.span.upperBound, breach.span.upperBound + 60 - 2 * OracleWorld.step)
+            return end <= now
+                && (all.contains {
+                    $0.kind != breach.kind && $0.span.contains(sure)
+                        || $0.kind != breach.kind && (end...sure).contains($0.span.lowerBound)
+                }
+                    || !all.contains { $0.span.upperBound > end && $0.span.lowerBound + $0.patience < sure })
+        }
+        return Set(ends.map(\.span.upperBound)).count
     }
 
     private static func breaches(of limit: AlarmLimit, _ samples: [OraclePlant.Sample], _ probe: Int) -> [Breach] {

@@ -88,6 +88,9 @@ struct OracleWeather {
         return trueTime(time)
     }
 
+    /// Whether the flock's clock is so far behind that true timestamps seem to lie in the future.
+    func refusesTimestamps(at time: Int) -> Bool { wall(time) < trueTime(time) }
+
     var clockSteps: [Int] {
         periods.flatMap { if case .clock = $0.trouble { [$0.span.lowerBound, $0.span.upperBound] } else { [Int]() } }
     }

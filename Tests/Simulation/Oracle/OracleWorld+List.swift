@@ -33,9 +33,12 @@ extension OracleWorld {
         for (number, duty) in truth.duties.enumerated() where !duty.isWorse && now >= duty.known.lowerBound + Self.bound
         {
             let pair = OracleNotes.Pair(receiver: -1, number: number)
-            if duty.known.contains(now) || notes.met.insert(pair).inserted { checkIsListed(duty, listed) }
+            if duty.known.contains(now) || (!duty.kind.isFleeting && notes.met.insert(pair).inserted) {
+                checkIsListed(duty, listed)
+            }
         }
-        for alarm in listed where alarm.alert.episode.kind != .fleet { checkIsJustified(alarm) }
+        for alarm in listed where alarm.alert.episode.kind != .fleet && alarm.id.kind == nil { checkIsJustified(alarm) }
+        OracleExtrasJudge(world: self).check(listed)
     }
 
     private func checkIsListed(_ duty: OracleTruth.Duty, _ listed: [Alarm]) {
@@ -43,6 +46,7 @@ extension OracleWorld {
         let own = listed.filter { alarm in
             let episode = alarm.alert.episode
             guard alarm.alert.priority >= duty.priority else { return false }
+            if duty.kind.isFleeting { return episode.series == probe.series && alarm.id.kind == duty.kind }
             guard duty.kind == .silence else {
                 return episode.series == probe.series && alarm.alert.what == .limit
                     && (episode.value < 0) == (duty.kind == .below)
@@ -66,7 +70,7 @@ extension OracleWorld {
         let open = own.filter { !$0.isOver }
         expect(!open.isEmpty, "a fault lasts, and has no active alarm", what)
         let lasting = truth.breaches.filter { $0.probe == duty.probe && $0.span.overlaps(duty.span) }
-        guard duty.kind != .silence, !open.isEmpty, !lasting.contains(where: \.isBlurred) else { return }
+        guard duty.kind.isOfLimit, !open.isEmpty, !lasting.contains(where: \.isBlurred) else { return }
         let starts = lasting.map { stamp(of: $0.span.lowerBound, probe) }
         let shown = open.compactMap(\.alert.episode.limitBrokenSince)
         // After a clock was set back, an earlier fault of the same alarm may have the latest time, which counts.
@@ -133,7 +137,7 @@ extension OracleWorld {
         }
         let plan = DeliveryPlan(
             alarm, conversations: conversations, settings: settings, names: NameCatalogue(),
-            pauses: Pauses(mutes: store.mutes), at: wall)
+            pauses: Pauses(mutes: store.mutes, shelvings: store.shelvings(at: wall)), at: wall)
         return plan.statuses.map { status in
             switch (fault, status.state) {
             case (.failingShownAsSent, .failing), (.heldShownAsSent, .held), (.heldShownAsSent, .muted):
@@ -168,7 +172,10 @@ extension OracleWorld {
             case .held:
                 isTrue =
                     alarm.isOver || receiver.role == .duty || receiver.role == .boss || alarm.alert.fate == .unwanted
-            case .muted: isTrue = alarm.isOver || store.mutes.contains { $0.covers(alarm.alert.episode.series) }
+            case .muted:
+                isTrue =
+                    alarm.isOver || store.mutes.contains { $0.covers(alarm.alert.episode.series) }
+                    || !people.repairs(of: alarm.alert.episode.series.device, at: wall).isEmpty
             case .waiting: isTrue = true
             }
             expect(

@@ -17,6 +17,10 @@ struct OracleNotes {
     var forgotten: Set<AlertDelivery.Key> = []
     /// When a mute, a rule or a wrong address last kept a probe's alarms from a receiver: all, and the high ones.
     var heldAt: [Pair: (any: Int, high: Int)] = [:]
+    /// When a shelving, and when planned work, last held each probe's alarms back.
+    var shelvedAt: [Int: Int] = [:]
+    var workedAt: [Int: Int] = [:]
+    var allMutedAt: [Int] = []
     /// The duties that a receiver has heard of.
     var met: Set<Pair> = []
     /// When the store last saw each alarm begin, return or end.
@@ -33,7 +37,7 @@ extension OracleWorld {
     var wellSince: Int { max(weather.wellSince(now), notes.restartedAt) }
 
     /// When a message that is owed since `time` must have arrived. A receiver that failed adds the longest back-off.
-    private func deadline(from time: Int, _ receiver: OracleReceiver, isUrgent: Bool) -> Int {
+    func deadline(from time: Int, _ receiver: OracleReceiver, isUrgent: Bool) -> Int {
         max(time, wellSince, receiver.wellSince(now).map { $0 + (isUrgent ? 60 : 900) } ?? 0) + Self.bound
     }
 
@@ -48,9 +52,13 @@ extension OracleWorld {
     }
 
     private func noteObstacles() {
-        let hour = wall.microseconds / Self.micro(3_600) % 24
+        for (number, probe) in plant.probes.enumerated() {
+            for repair in people.repairs(of: probe.series.device, at: wall) {
+                if repair.alarm == nil { notes.workedAt[number] = now + 30 } else { notes.shelvedAt[number] = now + 30 }
+            }
+        }
         for (index, receiver) in receivers.enumerated() {
-            let isNight = receiver.role == .duty && (hour >= 22 || hour < 6)
+            let isNight = receiver.isOffDuty(at: wall)
             for (number, probe) in plant.probes.enumerated() {
                 let isBarred = now < receiver.validFrom || store.mutes.contains { $0.covers(probe.series) }
                 guard isBarred || isNight else { continue }
@@ -61,27 +69,22 @@ extension OracleWorld {
         }
     }
 
-    private func isAbout(_ id: AlertID, _ probe: Int, isSilence: Bool) -> Bool {
-        let parts = id.text.utf8.split(separator: UInt8(ascii: "/"))
-        let series = plant.probes[probe].series
-        guard parts[2].elementsEqual("silence".utf8) == isSilence else { return false }
-        if parts[0].elementsEqual("fleet".utf8) { return true }
-        return parts[0].elementsEqual(series.device.text.utf8)
-            && (isSilence || parts[1].elementsEqual(series.metric.text.utf8))
-    }
-
     private func tells(_ message: OracleReceiver.Message, of duty: OracleTruth.Duty) -> Bool {
         guard !message.key.event.isEnd, message.priority >= duty.priority else { return false }
         let isOnSide = duty.kind == .silence || (message.value < 0) == (duty.kind == .below)
-        return isOnSide && isAbout(message.key.alert, duty.probe, isSilence: duty.kind == .silence)
+        return isOnSide && message.kind == (duty.kind.isFleeting ? duty.kind : nil)
+            && message.isAbout(plant.probes[duty.probe].series, isSilence: duty.kind == .silence)
     }
 
     private func check(_ duty: OracleTruth.Duty, _ pair: OracleNotes.Pair) {
         let isLasting = duty.known.contains(now)
-        guard isLasting || !(duty.isWorse || notes.met.contains(pair)) else { return }
+        guard isLasting || !(duty.isWorse || duty.kind.isFleeting || notes.met.contains(pair)) else { return }
         let (receiver, series) = (receivers[pair.receiver], plant.probes[duty.probe].series)
         let held = notes.heldAt[OracleNotes.Pair(receiver: pair.receiver, number: duty.probe)]
-        let heldAt = (duty.priority == .high ? held?.high : held?.any) ?? .min
+        let workedAt = duty.isBeforeWork ? nil : notes.workedAt[duty.probe]
+        let heldAt = max(
+            (duty.priority == .high ? held?.high : held?.any) ?? .min, notes.shelvedAt[duty.probe] ?? .min,
+            workedAt ?? .min)
         let seen = notes.acknowledged.filter { $0.episode.series.device == series.device || $0.episode.kind == .fleet }
         var due = deadline(from: max(duty.known.lowerBound, heldAt), receiver, isUrgent: duty.priority == .high)
         if receiver.role == .boss {
@@ -155,7 +158,7 @@ extension OracleWorld {
             if let known = notes.turnedAt[alert.id], known.through == alert.through, known.isOver == isOver { continue }
             notes.turnedAt[alert.id] = (now, alert.through, isOver)
         }
-        for delivery in change.deliveries where fresh.contains(delivery.key) {
+        for delivery in change.deliveries where fresh.contains(delivery.key) && !delivery.body.isEmpty {
             if !senders[sender].unrecorded.contains(delivery.key) { notes.unposted[delivery.key] = now }
             guard delivery.occasion == "reminder", now - wellSince > Self.bound,
                 let seen = store.alarms[delivery.key.alert]?.acknowledgement(at: wall)
@@ -186,27 +189,15 @@ extension OracleWorld {
             expect(receiver.role.repeats(message.priority) != nil, "an alarm is repeated without a rule", what)
         }
         // A sender that lacks readings may rightly take a pause in a stutter for its end.
-        guard wellSince == 0, message.key.event.isEnd,
-            let probe = plant.probes.indices.first(where: { isAbout(message.key.alert, $0, isSilence: false) }),
+        guard wellSince == 0, message.key.event.isEnd, message.kind == nil,
+            let probe = plant.probes.indices.first(where: { message.isAbout(plant.probes[$0].series, isSilence: false) }
+            ),
             models.model(for: plant.probes[probe].series.metric) == nil
         else { return }
         if case .agent = plant.probes[probe].route { return }
-        let ends = receiver.log.count { $0.key.event.isEnd && isAbout($0.key.alert, probe, isSilence: false) }
-        expect(ends <= recoveries(of: probe), "a stutter is more than one message", what)
-    }
-
-    /// How often a series has stayed without a fault for the off-delay, or has swung to the other side.
-    private func recoveries(of probe: Int) -> Int {
-        let all = truth.breaches.filter { $0.probe == probe && $0.span.count >= $0.patience }
-        let ends = all.filter { breach in
-            let (end, sure) = (breach.span.upperBound, breach.span.upperBound + 60 - 2 * Self.step)
-            return end <= now
-                && (all.contains {
-                    $0.kind != breach.kind && $0.span.contains(sure)
-                        || $0.kind != breach.kind && (end...sure).contains($0.span.lowerBound)
-                }
-                    || !all.contains { $0.span.upperBound > end && $0.span.lowerBound + $0.patience < sure })
+        let ends = receiver.log.count {
+            $0.key.event.isEnd && $0.kind == nil && $0.isAbout(plant.probes[probe].series, isSilence: false)
         }
-        return Set(ends.map(\.span.upperBound)).count
+        expect(ends <= truth.recoveries(of: probe, by: now), "a stutter is more than one message", what)
     }
 }

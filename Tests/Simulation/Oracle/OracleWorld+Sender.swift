@@ -13,16 +13,19 @@ struct OracleSender {
     var tickAt = 0
     /// The messages that it has posted, and that the store has not recorded as delivered.
     var unrecorded: Set<AlertDelivery.Key> = []
+    var composed: Set<Bulletin> = []
 }
 
 /// Mirrors the live feed and the driver `Alerts`.
 extension OracleWorld {
     /// An idle sender gets a tick only this often, in seconds, which keeps a seed cheap.
     static let idleTick = 20
+    private static let digestRule = AlertRule(OracleExtras.digestRule)
 
     var settings: AlertSettings {
         var settings = AlertSettings(targets: receivers.compactMap { $0.target(at: now) }, node: "node")
         settings.rules = receivers.compactMap(\.rule)
+        if extras.oddity != nil, let rule = Self.digestRule { settings.rules.append(rule) }
         return settings
     }
 
@@ -108,6 +111,7 @@ extension OracleWorld {
             }
             var look = store.look(request, settings, at: wall)
             look.activeDevices = 3
+            fault?.spoil(&look, from: store)
             return (.looked(look), delay)
         case .record(let number, let change):
             guard !isStoreAway else { return (.recordFailed(number), delay) }

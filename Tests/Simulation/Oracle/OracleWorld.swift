@@ -10,33 +10,7 @@ import Telemetry
 /// The production cores score, alert and explain; this world mirrors their drivers. `OracleTruth` computes from the
 /// readings alone what was wrong, and the checks compare that with the alarm list and with what each receiver heard.
 package final class OracleWorld {
-    /// Deliberately injected bugs. Each proves that the checks can fail.
-    package enum Fault: String, CaseIterable, Sendable {
-        /// An alarm that returns after its end was told is not told again.
-        case returnNotTold
-        /// A message that a receiver refuses is never retried.
-        case refusalFinal
-        /// An alarm that gets much worse is not told again.
-        case worseNotTold
-        /// A limit's `for` runs out only when a reading comes.
-        case noTimer
-        /// Only whole devices fall silent.
-        case noSeriesSilence
-        /// A limit covers only the metric with its exact name.
-        case patternsIgnored
-        /// An owner that starts without the store has no limits until the store answers.
-        case noLocalLimits
-        /// Readings without a timestamp are late after the clock went back.
-        case clockNotFollowed
-        /// The old readings of an agent's backlog are history, and no limit applies to them.
-        case backlogAsHistory
-        /// An import teaches no rhythm.
-        case importTeachesNothing
-        /// An alarm counts as sent while its message fails.
-        case failingShownAsSent
-        /// An alarm counts as sent while a rule or a mute holds it back.
-        case heldShownAsSent
-    }
+    package typealias Fault = OracleFault
 
     /// The failed checks. Empty if the run passed.
     package internal(set) var findings: [String] = []
@@ -57,6 +31,7 @@ package final class OracleWorld {
     let fault: Fault?
     let plant: OraclePlant
     let weather: OracleWeather
+    let extras: OracleExtras
     let truth: OracleTruth
     let limits: LimitIndex
     private let isTelling: Bool
@@ -64,7 +39,7 @@ package final class OracleWorld {
     /// True seconds since the start.
     var now = 0
     var wall = Instant.epoch
-    var store = OracleStore()
+    var store: OracleStore
     var isStoreAway = false
     /// Scored readings on their way to the store.
     var unstored: [(series: Series, row: OracleStore.Row, at: Int)] = []
@@ -75,6 +50,8 @@ package final class OracleWorld {
     var callsCount: UInt64 = 0
     var senders = [OracleSender(), OracleSender()]
     var receivers: [OracleReceiver] = []
+    var people: OraclePeople
+    var sources = OracleSources()
     var notes = OracleNotes()
 
     var moment: Moment { Moment(microseconds: Self.micro(now)) }
@@ -82,16 +59,20 @@ package final class OracleWorld {
     static func micro(_ seconds: Int) -> Int64 { Int64(seconds) * 1_000_000 }
 
     /// Runs the simulation for `seed` to completion, or to its first finding.
-    package init(seed: UInt64, fault: Fault? = nil, isTelling: Bool = false) {
+    /// - Parameter isWide: Whether the run has `OracleExtras`.
+    package init(seed: UInt64, isWide: Bool = true, fault: Fault? = nil, isTelling: Bool = false) {
         (self.fault, self.isTelling) = (fault, isTelling)
         var random = SeededGenerator(seed: seed)
         weather = OracleWeather(seed: random.next())
-        plant = OraclePlant(seed: random.next(), weather)
-        truth = OracleTruth(plant, weather)
+        var (plant, store) = (OraclePlant(seed: random.next(), weather), OracleStore())
+        self.random = SeededGenerator(seed: random.next())
+        extras = isWide ? OracleExtras(seed: random.next(), &plant) : OracleExtras()
+        people = OraclePeople(extras, weather, &store)
+        (self.plant, self.store) = (plant, store)
+        truth = OracleTruth(plant, weather, extras)
         let places = plant.places
         limits = LimitIndex(plant.limits, places: DeviceMap(places))
         arrived = plant.probes.map { _ in 0 }
-        self.random = SeededGenerator(seed: random.next())
         run()
     }
 
@@ -101,6 +82,7 @@ package final class OracleWorld {
         let others = OracleReceiver.Role.allCases.dropFirst().shuffled(using: &random).prefix(2)
         for role in [.phone] + others { receivers.append(OracleReceiver(role, &random)) }
         for period in weather.periods { tell("planned: \(period.trouble) \(period.span)") }
+        tell("planned: \(extras)")
         for one in receivers {
             tell("planned: \(one.role) from \(one.validFrom), fails \(one.failures.map { "\($0) \($1)" })")
         }
@@ -128,20 +110,20 @@ package final class OracleWorld {
         receiveReadings()
         storeReadings()
         tickOwner()
+        sources.tick(in: self)
         for index in senders.indices { tickSender(index) }
         guard now.isMultiple(of: 30) else { return }
         checkReceivers()
         guard !isStoreAway, now.isMultiple(of: 90) || now == Self.end - 30 else { return }
-        let listed = Alarm.listed(Array(store.alarms.values), [])
+        let listed = Alarm.listed(Array(store.alarms.values), store.shelvings(at: wall))
         checkList(listed)
-        let before = (store.mutes, notes.acknowledged.count)
-        act(on: listed)
-        if before != (store.mutes, notes.acknowledged.count) {
+        if people.act(on: listed, in: self) {
             for index in senders.indices { senders[index].tickAt = now }
         }
     }
 
     private func begin(_ trouble: OracleWeather.Trouble) {
+        if trouble == .ownerDown || trouble == .handOver { sources.loseOwner() }
         switch trouble {
         case .ownerDown: crashOwner()
         case .handOver: handOver()
@@ -160,31 +142,6 @@ package final class OracleWorld {
             give(.sending(false), to: 1)
         default: break
         }
-    }
-
-    /// People acknowledge, mute and unmute.
-    private func act(on listed: [Alarm]) {
-        if !store.mutes.isEmpty, now >= Self.calmFrom || random.oneIn(4) {
-            tell("unmuted")
-            store.mutes = []
-        }
-        guard now < Self.calmFrom else { return }
-        if store.mutes.isEmpty, random.oneIn(60) {
-            let device = random.oneIn(2) ? nil : random.pick(plant.probes).series.device
-            store.mutes = [Mute(scope: Mute.Scope(device: device), since: wall, until: nil, reason: "cleaning")]
-            tell("muted \(device?.text ?? "all")")
-        }
-        let open = listed.filter { $0.state(at: wall) == .open }
-        guard !open.isEmpty, random.oneIn(15) else { return }
-        let shown = random.pick(open)
-        // Like a real node: merge the rows listed as one alarm into its main row, then apply the action.
-        _ = store.record(AlertChange(alerts: [shown.alert]))
-        guard case .done(let seen) = store.alarms[shown.id]?.after(AlarmAct(.acknowledge, by: "Ada", at: wall)) else {
-            return
-        }
-        store.alarms[shown.id] = seen
-        notes.acknowledged.append((shown.alert.episode, now))
-        tell("acknowledged \(shown.id)")
     }
 
     func tell(_ text: @autoclosure () -> String) {
