@@ -42,6 +42,9 @@ struct SparkplugClock: Sendable {
     private var lag: Lag?
     /// Whether messages were lost since the last stamp that was believed. They may have shown the clock going back.
     private var hasMissed = false
+    /// When the last message came whose stamp was believed although it had waited. A clock that has gone forward
+    /// meanwhile makes the messages behind it look fresh.
+    private var delayedAt: Instant?
 
     init() {}
 
@@ -75,15 +78,17 @@ struct SparkplugClock: Sendable {
         let late = receivedAt.microseconds(since: own)
         // The arrival stands for the time if the message before or a known clock says nearly the same. A sender whose
         // clock was never measured has nothing else to go by.
-        let isPrompt =
+        let seemsPrompt =
             earliest.map { receivedAt.microseconds(since: $0) <= Self.doubtMax } == true
             || lag == nil && isBrief && (lead == nil ? !wentBack : isMeasured && abs(late) <= Self.doubtMax)
+        let isPrompt = seemsPrompt && delayedAt.map { abs(receivedAt.microseconds(since: $0)) <= Self.doubtMax } != true
         if wentBack || late < -Self.tolerance || own < ReadingParser.earliestTime { trust = .disproved }
         let isBelieved =
             message.backlog.map { fits(own, late: late, into: $0) }
             ?? measure(sent, receivedAt: receivedAt, isPrompt: isPrompt)
         guard isBelieved else { return hasChanged && isPrompt ? receivedAt : nil }
         (earliest, hasMissed) = (corrected(sent), false)
+        if isCatchingUp || !isBrief && late > Self.tolerance { delayedAt = receivedAt }
         return earliest
     }
 
@@ -161,11 +166,13 @@ struct SparkplugClock: Sendable {
         [
             "lead": .whole(lead), "last": .whole(last?.microseconds), "earliest": .whole(earliest?.microseconds),
             "trust": .text((isMeasured && isInDoubt ? .unproven : trust).rawValue),
+            "delayed": .whole(delayedAt?.microseconds),
         ]
     }
 
     init(_ tree: JSONTree?) {
         (lead, last, earliest) = (tree?["lead"]?.span, tree?["last"]?.instant, tree?["earliest"]?.instant)
         trust = tree?["trust"]?.text.flatMap(Trust.init) ?? .unproven
+        delayedAt = tree?["delayed"]?.instant
     }
 }

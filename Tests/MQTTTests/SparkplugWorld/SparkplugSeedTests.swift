@@ -25,6 +25,7 @@ import Testing
             deep: [
                 834_003, 834_114, 835_139, 835_555, 837_701, 838_215, 838_850, 838_873, 840_262, 841_230, 871_277,
                 871_413, 874_410, 911_184, 911_202, 912_435, 981_657, 982_801, 1_000_475, 1_000_962,
+                1_004_441,
             ]))
     func rareCoincidencesLeaveNoWrongValue(seed: Int) throws {
         var world = try SparkplugWorld(seed: UInt64(seed))
