@@ -23,14 +23,14 @@ struct SparkplugEvidenceTests {
         return bench
     }
 
-    private func struck(_ bench: inout Bench, _ kind: SparkplugCorrection.Kind) -> [String] {
+    private func struck(_ bench: inout Bench, _ kinds: SparkplugCorrection.Kind...) -> [String] {
         func second(_ time: Instant) -> Int64 { (time.microseconds(since: Interpreter.receivedAt) + 500) / 1_000_000 }
         _ = bench.reader.sparkplug.corrections(bench.now)
         bench.wait(10)
         let all = bench.reader.sparkplug.corrections(bench.now)
         bench.reader.sparkplug.settle(all)
         #expect(bench.reader.sparkplug.corrections(bench.now) == [])
-        return all.filter { $0.kind == kind }.map {
+        return all.filter { kinds.contains($0.kind) }.map {
             "\($0.metric?.text ?? "all") \(second($0.span.lowerBound))-\(second($0.span.upperBound))"
         }.sorted()
     }
@@ -57,6 +57,53 @@ struct SparkplugEvidenceTests {
             try one.changeReader(after: 1)
             #expect(struck(&one, .disputed) == row.3)
         }
+    }
+
+    private func bdSeq(_ number: UInt64) -> [UInt8] { SparkplugTests().metric("bdSeq", type: 4, number) }
+
+    /// Session 7, with an absence from 10 to 100 and data at 100 and 4,000.
+    private func longAfterARestart() throws -> Bench {
+        var bench = try Bench()
+        bench.send("NBIRTH", stamp(0), bdSeq(7), metric("door", 1, 0), metric("leak", 2, 0))
+        bench.wait(10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(100), metric(nil, 1, 1))
+        bench.wait(10)
+        bench.seconds = 3_990
+        bench.wait(10)
+        bench.send("NDATA", stamp(4_000), metric(nil, 1, 0))
+        return bench
+    }
+
+    @Test(
+        arguments: [
+            (7, 8, 4_000, false), (7, 0, 4_000, false), (7, 12, 4_000, false), (nil, 7, 2_000, false),
+            (nil, 8, 4_000, false), (nil, 0, 4_000, false), (8, 9, 4_000, true), (nil, 9, 4_000, true),
+            (nil, 7, 50, true), (7, 8, 50, true),
+        ] as [(UInt64?, UInt64, Int64, Bool)], [1, 5] as [UInt64])
+    func aLateBirthStrikesOnlyWithEvidence(row: (UInt64?, UInt64, Int64, Bool), alias: UInt64) throws {
+        let (death, birth, captured, strikes) = row
+        var bench = try longAfterARestart()
+        if let death {
+            bench.send("NDEATH", bdSeq(death))
+            try bench.changeReader(after: 1)
+        }
+        let leak = metric("leak", 2, 1, stamp(captured, field: 3))
+        bench.send("NBIRTH", stamp(bench.seconds), bdSeq(birth), metric("door", alias, 0), leak)
+        try bench.changeReader(after: 1)
+        let names = strikes ? (alias == 1 ? ["leak"] : ["door", "leak"]) : ["all"]
+        #expect(struck(&bench, .disputed, .unconfirmed) == names.map { "\($0) 100-4000" })
+    }
+
+    @Test(arguments: ["absence", "absence and data", "loss"])
+    func aLaterFaultExplainsAnotherSession(fault: String) throws {
+        var bench = try longAfterARestart()
+        try bench.changeReader(after: 100, hasSession: fault != "loss")
+        if fault != "absence" { bench.send("NDATA", stamp(4_100), metric(nil, 1, 1)) }
+        bench.send("NDEATH", bdSeq(8))
+        bench.send("NBIRTH", stamp(4_100), bdSeq(9), metric("door", 2, 0), metric("leak", 1, 0))
+        let both = ["all 100-4100", "door 4100-4100", "leak 4100-4100"]
+        #expect(struck(&bench, .disputed, .unconfirmed) == (fault == "absence and data" ? both : ["all 100-4000"]))
     }
 
     @Test(arguments: [(50, nil), (100, "door")] as [(Int64, String?)])

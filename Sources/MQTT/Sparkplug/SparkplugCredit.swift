@@ -8,30 +8,28 @@ struct SparkplugCredit: Sendable {
         let birth: SparkplugBirth
         /// The values from before an absence that no message has replaced.
         var carried: SparkplugMarks = [:]
-        /// The times of the readings since the absence.
-        var times: SparkplugRun?
+        var absences = SparkplugAbsences()
         var hasUsedAliases = false
-
-        mutating func include(_ run: SparkplugRun) { if times == nil { times = run } else { times?.join(run) } }
     }
 
     private var accounts: [DeviceID: Account] = [:]
-    private var strikes: Set<SparkplugCorrection> = []
+    private var due: Set<SparkplugCorrection> = []
 
     init() {}
 
-    var hasStrikes: Bool { !strikes.isEmpty }
+    var hasCorrections: Bool { !due.isEmpty }
 
     func isGiven(to id: DeviceID) -> Bool { accounts[id] != nil }
 
     /// - Returns: false if too many metrics wait for a birth or for the journal.
-    mutating func give(to devices: SparkplugDevices) -> Bool {
-        let size = accounts.values.reduce(strikes.count) { $0 + max($1.birth.definitions.count, $1.carried.count) }
+    mutating func give(to devices: SparkplugDevices, unheard: SparkplugRun, session: UInt64?) -> Bool {
+        let size = accounts.values.reduce(due.count) { $0 + max($1.birth.definitions.count, $1.carried.count) }
         guard size < Sparkplug.sizeMax else { return false }
         for (id, device) in devices where device.hasMetrics {
             let marks = device.marks
             guard device.birth.hasAliases || !marks.isEmpty else { continue }
             accounts[id, default: Account(birth: device.birth)].carried.merge(marks) { older, _ in older }
+            accounts[id]?.absences.add(unheard, session: session)
         }
         return true
     }
@@ -46,12 +44,14 @@ struct SparkplugCredit: Sendable {
         // A sample without a time gets that of its delivery, which may have waited for its turn.
         let delivery = [message.receivedAt, message.receivedAt.advanced(byMicroseconds: SparkplugUnsaved.spanMin)]
         let times = samples.compactMap(\.time)
-        for time in times + (times.count < samples.count ? delivery : []) { account.include(SparkplugRun(at: time)) }
+        for time in times + (times.count < samples.count ? delivery : []) {
+            account.absences.include(SparkplugRun(at: time))
+        }
         accounts[message.device] = account
     }
 
     /// Call this for the times at which a reader has or may have repeated the device's values.
-    mutating func note(_ run: SparkplugRun, of id: DeviceID) { accounts[id]?.include(run) }
+    mutating func note(_ run: SparkplugRun, of id: DeviceID) { accounts[id]?.absences.include(run) }
 
     /// A reader that has crashed may have stored anything since its last save.
     mutating func noteCrash(from start: Instant, to end: Instant, among devices: SparkplugDevices) {
@@ -61,34 +61,50 @@ struct SparkplugCredit: Sendable {
         }
     }
 
-    /// Nothing shows whether a difference has come with this birth or with a missed one, so each difference strikes.
-    mutating func noteBirth(of device: SparkplugDevice) {
-        guard let account = accounts.removeValue(forKey: device.id), let times = account.times else { return }
+    /// - Parameter message: The edge node's birth or death; nil if one may have been lost.
+    mutating func endSession(with message: SparkplugMessage?) {
+        for id in Array(accounts.keys) { accounts[id]?.absences.endSession(with: message) }
+    }
+
+    /// A difference may have come with this birth or with a missed one. The readings that it does not strike get a note.
+    mutating func note(birth message: SparkplugMessage, at time: Instant?, of device: SparkplugDevice) {
+        guard let account = accounts.removeValue(forKey: device.id), let times = account.absences.readings else {
+            return
+        }
         var starts: [String: Instant] = [:]
         for (name, mark) in device.marks {
             guard let old = account.carried[name], old.hash != mark.hash else { continue }
             starts[name] = max(times.first, old.time.advanced(byMicroseconds: 1))
         }
+        let changes = message.captures(sentAt: time).filter { starts[$0.name] != nil }.map(\.time)
         if account.hasUsedAliases, device.birth.movesAliases(of: account.birth) {
             for name in account.birth.seriesNames { starts[name] = times.first }
         }
-        for (name, start) in starts where start <= times.last {
+        let blamed = account.absences.blamedReadings(changes: changes)?.first ?? times.last.advanced(byMicroseconds: 1)
+        for (name, start) in starts where max(start, blamed) <= times.last {
             guard let metric = Metric(name) else { continue }
-            strikes.insert(.init(kind: .disputed, device: device.id, span: start...times.last, metric: metric))
+            add(max(start, blamed)...times.last, of: device.id, striking: metric)
         }
+        if let start = starts.values.min(), start < blamed {
+            add(start...blamed.advanced(byMicroseconds: -1), of: device.id, striking: nil)
+        }
+    }
+
+    private mutating func add(_ span: ClosedRange<Instant>, of id: DeviceID, striking metric: Metric?) {
+        due.insert(.init(kind: metric == nil ? .unconfirmed : .disputed, device: id, span: span, metric: metric))
     }
 
     /// Takes over from a former reader whose state this one does not continue.
     mutating func inherit(_ former: Self) {
         accounts.merge(former.accounts) { _, older in older }
-        strikes.formUnion(former.strikes)
+        due.formUnion(former.due)
     }
 
     func collect(into corrections: inout [SparkplugCorrection], limit: Int) {
-        corrections += strikes.prefix(max(0, limit - corrections.count))
+        corrections += due.prefix(max(0, limit - corrections.count))
     }
 
-    mutating func settle(_ correction: SparkplugCorrection) { strikes.remove(correction) }
+    mutating func settle(_ correction: SparkplugCorrection) { due.remove(correction) }
 
     // MARK: In the store
 
@@ -96,16 +112,16 @@ struct SparkplugCredit: Sendable {
         let accounts = accounts.map { id, one -> JSONTree in
             [
                 "id": .text(id.text), "birth": one.birth.tree, "carried": one.carried.marksTree,
-                "times": one.times?.tree, "aliases": .boolean(one.hasUsedAliases),
+                "absences": one.absences.tree, "aliases": .boolean(one.hasUsedAliases),
             ]
         }
-        let strikes = strikes.map { one -> JSONTree in
+        let due = due.map { one -> JSONTree in
             [
                 "id": .text(one.device.text), "name": one.metric.map { .text($0.text) },
                 "first": .whole(one.span.lowerBound.microseconds), "last": .whole(one.span.upperBound.microseconds),
             ]
         }
-        return ["accounts": .array(accounts), "strikes": .array(strikes)]
+        return ["accounts": .array(accounts), "due": .array(due)]
     }
 
     init(_ tree: JSONTree?) {
@@ -113,13 +129,11 @@ struct SparkplugCredit: Sendable {
             guard let id = one["id"]?.text.flatMap({ DeviceID($0) }) else { continue }
             accounts[id] = Account(
                 birth: SparkplugBirth(one["birth"] ?? .null), carried: SparkplugMarks(marks: one["carried"]),
-                times: SparkplugRun(one["times"]), hasUsedAliases: one["aliases"] == .boolean(true))
+                absences: SparkplugAbsences(one["absences"]), hasUsedAliases: one["aliases"] == .boolean(true))
         }
-        for one in tree?["strikes"]?.elements ?? [] {
-            guard let id = one["id"]?.text.flatMap({ DeviceID($0) }), let run = SparkplugRun(one),
-                let metric = one["name"]?.text.flatMap({ Metric($0) })
-            else { continue }
-            strikes.insert(.init(kind: .disputed, device: id, span: run.span, metric: metric))
+        for one in tree?["due"]?.elements ?? [] {
+            guard let id = one["id"]?.text.flatMap({ DeviceID($0) }), let run = SparkplugRun(one) else { continue }
+            add(run.span, of: id, striking: one["name"]?.text.flatMap { Metric($0) })
         }
     }
 }

@@ -94,7 +94,7 @@ struct SparkplugEdge: Sendable {
         let (id, kind) = (message.device, message.topic.kind)
         if message.beginsSession {
             for id in devices.watched(of: name) { expect(id, &news, now) }
-            timeline.unproven.doubtAll(fault: message.sent.map(clock.corrected) ?? .distantFuture, unlessReborn: true)
+            timeline.endSession(with: message)
             begin(session: message.session, &news, now)
         }
         checkCount(before: message, &news, now)
@@ -146,7 +146,8 @@ struct SparkplugEdge: Sendable {
         } else if doubt == .unheard {
             warn(.unconfirmed, &news)
         }
-        if mayHideBirth, !timeline.credit.give(to: devices) { lose(.lostSession, aliases: true, &news, now) }
+        guard mayHideBirth, !timeline.giveCredit(to: devices, before: message, session: session.number) else { return }
+        lose(.lostSession, aliases: true, &news, now)
     }
 
     /// A message in its turn shows that all values which are still held are true, and that their devices live.
@@ -174,7 +175,7 @@ struct SparkplugEdge: Sendable {
         if session.isStale(will: will.session, now) { return rebirths.wantSignOfLife() }
         follow(order.endSession(), &news, now)
         session.end(with: will, last: clock.last)
-        timeline.unproven.doubtAll(unlessReborn: false)
+        timeline.endSession(with: will)
         if let death = will.session, let birth = session.number, death != birth {
             doubt(&news, now) { _ in true }
             return lose(.lostSession, aliases: true, &news, now)
@@ -201,8 +202,7 @@ struct SparkplugEdge: Sendable {
         _ warning: SparkplugNews.Warning, aliases: Bool, _ news: inout SparkplugNews, _ now: Moment
     ) {
         warn(warning, &news)
-        timeline.clock.missMessages()
-        timeline.unproven.doubtAll(unlessReborn: true)
+        timeline.noteLoss()
         news.unsaved.insert(name)
         for id in Array(devices.keys) {
             devices[id]?.forget(now)

@@ -38,6 +38,16 @@ struct SparkplugMessage: Sendable {
         return backlog.end.microseconds(since: time) > SparkplugClock.tolerance
     }
 
+    /// When the named present values were captured. Their ages hold whatever the edge node's clock is off by.
+    /// - Parameter time: When the message was sent, by the node's clock; nil if that is unknown.
+    func captures(sentAt time: Instant?) -> [(name: String, time: Instant)] {
+        let shift = (time ?? receivedAt).microseconds(since: sent ?? receivedAt)
+        return payload.items.compactMap { item in
+            guard !item.isHistorical, let name = item.name, let captured = Self.instant(item.time) else { return nil }
+            return (name, captured.advanced(byMicroseconds: shift))
+        }
+    }
+
     var digest: UInt64 {
         var hash = FNV1a()
         hash.combine(raw.topic.utf8)

@@ -43,13 +43,9 @@ struct SparkplugSpared: Sendable {
             if differs(sample.series.metric.text, SparkplugMark.hash(of: sample)) { return old.run }
         }
         if message.topic.kind == .birth {
-            // The age of a capture holds whatever the edge node's clock is off by.
-            let (marks, ageMin) = (device.marks, (time ?? message.receivedAt).microseconds(since: old.run.last))
-            for item in message.payload.items where !item.isHistorical {
-                guard let name = item.name, let mark = marks[name], let captured = SparkplugMessage.instant(item.time)
-                else { continue }
-                let age = (message.sent ?? message.receivedAt).microseconds(since: captured)
-                if age >= ageMin, differs(name, mark.hash) { return old.run }
+            let marks = device.marks
+            for (name, captured) in message.captures(sentAt: time) where captured <= old.run.last {
+                if let mark = marks[name], differs(name, mark.hash) { return old.run }
             }
             old.rebornAt = old.rebornAt ?? message.receivedAt
         }

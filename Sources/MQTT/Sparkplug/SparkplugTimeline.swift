@@ -34,6 +34,29 @@ struct SparkplugTimeline: Sendable {
         return true
     }
 
+    /// Call this before a message that may follow a missed birth.
+    /// - Returns: Whether the reader may go on using the aliases and values.
+    mutating func giveCredit(to devices: SparkplugDevices, before message: SparkplugMessage, session: UInt64?) -> Bool {
+        var unheard = SparkplugRun(at: message.receivedAt)
+        if let lastTime { unheard.join(SparkplugRun(at: min(lastTime, message.receivedAt))) }
+        return credit.give(to: devices, unheard: unheard, session: session)
+    }
+
+    /// Call this for the edge node's birth or death.
+    mutating func endSession(with message: SparkplugMessage) {
+        let stamp = message.beginsSession ? message.sent.map(clock.corrected) : nil
+        unproven.doubtAll(fault: stamp ?? .distantFuture, unlessReborn: message.beginsSession)
+        // An absence just before the message explains any `bdSeq`.
+        credit.endSession(with: interruption.room(queuedAt: nil) == nil ? message : nil)
+    }
+
+    /// Call this when messages may be lost, for whatever reason.
+    mutating func noteLoss() {
+        clock.missMessages()
+        unproven.doubtAll(unlessReborn: true)
+        credit.endSession(with: nil)
+    }
+
     /// Call this for the messages in the order of `seq`.
     /// - Returns: When the message was sent; nil if that cannot be known.
     mutating func date(_ message: SparkplugMessage, among devices: SparkplugDevices, _ news: inout SparkplugNews)
@@ -82,7 +105,7 @@ struct SparkplugTimeline: Sendable {
         device.read(message, at: time, by: clock, into: &values, now)
         unproven.note(message, at: time, of: device, values.samples[start...])
         if message.topic.kind == .birth {
-            credit.noteBirth(of: device)
+            credit.note(birth: message, at: time, of: device)
         } else {
             credit.note(data: message, readBy: device.birth, as: values.samples[start...])
         }
@@ -150,7 +173,7 @@ struct SparkplugTimeline: Sendable {
 
     // MARK: In the journal
 
-    var hasCorrections: Bool { unproven.hasDoubts || unchecked.hasNotes || credit.hasStrikes }
+    var hasCorrections: Bool { unproven.hasDoubts || unchecked.hasNotes || credit.hasCorrections }
 
     mutating func collect(into corrections: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
         unproven.collect(into: &corrections, limit: limit, now)
@@ -159,9 +182,10 @@ struct SparkplugTimeline: Sendable {
     }
 
     mutating func settle(_ correction: SparkplugCorrection) {
+        credit.settle(correction)
         switch correction.kind {
         case .strike, .unconfirmed: unproven.settle(correction)
-        case .disputed: credit.settle(correction)
+        case .disputed: break
         case .shifted: unchecked.settle(correction)
         }
     }
