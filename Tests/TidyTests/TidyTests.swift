@@ -79,11 +79,11 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "AlertCore": 1_934,
-            "Handlers": 2_964,
+            "AlertCore": 1_634,
+            "Handlers": 2_963,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Node": 2_186,
+            "Node": 2_184,
             "OracleWorld": 858,
             "Scoring": 1_040,
             "SeriesState": 997,

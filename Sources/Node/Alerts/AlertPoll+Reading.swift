@@ -14,8 +14,7 @@ extension AlertPoll {
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
         mutes = plant.mutes(at: .distantPast)
-        shelvings = try await store.shelvings(at: now, limit: Node.shelvingsMax).filter(plant.names.holds)
-        shelvings += plant.shelvings(at: now)
+        shelvings = try await store.shelvings(at: now, in: plant)
         let rows = Request.rowsMax
         faults = try await store.newFaults(limit: Request.faultsMax)
         if !targets.isEmpty {
@@ -47,5 +46,12 @@ extension AlertPoll {
             followed[one.alert] = answer.episodes
             if answer.cutAt != nil { partial.insert(one.alert) }
         }
+    }
+}
+
+extension AlertStore {
+    /// Those of single alarms, and of planned work.
+    func shelvings(at now: Instant, in plant: PlantState) async throws(StoreError) -> [Shelving] {
+        try await shelvings(at: now, limit: Node.shelvingsMax).filter(plant.names.holds) + plant.shelvings(at: now)
     }
 }

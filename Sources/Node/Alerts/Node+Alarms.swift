@@ -28,14 +28,10 @@ extension Node {
         }
         if query.device != nil || query.among != nil { found.removeAll { names.fittings.isOfShelf($0.alert.episode) } }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
-        let shelvings = try await shelvings(at: now) + members.shelvings().filter(names.holds)
+        let own = try await store.shelvings(at: now, in: plantKeeper.freshPlant())
+        let shelvings = try await own + members.shelvings().filter(names.holds)
         let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
         return Alarm.inOrder(alarms, at: now)
-    }
-
-    /// Those of single alarms, and of planned work.
-    func shelvings(at now: Instant) async throws(StoreError) -> [Shelving] {
-        try await store.shelvings(at: now, limit: Self.shelvingsMax).filter(names.holds) + plannedWork(at: now)
     }
 
     package func act(
@@ -91,7 +87,7 @@ extension Node {
             return .refused("this device was shelved as part of a fleet incident: unshelve that incident")
         }
         if kind == .unshelve, known.shelvedUntil == nil,
-            try await plannedWork(at: act.at).contains(where: { $0.covers(known.alert) })
+            try await plantKeeper.freshPlant().shelvings(at: act.at).contains(where: { $0.covers(known.alert) })
         {
             return .refused("work was announced on this device or its place: end that work")
         }

@@ -26,8 +26,9 @@ extension Node {
         guard !alerting.targets.isEmpty, !alarms.isEmpty else { return alarms }
         let told = Dictionary(
             grouping: try await store.deliveries(of: alarms.flatMap { [$0.id] + $0.twins }), by: \.key.alert)
-        let (mutes, names, now) = (try await plantKeeper.freshPlant().mutes(at: .distantPast), names, clock.instant)
-        let pauses = Pauses(mutes: mutes, shelvings: try await shelvings(at: now))
+        let (plant, names, now) = (try await plantKeeper.freshPlant(), names, clock.instant)
+        let shelvings = try await store.shelvings(at: now, in: plant)
+        let pauses = Pauses(mutes: plant.mutes(at: .distantPast), shelvings: shelvings)
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
         let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
         var causes: [Alert] = []

@@ -33,11 +33,6 @@ extension Node {
         try await restudy(after: entry)
     }
 
-    /// The shelvings that planned work amounts to. A person may have announced or ended it on another node a moment ago.
-    func plannedWork(at now: Instant) async throws(StoreError) -> [Shelving] {
-        try await plantKeeper.freshPlant().shelvings(at: now)
-    }
-
     /// Has the owner of a struck series replace its detector by one that has seen only the readings that count.
     private func restudy(after entry: JournalEntry) async throws(StoreError) {
         let now = clock.instant
