@@ -10,7 +10,7 @@ struct OracleExtrasJudge {
     /// The seconds for which a forecast must be gone, and a series be like its peers, until the alarm ends.
     private static let (forecastEndsAfter, peersEndAfter) = (100, 1_800 + 2 * OracleExtras.invertersEvery)
 
-    private var now: Int { world.now }
+    private var now: Int { world.age }
     private var isClockTrue: Bool { world.weather.clockSteps.allSatisfy { $0 > now } }
 
     func check(_ listed: [Alarm]) {

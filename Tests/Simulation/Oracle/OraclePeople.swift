@@ -35,14 +35,14 @@ struct OraclePeople {
     mutating func act(on listed: [Alarm], in world: OracleWorld) -> Bool {
         let mutes = world.store.mutes
         mute(in: world)
-        guard world.now < OracleWorld.calmFrom else { return mutes != world.store.mutes }
+        guard world.age < OracleWorld.calmFrom else { return mutes != world.store.mutes }
         let open = listed.filter { $0.state(at: world.wall) == .open }
         return acknowledge(oneOf: open, in: world) || shelve(oneOf: open, in: world) || unshelve(in: world)
             || mutes != world.store.mutes
     }
 
     private func mute(in world: OracleWorld) {
-        let isCalm = world.now >= OracleWorld.calmFrom
+        let isCalm = world.age >= OracleWorld.calmFrom
         if !world.store.mutes.isEmpty, isCalm || world.random.oneIn(4) {
             world.tell("unmuted")
             world.store.mutes = []
@@ -50,7 +50,7 @@ struct OraclePeople {
         guard !isCalm, world.store.mutes.isEmpty, world.random.oneIn(60) else { return }
         let device = world.random.oneIn(2) ? nil : world.random.pick(world.plant.probes).series.device
         world.store.mutes = [Mute(scope: Mute.Scope(device: device), since: world.wall, until: nil, reason: "cleaning")]
-        if device == nil { world.notes.allMutedAt.append(world.now) }
+        if device == nil { world.notes.allMutedAt.append(world.age) }
         world.tell("muted \(device?.text ?? "all")")
     }
 
@@ -58,7 +58,7 @@ struct OraclePeople {
         guard !open.isEmpty, world.random.oneIn(15), case let shown = world.random.pick(open),
             world.store.act(AlarmAct(.acknowledge, by: "Ada", at: world.wall), on: shown)
         else { return false }
-        world.notes.acknowledged.append((shown.alert.episode, world.now))
+        world.notes.acknowledged.append((shown.alert.episode, world.age))
         world.tell("acknowledged \(shown.id)")
         return true
     }

@@ -15,8 +15,8 @@ struct OracleSources {
     mutating func loseOwner() { peers = nil }
 
     mutating func tick(in world: OracleWorld) {
-        guard world.now.isMultiple(of: OracleWorld.idleTick) else { return }
-        let isReached = world.owner != nil && !world.weather.has(.ownerCutOff, at: world.now)
+        guard world.age.isMultiple(of: OracleWorld.idleTick) else { return }
+        let isReached = world.owner != nil && !world.weather.has(.ownerCutOff, at: world.age)
         if isReached, world.extras.departure != nil { compare(in: world) }
         if isReached, let span = world.extras.oddity { reportPump(oddIn: span, world) }
         for index in world.senders.indices where world.senders[index].core?.isSender == true {
@@ -28,7 +28,7 @@ struct OracleSources {
                 news.removeAll { world.fault == .peersUnheard || (world.fault == .peersNeverEnd && $0.end != nil) }
                 if !news.isEmpty, !world.losesReply() { world.give(.compared(news, .labelled), to: index) }
             }
-            if world.extras.oddity != nil, world.now.isMultiple(of: 300), !world.isStoreAway {
+            if world.extras.oddity != nil, world.age.isMultiple(of: 300), !world.isStoreAway {
                 compose(for: index, in: world)
             }
         }
@@ -37,9 +37,9 @@ struct OracleSources {
     private func forecasts(in world: OracleWorld) -> [Forecast] {
         guard let (probe, span) = world.extras.trend, world.owner?.slot.awaitsRows == false,
             world.fault != .forecastUnheard,
-            span.contains(world.now) || (world.fault == .forecastNeverEnds && world.now > span.lowerBound)
+            span.contains(world.age) || (world.fault == .forecastNeverEnds && world.age > span.lowerBound)
         else { return [] }
-        let reason = ReasonText.forecast(.above, 8, hours: 20 - world.now / 600)
+        let reason = ReasonText.forecast(.above, 8, hours: 20 - world.age / 600)
         return [Forecast(series: world.plant.probes[probe].series, time: world.wall, level: 6, reason: reason)]
     }
 
@@ -49,11 +49,11 @@ struct OracleSources {
             peers = PeerWatch(.labelled)
             peers?.use(DeviceMap(labels), now: world.moment)
         }
-        if world.now.isMultiple(of: OracleExtras.invertersEvery), !world.weather.refusesTimestamps(at: world.now) {
-            let isOff = world.extras.departure?.span.contains(world.now) == true
+        if world.age.isMultiple(of: OracleExtras.invertersEvery), !world.weather.refusesTimestamps(at: world.age) {
+            let isOff = world.extras.departure?.span.contains(world.age) == true
             let samples = OracleExtras.inverters.enumerated().map { number, series in
                 let value = number == 0 && isOff ? 300 : 1_000 + Double(number)
-                return PeerSample(series, at: world.weather.trueTime(world.now), value: value, usual: 900...1_100)
+                return PeerSample(series, at: world.weather.trueTime(world.age), value: value, usual: 900...1_100)
             }
             peers?.take(samples, now: world.moment)
         }
@@ -63,16 +63,16 @@ struct OracleSources {
     /// The pump reports only changes, and tries again until an owner has the reading.
     private mutating func reportPump(oddIn span: Range<Int>, _ world: OracleWorld) {
         let (isOdd, series) = (pumpCount == 0, OracleExtras.pump)
-        guard pumpCount < 2, world.now >= (isOdd ? span.lowerBound : span.upperBound),
-            !world.weather.refusesTimestamps(at: world.now)
+        guard pumpCount < 2, world.age >= (isOdd ? span.lowerBound : span.upperBound),
+            !world.weather.refusesTimestamps(at: world.age)
         else { return }
         pumpCount += 1
         let reason = world.fault == .doubtIgnored ? "odd" : "odd, unconfirmed by the other metrics"
         let verdict = Verdict(
             result: isOdd ? .anomaly : .normal, score: isOdd ? 0.53 : 0.1, model: ModelID(name: "pump", version: 1),
             isLate: false, reason: isOdd ? reason : nil)
-        let row = OracleStore.Row(time: world.weather.trueTime(world.now), value: isOdd ? 7 : 5, verdict: verdict)
-        world.unstored.append((series, row, world.now))
+        let row = OracleStore.Row(time: world.weather.trueTime(world.age), value: isOdd ? 7 : 5, verdict: verdict)
+        world.unstored.append((series, row, world.age))
         let metric = LatestMetric(
             metric: series.metric, value: row.value, verdict: verdict, time: row.time, isSilent: false)
         world.publish(LiveReading(device: series.device, metric: metric))

@@ -7,7 +7,7 @@ import Telemetry
 /// Checks the alarm list, and what it says about each receiver.
 extension OracleWorld {
     func expect(_ isSo: Bool, _ finding: StaticString, _ detail: @autoclosure () -> String) {
-        if !isSo { findings.append("\(finding): at \(now) s, \(detail())") }
+        if !isSo { findings.append("\(finding): at \(age) s, \(detail())") }
     }
 
     func seconds(_ time: Instant?) -> String {
@@ -26,14 +26,14 @@ extension OracleWorld {
     }
 
     func checkList(_ listed: [Alarm]) {
-        guard weather.storeSettled(from: now - Self.idleTick, for: Self.idleTick) == now else { return }
+        guard weather.storeSettled(from: age - Self.idleTick, for: Self.idleTick) == age else { return }
         let settings = settings
         for alarm in listed { checkStatuses(of: alarm, settings) }
-        guard now - wellSince >= Self.bound else { return }
-        for (number, duty) in truth.duties.enumerated() where !duty.isWorse && now >= duty.known.lowerBound + Self.bound
+        guard age - wellSince >= Self.bound else { return }
+        for (number, duty) in truth.duties.enumerated() where !duty.isWorse && age >= duty.known.lowerBound + Self.bound
         {
             let pair = OracleNotes.Pair(receiver: -1, number: number)
-            if duty.known.contains(now) || (!duty.kind.isFleeting && notes.met.insert(pair).inserted) {
+            if duty.known.contains(age) || (!duty.kind.isFleeting && notes.met.insert(pair).inserted) {
                 checkIsListed(duty, listed)
             }
         }
@@ -55,11 +55,11 @@ extension OracleWorld {
                 && (episode.kind == .fleet || episode.series.device == probe.series.device)
         }
         var what: String { words(duty) }
-        guard duty.known.contains(now) else {
+        guard duty.known.contains(age) else {
             let (from, to) = (stamp(of: duty.span.lowerBound, probe), stamp(of: duty.span.upperBound, probe))
             let isCovered = own.contains { alarm in
                 // After a step of the clock, only the order of events tells which faults an alarm covers.
-                guard weather.clockSteps.allSatisfy({ $0 > max(now, duty.span.upperBound) }) else {
+                guard weather.clockSteps.allSatisfy({ $0 > max(age, duty.span.upperBound) }) else {
                     return !alarm.isOver
                         || ([alarm.id] + alarm.twins).contains { notes.turnedAt[$0]?.at ?? 0 >= duty.span.lowerBound }
                 }
@@ -87,7 +87,7 @@ extension OracleWorld {
         let episode = alarm.alert.episode
         guard let index = plant.probes.firstIndex(where: { $0.series == episode.series }) else { return }
         let probe = plant.probes[index]
-        let breaches = truth.breaches.filter { $0.probe == index && $0.span.lowerBound <= now }
+        let breaches = truth.breaches.filter { $0.probe == index && $0.span.lowerBound <= age }
         if episode.kind == .anomaly, let priority = AlarmLimit.priority(of: episode.model) {
             let isDue = breaches.contains {
                 $0.limit.priority >= priority && ($0.isBlurred || $0.span.count >= $0.patience)
@@ -95,14 +95,14 @@ extension OracleWorld {
             expect(isDue, "a brief excursion is an alarm", words(episode))
         }
         // The owner's last word counts for a minute.
-        let settled = now - Self.bound - 60
+        let settled = age - Self.bound - 60
         guard !alarm.isOver, wellSince <= settled else { return }
         if episode.kind == .silence {
             let recent = probe.samples.count {
-                (settled - 2 * probe.interval...(now)).contains($0.arrival) && $0.arrival == $0.at
+                (settled - 2 * probe.interval...(age)).contains($0.arrival) && $0.arrival == $0.at
             }
             expect(
-                probe.interval == 0 || recent < (now - settled) / probe.interval + 2,
+                probe.interval == 0 || recent < (age - settled) / probe.interval + 2,
                 "a series reports, and its silence lasts", words(episode))
         } else if models.model(for: probe.series.metric) == nil, !mayLinger(alarm, probe) {
             let isBroken = breaches.contains { $0.overAt > settled && (episode.value < 0) == ($0.kind == .below) }
@@ -114,11 +114,11 @@ extension OracleWorld {
 
     /// Whether an alarm may outlast its fault, because the store does not show the end.
     private func mayLinger(_ alarm: Alarm, _ probe: OraclePlant.Probe) -> Bool {
-        guard let last = probe.samples.last(where: { $0.arrival <= now }) else { return false }
+        guard let last = probe.samples.last(where: { $0.arrival <= age }) else { return false }
         let newest = store.readings[probe.series]?.last
         // A clock that was set back meets the stored readings of its own future, and their faults.
         let isMet = probe.samples.contains {
-            $0.arrival < now - 1_800 && wall.microseconds(since: stamp(of: $0.at, probe)).magnitude <= Alert.aheadMax
+            $0.arrival < age - 1_800 && wall.microseconds(since: stamp(of: $0.at, probe)).magnitude <= Alert.aheadMax
         }
         if isMet { return true }
         // Only the live feed tells of an end whose reading is stored unscored, or before the start.
@@ -167,8 +167,8 @@ extension OracleWorld {
             // The store may be a step behind the sender.
             case .sent:
                 isTrue =
-                    last.map { $0.key.event.isEnd || alarm.end(at: wall) == nil || $0.at >= now - Self.step } ?? false
-            case .failing: isTrue = now < receiver.validFrom || receiver.wellSince(now) != nil
+                    last.map { $0.key.event.isEnd || alarm.end(at: wall) == nil || $0.at >= age - Self.step } ?? false
+            case .failing: isTrue = age < receiver.validFrom || receiver.wellSince(age) != nil
             case .held:
                 isTrue =
                     alarm.isOver || receiver.role == .duty || receiver.role == .boss || alarm.alert.fate == .unwanted

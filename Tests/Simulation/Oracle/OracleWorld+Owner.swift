@@ -85,7 +85,7 @@ extension OracleWorld {
         for index in arrived.indices {
             let from = arrived[index]
             while arrived[index] < plant.probes[index].samples.count,
-                plant.probes[index].samples[arrived[index]].arrival == now
+                plant.probes[index].samples[arrived[index]].arrival == age
             {
                 arrived[index] += 1
             }
@@ -123,13 +123,13 @@ extension OracleWorld {
     }
 
     private func receive(_ batch: ReadingBatch) {
-        let scored = weather.has(.ownerCutOff, at: now) ? nil : score(batch)
+        let scored = weather.has(.ownerCutOff, at: age) ? nil : score(batch)
         for index in 0..<batch.count {
             let (reading, verdict) = (batch[index], scored?[index] ?? .unscored)
             var judged: String { "\(verdict.result) \(verdict.model)\(verdict.isLate ? " late" : "")" }
             tell("\(reading.series) \(reading.value) of \(seconds(reading.time)): \(judged)")
             unstored.append(
-                (reading.series, OracleStore.Row(time: reading.time, value: reading.value, verdict: verdict), now))
+                (reading.series, OracleStore.Row(time: reading.time, value: reading.value, verdict: verdict), age))
             guard scored != nil, !verdict.isLate else { continue }
             owner?.silent.remove(reading.series)
             let metric = LatestMetric(
@@ -163,7 +163,7 @@ extension OracleWorld {
 
     func storeReadings() {
         guard !unstored.isEmpty, !isStoreAway else { return }
-        let newest = now - (weather.has(.storeLags, at: now) ? OracleWeather.lag : 0)
+        let newest = age - (weather.has(.storeLags, at: age) ? OracleWeather.lag : 0)
         let due = unstored.prefix { $0.at <= newest }
         for (series, row, _) in due { store.add(row, to: series) }
         unstored.removeFirst(due.count)
@@ -184,14 +184,14 @@ extension OracleWorld {
         }
         catchUp()
         if owner?.silences.isEmpty == false || owner?.silenceEnds.isEmpty == false { tellSilences() }
-        guard now.isMultiple(of: Self.flushEvery) else { return }
+        guard age.isMultiple(of: Self.flushEvery) else { return }
         if owner?.slot.awaitsRows == true { warm() }
         let rows = owner?.slot.takeChanged(atMost: .max) ?? []
         let unknown = store.flush(rows)
         if !unknown.isEmpty { owner?.slot.markChanged(unknown) }
     }
 
-    func losesReply() -> Bool { weather.has(.repliesLost, at: now) && random.oneIn(2) }
+    func losesReply() -> Bool { weather.has(.repliesLost, at: age) && random.oneIn(2) }
 
     private func tellSilences() {
         let unknown = store.note(owner?.silences ?? [], ended: owner?.silenceEnds ?? [])

@@ -34,17 +34,17 @@ extension OracleWorld {
     /// The seconds in which a fault is an alarm and is told, once the flock works. They span a poll and an idle tick.
     static let bound = 70
 
-    var wellSince: Int { max(weather.wellSince(now), notes.restartedAt) }
+    var wellSince: Int { max(weather.wellSince(age), notes.restartedAt) }
 
     /// When a message that is owed since `time` must have arrived. A receiver that failed adds the longest back-off.
     func deadline(from time: Int, _ receiver: OracleReceiver, isUrgent: Bool) -> Int {
-        max(time, wellSince, receiver.wellSince(now).map { $0 + (isUrgent ? 60 : 900) } ?? 0) + Self.bound
+        max(time, wellSince, receiver.wellSince(age).map { $0 + (isUrgent ? 60 : 900) } ?? 0) + Self.bound
     }
 
     func checkReceivers() {
         noteObstacles()
         for index in receivers.indices {
-            for (number, duty) in truth.duties.enumerated() where duty.known.lowerBound <= now {
+            for (number, duty) in truth.duties.enumerated() where duty.known.lowerBound <= age {
                 check(duty, OracleNotes.Pair(receiver: index, number: number))
             }
             if !isStoreAway { checkLastWords(of: receivers[index]) }
@@ -54,17 +54,17 @@ extension OracleWorld {
     private func noteObstacles() {
         for (number, probe) in plant.probes.enumerated() {
             for repair in people.repairs(of: probe.series.device, at: wall) {
-                if repair.alarm == nil { notes.workedAt[number] = now + 30 } else { notes.shelvedAt[number] = now + 30 }
+                if repair.alarm == nil { notes.workedAt[number] = age + 30 } else { notes.shelvedAt[number] = age + 30 }
             }
         }
         for (index, receiver) in receivers.enumerated() {
             let isNight = receiver.isOffDuty(at: wall)
             for (number, probe) in plant.probes.enumerated() {
-                let isBarred = now < receiver.validFrom || store.mutes.contains { $0.covers(probe.series) }
+                let isBarred = age < receiver.validFrom || store.mutes.contains { $0.covers(probe.series) }
                 guard isBarred || isNight else { continue }
                 // The obstacle may last until the next check.
                 let pair = OracleNotes.Pair(receiver: index, number: number)
-                notes.heldAt[pair] = (now + 30, isBarred ? now + 30 : notes.heldAt[pair]?.high ?? .min)
+                notes.heldAt[pair] = (age + 30, isBarred ? age + 30 : notes.heldAt[pair]?.high ?? .min)
             }
         }
     }
@@ -77,7 +77,7 @@ extension OracleWorld {
     }
 
     private func check(_ duty: OracleTruth.Duty, _ pair: OracleNotes.Pair) {
-        let isLasting = duty.known.contains(now)
+        let isLasting = duty.known.contains(age)
         guard isLasting || !(duty.isWorse || duty.kind.isFleeting || notes.met.contains(pair)) else { return }
         let (receiver, series) = (receivers[pair.receiver], plant.probes[duty.probe].series)
         let held = notes.heldAt[OracleNotes.Pair(receiver: pair.receiver, number: duty.probe)]
@@ -90,10 +90,10 @@ extension OracleWorld {
         if receiver.role == .boss {
             // The others get their time again when the priority rises.
             let rises = truth.breaches.filter { $0.probe == duty.probe && $0.limit.priority > duty.priority }
-                .map { max($0.span.lowerBound + $0.patience, $0.samples.first?.arrival ?? 0) }.filter { $0 <= now }
+                .map { max($0.span.lowerBound + $0.patience, $0.samples.first?.arrival ?? 0) }.filter { $0 <= age }
             due = rises.reduce(due) { max($0, $1 + Self.bound) } + OracleReceiver.bossWaits
         }
-        guard now >= due, receiver.role != .boss || seen.isEmpty else { return }
+        guard age >= due, receiver.role != .boss || seen.isEmpty else { return }
         var what: String { "\(receiver.role) about \(words(duty))" }
         guard isLasting else {
             notes.met.insert(pair)
@@ -111,14 +111,14 @@ extension OracleWorld {
             return
         }
         // A step of the clock may start the wait again.
-        var from = weather.clockSteps.filter { $0 <= now }.reduce(last, max)
+        var from = weather.clockSteps.filter { $0 <= age }.reduce(last, max)
         // The wait begins when the sender learns that the message was taken.
         if let lost = receiver.failures.first(where: { $0.span.contains(last) }) {
-            from = max(from, receiver.wellSince(now) ?? lost.span.upperBound) + (duty.priority == .high ? 60 : 900)
+            from = max(from, receiver.wellSince(age) ?? lost.span.upperBound) + (duty.priority == .high ? 60 : 900)
         }
         if weather.wellSince(last + Self.step) >= last { from = max(from, wellSince + Self.bound) }
         expect(
-            now < deadline(from: from + every, receiver, isUrgent: duty.priority == .high),
+            age < deadline(from: from + every, receiver, isUrgent: duty.priority == .high),
             "an unseen alarm is not repeated", what)
     }
 
@@ -140,9 +140,9 @@ extension OracleWorld {
             let ends = store.deliveries.count {
                 $0.key.event.isEnd && $0.key.alert == id && $0.key.target == message.key.target
             }
-            let over = max(notes.turnedAt[id]?.at ?? message.at, weather.clockSteps.last { $0 <= now } ?? 0)
+            let over = max(notes.turnedAt[id]?.at ?? message.at, weather.clockSteps.last { $0 <= age } ?? 0)
             let due = over + max(offDelay, ends >= 3 ? 600 : 60)
-            return now >= deadline(from: due, receiver, isUrgent: false)
+            return age >= deadline(from: due, receiver, isUrgent: false)
                 && !notes.forgotten.contains { $0.alert == id && $0.target == message.key.target }
         }
         guard let id = stale.keys.min() else { return }
@@ -156,11 +156,11 @@ extension OracleWorld {
             let isOver = alert.episode.end != nil
             tell("row \(sender): \(words(alert.episode)), \(seconds(alert.through)) \(alert.priority) \(alert.fate)")
             if let known = notes.turnedAt[alert.id], known.through == alert.through, known.isOver == isOver { continue }
-            notes.turnedAt[alert.id] = (now, alert.through, isOver)
+            notes.turnedAt[alert.id] = (age, alert.through, isOver)
         }
         for delivery in change.deliveries where fresh.contains(delivery.key) && !delivery.body.isEmpty {
-            if !senders[sender].unrecorded.contains(delivery.key) { notes.unposted[delivery.key] = now }
-            guard delivery.occasion == "reminder", now - wellSince > Self.bound,
+            if !senders[sender].unrecorded.contains(delivery.key) { notes.unposted[delivery.key] = age }
+            guard delivery.occasion == "reminder", age - wellSince > Self.bound,
                 let seen = store.alarms[delivery.key.alert]?.acknowledgement(at: wall)
             else { continue }
             let isFresh = wall.microseconds(since: seen.at).magnitude <= Self.micro(Self.idleTick)
@@ -172,9 +172,9 @@ extension OracleWorld {
     func checkOrder(of delivery: AlertDelivery) {
         let key = delivery.key
         notes.unposted[key] = nil
-        guard now - wellSince > Self.bound, store.alarms[key.alert]?.alert.priority != .high else { return }
+        guard age - wellSince > Self.bound, store.alarms[key.alert]?.alert.priority != .high else { return }
         let passed = notes.unposted.filter { other, storedAt in
-            storedAt < now && other.target == key.target && other.event == .start
+            storedAt < age && other.target == key.target && other.event == .start
                 && store.alarms[other.alert]?.isOver == false
                 && store.deliveries.contains { $0.key == other && $0.priority == .high }
         }
@@ -198,6 +198,6 @@ extension OracleWorld {
         let ends = receiver.log.count {
             $0.key.event.isEnd && $0.kind == nil && $0.isAbout(plant.probes[probe].series, isSilence: false)
         }
-        expect(ends <= truth.recoveries(of: probe, by: now), "a stutter is more than one message", what)
+        expect(ends <= truth.recoveries(of: probe, by: age), "a stutter is more than one message", what)
     }
 }

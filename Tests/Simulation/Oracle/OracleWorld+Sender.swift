@@ -23,7 +23,7 @@ extension OracleWorld {
     private static let digestRule = AlertRule(OracleExtras.digestRule)
 
     var settings: AlertSettings {
-        var settings = AlertSettings(targets: receivers.compactMap { $0.target(at: now) }, node: "node")
+        var settings = AlertSettings(targets: receivers.compactMap { $0.target(at: age) }, node: "node")
         settings.rules = receivers.compactMap(\.rule)
         if extras.oddity != nil, let rule = Self.digestRule { settings.rules.append(rule) }
         return settings
@@ -51,26 +51,26 @@ extension OracleWorld {
             crashSender(index)
             if wasSender { startSender(index) }
         }
-        notes.restartedAt = now
+        notes.restartedAt = age
     }
 
     func publish(_ row: LiveReading) {
         for index in senders.indices where senders[index].core?.isSender == true {
-            if !weather.has(.feedDrops, at: now) || random.oneIn(2) { senders[index].rows.append((row, now)) }
+            if !weather.has(.feedDrops, at: age) || random.oneIn(2) { senders[index].rows.append((row, age)) }
         }
     }
 
     func tickSender(_ index: Int) {
         guard senders[index].core != nil else { return }
-        while let place = senders[index].answers.firstIndex(where: { $0.at <= now }) {
+        while let place = senders[index].answers.firstIndex(where: { $0.at <= age }) {
             give(senders[index].answers.remove(at: place).event, to: index)
         }
         if !senders[index].rows.isEmpty { pollFeed(index) }
-        if now >= senders[index].tickAt { give(.tick, to: index) }
+        if age >= senders[index].tickAt { give(.tick, to: index) }
     }
 
     private func pollFeed(_ index: Int) {
-        let newest = now - (weather.has(.feedLags, at: now) ? OracleWeather.lag : 0)
+        let newest = age - (weather.has(.feedLags, at: age) ? OracleWeather.lag : 0)
         let rows = senders[index].rows.prefix { $0.at <= newest }.map(\.row)
         senders[index].rows.removeFirst(rows.count)
         let news = senders[index].feed.take(rows, at: wall) + senders[index].feed.lasting
@@ -93,17 +93,17 @@ extension OracleWorld {
             for effect in senders[index].core?.handle(event, now: moment, at: wall) ?? [] {
                 if case .look = effect {} else { isBusy = true }
                 guard let (answer, delay) = perform(effect, index) else { continue }
-                if delay == 0 { events.append(answer) } else { senders[index].answers.append((answer, now + delay)) }
+                if delay == 0 { events.append(answer) } else { senders[index].answers.append((answer, age + delay)) }
             }
         }
         let isHolding = senders[index].core?.heldUntil != nil
         let hasPending = senders[index].core?.pendingCount ?? 0 > 0
-        senders[index].tickAt = now + (isBusy || isHolding ? Self.step : hasPending ? 3 * Self.step : Self.idleTick)
+        senders[index].tickAt = age + (isBusy || isHolding ? Self.step : hasPending ? 3 * Self.step : Self.idleTick)
     }
 
     /// - Returns: The answer, and after how many seconds the sender gets it.
     private func perform(_ effect: AlertCore.Effect, _ index: Int) -> (AlertCore.Event, Int)? {
-        let delay = weather.has(.storeLags, at: now) ? Self.step : 0
+        let delay = weather.has(.storeLags, at: age) ? Self.step : 0
         switch effect {
         case .look(let request):
             guard !isStoreAway, !losesReply(), let settings = senders[index].core?.settings else {
@@ -137,7 +137,7 @@ extension OracleWorld {
         checkOrder(of: delivery)
         senders[sender].unrecorded.insert(delivery.key)
         let count = receivers[index].log.count
-        let (answer, delay) = receivers[index].take(delivery, at: now)
+        let (answer, delay) = receivers[index].take(delivery, at: age)
         let isNew = receivers[index].log.count > count
         var content: String { "\(delivery.occasion ?? "") \(delivery.priority ?? .low) \(delivery.value ?? 0)" }
         var outcome: String { isNew ? "taken" : "\(answer)" }

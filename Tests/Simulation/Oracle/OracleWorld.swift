@@ -37,7 +37,7 @@ package final class OracleWorld {
     private let isTelling: Bool
     var random: SeededGenerator
     /// True seconds since the start.
-    var now = 0
+    var age = 0
     var wall = Instant.epoch
     var store: OracleStore
     var isStoreAway = false
@@ -54,7 +54,7 @@ package final class OracleWorld {
     var sources = OracleSources()
     var notes = OracleNotes()
 
-    var moment: Moment { Moment(microseconds: Self.micro(now)) }
+    var moment: Moment { Moment(microseconds: Self.micro(age)) }
 
     static func micro(_ seconds: Int) -> Int64 { Int64(seconds) * 1_000_000 }
 
@@ -93,32 +93,32 @@ package final class OracleWorld {
         wall = weather.wall(0)
         startOwner()
         startSender(0)
-        while now < Self.end, findings.isEmpty {
+        while age < Self.end, findings.isEmpty {
             advance()
-            now += Self.step
+            age += Self.step
         }
     }
 
     private func advance() {
-        wall = weather.wall(now)
-        isStoreAway = weather.has(.storeAway, at: now)
+        wall = weather.wall(age)
+        isStoreAway = weather.has(.storeAway, at: age)
         for period in weather.periods {
-            if period.span.lowerBound == now { begin(period.trouble) }
-            if period.span.upperBound == now { end(period.trouble) }
+            if period.span.lowerBound == age { begin(period.trouble) }
+            if period.span.upperBound == age { end(period.trouble) }
         }
-        if now > 0, receivers.contains(where: { $0.validFrom == now }) { restartSenders() }
+        if age > 0, receivers.contains(where: { $0.validFrom == age }) { restartSenders() }
         receiveReadings()
         storeReadings()
         tickOwner()
         sources.tick(in: self)
         for index in senders.indices { tickSender(index) }
-        guard now.isMultiple(of: 30) else { return }
+        guard age.isMultiple(of: 30) else { return }
         checkReceivers()
-        guard !isStoreAway, now.isMultiple(of: 90) || now == Self.end - 30 else { return }
+        guard !isStoreAway, age.isMultiple(of: 90) || age == Self.end - 30 else { return }
         let listed = Alarm.listed(Array(store.alarms.values), store.shelvings(at: wall))
         checkList(listed)
         if people.act(on: listed, in: self) {
-            for index in senders.indices { senders[index].tickAt = now }
+            for index in senders.indices { senders[index].tickAt = age }
         }
     }
 
@@ -145,6 +145,6 @@ package final class OracleWorld {
     }
 
     func tell(_ text: @autoclosure () -> String) {
-        if isTelling { story.append("\(now) \(text())") }
+        if isTelling { story.append("\(age) \(text())") }
     }
 }
