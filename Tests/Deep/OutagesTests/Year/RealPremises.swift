@@ -56,7 +56,7 @@ final class RealPremises: Premises {
     }
 
     func perform(_ act: Act, _ manner: Manner) throws -> Outcome {
-        let (node, past) = (flock.nodes[manner.node], 1_700_000_000 + manner.number)
+        let node = flock.nodes[manner.node]
         var outcome = Outcome.done()
         if act.route == nil, !manner.acceptsLosses { wait { inForce.isPast } }
         switch act {
@@ -70,9 +70,12 @@ final class RealPremises: Premises {
         case .boot(let sensor): try say("booting", sensor)
         case .keepFile: _ = try flock.folder.write(config(["export"], at: node).output, to: "plant.json")
         case .applyFile: outcome = try applyFile(manner, at: node)
-        case .importHistory(let sensor), .strike(let sensor):
+        case .importHistory(let sensor):
+            try post([sensor], at: 1_700_000_000 + manner.number) { $0.value(Sensor.usualCelsius) }
+        case .strike(let sensor):
+            // A spare's readings from before its fitting do not count, so nobody can strike them.
+            let past = Int(Date().timeIntervalSince1970) - 1
             try post([sensor], at: past) { $0.value(Sensor.usualCelsius) }
-            guard case .strike = act else { break }
             try flock.settle()
             let time = Date(timeIntervalSince1970: Double(past)).ISO8601Format()
             let span = #""from":"\#(time)","to":"\#(time)","reason":"in the van""#
