@@ -19,7 +19,7 @@ extension AlertCore {
             return false
         }
         let isNews = !entries[old].isSame(new.episode)
-        entries[old].take(new, step.moment)
+        entries[old].take(new, step)
         var entry = entries[old]
         entries.remove(at: index)
         entriesCount -= 1
@@ -46,7 +46,7 @@ extension AlertCore {
         guard old.isContinued(by: new, limits) else { return false }
         // A lasting fault must not vanish in an ended alarm, unless another sender has seen the end of that very fault.
         var joined = old
-        joined.take(new, step.moment)
+        joined.take(new, step)
         return !joined.isOver || new.isOver || (new.standing == nil && old.isSame(new.episode))
     }
 
@@ -130,7 +130,7 @@ extension AlertCore {
 extension AlertEntry {
     /// Whether `new` starts soon after this alarm and is not much worse, or arrived late and ended soon before it.
     func isContinued(by new: AlertEntry, _ limits: AlertLimits) -> Bool {
-        guard !isVoid, !new.isWorse else { return false }
+        guard !isVoid, !new.isApart else { return false }
         // Another sender has reported it in the meantime.
         if isSame(new.episode) { return true }
         if let end = episode.end, new.episode.start >= end {
@@ -155,8 +155,8 @@ extension AlertEntry {
     }
 
     /// Adds a recurrence to this alarm, unless it is already included.
-    mutating func take(_ new: AlertEntry, _ now: Moment) {
-        touched = now
+    mutating func take(_ new: AlertEntry, _ step: Step) {
+        touched = step.moment
         missingSince = nil
         standing = new.standing ?? standing
         episode.limitSince = alert.limitSince(joining: new.alert)
@@ -164,12 +164,17 @@ extension AlertEntry {
             // A sender that subscribed late sees a later start for the same episode.
             if !isPast(new.episode), let end = new.episode.end {
                 episode = episode.with(end: max(end, episode.end ?? end))
+                episode.ending = new.episode.ending ?? episode.ending
             }
             return
         }
         let isLater = new.alert.through > alert.through
         if isLater {
             before = alert
+            episode.ending = new.episode.ending
+            if new.episode.namesState, new.episode.value != (present ?? episode).value {
+                alert.news = Alert.News(start: new.alert.through, heard: step.time)
+            }
             if case let reason = ReasonText.withoutEnding(episode.reason), reason != episode.reason {
                 episode = episode.with(reason: reason)
             }
@@ -180,8 +185,9 @@ extension AlertEntry {
         let (times, overflow) = alert.times.addingReportingOverflow(new.alert.times)
         alert.times = overflow ? .max : times
         alert.through = max(alert.through, new.alert.through)
+        let isPeak = new.episode.namesState ? new.episode.outranks(episode) : new.episode.score > episode.score
         episode = episode.with(
-            start: min(episode.start, new.episode.start), peakOf: new.episode.score > episode.score ? new.episode : nil,
+            start: min(episode.start, new.episode.start), peakOf: isPeak ? new.episode : nil,
             end: isLater ? new.episode.end : episode.end)
     }
 

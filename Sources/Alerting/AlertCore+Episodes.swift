@@ -4,8 +4,10 @@ import Telemetry
 
 /// Handles incoming episodes.
 extension AlertCore {
-    mutating func hear(_ episode: AnomalyEpisode, _ source: EpisodeSource, _ step: inout Step) {
-        guard episode.kind.isOfDevice else { return }
+    mutating func hear(
+        _ episode: AnomalyEpisode, _ source: EpisodeSource, priority: AlarmPriority = .low, _ step: inout Step
+    ) {
+        guard episode.kind != .fleet else { return }
         let line = AlertLine(episode)
         takeLatePeak(of: episode, in: line, &step)
         var entries = lines[line] ?? []
@@ -20,19 +22,19 @@ extension AlertCore {
             let isNews =
                 source == .live || entries[last].touched < step.moment.advanced(byMicroseconds: -2 * limits.lookEvery)
             guard entries[last].isVoid, episode.end == nil, isNews else { return }
-            begin(
-                episode.with(id: episode.id.with(episode.peak.microseconds), end: nil), in: line, source,
-                &step)
-            return
+            let again = episode.with(id: episode.id.with(episode.peak.microseconds), end: nil)
+            return begin(Alert(again, fate: .unwanted), in: line, source, &step)
         }
-        guard !open.isEmpty else { return begin(episode, in: line, source, &step) }
+        var new = Alert(episode, fate: .unwanted)
+        new.priority = priority
+        guard !open.isEmpty else { return begin(new, in: line, source, &step) }
         if let index = open.first(where: { entries[$0].becomesWorse(by: episode, limits) }),
             let past = entries[index].splitOff()
         {
             lines[line] = entries
             write(past)
             follow(entries[index], &step)
-            return begin(episode, in: line, source, isWorse: true, &step)
+            return begin(new, in: line, source, isApart: true, &step)
         }
         let mayRename = !isKnown && !entries.contains { $0.isOver && $0.episode.id == episode.id }
         for index in open { grow(&entries[index], by: episode, in: line, mayRename: mayRename, &step) }
@@ -40,15 +42,17 @@ extension AlertCore {
     }
 
     mutating func begin(
-        _ heard: AnomalyEpisode, in line: AlertLine, _ source: EpisodeSource, isWorse: Bool = false,
+        _ new: Alert, in line: AlertLine, _ source: EpisodeSource, isApart: Bool = false,
         _ step: inout Step
     ) {
+        let heard = new.episode
         guard !names.expects(heard) else { return }
         let isTaken = taken[heard.id].map { $0 != heard.series } == true
         let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
-        var entry = AlertEntry(Alert(episode, fate: .unwanted), .held, touched: step.moment)
-        entry.isWorse = isWorse
-        entry.alert.priority = priority(of: entry, at: step.time)
+        var entry = AlertEntry(new, .held, touched: step.moment)
+        (entry.episode, entry.isApart) = (episode, isApart)
+        entry.explain(by: endings[line])
+        entry.alert.priority = max(new.priority, priority(of: entry, at: step.time))
         if isPaused(entry.alert, at: step.time) {
             entry.fate = .muted
             add(entry, to: line)
@@ -64,7 +68,8 @@ extension AlertCore {
             step.effects.append(.note(.grouped))
         } else {
             let wait = min(episode.due.microseconds(since: episode.start) / 4, limits.silenceHoldMax)
-            gather(line, from: episode.start, until: step.moment.advanced(byMicroseconds: max(limits.holdBack, wait)))
+            let hold = line.kind.isOfDevice ? max(limits.holdBack, wait) : 0
+            gather(line, from: episode.start, until: step.moment.advanced(byMicroseconds: hold))
             // Episodes truncated by the row limit only appear to start together.
             if source != .storeCut, mayGroup {
                 groups[line.group, default: []].append(
@@ -106,11 +111,14 @@ extension AlertCore {
             && old.episode.start.microseconds(since: episode.start) < limits.sameWithin
         entry.episode = entry.episode.with(
             id: isEarlier ? episode.id : nil, start: isEarlier || isMissed ? episode.start : nil,
-            peakOf: episode.score >= old.episode.score ? episode : nil, end: episode.end)
+            peakOf: episode.outranks(old.episode) ? episode : nil, end: episode.end)
+        entry.episode.ending = episode.ending
+        entry.explain(by: endings[line])
         // A worse value may score lower, while the `for` of a more urgent limit starts anew.
         let isWorse = episode.isWatchedFault && episode.isWorse(than: (entry.present ?? old.episode).value, times: 1)
         // After a clock went back, a new worst reading seems to be older than the alarm's return.
-        let isPresent = episode.peak >= old.through || (episode.end == nil && episode.score > old.episode.score)
+        let since = max(old.through, old.news?.start ?? .distantPast)
+        let isPresent = episode.peak >= since || (episode.end == nil && episode.score > old.episode.score)
         if isPresent, isWorse || entry.present.map({ episode.score > $0.score }) == true {
             entry.present = episode
         }
@@ -137,6 +145,7 @@ extension AlertCore {
     mutating func add(_ entry: AlertEntry, to line: AlertLine) {
         lines[line, default: []].append(entry)
         entriesCount += 1
+        if !line.strand.isInReadings { reportedLines[line.strand, default: []].insert(line) }
         index(entry)
         if entriesCount > limits.entriesMax { forgetEntries() }
     }
@@ -204,9 +213,10 @@ extension AlertCore {
         let line = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
         let gone = Set(lines.values.joined().filter { $0.isOver && $0.touched < line && !awaitsLeader($0) })
         keepEntries { !($0.isOver && gone.contains($0)) }
+        endings = endings.filter { lines[$0.key] != nil }
         let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
         fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
-        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys).union(troubles.keys)
+        let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys)
         let writes = outbox.writes
         outbox.forget { !known.contains($0) && !writes.has($0) }
     }
@@ -229,6 +239,8 @@ extension AlertCore {
             lines[line] = kept.isEmpty ? nil : kept
             entriesCount -= entries.count - kept.count
             guard kept.isEmpty else { continue }
+            reportedLines[line.strand]?.remove(line)
+            newest[line.series] = nil
             let device = line.series.device
             deviceLines[device]?.all.remove(line)
             deviceLines[device]?.told.remove(line)

@@ -41,7 +41,7 @@ extension AlertCore {
             }
             let isOwn = start == episode.start && !entries.contains { $0.episode.id == episode.id }
             let id = isOwn ? episode.id : episode.id.with(start.microseconds)
-            begin(episode.with(id: id, start: start, end: nil), in: line, .live, &step)
+            begin(Alert(episode.with(id: id, start: start, end: nil), fate: .unwanted), in: line, .live, &step)
         } else {
             hear(episode, .live, &step)
         }
@@ -70,6 +70,7 @@ extension AlertCore {
     }
 
     mutating func hearStored(_ episode: AnomalyEpisode, _ source: EpisodeSource = .store, _ step: inout Step) {
+        guard episode.ending == nil else { return take(turn: episode, &step) }
         let line = AlertLine(episode)
         var episode = episode
         // Readings from before the clock went back end no present fault, and repeat none before their time.
@@ -130,10 +131,8 @@ extension AlertCore {
             .sorted()
         {
             for entry in lines[line] ?? [] where !entry.isOver && !stands(entry, at: step.moment) {
-                let episode = entry.episode
-                guard episode.finding.kind == .silence else { continue }
-                let end = entry.end(notBefore: step.time)
-                hear(episode.with(end: end).with(reason: episode.reason + ReasonText.unwatchedSuffix), .store, &step)
+                guard entry.episode.finding.kind == .silence else { continue }
+                end(entry, at: step.time, because: .unwatched, saying: ReasonText.unwatchedSuffix, &step)
             }
         }
     }
@@ -162,6 +161,11 @@ extension AlertCore {
     /// Hears the faults that no alarm has taken yet, and marks those that one has by now.
     mutating func take(faults: [AnomalyEpisode], _ step: inout Step) {
         for fault in faults.sorted(by: { ($0.start, $0.id) < ($1.start, $1.id) }) {
+            if fault.isTurn { take(turn: fault, &step) }
+            guard fault.ending == nil else {
+                outbox.writes.add(taken: fault)
+                continue
+            }
             hearStored(fault, .store, &step)
             tell(beforeRepair: fault, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.

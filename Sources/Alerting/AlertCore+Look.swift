@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Ports
 import Telemetry
 
@@ -39,6 +40,7 @@ extension AlertCore {
         mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
         handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
         guard look.request.isFull else {
+            for turn in look.faults where turn.ending != nil { take(turn: turn, &step) }
             if hasRestored { take(faults: look.faults, &step) }
             return
         }
@@ -54,6 +56,7 @@ extension AlertCore {
         for message in look.told { outbox.learn(of: message, about: stored[message.key.alert], at: step.time) }
         for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
         for delivery in look.deliveries { outbox.restore(delivery, &step) }
+        for turn in look.episodes + look.faults where turn.ending != nil { take(turn: turn, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
         for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
             follow(id, episodes, look, &step)
@@ -79,7 +82,7 @@ extension AlertCore {
         endAlarms(of: look.deleted, &step)
         endAlarms(ofRetired: look.retired, &step)
         endUnwatched(&step)
-        endUncompared(&step)
+        for kind in PeerGroup.Kind.allCases { take(PeerSource(of: kind, in: names), &step) }
         rateOpen(&step)
         forgetOver(step)
     }
@@ -93,7 +96,7 @@ extension AlertCore {
     // MARK: Restoring another sender's state
 
     private mutating func restore(_ alert: Alert, _ request: AlertPoll.Request, _ step: inout Step) {
-        if alert.cause == .system { return restore(system: alert, step) }
+        if alert.cause == .system { causes = causes.filter { $0.id != alert.id } + [alert] }
         if alert.episode.kind == .fleet {
             restore(incident: alert, request, step)
             if isAwaitingEnd(alert) { follow(incident: alert, &step) }
@@ -110,7 +113,10 @@ extension AlertCore {
             }
             if entries[known].fate.written != nil, alert.fate == .told { entries[known].fate = .told }
             let wasOver = entries[known].isOver
-            entries[known].alert = entries[known].alert.joined(with: alert)
+            // The row may lag. Of equal scores, the sender has the newer words of a condition and the newer state.
+            let own = entries[known].alert
+            let isNewer = !line.strand.isInReadings || (own.episode.namesState && own.episode.outranks(alert.episode))
+            entries[known].alert = isNewer ? alert.joined(with: own) : own.joined(with: alert)
             if entries[known].isOver, !wasOver { endMembership(of: entries[known], in: line) }
             lines[line] = entries
             return awaitEnd(of: entries[known].alert)
@@ -144,10 +150,10 @@ extension AlertCore {
     private mutating func endAlarms(of deleted: [Tombstone], _ step: inout Step) {
         guard !deleted.isEmpty else { return }
         let times = Dictionary(deleted.map { ($0.device, $0.time) }, uniquingKeysWith: max)
-        for line in lines.keys.filter({ times[$0.series.device] != nil }).sorted() {
+        for line in lines.keys.filter({ $0.kind.isOfDevice && times[$0.series.device] != nil }).sorted() {
             guard let time = times[line.series.device] else { continue }
             for entry in lines[line] ?? [] where !entry.isOver && entry.alert.through < time {
-                endDeleted(entry.episode, at: time, &step)
+                end(entry, at: time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
             }
         }
     }
@@ -155,20 +161,13 @@ extension AlertCore {
     /// Ends the alarms that began before their devices' long silence. No reading will end them.
     private mutating func endAlarms(ofRetired heard: [DeviceID: Instant], _ step: inout Step) {
         guard !heard.isEmpty else { return }
-        for line in lines.keys.filter({ heard[$0.series.device] != nil }).sorted() {
+        for line in lines.keys.filter({ $0.kind.isOfDevice && heard[$0.series.device] != nil }).sorted() {
             let last = heard[line.series.device] ?? .distantPast
             for entry in lines[line] ?? []
             where !entry.isOver && entry.alert.through.microseconds(since: last) <= Alert.aheadMax {
-                let episode = entry.episode.with(end: entry.end(notBefore: step.time))
-                hear(
-                    episode.with(reason: ReasonText.withoutEnding(episode.reason) + ReasonText.retiredSuffix), .store,
-                    &step)
+                end(entry, at: step.time, because: .unwatched, saying: ReasonText.retiredSuffix, &step)
             }
         }
-    }
-
-    private mutating func endDeleted(_ episode: AnomalyEpisode, at time: Instant, _ step: inout Step) {
-        hear(episode.with(end: time).with(reason: episode.reason + ReasonText.deletedSuffix), .store, &step)
     }
 
     private mutating func restore(incident alert: Alert, _ request: AlertPoll.Request, _ step: Step) {
@@ -234,7 +233,7 @@ extension AlertCore {
         lines[line]?[index].missingSince = since
         let silent = max(since, answersSince ?? step.moment).advanced(byMicroseconds: limits.goneAfter)
         guard silent <= step.moment else { return }
-        endDeleted(entry.episode, at: step.time, &step)
+        end(entry, at: step.time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
     }
 }
 

@@ -34,6 +34,8 @@ package struct AlertCore: Hashable, Sendable {
         case receivers(Audience)
         /// The live feed reported episodes that began, changed or ended.
         case heard([AnomalyEpisode])
+        /// Owners have recorded how alarms go on. Send it before the episodes of the same readings.
+        case turned([AnomalyEpisode])
         /// How the nodes are. Send it every few seconds.
         case examined(FlockHealth)
         /// The forecasts of all owners that answered. Send it every few seconds.
@@ -91,7 +93,10 @@ package struct AlertCore: Hashable, Sendable {
     var groups: [AlertGroup: [GroupedEpisode]] = [:]
     var changedGroups: Set<AlertGroup> = []
     var fleets: [AlertID: FleetIncident] = [:]
-    var troubles: [AlertID: SystemAlarm] = [:]
+    var reportedLines: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
+    /// Each line's last record of an end without a recovery. It may come before that end.
+    var endings: [AlertLine: AnomalyEpisode] = [:]
+    var newest: [Series: LatestMetric] = [:]
     /// The troubles that may explain silences.
     var causes: [Alert] = []
     /// The series of each alert id in the last poll. Ids written by release 0.1 may collide with new ones.
@@ -139,9 +144,18 @@ package struct AlertCore: Hashable, Sendable {
         lines[AlertLine(episode)]?.contains { $0.isSame(episode) } != true
     }
 
+    /// Whether all alarms are muted for good, or there are receivers and all of them have failed for some time.
+    package func reachesNobody(now: Moment) -> Bool {
+        pauses.muteAllForGood
+            || hasTargets
+                && settings.targets.allSatisfy {
+                    outbox.lanes[$0.id]?.hasFailed(for: limits.receiverPatience, at: now) == true
+                }
+    }
+
     /// The devices with an open alarm.
     package var alarmedDevices: Set<DeviceID> {
-        Set(lines.lazy.filter { $0.value.contains { !$0.isOver } }.map(\.key.series.device))
+        Set(lines.lazy.filter { $0.key.kind.isOfDevice && $0.value.contains { !$0.isOver } }.map(\.key.series.device))
     }
 
     /// - Parameters:
@@ -157,9 +171,13 @@ package struct AlertCore: Hashable, Sendable {
         case .heard(let episodes):
             guard isSender else { break }
             for episode in episodes { hearLive(episode, &step) }
-        case .examined(let health): take(health, &step)
-        case .foreseen(let forecasts, let isWhole): take(forecasts, isWhole: isWhole, &step)
-        case .compared(let alarms, let kind): take(alarms, of: kind, &step)
+        case .turned(let turns): for turn in turns where isSender { take(turn: turn, &step) }
+        case .examined(let health):
+            let reports = TroubleReports(health, outbox, settings, step)
+            take(reports, &step)
+            causes = entries(of: .system).map(\.alert) + reports.suspicions(at: time)
+        case .foreseen(let forecasts, let isWhole): take(ForecastSource(forecasts, isWhole: isWhole), &step)
+        case .compared(let alarms, let kind): take(PeerSource(alarms, of: kind), &step)
         case .composed(let deliveries): for one in deliveries { outbox.add(composed: one, &step) }
         case .looked(let look): take(look, &step)
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
@@ -207,7 +225,7 @@ package struct AlertCore: Hashable, Sendable {
         groups = [:]
         changedGroups = []
         fleets = [:]
-        (troubles, causes) = ([:], [])
+        (reportedLines, endings, newest, causes) = ([:], [:], [:], [])
         taken = [:]
         hasRestored = false
         hasPolled = false

@@ -25,9 +25,7 @@ struct AlertLine: Hashable, Comparable, Sendable {
     var group: AlertGroup { AlertGroup(metric: series.metric, kind: kind) }
 
     static func < (lhs: Self, rhs: Self) -> Bool {
-        (lhs.series, lhs.kind.rawValue, lhs.strand.rawValue) < (
-            rhs.series, rhs.kind.rawValue, rhs.strand.rawValue
-        )
+        (lhs.series, lhs.kind.rawValue, lhs.strand) < (rhs.series, rhs.kind.rawValue, rhs.strand)
     }
 }
 
@@ -76,8 +74,8 @@ struct AlertEntry: Hashable, Sendable {
     var before: Alert?
     /// The score already reported. A much worse recurrence is reported separately.
     var knownScore: Double?
-    /// Whether this is a separate alarm because it is much worse than the previous one.
-    var isWorse = false
+    /// Whether this is a separate alarm, however soon it follows the previous one.
+    var isApart = false
     /// Whether the alarm was not sent at first because another of its device led it.
     var isPart = false
     /// The worst reading of the latest occurrence, if an earlier one was worse.

@@ -123,7 +123,7 @@ extension AnomalyEpisode {
         var episode = AnomalyEpisode(
             id: id, kind: kind, series: series, start: start, peak: peak, end: end, score: score, value: value,
             reason: reason, model: model)
-        episode.limitSince = limitSince
+        (episode.limitSince, episode.ending) = (limitSince, ending)
         return episode
     }
 }

@@ -58,6 +58,15 @@ package struct AlertMessage: Sendable {
     /// Whether the message tells of no alarm, so that no end will follow.
     var isNotice: Bool { !Self.alarmKinds.contains(kind) }
 
+    /// Nil unless the message reports the end. Those that 0.3 has stored lack `ended_because`.
+    var endedBecause: Ending? {
+        guard end != nil else { return nil }
+        if let named = Ending.allCases.first(where: { $0.name == self["ended_because"] }) { return named }
+        if finding["deleted"] != nil { return .deleted }
+        if finding["unwatched"] != nil || finding["retired"] != nil { return .unwatched }
+        return body["accepted"] == .boolean(true) ? .accepted : .recovered
+    }
+
     var link: String? { self["url"] }
     /// Opening it shows a button. A POST acknowledges the alarm.
     package var acknowledgeLink: String? { end == nil ? self["acknowledge_url"] : nil }
@@ -74,7 +83,7 @@ package struct AlertMessage: Sendable {
     /// `Urgent alarm, still not seen`.
     var heading: String {
         end != nil
-            ? say("Ended")
+            ? (endedBecause == .recovered ? say("Ended") : say("Ended without recovery"))
             : (priority == .high ? say("Urgent alarm") : say("Alarm")) + (occasion.map { ", \($0)" } ?? "")
     }
 
@@ -93,15 +102,18 @@ package struct AlertMessage: Sendable {
         if let end { return ending(of: subject, after: SpanText(microseconds: end.microseconds(since: since))) }
         if kind == "system" { return words + "." }
         if kind == "fleet" { return (isSilence ? "" : "\(metric): ") + words + "." + places }
-        return "\(isSilence ? say("\(subject) is silent") : subject): \(words)." + also
+        return "\(isSilence ? say("\(subject) is silent") : subject): \(words)." + present + also
     }
 
-    /// An end does not say that all is well: an alarm also ends when its limit is removed or its series relearned.
     private func ending(of subject: String, after length: SpanText) -> String {
         let isAccepted = body["accepted"] == .boolean(true)
         let over = isAccepted ? say("was accepted as normal after \(length)") : say("is over after \(length)")
         if kind == "system", self["type"]?.hasPrefix("store[deletion") == true {
             return say("The warning \(over): its devices have been deleted, unless they reported again or were kept.")
+        }
+        if kind == "system" || kind == "fleet", !isAccepted, let remark = endedBecause?.remark(in: say) {
+            let said = kind == "system" ? words.split(separator: ". ").first ?? "" : words[...]
+            return say("The alarm ends without a recovery (\(remark)). It said: \(said).") + places
         }
         if kind == "system" { return say("This trouble \(over): \(words.split(separator: ". ").first ?? "").") }
         if kind == "fleet" { return say("The incident \(over). It began when \(words).") + places }
@@ -114,13 +126,22 @@ package struct AlertMessage: Sendable {
         if finding["unwatched"] == .boolean(true) {
             return say("The limit of \(subject) was removed, which ends its alarm.")
         }
+        if endedBecause == .unwatched {
+            return say(
+                "\(subject) is no longer watched for this fault, which ends its alarm. The fault may still be there.")
+        }
+        if endedBecause == .learned {
+            return say("\(subject) has not come back. Starling now takes its behaviour as usual, which ends the alarm.")
+                + also
+        }
         if finding["kind"]?.text == Finding.Kind.forecast.rawValue {
             return say("\(subject) is no longer forecast to reach its limit. This ends only that forecast.")
         }
         if isSilence, !isOnMetric, !isAccepted { return say("\(subject) reports again after \(length).") }
         let ending =
             isAccepted ? say("\(subject): this \(over), which ends the alarm.") : say("\(subject): the alarm \(over).")
-        return ending + (isOnMetric && !isSilence && !isAccepted ? say(" At its worst it was \(value).") : "") + also
+        return ending + (isOnMetric && !isSilence && !isAccepted ? say(" At its worst it was \(value(of: body)).") : "")
+            + also
     }
 
     /// The files of a bulletin, which only mail carries.
@@ -168,8 +189,16 @@ package struct AlertMessage: Sendable {
 
     private var metric: String { self["type_name"] ?? self["type"] ?? "" }
 
-    private var value: String {
-        guard case .number(let number) = body["value"] else { return say("not a number") }
+    private var present: String {
+        guard let reading = body["present"], let at = reading["timestamp"]?.text.flatMap(Instant.init(rfc3339:)) else {
+            return ""
+        }
+        return say(" Last reading: \(value(of: reading)) (\(time(at))).")
+    }
+
+    private func value(of reading: JSONTree) -> String {
+        if let state = reading["state"]?.text { return Self.line(state) }
+        guard case .number(let number) = reading["value"] else { return say("not a number") }
         // Seven digits hide the noise of binary fractions.
         let text = number.magnitude < 1e7 ? Float(number).description : number.rounded().description
         return say.marks(text.hasSuffix(".0") ? String(text.dropLast(2)) : text) + (self["unit"].map { " \($0)" } ?? "")

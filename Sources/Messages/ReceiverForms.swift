@@ -114,7 +114,8 @@ extension AlertMessage {
 
     private var sign: (emoji: String, name: String) {
         if isBulletin { return ("📋", "clipboard") }
-        return end != nil ? ("✅", "white_check_mark") : priority == .high ? ("🚨", "rotating_light") : ("⚠️", "warning")
+        if end != nil { return endedBecause == .recovered ? ("✅", "white_check_mark") : ("ℹ️", "information_source") }
+        return priority == .high ? ("🚨", "rotating_light") : ("⚠️", "warning")
     }
 
     /// The details and the links. If only one link fits, it is the one that acknowledges.
@@ -205,7 +206,8 @@ extension AlertMessage {
             ]
             return ["type": .text("RichTextBlock"), "inlines": .array([run])]
         }
-        let color = end != nil ? "Good" : priority == .high ? "Attention" : "Warning"
+        let color =
+            end != nil ? (endedBecause == .recovered ? "Good" : "Default") : priority == .high ? "Attention" : "Warning"
         let card: JSONTree = [
             "$schema": .text("http://adaptivecards.io/schemas/adaptive-card.json"), "type": .text("AdaptiveCard"),
             "version": .text("1.2"),

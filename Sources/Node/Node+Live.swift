@@ -29,13 +29,17 @@ extension Node {
             let peers = peers
             let answers = await peers.ask([owner] + peers.owners, within: Self.livePatience) { [scoring, owner] asked in
                 let actor = asked == owner ? scoring : try peers.scoring(of: asked)
-                return try await actor.changes(LiveCall(cursor: known[asked]))
+                let call = LiveCall(cursor: known[asked])
+                if let news = try? await actor.news(call) { return news }
+                // Nodes of 0.3 know only the call without turns.
+                try Task.checkCancellation()
+                return LiveNews(try await actor.changes(call))
             }
             var readings: [LiveReading] = []
             cursors = [:]
             for (owner, reply) in answers.given {
-                cursors[owner] = reply.cursor
-                readings += reply.readings
+                cursors[owner] = reply.rows.cursor
+                readings += reply.rows.readings
             }
             // An owner that did not answer is polled again from its previous cursor.
             for owner in answers.missing { cursors[owner] = known[owner] }
@@ -46,7 +50,8 @@ extension Node {
             }
             let news = episodes.take(readings, at: now) + incidents
             live.publish(
-                readings: LiveReading.newest(of: readings), anomalies: news, lasting: episodes.lasting, at: now)
+                readings: LiveReading.newest(of: readings), anomalies: news, lasting: episodes.lasting,
+                turns: answers.given.flatMap(\.answer.turns), at: now)
         }
     }
 }

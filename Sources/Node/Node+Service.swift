@@ -57,7 +57,7 @@ extension Node: NodeService {
         var others = Dictionary(grouping: episodes, by: \.series)
         var faults: [AnomalyEpisode] = []
         for fault in try await store.faults(query).reversed()
-        where others[fault.series]?.contains(where: fault.overlaps) != true {
+        where fault.ending == nil && others[fault.series]?.contains(where: fault.overlaps) != true {
             others[fault.series, default: []].append(fault)
             faults.append(fault)
         }

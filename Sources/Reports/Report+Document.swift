@@ -176,7 +176,8 @@ extension Report {
                     episode.kind == .anomaly || episode.isSilenceOfSeries ? episode.series.metric : nil) + ": " : ""
             return [
                 clock.minute(of: episode.start), episode.end.map(clock.minute) ?? say("goes on"),
-                subject + episode.words(names: names, in: say),
+                subject + episode.words(names: names, in: say)
+                    + (alarm.ending?.remark(in: say).map { " (\($0))" } ?? ""),
                 seen ?? say("nobody"), noted.compactMap(\.self).joined(separator: "\n"),
             ]
         }

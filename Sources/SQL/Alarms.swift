@@ -143,13 +143,13 @@ private enum AlarmTable {
     static func row(_ row: some SQLRow) -> Alarm? {
         guard let alert = AlertTable.row(row) else { return nil }
         var alarm = Alarm(
-            alert, shelved: remark(row, at: 23, by: 28), shelvedUntil: row.timeIfAny(24), rev: row.int64(25))
-        if let by = row.textIfAny(19), let at = row.timeIfAny(20), !row.isNull(22),
-            let priority: AlarmPriority = row.enumeration(22)
+            alert, shelved: remark(row, at: 26, by: 31), shelvedUntil: row.timeIfAny(27), rev: row.int64(28))
+        if let by = row.textIfAny(22), let at = row.timeIfAny(23), !row.isNull(25),
+            let priority: AlarmPriority = row.enumeration(25)
         {
             alarm.acknowledgement = Alarm.Acknowledgement(
-                by: by, at: at, note: row.text(21), priority: priority, value: row.double(26),
-                acceptedThrough: row.timeIfAny(27))
+                by: by, at: at, note: row.text(24), priority: priority, value: row.double(29),
+                acceptedThrough: row.timeIfAny(30))
         }
         return alarm
     }

@@ -34,4 +34,16 @@ extension SQLDialect {
             """
         return ("faults", "taken", script)
     }
+
+    /// The addition for why an alarm has ended, and for its further faults.
+    package var turnColumns: (table: String, column: String, script: String) {
+        let script = """
+            ALTER TABLE alerts ADD COLUMN ending smallint NOT NULL DEFAULT 0;
+            ALTER TABLE alerts ADD COLUMN news_start \(timeType);
+            ALTER TABLE alerts ADD COLUMN news_heard \(timeType);
+            ALTER TABLE faults ADD COLUMN ending smallint NOT NULL DEFAULT 0;
+            ALTER TABLE faults ADD COLUMN further smallint NOT NULL DEFAULT 0;
+            """
+        return ("faults", "further", script)
+    }
 }

@@ -35,7 +35,7 @@ extension SQLStore {
 package enum AlertTable {
     package static let columns = """
         id, kind, cause, device, metric, start, through, peak, ended, score, value, reason, model, model_version, devices,
-        fate, times, priority, limit_since
+        fate, times, priority, limit_since, ending, news_start, news_heard
         """
 
     /// Incidents and system alarms have the device `*`, which a real device may be called too.
@@ -58,6 +58,24 @@ package enum AlertTable {
             ELSE coalesce(alerts.limit_since, excluded.limit_since) END
         """
 
+    /// The assignments of an upsert that join the reason of the end and the last further fault.
+    package static let turns =
+        """
+        ending = CASE WHEN (excluded.through, excluded.ending) > (alerts.through, alerts.ending)
+            THEN excluded.ending ELSE alerts.ending END
+        """
+        + ["news_start", "news_heard"].map { column in
+            """
+            , \(column) = CASE WHEN alerts.news_start IS NULL
+                OR (excluded.news_start, alerts.news_heard) > (alerts.news_start, excluded.news_heard)
+                THEN excluded.\(column) ELSE alerts.\(column) END
+            """
+        }.joined()
+
+    static func ending(_ row: some SQLRow, _ column: Int32) -> Ending? {
+        row.int64(column) == Ending.recovered.rawValue ? nil : row.enumeration(column)
+    }
+
     /// - Returns: nil if the row has unknown values, written by a newer version.
     static func row(_ row: some SQLRow) -> Alert? {
         guard let kind = AnomalyEpisode.Kind(rawValue: row.text(1)),
@@ -69,8 +87,11 @@ package enum AlertTable {
             end: row.timeIfAny(8), score: row.double(9), value: row.double(10), reason: row.text(11),
             model: row.model(12, 13))
         episode.limitSince = row.timeIfAny(18)
-        return Alert(
+        episode.ending = episode.end == nil ? nil : ending(row, 19)
+        var alert = Alert(
             episode, cause: cause, through: row.time(6), devices: Int(clamping: row.int64(14)), fate: fate,
             times: Int(clamping: row.int64(16)), priority: priority)
+        alert.news = row.timeIfAny(20).map { Alert.News(start: $0, heard: row.time(21)) }
+        return alert
     }
 }

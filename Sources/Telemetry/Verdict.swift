@@ -36,6 +36,9 @@ package struct ModelID: Hashable, Comparable, Sendable, CustomStringConvertible 
     /// The ID used for readings that no model scored.
     package static let none = ModelID(name: "none", version: 0)
 
+    /// The ID in verdicts on series of words.
+    package static let states = ModelID(name: "states", version: 1)
+
     package var description: String { self == .none ? "none" : "\(name)@\(version)" }
 
     package static func == (lhs: Self, rhs: Self) -> Bool {
@@ -84,6 +87,9 @@ package struct Verdict: Hashable, Sendable {
         while short.utf8.count > reasonUTF8CountMax { short.removeLast() }
         return short
     }
+
+    /// Whether the reading is in a rare state, or in one that a limit names.
+    package var namesState: Bool { ReasonText.namesState(reason ?? "", by: model) }
 
     package static let learning = Verdict(result: .learning, score: 0, model: .none, isLate: false)
     package static let unscored = Verdict(result: .unscored, score: 0, model: .none, isLate: false)

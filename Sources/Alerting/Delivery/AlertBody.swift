@@ -10,10 +10,10 @@ package enum AlertBody {
     /// - Parameter members: the devices of a fleet incident.
     /// - Parameter also: the metrics of the device's alarms that this one speaks for.
     /// - Parameter publicURL: the dashboard's address, for a link to the alert.
-    /// - Parameter isAccepted: an operator has accepted the alarm as normal.
+    /// - Parameter present: the series' newest reading.
     package static func bytes(
         of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion? = nil,
-        isAccepted: Bool = false, flock: String, node: String,
+        ending: Ending? = nil, present: LatestMetric? = nil, flock: String, node: String,
         names: NameCatalogue = NameCatalogue(), members: Set<DeviceID> = [], also: [Metric] = [],
         publicURL: String? = nil, language: Language = .english
     ) -> [UInt8] {
@@ -52,8 +52,17 @@ package enum AlertBody {
             json.member("flock", flock)
             json.member("node", node)
             json.writeFinding(of: episode, names: names, in: language)
+            if let present {
+                json.key("present")
+                json.object {
+                    $0.member("timestamp", present.time.description)
+                    $0.member("value", present.value)
+                    $0.member("state", device.metrics[metric]?.states[present.value])
+                }
+            }
+            json.member("ended_because", event.isEnd ? ending?.name : nil)
             json.member("occasion", occasion?.rawValue)
-            guard isAccepted, event.isEnd else { return }
+            guard ending == .accepted, event.isEnd, episode.kind != .system else { return }
             json.key("accepted")
             json.value(true)
         }

@@ -44,15 +44,6 @@ extension AlertCore {
         for (target, _) in tellStarts(plan, of: alert, &step) { tellEnd(of: alert, to: target, &step) }
     }
 
-    mutating func follow(system id: AlertID, isNews: Bool = false, _ step: inout Step) {
-        guard let alert = troubles[id]?.alert, alert.fate == .told, hasTargets else { return }
-        var plan = plan(for: alarm(of: alert), step)
-        plan.isNews = isNews
-        for (target, delay) in tellStarts(plan, of: alert, &step) where alert.hasBeenOver(for: delay, at: step.time) {
-            tellEnd(of: alert, to: target, &step)
-        }
-    }
-
     private func plan(for alarm: Alarm, under pauses: Pauses? = nil, _ step: Step) -> DeliveryPlan {
         DeliveryPlan(
             alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names,
@@ -154,7 +145,9 @@ extension AlertCore {
 
     private func body(of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?) -> [UInt8] {
         AlertBody.bytes(
-            of: alert, event, on: occasion, isAccepted: alarm(of: alert).isAccepted, flock: settings.flock,
+            of: alert, event, on: occasion, ending: alarm(of: alert).ending,
+            present: occasion == .reminder && alert.episode.kind == .anomaly ? newest[alert.episode.series] : nil,
+            flock: settings.flock,
             node: settings.node, names: names, members: fleets[alert.id]?.devices ?? [],
             also: metrics(ledBy: alert, isEnd: event.isEnd), publicURL: settings.publicURL, language: settings.language)
     }
@@ -187,7 +180,7 @@ extension AlertCore {
         let lane = outbox.lanes[target.id] ?? Lane()
         guard lane.isRepetitionDue(at: step.moment) else { return }
         var alerts = lines.values.joined().filter { $0.fate == .told }.map(\.presentAlert)
-        alerts += fleets.values.map(\.alert) + troubles.values.map(\.alert)
+        alerts += fleets.values.map(\.alert)
         let due = alerts.sorted { $0.id < $1.id }.compactMap { alert -> (alert: Alert, isEnded: Bool)? in
             guard let last = outbox.conversations[alert.id][target.id]?.lastWord, last.state == .delivered,
                 lane.repeatedThrough.map({ $0 < alert.id }) ?? true

@@ -41,7 +41,8 @@ extension Bulletin {
                 let seen = alarm.acknowledgement.map {
                     say(" (seen by \($0.by + ($0.note.isEmpty ? "" : ": " + $0.note)))")
                 }
-                return Self.line(of: alarm.alert.episode, names: names, settings) + (seen ?? "")
+                return Self.line(of: alarm.alert.episode, names: names, settings)
+                    + (alarm.ending?.remark(in: say).map { " (\($0))" } ?? "") + (seen ?? "")
             }
         }
         func lines(of kind: JournalEntry.Kind) -> [String] {

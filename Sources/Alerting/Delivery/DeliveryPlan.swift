@@ -59,7 +59,9 @@ package struct DeliveryPlan {
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
         if !alarm.isOver || isNews {
             if let start {
-                if let occasion = change(since: start) ?? (conversation.mayHaveEnded ? .returned : nil) {
+                if let occasion = change(since: start) ?? news(since: start, in: conversation)
+                    ?? (conversation.mayHaveEnded ? .returned : nil)
+                {
                     guard let pause else { return .start(occasion) }
                     if !alarm.isOver { return .held(by: pause) }
                 } else if pause == nil, isReminderDue(for: target, after: start), obstacle(to: target)?.isWait != false
@@ -105,6 +107,16 @@ package struct DeliveryPlan {
             wasSeen
             ? limits.worseTimesSeen : isFresh && alert.what != .limit ? limits.worseTimesFresh : limits.worseTimes
         return isUnseen && alert.episode.isWorse(than: told, times: times) ? .worse : nil
+    }
+
+    /// A further fault is told. So that one which keeps coming floods no phone, it must later be a new state or follow a *Seen*.
+    private func news(since message: AlertDelivery, in conversation: Conversation) -> Occasion? {
+        guard alert.news?.came(after: message.created, by: time) == true, isUnseen else { return nil }
+        let isOtherState = alert.episode.namesState && message.value != alert.episode.value
+        if isOtherState, !conversation.messages.contains(where: { $0.value == alert.episode.value }) { return .first }
+        let wasSeen = alarm.acknowledgement.map { $0.at >= message.created } == true
+        let isRare = conversation.messages.count < limits.flappingEnds && age(of: message) >= alert.offDelay
+        return wasSeen || isRare ? .returned : nil
     }
 
     private func isReminderDue(for target: AlertTarget, after message: AlertDelivery) -> Bool {

@@ -45,6 +45,7 @@ package struct AlertFilter: Hashable, Sendable {
     /// Whether the alarm has lasted as long as its priority and its evidence require. A start far ahead dates from before the clock
     /// was set back.
     func hasLasted(_ alert: Alert, at time: Instant) -> Bool {
+        guard alert.cause != .system else { return true }
         guard let after = alert.isDoubtful ? max(Self.doubtedFor, after[.low] ?? 0) : after[alert.priority] else {
             return true
         }

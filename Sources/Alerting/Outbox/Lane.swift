@@ -59,6 +59,10 @@ struct Lane: Hashable, Sendable {
         pausedUntil = max(pausedUntil, now.advanced(byMicroseconds: max(wait, spacing)))
     }
 
+    func hasFailed(for length: Int64, at now: Moment) -> Bool {
+        failingSince.map { now.microseconds(since: $0) >= length } ?? false
+    }
+
     func isOpen(at now: Moment) -> Bool { now >= pausedUntil && !isRepeating }
 
     /// A repetition waits for an idle lane, because it must not overtake an end.

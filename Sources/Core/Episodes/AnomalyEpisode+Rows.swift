@@ -88,6 +88,7 @@ extension AnomalyEpisode {
             score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
         episode.types = types.isEmpty ? peak.types : types
         episode.hasSeveralReadings = hasSeveralReadings
+        episode.ending = end == nil ? nil : ending
         episode.limitSince = [limitSince, peak.limitSince].compactMap(\.self).max()
         return episode
     }

@@ -63,6 +63,8 @@ package struct DevicePanel: Hashable, Sendable {
     /// Fraction of recent rows that were above the alarm threshold.
     private var alarmPart = 0.0
     private var disagreement = Disagreement()
+    /// Whether the watch took the last row above its threshold as the new normal.
+    private var hasAdapted = false
 
     /// - Parameter metrics: The metrics that the device has reported so far.
     init(_ metrics: [Metric]) {
@@ -73,6 +75,9 @@ package struct DevicePanel: Hashable, Sendable {
 
     var isApart: Bool { if case .apart = stage { true } else { false } }
     var isLearning: Bool { if case .learning = stage { true } else { false } }
+
+    /// Whether the last alarm has ended because the panel changed, and not the device.
+    var hasLearnedAlarm: Bool { hasAdapted || watch == nil }
 
     /// Abandons learning for a device that fell silent, to make room for another.
     mutating func giveUp() {
@@ -125,6 +130,7 @@ package struct DevicePanel: Hashable, Sendable {
         case .watching(var watch):
             stage = .apart  // keeps the arrays uniquely referenced, avoiding copy-on-write
             let found = watch.assess(whole, at: time)
+            if found.raw > 1 { hasAdapted = found.isLearned }
             alarmPart += ((found.raw > 1 ? 1 : 0) - alarmPart) / Self.alarmMemory
             let outcome = disagreement.take(isAboveLine: found.raw > 1, at: time)
             stage = alarmPart > Self.alarmPartMax || outcome == .tooOften ? learningAnew() : .watching(watch)

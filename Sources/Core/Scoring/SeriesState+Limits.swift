@@ -209,8 +209,10 @@ extension SeriesState {
         let (before, value) = (limits, heldValue(after: waited))
         var watched = Watched()
         if let broken = limits.take(value, at: time, until: until, known, usual: usual), broken.isNew {
+            let wasAnomaly = verdict.result == .anomaly
             amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))
             watched.faults = [AnomalyEpisode(broken, in: series, value, at: time, verdict)]
+            watched.faults[0].isFurther = wasAnomaly
         }
         if limits != before { unsaved.noteNews() }
         watched.due = limits.nextDue(known).map {
@@ -229,10 +231,14 @@ extension SeriesState {
 extension AnomalyEpisode {
     /// The fault of a broken limit. It starts with the reading during which the `for` ran out.
     init(_ broken: LimitWatch.Broken, in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {
+        self.init(in: series, value, at: time, verdict)
+        limitSince = broken.since
+    }
+
+    init(in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {
         self.init(
             id: .anomaly(of: series, from: time), kind: .anomaly, series: series, start: time, peak: time, end: nil,
             score: verdict.score, value: value, reason: verdict.reason ?? "", model: verdict.model)
-        limitSince = broken.since
     }
 
     /// The fault of a series that is silent while its device goes on.

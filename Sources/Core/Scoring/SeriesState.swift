@@ -131,6 +131,9 @@ package struct SeriesState: Hashable, Sendable {
         if reading.isHistory || _past.hasValue { followImport(&reading) }
         let wasBreached = limits.isBreached
         let held = wasBreached ? heldValue : value
+        let turn =
+            self.verdict.result == .anomaly
+            ? AlarmTurn(from: self, of: series, by: reading, isWatched: models.roles.role(of: series) == .watched) : nil
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
         var measured = reading
         detector.replaceError(&measured)
@@ -144,6 +147,7 @@ package struct SeriesState: Hashable, Sendable {
             // The metric has no model yet that could return `normal`, so end the alarm here.
             verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
+        turn?.record(verdict, on: measured, in: &watched.faults)
         let isRoutine =
             !isFirst && !wasBreached && !limits.isBreached && !isApart && verdict.result != .anomaly
             && verdict.result == self.verdict.result && isHeard(by: reading)
@@ -223,18 +227,6 @@ package struct SeriesState: Hashable, Sendable {
             rhythm.take(pause, from: lastHeard)
         }
         lastHeard = reading.receivedAt
-    }
-
-    /// Accepts the active alarm at an operator's request.
-    mutating func acceptAlarm(_ value: Double, at time: Instant) -> DetectorState.Accepted {
-        unsaved.noteNews()
-        return states?.accept(value) == true ? .done : detector.accept(at: time)
-    }
-
-    /// Undoes an operator's acceptance.
-    mutating func reopenAlarm(at now: Instant) -> DetectorState.Accepted {
-        unsaved.noteNews()
-        return detector.reopen(at: now)
     }
 
     /// Discards all learned state and keeps only the newest reading.

@@ -101,9 +101,13 @@ extension SlotCore {
             judged = open.series[at: number]?.judge(arrival, of: series, &models, now: now)
         }
         guard let judged else { return .unscored }
-        if judged.watched.due != nil || !judged.watched.faults.isEmpty { faults.take(judged.watched) }
-        guard judged.isNewest else { return judged.verdict }
-        return open.judgeTogether(reading, judged, row)
+        let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
+        if judged.watched.due != nil || !judged.watched.faults.isEmpty {
+            var watched = judged.watched
+            open.settle(&watched.faults, after: verdict, row)
+            faults.take(watched)
+        }
+        return verdict
     }
 
     /// Records a tombstone, which blocks readings received before it, and removes the device's state from `open`.

@@ -25,12 +25,18 @@ extension SlotCore {
 
 extension SeriesState {
     fileprivate mutating func take(_ lesson: OperatorFeedback, at now: Instant) -> OperatorFeedback.Outcome {
+        unsaved.noteNews()
         let outcome: DetectorState.Accepted
         switch lesson {
-        case .accept: outcome = time.map { acceptAlarm(value, at: $0) } ?? .nothing
-        case .reopen: outcome = reopenAlarm(at: now)
+        case .accept:
+            let value = value
+            outcome = states?.accept(value) == true ? .done : time.map { detector.accept(at: $0) } ?? .nothing
+        case .reopen: outcome = detector.reopen(at: now)
         case .relearn:
+            // A broken limit is nothing learned, and its alarm goes on.
+            let breaches = limits
             beginAnew()
+            limits = breaches
             outcome = .done
         }
         return switch outcome {

@@ -10,7 +10,7 @@ import { tell } from "../parts/notice.js";
 import { t } from "../words/language.js";
 import { act, newest } from "./acts.js";
 import { DeliveryLine } from "./delivery.js";
-import { alsoOf, isActive, isGroup, isLimitLater, isOnMetric, isSystem, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
+import { alsoOf, endingOf, isActive, isGroup, isLimitLater, isOnMetric, isSystem, isUnseen, linkOf, sinceOf, subjectOf } from "./facts.js";
 import { NAMELESS } from "./person.js";
 import { askRepair } from "./repair-dialog.js";
 
@@ -134,7 +134,7 @@ export class AlarmRow {
     mark(this.element, "state", alarm.state);
     mark(this.element, "open", isUnseen(alarm) && !isOver);
     for (const one of [this.element, part.priority]) mark(one, "priority", isActive(alarm) && !isOver ? alarm.priority : "none");
-    say(part.priority, t(isOver ? "over" : alarm.priority));
+    say(part.priority, endingOf(alarm) ? t("ended") : t(isOver ? "over" : alarm.priority));
     part.priority.title = t`${t(alarm.priority)} priority`;
     say(part.device, subject.device);
     say(part.metric, subject.metric);
@@ -176,7 +176,7 @@ export class AlarmRow {
     const { alarm } = this;
     const start = Date.parse(sinceOf(alarm));
     const length = span((alarm.end ? Date.parse(alarm.end) : this.#context.now()) - start);
-    say(this.#part.length, alarm.end ? t`lasted ${length}` : isOver ? t("just ended") : t`for ${length}`);
+    say(this.#part.length, alarm.end ? t`lasted ${length}` + endingOf(alarm) : isOver ? t("just ended") : t`for ${length}`);
     say(this.#part.start, `${isOver ? t("began") : t("since")} ${when(start)}`);
     this.#part.start.dateTime = sinceOf(alarm);
   }

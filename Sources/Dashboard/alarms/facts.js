@@ -49,6 +49,14 @@ export const sinceOf = (alarm) => alarm.limit_since ?? alarm.start;
  * @param {HistoryEntry} entry
  */
 export const isLimitLater = ({ limit_since, start }) => Date.parse(limit_since ?? start) - Date.parse(start) >= MINUTE_MILLISECONDS;
+/**
+ * Words to append if the alarm has ended without a recovery, or "".
+ * @param {Alarm | null} alarm
+ */
+export function endingOf(alarm) {
+  const words = { recovered: "", learned: t("learned as usual"), accepted: t("accepted by a person"), unwatched: t("no longer watched"), deleted: t("readings deleted") }[alarm?.ended_because ?? "recovered"];
+  return words ? `, ${words}` : "";
+}
 /** @param {Alarm} alarm */
 export const devicesOf = (alarm) => (isGroup(alarm) ? (alarm.members ?? []) : isSystem(alarm) ? [] : [alarm.device_id]);
 

@@ -1,7 +1,7 @@
 // One line of History: when, what, why, for how long, and what people did.
 
 import { recordOf } from "../alarms/alarm-row.js";
-import { isActive, isLimitLater } from "../alarms/facts.js";
+import { endingOf, isActive, isLimitLater } from "../alarms/facts.js";
 import { names } from "../live/names.js";
 import { t } from "../words/language.js";
 import { deviceAddress } from "./address.js";
@@ -32,7 +32,7 @@ export function episodeItem(entry, now) {
     element("span.priority", { text: t(word), data: { priority: alarm && isActive(alarm) ? alarm.priority : "none" } }),
     element("p.episode-subject", {}, ...subject(entry, start, end)),
     element("p.episode-reason", { text: explain(entry) + broken }),
-    element("p.episode-length", { text: alarm && alarm.times > 1 ? `${length}, ${counted(alarm.times, "time")}` : length }),
+    element("p.episode-length", { text: (alarm && alarm.times > 1 ? `${length}, ${counted(alarm.times, "time")}` : length) + endingOf(alarm) }),
     alarm ? element("p.episode-record", {}, ...(record.length > 0 ? record : [t("Not marked as seen")])) : null,
   );
 }

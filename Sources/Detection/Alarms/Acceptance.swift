@@ -40,7 +40,7 @@ extension DetectorState {
         acceptedAt.map { time.microseconds(since: $0) <= Self.reopenWithin } ?? false
     }
 
-    private var acceptedAt: Instant? { [acceptance?.time, errors.acceptedAt].compactMap(\.self).max() }
+    var acceptedAt: Instant? { [acceptance?.time, errors.acceptedAt].compactMap(\.self).max() }
 
     /// Undoes an acceptance: restores what was usual and reactivates the alarm.
     package mutating func reopen(at time: Instant) -> Accepted {

@@ -11,7 +11,7 @@ package struct StateWatch: Hashable, Sendable {
         var lasted: Int64 = 0
     }
 
-    package static let model = ModelID(name: "states", version: 1)
+    package static let model = ModelID.states
     /// A state that occurs more often than this is normal.
     private static let timesMax: UInt8 = 3
     /// A state is rare only if it took less than one in this many parts of the time.

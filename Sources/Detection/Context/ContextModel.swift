@@ -17,6 +17,8 @@ package struct ContextModel: Hashable, Sendable {
         package var isAlarm = false
         /// Whether the device has many metrics, and none has lately strayed from what the others say.
         package var isCalm = false
+        /// Whether an alarm has just ended because it had lasted so long.
+        package var hasLearnedAlarm = false
 
         package init() {}
     }
@@ -104,8 +106,10 @@ package struct ContextModel: Hashable, Sendable {
     package mutating func judge(at now: Instant, acceptAfter: Int64?) -> Row {
         let pause = min(max(0, now.seconds(since: time)), Self.pauseMax)
         time = now
+        let hadAlarm = alarm != nil
         if pause > 0 { grow(by: pause, patience: acceptAfter.map { min(Double($0) * 1e-6, Self.learnedAfter) }) }
         var row = Row()
+        row.hasLearnedAlarm = hadAlarm && alarm == nil
         // The worst of all errors, and of those that could start an alarm.
         var (worst, worstOut) = (Suspect(), Suspect())
         let freshCount = columns.count(where: \.isFresh)

@@ -51,6 +51,8 @@ package struct DeviceWatch: Hashable, Sendable {
         package let raw: Double
         /// The main reason, or nil at or below the threshold.
         package let reason: AnomalyReason?
+        /// Whether the anomaly has lasted so long that it is normal from the next row on.
+        package let isLearned: Bool
     }
 
     /// Scores a row, such as a late one, without changing the state.
@@ -85,8 +87,9 @@ package struct DeviceWatch: Hashable, Sendable {
             reason = largest == held ? levelReason : largest == parts.q ? relationReason : restlessReason
         }
         burden = max(0, burden + (raw > 1 ? 1 : -1))
-        if burden >= Self.acceptCount { accept() }
-        return Finding(raw: raw, reason: reason)
+        let isLearned = burden >= Self.acceptCount
+        if isLearned { accept() }
+        return Finding(raw: raw, reason: reason, isLearned: isLearned)
     }
 
     /// The ratio of a distance to its limit, given the squares of both.

@@ -115,6 +115,7 @@ extension JSONWriter {
             json.value(episode.peak)
             json.key("end")
             json.value(alarm.end(at: now))
+            json.member("ended_because", alarm.end(at: now) == nil ? nil : alarm.ending?.name)
             json.key("times")
             json.value(alert.times)
             json.key("value")

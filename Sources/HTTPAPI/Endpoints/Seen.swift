@@ -87,7 +87,8 @@ extension Handlers {
             || episode.isSilenceOfSeries
         let metric = isOnMetric ? own.metrics[episode.series.metric]?.name ?? episode.series.metric.text : nil
         let subject = [metric, own.place].compactMap(\.self).joined(separator: " in ")
-        let state = alarm.end(at: node.receiptTime()) == nil ? say("It goes on") : say("It is over")
+        let ended = alarm.ending == .recovered ? say("It is over") : say("Ended without recovery")
+        let state = alarm.end(at: node.receiptTime()) == nil ? say("It goes on") : ended
         let words = (subject.isEmpty ? "" : subject + ": ") + episode.words(names: names, in: say)
         return """
             <h1 dir="auto">\(device.escapedForHTML)</h1><p dir="auto">\(words.escapedForHTML).</p>\

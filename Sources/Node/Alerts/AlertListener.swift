@@ -16,7 +16,7 @@ final class AlertListener: LiveSink {
 
     func take(_ batch: LiveBatch) -> Bool {
         guard isWanted.load(ordering: .relaxed) else { return false }
-        if !batch.readings.isEmpty || !batch.anomalies.isEmpty { input.yield(batch) }
+        if !batch.readings.isEmpty || !batch.anomalies.isEmpty || !batch.turns.isEmpty { input.yield(batch) }
         return true
     }
 }

@@ -158,8 +158,10 @@ actor Alerts {
 
     private func listen() async {
         for await batch in heard {
+            if !batch.turns.isEmpty { step(.turned(batch.turns)) }
             let episodes = batch.anomalies.filter { $0.kind != .fleet } + batch.lasting
             if !episodes.isEmpty { step(.heard(await typed(episodes))) }
+            core.note(batch.readings)
             let ends = core.ends(shownBy: batch.readings, now: node.clock.moment)
             if !ends.isEmpty { step(.heard(ends)) }
         }

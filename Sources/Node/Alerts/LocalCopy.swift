@@ -38,14 +38,14 @@ actor LocalCopy {
     func keep(linkKey: String) { saving("link-key") { try write("link-key") { $0.write(string: linkKey) } } }
 
     func readFaults() -> [AnomalyEpisode] {
-        faults = read("faults", Self.faults) ?? []
+        faults = read("faults", FaultList.init(decoding:))?.faults ?? []
         return faults
     }
 
     func keep(faults: [AnomalyEpisode]) {
         guard faults != self.faults else { return }
         saving("faults") {
-            try write("faults") { Self.write(faults, to: &$0) }
+            try write("faults") { FaultList(faults).encode(into: &$0) }
             self.faults = faults
         }
     }
@@ -132,37 +132,5 @@ actor LocalCopy {
             }
         }
         return disks
-    }
-
-    private static func write(_ faults: [AnomalyEpisode], to writer: inout ByteWriter) {
-        writer.writeVarint(faults.count)
-        for one in faults {
-            let series = one.series
-            for text in [one.id.text, one.kind.rawValue, series.device.text, series.metric.text] {
-                writer.write(string: text)
-            }
-            for time in [one.start, one.peak] { writer.write(time.microseconds) }
-            for number in [one.score, one.value] { writer.write(number) }
-            for text in [one.reason, one.model.name] { writer.write(string: text) }
-            writer.write(one.model.version)
-            writer.write((one.limitSince ?? one.start).microseconds)
-        }
-    }
-
-    private static func faults(_ reader: inout ByteReader) throws(FormatError) -> [AnomalyEpisode] {
-        func text() throws(FormatError) -> String { try reader.readString("text", utf8CountMax: 4 * textBytesMax) }
-        func time() throws(FormatError) -> Instant { Instant(microseconds: try reader.readInt64()) }
-        var faults: [AnomalyEpisode] = []
-        for _ in 0..<(try reader.readCount(of: "faults", max: FaultLog.faultsMax)) {
-            var fault = try AnomalyEpisode(
-                id: AlertID(text()), kind: AnomalyEpisode.Kind(rawValue: text()) ?? .anomaly,
-                series: Series(device: DeviceID(unchecked: text()), metric: Metric(unchecked: text())), start: time(),
-                peak: time(), end: nil, score: reader.readDouble(), value: reader.readDouble(), reason: text(),
-                model: ModelID(name: text(), version: reader.readUInt32()))
-            let since = try time()
-            fault.limitSince = fault.kind == .anomaly ? since : nil
-            faults.append(fault)
-        }
-        return faults
     }
 }

@@ -32,6 +32,7 @@ extension Scoring: WireActor {
                 _ = try await $0.adopt(DetectorCall(series, DetectorState()))
             },
             WireCall(16, "tally") { _ = try await $0.tally() },
+            WireCall(17, "news") { _ = try await $0.news(LiveCall(cursor: nil)) },
         ]
     }
 }

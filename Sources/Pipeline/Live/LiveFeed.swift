@@ -26,6 +26,8 @@ struct LiveFeed {
     }
 
     private var kept: [Entry] = []
+    /// The turns of alarms, each with the sequence number of the entry that came next.
+    private var faults: ArraySlice<(before: UInt64, fault: AnomalyEpisode)> = []
     /// Series reported as silent and still silent. Bounded; the ends of further silences are ordinary readings.
     private var silent: Set<Series> = []
     /// Series whose newest reading is an anomaly. Bounded; the ends of further episodes are ordinary readings.
@@ -72,6 +74,16 @@ struct LiveFeed {
         guard silent.remove(row.series) != nil else { return }
         kept.append(Entry(reading: row, isTurn: true))
         forgetOldest()
+    }
+
+    mutating func note(turn fault: AnomalyEpisode) {
+        faults.append((first + UInt64(kept.count), fault))
+        if faults.count > Self.answerMax { faults.removeFirst() }
+    }
+
+    /// A turn that no entry follows yet comes again with the next answer.
+    func turns(since cursor: UInt64?) -> [AnomalyEpisode] {
+        faults.reversed().prefix { $0.before >= cursor ?? .max }.reversed().map(\.fault)
     }
 
     /// Trims the buffer only at twice its capacity, to amortise the cost.

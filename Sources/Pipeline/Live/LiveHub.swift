@@ -23,13 +23,14 @@ package final class LiveHub: Sendable {
     /// Delivers a batch to all subscribers and removes those that unsubscribe. Call it serially to keep batches in
     /// order.
     package func publish(
-        readings: [LiveReading], anomalies: [AnomalyEpisode], lasting: [AnomalyEpisode], at now: Instant
+        readings: [LiveReading], anomalies: [AnomalyEpisode], lasting: [AnomalyEpisode], turns: [AnomalyEpisode] = [],
+        at now: Instant
     ) {
         let (sinks, batch) = state.withLock { state in
             state.last = max(now, state.last.advanced(byMicroseconds: 1))
-            return (
-                state.sinks, LiveBatch(time: state.last, readings: readings, anomalies: anomalies, lasting: lasting)
-            )
+            var batch = LiveBatch(time: state.last, readings: readings, anomalies: anomalies, lasting: lasting)
+            batch.turns = turns
+            return (state.sinks, batch)
         }
         let gone = Set(sinks.filter { !$0.take(batch) }.map(ObjectIdentifier.init))
         guard !gone.isEmpty else { return }

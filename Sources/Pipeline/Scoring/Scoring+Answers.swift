@@ -108,6 +108,10 @@ extension Scoring {
         return FeedbackReply(.done)
     }
 
+    package distributed func news(_ call: LiveCall) async throws -> LiveNews {
+        LiveNews(try await changes(call), turns: feed.turns(since: call.cursor))
+    }
+
     /// The readings scored here since the call's cursor.
     package distributed func changes(_ call: LiveCall) async throws -> LiveReply {
         feed.changes(since: call.cursor, now: clock.moment) {

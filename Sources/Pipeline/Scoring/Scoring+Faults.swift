@@ -38,6 +38,7 @@ extension Scoring {
         guard !news.isEmpty else { return }
         if !news.faults.isEmpty { noteChange(in: index) }
         faults.note(news.faults)
+        for fault in news.faults where fault.isTurn { feed.note(turn: fault) }
         for (series, after) in news.quiet where faults.quiet.count < FaultLog.quietMax {
             if faults.quiet.updateValue(after, forKey: series) == nil { faults.queue.append(series) }
         }

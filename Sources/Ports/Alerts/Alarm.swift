@@ -88,6 +88,15 @@ package struct Alarm: Hashable, Sendable {
     package var isOver: Bool { alert.episode.end != nil }
     package var isAccepted: Bool { acknowledgement?.acceptedThrough == alert.through }
 
+    /// Why the alarm has ended; nil while it is active. Releases up to 0.3 said that only in the reason.
+    package var ending: Ending? {
+        guard isOver else { return nil }
+        let finding = alert.episode.finding
+        let said: Ending =
+            finding.isDeleted ? .deleted : finding.isUnwatched || finding.isRetired ? .unwatched : .recovered
+        return max(said, alert.episode.ending ?? .recovered, isAccepted ? .accepted : .recovered)
+    }
+
     /// The time of the first normal reading, once the off-delay has elapsed; nil while the alarm is active.
     package func end(at now: Instant) -> Instant? {
         guard let end = alert.episode.end else { return nil }
@@ -109,7 +118,8 @@ package struct Alarm: Hashable, Sendable {
     /// The acknowledgement, if it is still valid.
     package func acknowledgement(at now: Instant) -> Acknowledgement? {
         guard let acknowledgement, acknowledgement.priority >= alert.priority, !hasGoneFurther,
-            acknowledgement.acceptedThrough == nil || isAccepted
+            acknowledgement.acceptedThrough == nil || isAccepted,
+            alert.news?.came(after: acknowledgement.at, by: now) != true
         else { return nil }
         // The acknowledgement of an ended alarm never expires.
         guard !isOver else { return acknowledgement }

@@ -8,18 +8,16 @@ extension Alert {
     /// ended; if both records include it, an end in either one counts.
     package func joined(with other: Alert) -> Alert {
         var alert = self
-        let end: Instant? =
-            if through == other.through {
-                [episode.end, other.episode.end].compactMap(\.self).max()
-            } else {
-                through > other.through ? episode.end : other.episode.end
-            }
+        let latest = [self, other].filter { $0.through == max(through, other.through) }.map(\.episode)
+        let end = latest.compactMap(\.end).max()
         let peak = other.isAsBad(as: self) ? other.episode : episode
         alert.episode = AnomalyEpisode(
             id: id, kind: episode.kind, series: episode.series, start: min(episode.start, other.episode.start),
             peak: peak.peak, end: end, score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
         alert.episode.types = episode.types
         alert.episode.limitSince = limitSince(joining: other)
+        alert.episode.ending = latest.compactMap(\.ending).max()
+        alert.news = [news, other.news].compactMap(\.self).max()
         alert.through = max(through, other.through)
         alert.devices = max(devices, other.devices)
         alert.times = max(times, other.times)

@@ -12,6 +12,21 @@ package struct Alert: Hashable, Sendable {
         case unwanted = 2
     }
 
+    /// The last fault that came while the alarm was active.
+    package struct News: Hashable, Comparable, Sendable {
+        /// The time of its reading, which identifies it.
+        package let start: Instant
+        /// When the sender learned of it. A device's clock cannot be compared with the time of a person's act.
+        package let heard: Instant
+
+        package init(start: Instant, heard: Instant) { (self.start, self.heard) = (start, heard) }
+
+        /// Of two records of one fault, the first is the greater.
+        package static func < (lhs: Self, rhs: Self) -> Bool { (lhs.start, rhs.heard) < (rhs.start, lhs.heard) }
+
+        package func came(after time: Instant, by now: Instant) -> Bool { time < heard && heard <= now }
+    }
+
     /// The episode as reported. A fleet incident has the kind `fleet` and the device `*`.
     package var episode: AnomalyEpisode
     /// The kind of the underlying episodes.
@@ -24,6 +39,7 @@ package struct Alert: Hashable, Sendable {
     /// The number of occurrences. A recurrence soon after the end belongs to the same alert.
     package var times: Int
     package var priority: AlarmPriority
+    package var news: News?
 
     /// The placeholder device of a fleet incident. `kind` distinguishes it from a real device of that name.
     package static let fleetDevice = DeviceID(unchecked: "*")

@@ -10,21 +10,21 @@ extension AnomalyEpisode {
     package var isSilenceOfSeries: Bool { kind == .silence && ReasonText.isOfSeries(reason) }
 
     /// Tells apart the alarms of one kind that a series can have at the same time.
-    package enum Strand: Int, Hashable, Sendable {
-        case main, silenceOfSeries, forecast, family, peers
+    package enum Strand: Hashable, Comparable, Sendable {
+        case main, silenceOfSeries, system
+        /// A condition that no single reading shows, by the name of its model.
+        case reported(String)
+
+        package static let forecast = reported(forecastModel.name)
 
         /// Whether the stored readings show such an episode.
         package var isInReadings: Bool { self == .main || self == .silenceOfSeries }
-        package var isOfPeers: Bool { self == .family || self == .peers }
+        package var isOfPeers: Bool { self == .reported(familyModel.name) || self == .reported(peersModel.name) }
     }
 
     package var strand: Strand {
-        switch model {
-        case Self.forecastModel: .forecast
-        case Self.familyModel: .family
-        case Self.peersModel: .peers
-        default: isSilenceOfSeries ? .silenceOfSeries : .main
-        }
+        if kind == .anomaly, model.version == 0, model != .none { return .reported(model.name) }
+        return kind == .system ? .system : isSilenceOfSeries ? .silenceOfSeries : .main
     }
 
     /// These mark the episodes of their strands. They judge no reading, and no model of a metric has the version 0.
@@ -37,6 +37,16 @@ extension AnomalyEpisode {
 
     /// Whether this is a fault of a watched series: a broken limit, or the silence of that series.
     package var isWatchedFault: Bool { kind == .anomaly ? AlarmLimit.priority(of: model) != nil : isSilenceOfSeries }
+
+    /// Whether an owner has recorded it to tell how an alarm goes on.
+    package var isTurn: Bool { isFurther || ending != nil }
+
+    package var namesState: Bool { ReasonText.namesState(reason, by: model) }
+
+    /// Whether an alarm should describe this one's worst reading. Of two states with one score, that is the later.
+    package func outranks(_ other: AnomalyEpisode) -> Bool {
+        score == other.score ? !namesState || peak >= other.peak : score > other.score
+    }
 
     /// Since when the limit is broken. Without the owner's record, it is the earliest time at which that is certain.
     package var limitBrokenSince: Instant? { what == .limit ? limitSince ?? peak : nil }

@@ -26,6 +26,10 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package var hasSeveralReadings = false
     /// The time of the reading that last broke a limit, if an owner has recorded that fault.
     package var limitSince: Instant?
+    /// Why it has ended, unless it has recovered. An owner records that as a fault of the last anomalous reading.
+    package var ending: Ending?
+    /// Whether this fault began while its series had another.
+    package var isFurther = false
     /// The alarm that covers this episode. `OperatorService.linked` adds it.
     package var alarm: AlertID?
 

@@ -13,6 +13,8 @@ package struct LiveBatch: Hashable, Sendable {
     package let anomalies: [AnomalyEpisode]
     /// Silences that an owner has repeated unchanged.
     package let lasting: [AnomalyEpisode]
+    /// The owners' records of how alarms go on (`AnomalyEpisode.isTurn`).
+    package var turns: [AnomalyEpisode] = []
 
     package init(time: Instant, readings: [LiveReading], anomalies: [AnomalyEpisode], lasting: [AnomalyEpisode] = []) {
         self.time = time

@@ -7,7 +7,8 @@ enum SQLiteAlerts {
     /// `Alert.joined` in SQL, with NULLs ignored in maxima. It checks tombstones, so that a node unaware of a device's
     /// deletion does not recreate its alarms.
     static let upsert = """
-        INSERT INTO alerts (\(AlertTable.columns)) SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
+        INSERT INTO alerts (\(AlertTable.columns))
+        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
         WHERE ?2 IN ('fleet', 'system') OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
@@ -18,7 +19,7 @@ enum SQLiteAlerts {
             \(AlertTable.peak),
             devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
             priority = max(alerts.priority, excluded.priority),
-            \(AlertTable.limitSince),
+            \(AlertTable.limitSince), \(AlertTable.turns),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                 THEN excluded.fate ELSE alerts.fate END,
             rev = alerts.rev + (excluded.priority > alerts.priority OR excluded.devices > alerts.devices)
@@ -58,5 +59,8 @@ enum SQLiteAlerts {
         try statement.bind(Int64(alert.times), 17)
         try statement.bind(Int64(alert.priority.rawValue), 18)
         try statement.bind(orNull: episode.limitSince?.microseconds, 19)
+        try statement.bind(Int64(episode.ending?.rawValue ?? 0), 20)
+        try statement.bind(orNull: alert.news?.start.microseconds, 21)
+        try statement.bind(orNull: alert.news?.heard.microseconds, 22)
     }
 }

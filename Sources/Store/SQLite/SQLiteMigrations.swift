@@ -291,5 +291,6 @@ enum SQLiteMigrations {
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
         LimitTable.states, ReadingTables.addition, SetupTable.addition, JournalTable.addition(.sqlite),
         StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
+        SQLDialect.sqlite.turnColumns,
     ]
 }

@@ -74,6 +74,10 @@ package enum ReasonText {
         return marked.utf8.count <= Verdict.reasonUTF8CountMax ? marked : nil
     }
 
+    package static func namesState(_ reason: String, by model: ModelID) -> Bool {
+        model == .states || reason.utf8.starts(with: statePrefix.utf8)
+    }
+
     package static func isUnconfirmed(_ reason: String) -> Bool { ReasonScanner(reason).contains(unconfirmedMark) }
     package static func hasExpected(_ reason: String) -> Bool { ReasonScanner(reason).contains(expectedMark) }
 

@@ -20,6 +20,17 @@ extension Language {
         "The log of {} is ready.": "Das Protokoll für {} ist fertig.",
         "Acknowledge": "Quittieren",
         "Ended": "Beendet",
+        "Ended without recovery": "Beendet ohne Entwarnung",
+        "learned as usual": "als üblich gelernt",
+        "accepted by a person": "von einer Person akzeptiert",
+        "no longer watched": "nicht mehr überwacht",
+        "readings deleted": "Messwerte gelöscht",
+        "The alarm ends without a recovery ({}). It said: {}.": "Der Alarm endet ohne Entwarnung ({}). Er lautete: {}.",
+        "{} has not come back. Starling now takes its behaviour as usual, which ends the alarm.":
+            "{} ist nicht zurückgekehrt. Starling hält das Verhalten jetzt für üblich. Damit endet der Alarm.",
+        "{} is no longer watched for this fault, which ends its alarm. The fault may still be there.":
+            "{} wird nicht mehr auf diese Störung überwacht. Damit endet der Alarm. Die Störung kann noch bestehen.",
+        " Last reading: {} ({}).": " Letzter Messwert: {} ({}).",
         "Urgent alarm": "Dringender Alarm",
         "Alarm": "Alarm",
         "Test of Starling's alerts": "Test der Meldungen von Starling",

@@ -37,6 +37,7 @@ struct AlarmText: Decodable {
     let reason: String
     let finding: Words?
     let limit_since: String?
+    let ended_because: String?
     let deliveries: [Delivery]?
     let acknowledged: Acknowledgement?
     let shelved_until: String?
@@ -52,8 +53,9 @@ struct AlarmText: Decodable {
 
     private var cells: [String] {
         let seen = state == "acknowledged" ? acknowledged.map { " by \($0.by)" } : nil
+        let why = ended_because.flatMap { $0 == Ending.recovered.name ? nil : " (\($0))" }
         let author = shelved.map { " by \($0.by)" } ?? ""
-        let detail = shelved_until.map { " until \($0)\(author)" } ?? seen ?? ""
+        let detail = shelved_until.map { " until \($0)\(author)" } ?? seen ?? why ?? ""
         let device = devices > 1 ? "\(devices) devices" : (device_name ?? device_id) + (place.map { ", \($0)" } ?? "")
         let type = (type_name ?? type) + (unit.map { " (\($0))" } ?? "")
         let words = (finding?.text ?? reason) + (times > 1 ? " (\(times) times)" : "")

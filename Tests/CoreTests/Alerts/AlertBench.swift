@@ -36,8 +36,10 @@ struct AlertBench {
         return bench
     }
 
-    mutating func give(_ event: AlertCore.Event) {
-        for effect in core.handle(event, now: now, at: time) {
+    mutating func give(_ event: AlertCore.Event) { note(core.handle(event, now: now, at: time)) }
+
+    mutating func note(_ effects: [AlertCore.Effect]) {
+        for effect in effects {
             switch effect {
             case .look(let request): looks.append(request)
             case .record(let number, let change): records.append((number, change))

@@ -227,10 +227,8 @@ struct OracleStore {
         let end = rows(of: fault.series, from: fault.start.advanced(byMicroseconds: 1)).first {
             fault.kind == .silence || $0.verdict.result == .normal || $0.verdict.result == .learning
         }
-        var ended = AnomalyEpisode(
-            id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak, end: end?.time,
-            score: fault.score, value: fault.value, reason: fault.reason, model: fault.model)
-        ended.limitSince = fault.limitSince
+        var ended = fault
+        ended.end = end?.time
         return ended
     }
 }

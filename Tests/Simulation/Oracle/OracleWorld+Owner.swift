@@ -235,6 +235,7 @@ extension OracleWorld {
         }
         for fault in news.faults { tell("owner: \(words(fault))") }
         owner?.faults += news.faults
+        for fault in news.faults where fault.isTurn { publish(turn: fault) }
         owner?.quiet.merge(news.quiet) { $1 }
         for row in news.rows {
             if row.metric.isSilent { owner?.silent.insert(row.series) }

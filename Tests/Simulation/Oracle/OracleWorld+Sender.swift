@@ -9,6 +9,7 @@ struct OracleSender {
     var feed = LiveEpisodes()
     /// The rows of the live feed that it has not polled yet, and the answers on their way to it.
     var rows: [(row: LiveReading, at: Int)] = []
+    var turns: [AnomalyEpisode] = []
     var answers: [(event: AlertCore.Event, at: Int)] = []
     var tickAt = 0
     /// The messages that it has posted, and that the store has not recorded as delivered.
@@ -60,6 +61,12 @@ extension OracleWorld {
         }
     }
 
+    func publish(turn: AnomalyEpisode) {
+        for index in senders.indices where senders[index].core?.isSender == true && !weather.has(.feedDrops, at: age) {
+            senders[index].turns.append(turn)
+        }
+    }
+
     func tickSender(_ index: Int) {
         guard senders[index].core != nil else { return }
         while let place = senders[index].answers.firstIndex(where: { $0.at <= age }) {
@@ -73,6 +80,7 @@ extension OracleWorld {
         let newest = age - (weather.has(.feedLags, at: age) ? OracleWeather.lag : 0)
         let rows = senders[index].rows.prefix { $0.at <= newest }.map(\.row)
         senders[index].rows.removeFirst(rows.count)
+        if !senders[index].turns.isEmpty { give(.turned(exchange(&senders[index].turns, with: [])), to: index) }
         let news = senders[index].feed.take(rows, at: wall) + senders[index].feed.lasting
         let episodes = news.map { episode in
             !isStoreAway && episode.kind == .silence && senders[index].core?.isNew(episode) == true

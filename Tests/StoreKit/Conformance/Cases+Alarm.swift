@@ -76,10 +76,13 @@ extension ConformanceCase {
                     start: Make.time(Int64(random.draw(below: 3))), peak: Make.time(through), end: end.map(Make.time),
                     score: Double(random.draw(below: 4)) / 4, value: Double(through), reason: "r\(through)",
                     model: .none)
-                let view = Alert(
+                var view = Alert(
                     episode, cause: .anomaly, through: Make.time(through), devices: 1 + random.draw(below: 3),
                     fate: .told,
                     times: 1 + random.draw(below: 3), priority: AlarmPriority.allCases[random.draw(below: 3)])
+                view.episode.ending = end == nil ? nil : [nil, .learned, .unwatched][random.draw(below: 3)]
+                let times = (0..<2).map { _ in Make.time(Int64(random.draw(below: 3))) }
+                if random.draw(below: 2) == 0 { view.news = Alert.News(start: times[0], heard: times[1]) }
                 try await record(store, view)
                 joined = joined?.joined(with: view) ?? view
             }

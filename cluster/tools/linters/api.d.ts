@@ -162,6 +162,7 @@ interface Alarm extends SeriesNames {
   reason: string;
   finding?: Finding;
   limit_since?: string | null;
+  ended_because?: "recovered" | "accepted" | "learned" | "unwatched" | "deleted";
   deliveries?: Delivery[];
   untaken?: boolean;
   peak: string;

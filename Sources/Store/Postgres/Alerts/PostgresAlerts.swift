@@ -31,11 +31,13 @@ enum PostgresAlerts {
             SELECT given.id, given.kind, given.cause, given.device, given.metric, given.start, given.through, given.peak,
                 CASE WHEN given.over THEN given.ended END, given.score, given.value, given.reason, given.model,
                 given.model_version, given.devices, given.fate, given.times, given.priority,
-                CASE WHEN given.has_limit THEN given.limit_since END
+                CASE WHEN given.has_limit THEN given.limit_since END, given.ending,
+                CASE WHEN given.has_news THEN given.news_start END, CASE WHEN given.has_news THEN given.news_heard END
             FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
-                $20, $21) AS given (
+                $20, $21, $22, $23, $24, $25) AS given (
                 id, kind, cause, device, metric, start, through, peak, over, ended, score, value, reason, model,
-                model_version, devices, fate, times, priority, has_limit, limit_since)
+                model_version, devices, fate, times, priority, has_limit, limit_since, ending, has_news, news_start,
+                news_heard)
             WHERE NOT given.\(AlertTable.isOfDevice) OR NOT EXISTS (
                 SELECT FROM tombstones WHERE tombstones.device = given.device AND tombstones.time >= given.through)
             ORDER BY given.id
@@ -48,7 +50,7 @@ enum PostgresAlerts {
                 \(AlertTable.peak),
                 devices = greatest(alerts.devices, excluded.devices), times = greatest(alerts.times, excluded.times),
                 priority = greatest(alerts.priority, excluded.priority),
-                \(AlertTable.limitSince),
+                \(AlertTable.limitSince), \(AlertTable.turns),
                 fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                     THEN excluded.fate ELSE alerts.fate END,
                 rev = alerts.rev
@@ -66,6 +68,8 @@ enum PostgresAlerts {
                 .int64s(alerts.map { Int64($0.devices) }), .int16s(alerts.map { Int16($0.fate.rawValue) }),
                 .int64s(alerts.map { Int64($0.times) }), .int16s(alerts.map { Int16($0.priority.rawValue) }),
                 .bools(episodes.map { $0.limitSince != nil }), .times(episodes.map { $0.limitSince ?? .epoch }),
+                .int16s(episodes.map { Int16($0.ending?.rawValue ?? 0) }), .bools(alerts.map { $0.news != nil }),
+                .times(alerts.map { $0.news?.start ?? .epoch }), .times(alerts.map { $0.news?.heard ?? .epoch }),
             ])
     }
 

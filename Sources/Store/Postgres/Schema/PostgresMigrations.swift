@@ -282,6 +282,6 @@ enum PostgresMigrations {
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLDialect.postgres.faultTables,
         JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states, SetupTable.addition,
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
-        ImportTable.addition(.postgres), PlantSchema.addition(.postgres),
+        ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
     ]
 }

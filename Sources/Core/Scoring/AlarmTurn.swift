@@ -1,0 +1,75 @@
+import Detection
+import Ports
+import Telemetry
+
+/// What only an owner can tell of the reading that follows an anomaly: that it ends the alarm without a recovery, or
+/// shows a further fault (docs/develop/decisions/0067).
+struct AlarmTurn {
+    private let series: Series
+    private let last: (time: Instant, value: Double, verdict: Verdict)
+    /// Why a learned alarm would end. The detector can tell that only before it takes the reading.
+    private let learnedEnding: Ending
+
+    /// - Returns: nil for history, which raises no alarm.
+    init?(from state: SeriesState, of series: Series, by reading: SeriesState.Arrival, isWatched: Bool) {
+        guard let time = state.time, !state.verdict.isLate, !reading.isHistory else { return nil }
+        (self.series, last) = (series, (time, state.heldValue, state.verdict))
+        learnedEnding =
+            if !isWatched {
+                .unwatched
+            } else if AlarmLimit.priority(of: state.verdict.model) != nil {
+                .recovered
+            } else if state.verdict.model == StateWatch.model {
+                reading.value != state.value ? .recovered : state.hasStates ? .accepted : .learned
+            } else {
+                state.detector.ending(by: reading.value, at: reading.time)
+            }
+    }
+
+    /// - Parameter faults: Those that the reading has shown so far.
+    func record(_ verdict: Verdict, on reading: SeriesState.Arrival, in faults: inout [AnomalyEpisode]) {
+        guard verdict.result == .anomaly else {
+            var end = fault(last.value, at: last.time, last.verdict)
+            end = end.with(id: end.id.with("end"), end: nil)
+            end.ending = end.isWatchedFault ? ending(ofLimit: end.finding, by: reading.value) : learnedEnding
+            // `SlotCore.Open.settle` decides on the alarm of a whole device.
+            if end.ending != .recovered || end.model.name == DevicePanel.model.name { faults.append(end) }
+            return
+        }
+        if faults.last?.start != reading.time {
+            guard reading.value != last.value, verdict.namesState else { return }
+            var new = fault(reading.value, at: reading.time, verdict)
+            new.limitSince = new.isWatchedFault ? reading.time : nil
+            faults.append(new)
+        }
+        faults[faults.count - 1].isFurther = true
+    }
+
+    /// A value that the former limit would still find fault with has not recovered.
+    private func ending(ofLimit finding: Finding, by value: Double) -> Ending {
+        if finding.kind == .state { return value == last.value ? .unwatched : .recovered }
+        guard let bound = finding.bound, let side = finding.side else { return .recovered }
+        let level = StateWord.level(of: value)
+        return (side == .above ? level > bound : level < bound) ? .unwatched : .recovered
+    }
+
+    private func fault(_ value: Double, at time: Instant, _ verdict: Verdict) -> AnomalyEpisode {
+        AnomalyEpisode(in: series, value, at: time, verdict)
+    }
+}
+
+extension SlotCore.Open {
+    /// Completes the record of an end with what the device's other metrics say, and drops that of a recovery.
+    func settle(_ faults: inout [AnomalyEpisode], after verdict: Verdict, _ row: ContextRow) {
+        guard var end = faults.last, end.ending != nil else { return }
+        faults.removeLast()
+        if end.ending == .recovered {
+            let panel = panels[end.series.device].flatMap { series[$0]?.panel }
+            guard end.model == DevicePanel.model ? panel?.hasLearnedAlarm != false : row.found.hasLearnedAlarm else {
+                return
+            }
+            end.ending = .learned
+        }
+        if verdict.result != .anomaly { faults.append(end) }
+    }
+}

@@ -1,0 +1,143 @@
+import Alerting
+import Core
+import Detection
+import Ports
+import Telemetry
+import Testing
+
+/// An owner and a sender together: how an alarm goes on, and why it ends.
+struct TurnTests {
+    private struct Site {
+        var owner = FaultBench(for: 0)
+        var sender = AlertBench.sender { $0.rules = [AlertRule("repeat 30m")].compactMap(\.self) }
+        /// Whether the turns reach the sender only through the store.
+        var dropsTurns = false
+        var alarm: Alarm?
+        private var feed = LiveEpisodes()
+
+        init(_ limits: AlarmLimit..., clockError: Int64 = 0) {
+            owner.offset = sender.time.microseconds / 1_000_000 + clockError
+            owner.models.limits = LimitIndex(limits)
+        }
+
+        /// - Returns: The messages of the seconds that follow the reading.
+        @discardableResult mutating func hear(_ value: Double, for seconds: Int64 = 5) -> [BodyText] {
+            let row = LatestMetric(
+                metric: Metric(unchecked: "t"), value: value, verdict: owner.hear(value) ?? .unscored,
+                time: owner.time(), isSilent: false)
+            let rows = [LiveReading(device: SlotBench.device, metric: row)]
+            owner.wait(1)
+            owner.now += seconds - 1
+            let turns = exchange(&owner.faults, with: []).filter(\.isTurn)
+            if !dropsTurns { sender.give(.turned(turns)) }
+            sender.give(.heard(feed.take(rows, at: sender.time)))
+            sender.core.note(rows)
+            return [1, 2, seconds - 4, 1].flatMap { pause in
+                sender.wait(Double(pause))
+                let handled = [alarm].compactMap(\.self)
+                sender.answerLook { ($0.faults, $0.handled) = (turns, handled) }
+                for alert in sender.records.flatMap(\.change.alerts) {
+                    alarm = Alarm(alarm?.alert.joined(with: alert) ?? alert, acknowledgement: alarm?.acknowledgement)
+                }
+                sender.recordAll()
+                return sender.answerPosts().map { BodyText($0.body) }
+            }
+        }
+
+        mutating func see() {
+            guard case .done(let seen)? = alarm?.after(AlarmAct(.acknowledge, by: "Anna", at: sender.time)) else {
+                return
+            }
+            alarm = seen
+            sender.wait(1)
+            owner.now += 1
+            sender.answerLook { $0.handled = [seen] }
+        }
+
+        var state: Alarm.State? { alarm?.state(at: sender.time) }
+    }
+
+    private static func limit(high: Double? = nil, is states: [String] = [], _ priority: AlarmPriority = .high)
+        -> AlarmLimit
+    {
+        AlarmLimit(
+            id: priority.name, metric: Metric(unchecked: "t"), low: nil, high: high, states: states, patience: 0,
+            priority: priority)
+    }
+
+    @Test(
+        arguments: [(8, 4, .recovered), (nil, 4, .recovered), (nil, 9, .unwatched), (12, 9, .unwatched)]
+            as [(Double?, Double, Ending)], [false, true])
+    func onlyAValueWithinTheFormerLimitHasRecovered(
+        change: (high: Double?, value: Double, why: Ending), dropsTurns: Bool
+    ) {
+        var site = Site(Self.limit(high: 8))
+        site.dropsTurns = dropsTurns
+        #expect(site.hear(9).count == 1)
+        site.owner.models.limits = LimitIndex(change.high.map { [Self.limit(high: $0)] } ?? [])
+        #expect(site.hear(change.value, for: 70).map { $0.has("ended_because", "\"\(change.why.name)\"") } == [true])
+        #expect(site.alarm?.ending == change.why)
+
+        site.owner.models.limits = LimitIndex([Self.limit(high: 8)])
+        site.hear(9)
+        site.hear(4, for: 70)
+        #expect(site.alarm?.ending == .recovered && site.alarm?.alert.times == 2, "the last end counts")
+    }
+
+    @Test(arguments: [Ending.recovered, .learned, .accepted]) func aLearnedAlarmSaysWhyItEnds(why: Ending) {
+        var site = Site()
+        for index in 0..<40 { site.hear(4 + 0.1 * Double(index % 3)) }
+        for _ in 0..<4 { site.hear(60) }
+        #expect(site.state == .open)
+        if why == .accepted { _ = site.owner.slot.take(.accept, of: SlotBench.device, nil, at: site.owner.time()) }
+        for _ in 0..<12 { site.hear(why == .recovered ? 4 : 60, for: 50) }
+        #expect(site.alarm?.ending == why)
+    }
+
+    @Test func relearningEndsNoBrokenLimit() {
+        var owner = FaultBench(for: 10)
+        owner.hear(9)
+        owner.wait(20)
+        _ = owner.slot.take(.relearn, of: SlotBench.device, nil, at: owner.time())
+        #expect(owner.hear(9)?.result == .anomaly)
+    }
+
+    @Test(arguments: [0, -600], [false, true]) func aLimitThatBreaksAgainBesideAMilderOneRings(
+        clockError: Int64, dropsTurns: Bool
+    ) {
+        var site = Site(Self.limit(high: 8), Self.limit(high: 6, .low), clockError: clockError)
+        site.dropsTurns = dropsTurns
+        #expect(site.hear(9).count == 1)
+        site.see()
+        #expect(site.hear(6.5).isEmpty && site.state == .acknowledged)
+        #expect(site.hear(8.5).map { $0.has("value", "8.5") } == [true])
+        #expect(site.state == .open)
+        let flood = (0..<40).flatMap { site.hear($0.isMultiple(of: 2) ? 6.5 : 8.5) }
+        #expect(flood.count <= 1)
+        site.see()
+        #expect(site.hear(8.5).isEmpty && site.state == .acknowledged)
+    }
+
+    @Test func aRiseIsOneMessage() {
+        var site = Site(Self.limit(high: 8), Self.limit(high: 6, .low))
+        site.hear(7)
+        site.see()
+        #expect(site.hear(9, for: 200).map { $0.has("occasion", #""graver""#) } == [true])
+    }
+
+    @Test(arguments: ["fault", "dirty"], [false, true]) func anotherStateIsNews(next: String, isSeen: Bool) {
+        var site = Site(Self.limit(is: ["blocked", "fault"]), Self.limit(is: ["dirty"], .medium))
+        #expect(site.hear(StateWord.code(of: "blocked")).count == 1)
+        if isSeen { site.see() }
+        #expect(site.hear(StateWord.code(of: next)).map { $0.has("phrase", "\"\(next)\"") } == [true])
+        #expect(site.hear(StateWord.code(of: next), for: 100).isEmpty && site.state == .open)
+        #expect(site.alarm?.alert.episode.finding.phrase == (next == "fault" ? next : "blocked"), "the gravest")
+    }
+
+    @Test func aReminderGivesThePresentValue() {
+        var site = Site(Self.limit(high: 8))
+        site.hear(20)
+        #expect(
+            site.hear(9.5, for: 1_900).map { $0.has("value", "9.5") && $0.text.contains(#""present":{"#) } == [true])
+    }
+}
