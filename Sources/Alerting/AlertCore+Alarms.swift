@@ -84,7 +84,7 @@ extension AlertCore {
         // An alarm that ends is sent only if it has just lasted long enough.
         let mayBeDue =
             !entry.isOver || isNews || (entry.fate == .unwanted && !entry.isPart && !settings.filter.after.isEmpty)
-            || (entry.fate == .muted && pauses.isBeforeItsMutes(entry.episode, at: step.time))
+            || (entry.fate == .muted && pauses.isBeforeItsMutes(entry.alert, at: step.time))
         guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, hold(on: entry, step) == nil else {
             return false
         }

@@ -17,7 +17,7 @@ package struct Pauses: Hashable, Sendable {
     /// - Parameter isKnown: Whether a receiver has heard that the fault is there.
     func hold(on alarm: Alarm, isKnown: Bool, at time: Instant) -> Hold? {
         let alert = alarm.alert
-        if let mute = Mute.holding(alert.episode, among: mutes, at: time), !isBeforeItsMutes(alert.episode, at: time) {
+        if let mute = Mute.holding(alert.episode, among: mutes, at: time), !isBeforeItsMutes(alert, at: time) {
             return .mute(mute)
         }
         // Work that follows other work takes over what that has held back.
@@ -31,12 +31,14 @@ package struct Pauses: Hashable, Sendable {
         return .repair(until: until)
     }
 
-    /// Whether a limit of a muted series was broken and kept again before any of its mutes began.
-    func isBeforeItsMutes(_ episode: AnomalyEpisode, at time: Instant) -> Bool {
+    /// Whether a limit of a muted series was broken before any of its mutes began, and is kept again.
+    /// The end of the mute would not send it. The margin allows for a slow clock.
+    func isBeforeItsMutes(_ alert: Alert, at time: Instant) -> Bool {
+        let episode = alert.episode
         guard let end = episode.end, episode.kind == .anomaly, episode.isWatchedFault,
             let since = mutes.filter({ $0.isInForce(at: time) && $0.covers(episode.series) }).map(\.since).min()
         else { return false }
         // A mute that begins in the future dates from before the clock was set back.
-        return end < since && since <= time
+        return min(end, alert.through.advanced(byMicroseconds: Alert.aheadMax)) < since && since <= time
     }
 }

@@ -74,6 +74,15 @@ import Testing
         #expect(Self.sent(&bench, [Self.episode(7_201, value: 9)]) == [])
     }
 
+    @Test func aLateThawThatEndsDuringAMuteIsSent() {
+        var bench = AlertBench.sender()
+        bench.wait(7_200)
+        let mute = Mute(scope: .init(), since: bench.time, until: nil, reason: "")
+        bench.answerLook { $0.mutes = [mute] }
+        bench.wait(600)
+        #expect(Self.sent(&bench, [Self.episode(0, 7_300, value: 9)]) == ["\(Self.id)/start", "\(Self.id)/end"])
+    }
+
     @Test func workThatIsExtendedGoesOnHolding() {
         var bench = AlertBench.sender()
         bench.wait(3)
