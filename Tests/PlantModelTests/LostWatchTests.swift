@@ -1,5 +1,6 @@
 import Alerting
 import Plant
+import PlantKit
 import Ports
 import Telemetry
 import Testing
@@ -33,6 +34,28 @@ import Testing
             #expect(shop.request(accepting: isAccepted, act.edit) == act.loses)
             #expect(shop.wait().count == (isAccepted || act.isPurpose ? 0 : 1))
         }
+    }
+
+    /// An import has an author, and an announcement has none.
+    @Test(arguments: acts.indices, [nil, "anna"])
+    func aWatchThatNoInventoryHasSeenRingsToo(index: Int, author: String?) async throws {
+        var shop = ProtectedShop()
+        let (node, act) = (BareNode(MemoryPlant()), Self.acts[index])
+        await node.book.take(PlantParcel(shop.plant.facts.all))
+        await node.book.review(
+            with: PlantReview.unattended(
+                hearing: { [shop] in shop.hearing($0) }, inventory: { [shop] _ in shop.inventory }))
+        shop.plant = try await node.change(by: author, act.edit).plant
+        let troubles = shop.wait()
+        #expect(troubles.count == (act.isPurpose ? 0 : 1))
+        #expect(shop.wait(seen: troubles) == [])
+        #expect(try await node.changes(ChangeQuery(limit: 9)).flatMap(\.edits).allSatisfy { $0.key.kind != "watch" })
+    }
+
+    @Test func aFirstAnnouncementNeedsNoInventory() {
+        var shop = ProtectedShop()
+        let draft = shop.write { $0.label(["box"], [.name: "Box", .place: "Yard", .unit(Self.air): "K"]) }
+        #expect(DraftLosses(draft, hearing: shop.hearing).devices == [])
     }
 
     @Test(arguments: [false, true])

@@ -6,7 +6,7 @@ import Ports
 import Synchronization
 import Telemetry
 
-/// Drives a `LossWatch` on the node that sends alerts.
+/// Drives a `LossWatch` on the node that sends alerts. On every node, it reviews the changes that no request reviews.
 final class ProtectionWatch: TroubleSource {
     private static let period = Duration.seconds(1)
     /// For how many periods a former sender still reports its troubles, so that no alarm ends before the next has looked.
@@ -22,6 +22,10 @@ final class ProtectionWatch: TroubleSource {
 
     func run(on node: Node) async {
         node.watch(self)
+        await node.plantKeeper.book.review(
+            with: PlantReview.unattended(
+                hearing: { node.audience.hearing(in: $0) },
+                inventory: { Inventory(await SeriesListing.answers(for: $0, from: node)) }))
         var (watch, idleCount) = (LossWatch(), 0)
         while (try? await Task.sleep(for: Self.period)) != nil {
             // A sender of 0.3 does not look, but tells the troubles of others.
@@ -34,6 +38,7 @@ final class ProtectionWatch: TroubleSource {
                 if idleCount == Self.handOverPeriods { found.withLock { $0 = [] } }
             }
         }
+        await node.plantKeeper.book.review(with: nil)
     }
 
     /// - Returns: nil unless all owners tell theirs. Release 0.3 cannot.

@@ -34,6 +34,7 @@ package actor PlantBook {
     private var head: PlantHead?
     private var hasFailed = false
     private var random: SeededGenerator
+    private var usualReview: PlantReview.Step?
 
     /// - Parameters:
     ///   - saved: What the node's disk has.
@@ -44,6 +45,9 @@ package actor PlantBook {
         (self.store, self.home, self.removedNamesMax) = (store, home, removedNamesMax)
         (copy, random) = (saved, SeededGenerator(seed: seed))
     }
+
+    /// Sets the review of the changes that bring no `PlantReview.current`.
+    package func review(with step: PlantReview.Step?) { usualReview = step }
 
     /// Takes the whole copy of a peer.
     package func take(_ parcel: PlantParcel) async {
@@ -69,13 +73,14 @@ package actor PlantBook {
         -> PlantDraft
     {
         try await editing.pass {
+            let usual = await usualReview
             for _ in 0..<Self.triesMax {
                 let (plant, clock) = try await begin()
                 var draft = PlantDraft(of: plant, by: author, at: home.time, hasOlderNodes: home.hasOlderNodes)
                 draft.tick = max(draft.time, Instant(microseconds: PlantChange.tick(of: clock) + 1))
                 try edit(&draft)
                 try draft.finish()
-                try await PlantReview.current?(&draft)
+                try await (PlantReview.current ?? usual)?(&draft)
                 guard !draft.isDryRun, try await !commit(draft, at: clock) else { return draft }
                 await home.giveWay()
             }

@@ -1,4 +1,5 @@
 package import Ports
+package import Telemetry
 
 /// The one way to read and change the plant.
 package protocol PlantService: Sendable {
@@ -23,5 +24,21 @@ package protocol PlantService: Sendable {
 
 /// Sees every draft of a request before it is stored, so that no route can forget rights, a dry run, or what is lost.
 package enum PlantReview {
-    @TaskLocal package static var current: (@Sendable (inout PlantDraft) async throws -> Void)?
+    package typealias Step = @Sendable (inout PlantDraft) async throws -> Void
+
+    @TaskLocal package static var current: Step?
+
+    /// The review of a change whose losses nobody is told, such as a sender's announcement. The change itself puts the watches
+    /// that it ends on record, because `LossWatch` may not have seen them yet.
+    package static func unattended(
+        hearing: @escaping @Sendable (PlantState) -> any Hearing,
+        inventory: @escaping @Sendable (Set<DeviceID>?) async -> Inventory
+    ) -> Step {
+        { draft in
+            guard draft.keys.contains(where: { $0.kind != WatchPage.kind }) else { return }
+            var search = DraftLosses(draft, hearing: hearing)
+            let listed = await inventory(search.devices)
+            draft.settle(search.find(in: listed), areAccepted: false)
+        }
+    }
 }

@@ -79,7 +79,7 @@ package struct PlantDraft: Sendable {
         guard let author, !facts.isEmpty else { return PlantParcel(facts) }
         var change = PlantChange(id, at: time, by: author)
         (change.since, change.reason, change.undoes) = (since, reason, undoes)
-        change.edits = edits.filter { $0.key != .origin && !$0.onlyFitsLimits }
+        change.edits = edits.filter { $0.key != .origin && $0.key.kind != WatchPage.kind && !$0.onlyFitsLimits }
         return PlantParcel(facts, changes: [change])
     }
 }

@@ -32,8 +32,9 @@ package struct DraftLosses: Sendable {
     private func devices(of key: FactKey) -> [DeviceID]? {
         switch key.kind {
         case NameEntry.kind:
-            if case .roleRule = NameField(metric: key.metric, field: key.field) { return nil }
-            return [DeviceID(unchecked: key.subject)]
+            guard let field = NameField(metric: key.metric, field: key.field) else { return [] }
+            if case .roleRule = field { return nil }
+            return canEndWatches(field, key) ? [DeviceID(unchecked: key.subject)] : []
         case AlarmLimit.kind:
             guard let old = before.plant.limit(key.subject) else { return [] }
             return before.plant.devices(under: [old]).map(Array.init)
@@ -41,8 +42,18 @@ package struct DraftLosses: Sendable {
             guard let mute = after.plant.mutes[key], mute.until == nil else { return [] }
             return mute.scope.device.map { [$0] }
         case FittingRecord.kind: return [DeviceID(unchecked: key.subject)]
-        case Work.kind, MovedPlace.kind, Fallback.kind: return []
+        case Work.kind, MovedPlace.kind, Fallback.kind, FactKey.sweep.kind: return []
         default: return SetupKind(rawValue: key.kind) == nil ? nil : []
+        }
+    }
+
+    /// What new senders announce can mostly only add watches, and then costs no list of their series.
+    private func canEndWatches(_ field: NameField, _ key: FactKey) -> Bool {
+        guard before.plant[key].isRemoved else { return true }
+        return switch field {
+        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias: false
+        case .role, .presetRole: after.plant[key]["text"] == SeriesRole.dropped.rawValue
+        case .valid, .roleRule, .formula, .predecessor, .successor: true
         }
     }
 

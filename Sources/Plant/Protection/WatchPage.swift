@@ -67,7 +67,7 @@ struct WatchPage: PlantSetting, Equatable {
 
 extension PlantDraft {
     /// Takes the losses that have their author's consent off the record, and puts the others on it, in case they were too
-    /// young to be there. The draft must have no author, because the record has no history.
+    /// young to be there.
     package mutating func settle(_ losses: [Loss], areAccepted: Bool) {
         for (key, own) in Dictionary(grouping: losses, by: { WatchPage.key(of: $0.origin.device) }) {
             var page = WatchPage(key, plant[key])

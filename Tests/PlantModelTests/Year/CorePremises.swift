@@ -31,12 +31,14 @@ class CorePremises: Premises {
         case .strike, .shelveBriefly, .importHistory: return .unavailable
         case .boot(let sensor): states[sensor] = StateWord.sibling(of: sensor.series.metric).map { [$0] }
         case .keepFile: edits.file = node.plant
-        case .announce(let id, let place): try await node.change(by: nil) { $0.label([id], [.place: place]) }
+        case .announce(let id, let place):
+            if manner.number.isMultiple(of: 2) { try await forgetWatches(on: node) }
+            try await unattended(on: node) { $0.label([id], [.place: place]) }
         case .swap(let old, let new):
             flock.pass(seconds: Self.errandSeconds)
             reporting = reporting.filter { $0 != old }.union([new].compactMap { $0 })
             guard let new, let unit = new.unit else { break }
-            try await node.change(by: nil) {
+            try await unattended(on: node) {
                 $0.label([new.id], [.unit(new.series.metric): unit, .sentUnit(new.series.metric): unit])
             }
         case .delete(let id): outcome = try await remove(id, keepsNames: false, on: node)
@@ -51,6 +53,18 @@ class CorePremises: Premises {
         try await advanceFittings()
         try await look()
         return outcome
+    }
+
+    /// Makes all watches younger than the last inventory.
+    private func forgetWatches(on node: BareNode) async throws {
+        try await node.change(by: nil) { for page in $0.plant.facts.all(of: "watch") { $0.remove(page.key) } }
+    }
+
+    private func unattended(on node: BareNode, _ edit: (inout PlantDraft) -> Void) async throws {
+        let (hearing, listed) = (audience(in: flock.plant).hearing, inventory())
+        await node.book.review(with: PlantReview.unattended(hearing: { _ in hearing }, inventory: { _ in listed }))
+        try await node.change(by: nil, edit)
+        await node.book.review(with: nil)
     }
 
     private func request(_ act: Act, _ manner: Manner) async throws -> Outcome {
@@ -98,7 +112,7 @@ class CorePremises: Premises {
     private func advanceFittings() async throws {
         for record in flock.plant.fittingRecords.values.joined().sorted(by: { $0.key < $1.key }) where flock.hasStore {
             let rows = [record.fitting.old, record.fitting.new].compactMap { edits.rows[$0.text] }
-            try await flock.nodes[flock.sender].change(by: nil) { draft in
+            try await unattended(on: flock.nodes[flock.sender]) { draft in
                 var course = draft.plant.record(of: record.key).map(FittingCourse.init)
                 course?.advance(in: &draft, seeing: rows)
             }

@@ -1,13 +1,13 @@
-import Ports
-import Telemetry
+package import Ports
+package import Telemetry
 
 /// Asks the owners which series some devices have, whether those are active or not.
-enum SeriesListing {
+package enum SeriesListing {
     /// For more devices than these, one list of all costs less than a question for each.
     private static let askedSinglyMax = 32
 
     /// - Parameter devices: nil for all.
-    static func answers(for devices: Set<DeviceID>?, from node: any NodeService) async -> [LatestAnswer] {
+    package static func answers(for devices: Set<DeviceID>?, from node: any NodeService) async -> [LatestAnswer] {
         var query = LatestQuery()
         query.all = true
         guard let devices else { return [await node.latest(query)] }
