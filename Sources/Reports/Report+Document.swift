@@ -1,3 +1,4 @@
+import Plant
 import Ports
 package import Telemetry
 
@@ -202,11 +203,19 @@ extension Report {
             }
             return [text(of: entry.span), name(of: entry.device, entry.metric), what, signed(entry, say)]
         }
+        let borrowed = borrowings.map {
+            [
+                text(of: $0.span), $0.name ?? $0.device.text,
+                say("The sensor \($0.device.text) was fitted elsewhere, so this log lacks its readings and alarms"),
+                signed($0.remark, say),
+            ]
+        }
         let changes = limitChanges.map {
             [clock.minute(of: $0.time), name(of: $0.device, nil), say("A limit was set or removed"), $0.reason]
         }
         return list(
-            say("Corrections"), [say("Time"), say("Series"), say("What"), say("Who and why")], rows + changes, say)
+            say("Corrections"), [say("Time"), say("Series"), say("What"), say("Who and why")],
+            rows + borrowed + changes, say)
     }
 
     private func notesTable(_ say: Language) -> Document.Table {

@@ -17,6 +17,8 @@ package struct Report: Sendable {
     package fileprivate(set) var entries: [JournalEntry] = []
     /// The changes of its limits since the month began. The days are judged by the limits of today.
     package fileprivate(set) var limitChanges: [AuditRow] = []
+    /// The sensors that have gone to other equipment, and have taken readings of this month out of the log.
+    package var borrowings: [Borrowing] = []
     /// Whether it has too many series, alarms or entries to list all.
     package fileprivate(set) var isCut = false
 
@@ -34,10 +36,11 @@ extension NodeService {
         async throws(StoreError)
         -> Report
     {
-        _ = try await plant.freshPlant()
+        let state = try await plant.freshPlant()
         let (names, area) = (names, Place(place ?? ""))
         let month = CalendarUnit.month.period(around: time, on: clock)
         var report = Report(place: place, month: month, clock: clock, made: receiptTime(), names: names)
+        report.borrowings = state.borrowings(from: area).filter { $0.span.overlaps(month) }
         let rows = try await devices(in: area)
         // A series without readings is a finding only if it should have had some.
         var isExpected: [Series: Bool] = [:]

@@ -143,6 +143,46 @@ import Testing
         #expect(told == ["no_limit cold"])
     }
 
+    @Test(arguments: [nil, "Cellar", "Yard"], [nil, 5, 3_600] as [Int64?])
+    func soIsBorrowingANamelessOneUnderALimitForAll(place: String?, second: Int64?) throws {
+        var (shop, request) = (ProtectedShop(), Replacement(ProtectedShop.chest, by: b))
+        shop.report("b")
+        shop.write {
+            $0.limit("cold", place: nil)
+            if let place { $0.name(.place, place, of: "b") }
+        }
+        shop.wait()
+        let row = DeviceRow(
+            device: b, metrics: [ProtectedShop.air], firstSeen: .epoch, lastHeard: .epoch, isHidden: false, readings: 1)
+        (request.haveOverlapped, request.at) = (true, second.map { Instant(microseconds: $0 * 1_000_000) })
+        #expect(try shop.request { try request.enter(in: &$0, seeing: [row]) } == ["no_limit cold"])
+        #expect(shop.plant.borrowings(from: Place(place ?? "")).map(\.device) == (second == 3_600 ? [] : [b]))
+    }
+
+    @Test(arguments: [nil, 50] as [Int64?]) func aBorrowedSensorLeavesALineInItsFormerPlace(at: Int64?) throws {
+        tank.name("b", [.name: "Chest", .place: "Shop/Back"])
+        tank.name("c", [.place: "Shop"])
+        tank.report("b")
+        let change = try tank.replace("a", "b", at: at)
+        let shop = try #require(PlaceTree(tank.plant)[Place("Shop")])
+        try tank.change { try $0.move(place: shop.id, to: "Store") }
+        let line = try #require(tank.plant.borrowings(from: Place("Store")).first)
+        #expect(line.name == "Chest" && line.remark.by == "anna")
+        #expect(line.span.lowerBound == tank.rows[b]?.firstSeen && line.span.upperBound == change.at)
+        #expect(tank.plant.borrowings(from: Place("Barn")).isEmpty)
+        try tank.change { try $0.undo(change) }
+        #expect(tank.plant.borrowings(from: .whole).isEmpty)
+    }
+
+    @Test func aSensorWhoseReadingsStayIsNotBorrowed() throws {
+        let fitted = tank.minutes
+        tank.report("b")
+        try tank.replace("a", "b", at: fitted)
+        tank.report("c")
+        try tank.replace("c", "a")
+        #expect(tank.plant.borrowings(from: .whole).isEmpty)
+    }
+
     @Test func aFileNeitherConsentsNorGivesALimitToANamesake() throws {
         var (shop, file) = (ProtectedShop(), KeptSettings(by: "anna"))
         file.limits["cold"] = shop.plant.limit("cold")

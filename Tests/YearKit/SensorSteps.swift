@@ -50,7 +50,7 @@ enum SensorSteps {
         let spare = used ?? Sensor(id: "s\(script.movesCount)")
         if used == nil {
             script.add(.swap(out: nil, in: spare), isChecked: false)
-            script.add(.sheet([spare.id], place: "Workshop"), isChecked: false)
+            script.add(.sheet([spare.id], place: World.workshop), isChecked: false)
             script.add(.swap(out: spare, in: nil), isChecked: false)
         }
         forgetPapers(naming: spare, &script)

@@ -3,6 +3,7 @@
 struct World {
     /// The phone that takes only Starling's own alarms.
     static let office = "office"
+    static let workshop = "Workshop"
 
     struct Freezer {
         /// Those that have served in it, the present one last.

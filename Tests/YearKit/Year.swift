@@ -15,6 +15,8 @@ struct Year {
     private let premises: any Premises
     private var world = World()
     private var story: [Move] = []
+    /// The sensors without a name that have reported from the workshop.
+    private var shelf: [String] = []
     private var mayAlarm = false
     private var thawsCount = 0
     private var tally: Tally
@@ -95,6 +97,13 @@ struct Year {
     }
 
     private mutating func checkLosses(of move: Move, since old: World, told: Set<String>) async throws {
+        var told = told
+        if case .sheet(let ids, World.workshop) = move.act { shelf = ids }
+        if case .replace(_, let spare, _) = move.act, exchange(&shelf, with: []).contains(spare.id),
+            old.settings.limits.values.contains(where: { $0.scope == .all })
+        {
+            try require(told.remove(spare.id) != nil, .untoldLoss, "the workshop loses its watched sensor")
+        }
         let losers = world.losers(since: old)
         let named = Set(old.freezers.filter { told.contains($0.value.sensor.id) }.keys)
         if move.act.route != nil {

@@ -1,6 +1,6 @@
 // Every edit of the plant is first a dry run. If it would leave something unguarded, the user decides.
 
-import { count } from "../parts/format.js";
+import { count, isolated } from "../parts/format.js";
 import { confirmed } from "../parts/notice.js";
 import { t } from "../words/language.js";
 
@@ -24,14 +24,15 @@ export async function sendEdit(path, send) {
   const start = path + (path.includes("?") ? "&" : "?");
   const trial = await send(`${start}dry_run=true`);
   const text = await trial.clone().text();
-  const { loses, loses_total: total, loses_partial: isPartial } = text ? JSON.parse(text) : { loses: null, loses_total: 0, loses_partial: false };
+  const { loses, loses_total: total, loses_partial: isPartial, borrows = [] } = text ? JSON.parse(text) : { loses: null, loses_total: 0, loses_partial: false };
   // A node of 0.3 names no losses. It knows a dry run only for a sheet, and has made any other edit by now.
   if (!Array.isArray(loses)) return path === "/names" ? send(path) : trial;
-  if (loses.length === 0 && !isPartial) return send(path);
+  if (loses.length + borrows.length === 0 && !isPartial) return send(path);
   // The words need the names, whose module needs this one.
   const { lossText } = await import("../changes/words.js");
   const lines = [...new Set(await Promise.all(loses.slice(0, LOSSES_MAX).map(lossText)))];
   if (total > LOSSES_MAX) lines.push(t`And ${count(total - LOSSES_MAX)} more.`);
+  for (const id of borrows) lines.unshift(t`The sensor ${isolated(id)} no longer watches what it has measured so far, and those readings leave the log.`);
   if (isPartial) lines.push(t("Some devices could not be checked."));
   if (!(await confirmed(t("Alarms could be missed after this. Go on?"), lines.join("\n"), t("Go on")))) throw new Error(t("you have cancelled it"));
   // Nobody can consent to losses that the node could not list.

@@ -3,6 +3,7 @@ import Foundation
 import HTTPServer
 import HTTPTypes
 import NIOCore
+import Plant
 import Ports
 import Reports
 import Telemetry
@@ -29,15 +30,19 @@ extension Handlers {
             throw Problem.badParameter("format", "must be json, html or csv")
         }
         let place = query.text("place").flatMap { Place($0) == Place("") ? nil : today($0) }
-        if let area = place.map(Place.init), !node.names.places.contains(where: { area.contains($0.value) }) {
+        func isVisible(_ one: Borrowing) -> Bool { (node as? PlaceView)?.has(one.place.map(Place.init)) ?? true }
+        if let area = place.map(Place.init), !node.names.places.contains(where: { area.contains($0.value) }),
+            !plant.plant.borrowings(from: area).contains(where: isVisible)
+        {
             throw Problem.notFound("no device is in this place: /names lists the places")
         }
-        let report = try await asking { () async throws(StoreError) in
+        var report = try await asking { () async throws(StoreError) in
             try await node.report(of: place, around: time, on: clock, plant: plant)
         }
+        report.borrowings = report.borrowings.filter(isVisible)
         var answer =
             type == MediaType.json
-            ? Answer(json: Self.json(of: report)) : document(of: report, isSheet: type == "text/csv", query, call)
+            ? Answer(json: JSONWriter.whole(report)) : document(of: report, isSheet: type == "text/csv", query, call)
         answer.headers[.cacheControl] = "no-store"
         return answer
     }
@@ -62,8 +67,10 @@ extension Handlers {
             ],
             body: .buffer(ByteBuffer(bytes: document.csv(decimalComma: comma))))
     }
+}
 
-    private static func json(of report: Report) -> JSONWriter {
+extension JSONWriter {
+    fileprivate static func whole(_ report: Report) -> JSONWriter {
         var json = JSONWriter(capacity: 64 << 10)
         json.object { json in
             json.member("place", report.place)
@@ -76,12 +83,18 @@ extension Handlers {
             json.array(report.series) { $0.write($1.log, of: $1.series, in: report) }
             json.key("alarms")
             json.array(report.alarms) { $0.write($1, at: report.made, names: report.names) }
-            for (name, kinds) in [
-                ("notes", [JournalEntry.Kind.note]), ("work", [.work]),
-                ("corrections", [.strike, .deletion, .replacement]),
-            ] {
+            for (name, kind) in [("notes", JournalEntry.Kind.note), ("work", .work)] {
                 json.key(text: name)
-                json.array(report.entries.filter { kinds.contains($0.kind) }) { $0.write($1) }
+                json.array(report.entries.filter { $0.kind == kind }) { $0.write($1) }
+            }
+            let stored = report.entries.filter { [.strike, .deletion, .replacement].contains($0.kind) }
+            json.key("corrections")
+            json.array(0..<stored.count + report.borrowings.count) { json, index in
+                if index < stored.count {
+                    json.write(stored[index])
+                } else {
+                    json.write(report.borrowings[index - stored.count])
+                }
             }
             json.key("limit_changes")
             json.array(report.limitChanges) { json, row in
@@ -93,10 +106,22 @@ extension Handlers {
         }
         return json
     }
-}
 
-extension JSONWriter {
-    fileprivate mutating func write(_ log: DayLog, of series: Series, in report: Report) {
+    private mutating func write(_ borrowing: Borrowing) {
+        object { json in
+            json.member("id", "\(borrowing.remark.at.microseconds)")
+            json.member("kind", "borrowing")
+            json.member("device_id", borrowing.device.text)
+            json.member("name", borrowing.name)
+            json.member("place", borrowing.place)
+            json.member("from", borrowing.span.lowerBound.description)
+            json.member("to", borrowing.span.upperBound.description)
+            json.member("by", borrowing.remark.by)
+            json.member("written", borrowing.remark.at.description)
+        }
+    }
+
+    private mutating func write(_ log: DayLog, of series: Series, in report: Report) {
         object { json in
             json.member("device_id", series.device.text)
             json.member("type", series.metric.text)

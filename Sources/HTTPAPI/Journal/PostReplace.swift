@@ -21,8 +21,8 @@ struct PostReplace {
         guard known != nil || view?.has(old) != false && !node.names.fittings.lineage(of: old).isEmpty else {
             throw Problem.notFound("there is no such device: /devices lists the known ones")
         }
-        let start = try await firstReading(of: spare, from: .distantPast)
-        if let start {
+        request.firstReading = try await firstReading(of: spare, from: .distantPast)
+        if let start = request.firstReading {
             request.haveOverlapped = try await firstReading(of: known, from: start.advanced(byMicroseconds: 1)) != nil
         }
         var fitting: Fitting?

@@ -12,6 +12,7 @@ struct LossReport: Sendable {
     /// From before the change.
     private var names = NameCatalogue()
     private var isWhole = true
+    private var borrowed: [DeviceID] = []
 
     init() {}
 
@@ -19,6 +20,7 @@ struct LossReport: Sendable {
         var search = DraftLosses(draft, hearing: handlers.settings.hearing)
         let inventory = await Self.inventory(of: search.devices, handlers)
         (losses, names, isWhole) = (search.find(in: inventory), draft.before.names, inventory.isWhole)
+        borrowed = draft.borrowedSensors
     }
 
     init(without device: DeviceID, _ handlers: Handlers) async {
@@ -45,6 +47,7 @@ struct LossReport: Sendable {
             json.array(cuts.prefix(Self.listedMax)) { write($1.cut, of: $1.series, to: &$0) }
             json.key("loses_total")
             json.value(cuts.count)
+            if !borrowed.isEmpty { json.member("borrows", borrowed.map(\.text)) }
             guard !isWhole else { return }
             json.key("loses_partial")
             json.value(true)

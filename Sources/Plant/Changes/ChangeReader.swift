@@ -54,7 +54,9 @@ package struct ChangeReader: Sendable {
     private func withoutShelf(_ edit: PlantChange.Edit, at time: Instant, _ own: PlantArea) -> PlantChange.Edit? {
         let key = edit.key
         if key.kind == FittingRecord.kind {
-            let past: Set = ["place", "gift", "own_limit", "left_limit", "converted_limit", "unconverted_limit"]
+            let past: Set = [
+                "place", "gift", "own_limit", "left_limit", "converted_limit", "unconverted_limit", "new_first_heard",
+            ]
             return PlantChange.Edit(key, from: edit.old.without(past), to: edit.new.without(past))
         }
         let device =

@@ -113,13 +113,15 @@ package struct FittingCourse {
         {
             last.reuse(at: draft.time, in: &draft)
             last.save(in: &draft)
+        } else if record.newFirstHeard == nil {
+            record.newFirstHeard = new?.firstSeen
         }
         let (plant, device) = (draft.plant, fitting.new)
         let own = (new?.metrics ?? []).flatMap { plant.limitIndex.limits(of: Series(device: device, metric: $0)) }
         let named = plant.limits(naming: device)
         (record.fitting.ownLimits, record.fitting.hasBegun) = (Set((own + named).map(\.id)), true)
         record.fitting.isSpare = new != nil && (fitting.isSpare || fitting.dating == .person)
-        if draft.before.isBorrowing(fitting) { record.fitting.leftLimits = Set(named.map(\.id)) }
+        if draft.before.isOtherEquipment(fitting) { record.fitting.leftLimits = Set(named.map(\.id)) }
     }
 
     private mutating func match(old: [Metric], new: [Metric], begins: Bool, in draft: inout PlantDraft) {

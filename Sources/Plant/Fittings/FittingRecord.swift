@@ -20,6 +20,8 @@ package struct FittingRecord: PlantSetting {
     package var author: String?
     /// Where the new sensor was when the fitting was entered.
     package var place: String?
+    /// When the new sensor's earlier readings begin; nil if it has none, or if a sensor that replaced it keeps them.
+    var newFirstHeard: Instant?
     package var withdrawal: Alarm.Remark?
     /// Whether the store has retired the old sensor, or has brought it back after a withdrawal.
     package var isTidied = false
@@ -51,7 +53,7 @@ package struct FittingRecord: PlantSetting {
             ("dating", fitting.dating.rawValue), ("begun", flag(fitting.hasBegun)), ("spare", flag(fitting.isSpare)),
             ("taken_over", fitting.takenOver?.member), ("reused", fitting.reused?.member), ("place", place),
             ("withdrawn", withdrawal?.at.member), ("withdrawn_by", withdrawal?.by), ("tidied", flag(isTidied)),
-            ("author", author), ("old_last_heard", oldLastHeard?.member),
+            ("author", author), ("old_last_heard", oldLastHeard?.member), ("new_first_heard", newFirstHeard?.member),
         ]
         for id in fitting.ownLimits.sorted() { members.append(("own_limit", id)) }
         for id in fitting.keptLimits.sorted() { members.append(("kept_limit", id)) }
@@ -91,7 +93,7 @@ package struct FittingRecord: PlantSetting {
         (fitting.leftLimits, convertedLimits) = (Set(lists["left_limit"] ?? []), Set(lists["converted_limit"] ?? []))
         fitting.unconvertedLimits = Set(lists["unconverted_limit"] ?? [])
         (place, isTidied, author) = (text("place"), text("tidied") != nil, text("author"))
-        oldLastHeard = time("old_last_heard")
+        (oldLastHeard, newFirstHeard) = (time("old_last_heard"), time("new_first_heard"))
         withdrawal = time("withdrawn").map { Alarm.Remark(by: text("withdrawn_by") ?? "", at: $0, note: "") }
         var matches: [MetricMatches.Match] = []
         for row in rows("match") {
@@ -168,7 +170,7 @@ extension PlantState {
     }
 
     /// Whether the new sensor of a fitting that is about to begin has a name, a place or a predecessor of its own.
-    func isBorrowing(_ fitting: Fitting) -> Bool {
+    func isOtherEquipment(_ fitting: Fitting) -> Bool {
         fitting.isSpare && names.fittings.exit(of: fitting.new) == nil
             && !([nil, names.places[fitting.old]].contains(names.places[fitting.new])
                 && [nil, names[fitting.old].name].contains(names[fitting.new].name)

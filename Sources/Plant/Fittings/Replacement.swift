@@ -11,6 +11,8 @@ package struct Replacement: Sendable {
     package var metrics: [Metric: Metric] = [:]
     /// Whether the old sensor has readings after the first of the new one, which must then have been elsewhere.
     package var haveOverlapped = false
+    /// The time of the new sensor's first reading, which an import can put before the `firstSeen` of its row.
+    package var firstReading: Instant?
 
     package static let metricsMax = 1_000
 
@@ -74,6 +76,7 @@ package struct Replacement: Sendable {
         let entered = earlier.reduce(draft.time) { max($0, $1.entered.advanced(byMicroseconds: 1)) }
         var record = FittingRecord(Fitting(old, by: new, entered: entered))
         (record.fitting.at, record.place, record.author) = (draft.time, names[new].place, draft.author)
+        if fittings.exit(of: new) == nil { record.newFirstHeard = firstReading ?? spare?.firstSeen }
         let isElsewhere = names.places[new].map { $0 != names.places[old] } ?? false
         record.fitting.isSpare = haveOverlapped || isElsewhere || !fittings[new].isEmpty
         return record

@@ -16,13 +16,12 @@ package struct DraftLosses: Sendable {
 
     package init(_ draft: PlantDraft, hearing: (PlantState) -> any Hearing) {
         (isFromFile, withdrawn) = (draft.isFromFile, draft.withdrawnFitting)
-        borrowed = draft.movedSensors.filter {
-            draft.plant.names.fittings.move(of: $0).map(draft.before.isBorrowing) == true
-        }
+        borrowed = draft.borrowedSensors
         before = Protection(draft.before, hearing: hearing(draft.before))
         after = Protection(draft.plant, hearing: hearing(draft.plant))
         edited = Set(draft.ownKeys)
         guard !draft.before.limitIndex.isEmpty else { return }
+        devices = Set(borrowed)
         if before.hearing.revision != after.hearing.revision { devices = nil }
         for key in draft.keys where devices != nil {
             if let named = devices(of: key)?.flatMap(relatives) { devices?.formUnion(named) } else { devices = nil }
@@ -77,7 +76,7 @@ package struct DraftLosses: Sendable {
                     losses += back.cover.isEmpty ? [loss] : [loss, back]
                     continue
                 }
-                if borrowed.contains(device), wasAtWork(series) { loss.cover = former }
+                if borrowed.contains(device) { loss.cover = former }
                 if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
                 // The old sensor may still guard, but it is known already that the new one will not.
                 if loss.isUnfed, !loss.handedOver.isEmpty { loss.cover = former }
@@ -90,12 +89,6 @@ package struct DraftLosses: Sendable {
             }
         }
         return losses
-    }
-
-    /// A limit for all devices covers the spares on a shelf too, so it does not show that a sensor guards anything.
-    private func wasAtWork(_ series: Series) -> Bool {
-        before.plant.names[series.device].name != nil
-            || before.plant.limitIndex.limits(of: series).contains { $0.place != nil || $0.devices != .all }
     }
 
     /// What the old sensor lacks of the watches that an undo takes from the new one; nil if no sensor gets them back.

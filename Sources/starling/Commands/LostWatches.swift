@@ -15,6 +15,7 @@ struct LostWatches: Decodable {
     let loses: [Cut]
     let loses_total: Int
     let loses_partial: Bool?
+    let borrows: [String]?
 
     var lines: [String] {
         var lines = loses.prefix(Self.shownMax).map { cut in
@@ -25,6 +26,10 @@ struct LostWatches: Decodable {
             return "With this change, \(series) loses \(who) for the limit \(cut.limit) (\(hours))."
         }
         if loses_total > lines.count { lines.append("In all, \(loses_total) watches are lost.") }
+        for id in borrows ?? [] {
+            lines.append(
+                "The sensor \(id) no longer watches what it has measured so far, and those readings leave the log.")
+        }
         if loses_partial == true {
             lines.append("Some devices could not be checked for lost watches: run 'starling status' later.")
         }

@@ -25,6 +25,7 @@ import Testing
 
     private static let mended: [String: [Step]] = [
         "states of another make": [Step(.setLimit, 3, 4), Step(.enterReplacement, 2, 5, 1), Step(.fit)],
+        "a nameless spare under a limit for all": [Step(.setLimit, 2, 4), Step(.fitSpare)],
         "moved before the fitter comes": [Step(.enterReplacement), Step(.moveFreezer, 0, 4, 6)],
         "a limit for a place while its first make is awaited again": [
             Step(.moveFreezer, 753, 580, 125), Step(.enterReplacement, 212, 752, 2), Step(.fit, 313, 648, 76),

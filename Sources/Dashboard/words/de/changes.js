@@ -31,6 +31,7 @@ export const changes = {
   "{}: muted until {}.": "{}: stummgeschaltet bis {}.",
   "{}: muted without an end.": "{}: unbefristet stummgeschaltet.",
   "{} replaces {}.": "{} ersetzt {}.",
+  "The sensor {} no longer watches what it has measured so far, and those readings leave the log.": "Der Sensor {} überwacht nicht mehr, was er bisher gemessen hat, und diese Messwerte entfallen im Protokoll.",
   "{} loses the limit “{}”.": "{} verliert den Grenzwert „{}“.",
   "No limit": "Kein Grenzwert",
   "Places": "Orte",
