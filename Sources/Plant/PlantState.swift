@@ -48,15 +48,6 @@ package struct PlantState: Sendable {
         work.values.filter { $0.span.contains(time) }.sorted { $0.id < $1.id }.shelvings(at: time, names)
     }
 
-    /// The plant before some changes, without its secrets. What senders have announced has no history, and stays.
-    /// - Parameter changes: All since that time, newest first.
-    package func before(_ changes: [PlantChange]) -> PlantState {
-        var past = self
-        let oldest = Dictionary(changes.flatMap(\.edits).map { ($0.key, $0.old) }) { $1 }
-        past.merge(oldest.map { successor(of: $0.key, $0.value) })
-        return past
-    }
-
     func successor(of key: FactKey, _ value: FactValue, atLeast version: Int64 = 0) -> Fact {
         Fact(key, value, after: facts[key], atLeast: version)
     }

@@ -82,8 +82,9 @@ import Testing
     @Test func historyTellsWhatHeld() async throws {
         let node = BareNode(store)
         for high in [1.0, 2, 3] { try await node.edit { $0.set(Self.limit("l", high: high)) } }
-        let past = try (0...3).map { node.plant.before(try store.changes(ChangeQuery(limit: $0))).limits.first?.high }
-        #expect(past == [3, 2, 1, nil])
+        let edits = try store.changes(ChangeQuery(limit: 3)).flatMap(\.edits)
+        #expect(edits.map { AlarmLimit($0.key, $0.new)?.high } == [3, 2, 1])
+        #expect(edits.map { AlarmLimit($0.key, $0.old)?.high } == [2, 1, nil])
     }
 
     @Test(arguments: ["", "a=b\nsecret=c", "\\n\\", "\0\r\n", "\u{301}e"])

@@ -17,7 +17,9 @@ struct PostReplace {
         let body = try await handlers.journalBody(call, ["note", "at", "metrics"], #"{"by":"28ff641e"}"#)
         var request = try request(for: old, body)
         let remark = try handlers.remark("note", isNeeded: false, by: nil, in: body, call)
-        let (known, spare) = (try await handlers.node.device(old), try await node.device(request.new))
+        let (errands, known) = (FittingErrands(node), try await handlers.node.device(old))
+        let time = request.at ?? node.names.fittings.exit(of: old)?.at ?? node.receiptTime()
+        let spare = try await errands.newSensor(request.new, fittedAt: time)
         guard known != nil || view?.has(old) != false && !node.names.fittings.lineage(of: old).isEmpty else {
             throw Problem.notFound("there is no such device: /devices lists the known ones")
         }
@@ -31,7 +33,11 @@ struct PostReplace {
             fitting = try request.enter(in: &draft, seeing: [known, spare].compactMap(\.self))
             draft.isVouchedFor = true
         }
-        if !draft.isDryRun, let fitting { try await record(fitting, remark, draft) }
+        if !draft.isDryRun, let fitting, let record = draft.plant.record(of: fitting.key) {
+            for device in draft.movedSensors { _ = try await node.relearn(device, nil, by: remark.by) }
+            try await errands.log(
+                record, Alarm.Remark(by: remark.by, at: max(draft.time, fitting.entered), note: remark.note))
+        }
         var json = JSONWriter()
         let isVisible = view?.has(draft.plant.names.places[request.new]) ?? true
         json.write(namesOf: request.new, in: isVisible ? draft.plant.names : NameCatalogue())
@@ -88,18 +94,5 @@ struct PostReplace {
                 \.time)
         }
         return times.min()
-    }
-
-    /// Puts the fitting into the log. A corrected time withdraws the former line, and a repeated request adds a missing one.
-    private func record(_ fitting: Fitting, _ remark: Alarm.Remark, _ draft: PlantDraft) async throws(StoreError) {
-        for device in draft.movedSensors { _ = try await node.relearn(device, nil, by: remark.by) }
-        var query = JournalQuery(.replacement)
-        query.device = fitting.old
-        guard let record = draft.plant.record(of: fitting.key) else { return }
-        let lines = try await node.journal(query).filter(record.isTold)
-        let remark = Alarm.Remark(by: remark.by, at: max(draft.time, fitting.entered), note: remark.note)
-        guard let entry = record.line(missingIn: lines, remark) else { return }
-        for line in lines { try await node.withdraw(line, by: remark.by) }
-        _ = try await node.add(entry)
     }
 }

@@ -47,7 +47,7 @@ struct PlaceRoutes {
             guard body.names.count == 1 else { throw JSONObject.bad("path", "cannot be combined with name or parent") }
             return try Self.text("path", in: body)
         }
-        var levels = PlaceTree.levels(of: place.path)
+        var levels = Place.levels(of: place.path)
         if body.names.contains("name") {
             let name = try Self.text("name", in: body)
             guard !name.contains("/") else {
@@ -76,7 +76,7 @@ struct PlaceRoutes {
     private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
 
     private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, to json: inout JSONWriter) {
-        let levels = PlaceTree.levels(of: place.path)
+        let levels = Place.levels(of: place.path)
         let parent = levels.dropLast().joined(separator: "/")
         json.member("id", place.id)
         json.member("path", place.path)

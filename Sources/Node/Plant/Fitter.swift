@@ -39,39 +39,23 @@ struct Fitter {
 
     private func look(at key: FactKey) async throws {
         guard let fitting = node.plantKeeper.plant.record(of: key)?.fitting else { return }
-        let (old, new) = (try await node.store.device(fitting.old), try await newSensor(of: fitting))
+        let (errands, old) = (FittingErrands(node), try await node.store.device(fitting.old))
+        let new =
+            try await fitting.takenOver == nil
+            ? errands.newSensor(fitting.new, fittedAt: fitting.at) : node.store.device(fitting.new)
         try await change { draft in
             var course = draft.plant.record(of: key).map(FittingCourse.init)
             course?.advance(in: &draft, seeing: [old, new].compactMap(\.self))
         }
-        if old != nil { try await addMissingLine(of: key) }
-        guard var record = node.plantKeeper.plant.record(of: key), !record.isTidied, try await tidy(record, old) else {
-            return
+        guard var record = node.plantKeeper.plant.record(of: key) else { return }
+        // A restored store has the fitting from the nodes' copies, but not its line.
+        if old != nil, node.clock.instant.microseconds(since: fitting.entered) > Self.lineWait {
+            try await errands.log(record)
         }
+        guard !record.isTidied, try await tidy(record, old) else { return }
         let untidy = record.factValue
         (record.isTidied, record.oldLastHeard) = (true, old?.lastHeard)
         try await change { if $0.plant[key] == untidy { $0.set(record) } }
-    }
-
-    /// A device's row has the time of storing, by which a spare's last reading on the shelf can seem to follow its fitting.
-    private func newSensor(of fitting: Fitting) async throws -> DeviceRow? {
-        guard var row = try await node.store.device(fitting.new) else { return nil }
-        guard fitting.isSpare, fitting.takenOver == nil, row.lastHeard > fitting.at else { return row }
-        let series = try await node.store.latest(in: [Slot(of: row.device)]).filter { $0.series.device == row.device }
-        row.lastHeard = series.map(\.lastHeard).max() ?? row.lastHeard
-        return row
-    }
-
-    /// A restored store has the fitting from the nodes' copies, but not its line.
-    private func addMissingLine(of key: FactKey) async throws {
-        guard let record = node.plantKeeper.plant.record(of: key),
-            node.clock.instant.microseconds(since: record.fitting.entered) > Self.lineWait
-        else { return }
-        var query = JournalQuery(.replacement)
-        (query.device, query.withWithdrawn) = (record.fitting.old, true)
-        guard try await !node.store.journal(query).contains(where: record.isTold), let line = record.line(missingIn: [])
-        else { return }
-        _ = try await node.add(line)
     }
 
     /// A fault in the new place may continue an alarm that was shelved in the former one.

@@ -72,8 +72,8 @@ extension PlantDraft {
 extension PlaceHistory {
     /// The path with the name that it had at that change, below today's path of its parent.
     fileprivate func belowToday(_ path: String, of change: PlantChange) -> String {
-        let levels = PlaceTree.levels(of: path)
+        let levels = Place.levels(of: path)
         let parent = today(levels.dropLast().joined(separator: "/"), of: change)
-        return (PlaceTree.levels(of: parent) + levels.suffix(1)).joined(separator: "/")
+        return (Place.levels(of: parent) + levels.suffix(1)).joined(separator: "/")
     }
 }

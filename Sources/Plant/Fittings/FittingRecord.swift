@@ -42,7 +42,7 @@ package struct FittingRecord: PlantSetting {
         return entry
     }
 
-    package func isTold(by entry: JournalEntry) -> Bool {
+    func isTold(by entry: JournalEntry) -> Bool {
         entry.link == fitting.new.text && entry.remark.at >= fitting.entered
     }
 

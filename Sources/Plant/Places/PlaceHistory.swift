@@ -35,9 +35,9 @@ extension MovedPlace {
         let taken = Set(known.flatMap(\.formers).map { Place($0.path) })
         return known
             + places.filter { !ids.contains($0.id) }.map { place in
-                let levels = PlaceTree.levels(of: place.path)
+                let levels = Place.levels(of: place.path)
                 let above = levels.indices.compactMap { byPath[Place(levels[..<$0].joined(separator: "/"))] }.last
-                let rest = levels.dropFirst(PlaceTree.levels(of: above?.path ?? "").count).joined(separator: "/")
+                let rest = levels.dropFirst(Place.levels(of: above?.path ?? "").count).joined(separator: "/")
                 let formers: [Former] = (above?.formers ?? []).map { ("\($0.path)/\(rest)", $0.until, $0.tick) }
                 return MovedPlace(
                     id: place.id, path: place.path, formers: formers.filter { !taken.contains(Place($0.path)) })
@@ -73,7 +73,7 @@ package struct PlaceHistory: Sendable {
 
     private func today(_ path: String, isLater: (MovedPlace.Former) -> Bool) -> String {
         guard !departures.isEmpty else { return path }
-        let levels = PlaceTree.levels(of: path)
+        let levels = Place.levels(of: path)
         var first = (time: Instant.distantFuture, path: path)
         for depth in levels.indices.reversed() {
             for one in departures[Place(levels[...depth].joined(separator: "/"))] ?? []

@@ -5,9 +5,9 @@ extension PlantDraft {
     /// Gives a place a new path, and takes along every setting that names it or a place below it.
     package mutating func move(place id: String, to wanted: String) throws(PlantRefusal) {
         let tree = PlaceTree(plant)
-        let levels = PlaceTree.levels(of: wanted)
+        let levels = Place.levels(of: wanted)
         guard let from = tree[id: id]?.path else { throw .unknownPlace }
-        let (old, path, depth) = (Place(from), levels.joined(separator: "/"), PlaceTree.levels(of: from).count)
+        let (old, path, depth) = (Place(from), levels.joined(separator: "/"), Place.levels(of: from).count)
         guard path != from else { return }
         guard !hasOlderNodes else {
             throw .conflict("nodes of 0.3 cannot follow a place to a new path: upgrade all nodes first")
@@ -18,7 +18,7 @@ extension PlantDraft {
             if known[text] == nil {
                 known[text] =
                     old.contains(text)
-                    ? (levels + PlaceTree.levels(of: text).dropFirst(depth)).joined(separator: "/") : text
+                    ? (levels + Place.levels(of: text).dropFirst(depth)).joined(separator: "/") : text
             }
             return known[text] ?? text
         }

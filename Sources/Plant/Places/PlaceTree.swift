@@ -58,15 +58,13 @@ package struct PlaceTree: Sendable {
 
     /// What a path from a kept file, a flag or a sender is called today.
     package func today(_ path: String) -> String {
-        let levels = Self.levels(of: path)
+        let levels = Place.levels(of: path)
         for depth in levels.indices.reversed() {
             guard let new = forwards[Place(levels[...depth].joined(separator: "/"))] else { continue }
             return ([new] + levels[(depth + 1)...]).joined(separator: "/")
         }
         return path
     }
-
-    package static func levels(of path: String) -> [String] { Place.levels(of: path) }
 
     /// A moved place has taken the id of its first path along, so a new place at that path needs another.
     static func id(of place: Place, beside taken: Set<String>) -> String {
