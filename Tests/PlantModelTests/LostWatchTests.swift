@@ -130,7 +130,8 @@ import Testing
         }
         let (plant, isTaken) = (shop.plant, rule.hasSuffix("Cellar"))
         let gaps = Protection(plant, hearing: shop.hearing(plant)).gaps(in: shop.inventory) { _ in true }
-        #expect(gaps.isEmpty == (isTaken || priority == .high))
+        #expect(gaps.map(\.isFault) == (isTaken ? [] : [priority != .high]))
+        for case .nobody(_, _, _, let fallback) in gaps { #expect(fallback == (priority == .high ? "boss" : nil)) }
         var settings = AlertSettings(targets: [], node: "n")
         settings.audience = shop.flags.following(plant).adding(receiversOf: plant)
         let episode = AnomalyEpisode(

@@ -52,7 +52,7 @@ extension JSONWriter {
     fileprivate mutating func write(_ gap: Protection.Gap, _ names: NameCatalogue) {
         let (what, device, metric, limit): (String, DeviceID?, Metric, AlarmLimit?) =
             switch gap {
-            case .nobody(let series, let limit, _): ("nobody", series.device, series.metric, limit)
+            case .nobody(let series, let limit, _, _): ("nobody", series.device, series.metric, limit)
             case .idleLimit(let limit): ("idle_limit", limit.device, limit.metric, limit)
             case .noLimit(let series): ("no_limit", series.device, series.metric, nil)
             }
@@ -64,7 +64,10 @@ extension JSONWriter {
             json.member("device_name", device.flatMap { names[$0].name })
             json.member("place", device.map { names[$0].place } ?? limit?.place)
             json.member("limit", limit?.id)
-            if case .nobody(_, _, let hours) = gap { json.member("hours", hours.texts) }
+            if case .nobody(_, _, let hours, let fallback) = gap {
+                json.member("hours", hours.texts)
+                json.member("fallback", fallback)
+            }
             json.key("fault")
             json.value(gap.isFault)
         }

@@ -4,8 +4,8 @@ package import Telemetry
 /// Says which limits guard a series, and whom their alarms reach (docs/develop/decisions/0066).
 package struct Protection: Sendable {
     package enum Gap: Hashable, Sendable {
-        /// The most urgent limit of the series reaches no receiver in these hours.
-        case nobody(Series, AlarmLimit, hours: Week)
+        /// The most urgent limit of the series reaches no receiver in these hours, or only the fallback.
+        case nobody(Series, AlarmLimit, hours: Week, fallback: String?)
         case idleLimit(AlarmLimit)
         case noLimit(Series)
     }
@@ -24,7 +24,7 @@ package struct Protection: Sendable {
     /// - Returns: The gravest gaps first.
     package func gaps(in inventory: Inventory, where isWanted: (Place?) -> Bool) -> [Gap] {
         var (hearing, working, gaps) = (hearing, Set<String>(), [Gap]())
-        let (names, mutes) = (plant.names, EndlessMutes(plant))
+        let (names, mutes, fallback) = (plant.names, EndlessMutes(plant), plant.fallback)
         for device in inventory.devices.keys.sorted() {
             let isListed = !device.isOfDemo && isWanted(names.places[device])
             for series in series(of: device, in: inventory) where !isDropped(series) {
@@ -35,9 +35,13 @@ package struct Protection: Sendable {
                     gaps.append(.noLimit(series))
                     continue
                 }
-                let heard =
-                    mutes.cover(series) ? nil : hearing.hearers(of: series, limit.priority, names: names)[.anybody]
-                if heard != .always { gaps.append(.nobody(series, limit, hours: .always.subtracting(heard ?? .never))) }
+                var hearers = mutes.cover(series) ? [:] : hearing.hearers(of: series, limit.priority, names: names)
+                let isCaught = hearers.removeValue(forKey: .anybody) == .always
+                guard !hearers.values.contains(.always) else { continue }
+                let hours = hearers.values.reduce(Week.always) { $0.subtracting($1) }
+                if !hours.isEmpty {
+                    gaps.append(.nobody(series, limit, hours: hours, fallback: isCaught ? fallback : nil))
+                }
             }
         }
         gaps += plant.limits.filter { !working.contains($0.id) && isWanted($0.home(in: names)) }.map(Gap.idleLimit)
@@ -113,7 +117,8 @@ extension Protection.Gap {
     /// Whether somebody asked for a watch that can never ring. Quiet hours, and low alarms that stay on the page, are choices.
     package var isFault: Bool {
         switch self {
-        case .nobody(_, let limit, let hours): limit.priority > .low && hours == .always
+        case .nobody(_, let limit, let hours, let fallback):
+            limit.priority > .low && hours == .always && fallback == nil
         case .idleLimit: true
         case .noLimit: false
         }

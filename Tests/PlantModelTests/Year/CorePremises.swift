@@ -174,7 +174,7 @@ class CorePremises: Premises {
 
     func unheard() -> Set<String>? {
         let gaps = protection.gaps(in: inventory()) { _ in true }
-        return Set(gaps.compactMap { if case .nobody(let series, _, _) = $0 { series.device.text } else { nil } })
+        return Set(gaps.compactMap { if case .nobody(let series, _, _, nil) = $0 { series.device.text } else { nil } })
     }
 
     func views(until _: ([NodeView]) -> Bool) async throws -> [NodeView] {

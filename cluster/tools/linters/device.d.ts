@@ -66,5 +66,6 @@ interface ProtectionGap {
   place?: string;
   limit?: string;
   hours?: string[];
+  fallback?: string;
   fault: boolean;
 }

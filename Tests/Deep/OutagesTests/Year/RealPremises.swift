@@ -179,7 +179,9 @@ final class RealPremises: Premises {
         try wait { try root.ask("GET", "/protection").status != 503 }
         let answer = try JSONSerialization.jsonObject(with: Data(root.ask("GET", "/protection").body)) as? [String: Any]
         let gaps = answer?["gaps"] as? [[String: Any]]
-        return gaps.map { Set($0.filter { $0.text("what") == "nobody" }.map { $0.text("device_id") }) }
+        return gaps.map {
+            Set($0.filter { $0.text("what") == "nobody" && $0.text("fallback").isEmpty }.map { $0.text("device_id") })
+        }
     }
 
     func views(until isRight: ([NodeView]) -> Bool) throws -> [NodeView] {
