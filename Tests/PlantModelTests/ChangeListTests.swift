@@ -89,4 +89,14 @@ import Testing
                 "anna: limit cold no longer applies here",
             ])
     }
+
+    @Test func aChangeKnowsThatItHasNoUndo() async throws {
+        let (shops, anna) = (try await EditedPlant(), EditedPlant.anna)
+        #expect(try await shops.set(anna, "place", to: "B").lastingRefusal(at: .epoch) == nil)
+        for value in [FactValue([("place", "B"), (FactValue.secret, "new")]), .removed] {
+            let change = try await shops.change { $0.set([anna: value]) }
+            let refusal = try #require(change.lastingRefusal(at: .epoch))
+            await #expect(throws: refusal) { try await shops.undo(change) }
+        }
+    }
 }

@@ -82,7 +82,7 @@ export class ChangesPage {
       "li.entry",
       { data: { undone: String(isUndone) } },
       element("span.setting-facts", {}, element("b", { text: when(Date.parse(change.at)) }), change.by === NAMELESS ? null : element("bdi", { text: change.by }), state ? element("span.quiet", { text: state }) : null),
-      may("operate") && !isUndone ? element("button.link", { type: "button", text: t("Undo"), data: { act: "undo" }, on: { click: () => this.#undo(change) } }) : null,
+      may("operate") && !isUndone && !change.final ? element("button.link", { type: "button", text: t("Undo"), data: { act: "undo" }, on: { click: () => this.#undo(change) } }) : null,
       element("p.entry-text", { text: changeText(change, LINES_MAX) }),
     );
   }

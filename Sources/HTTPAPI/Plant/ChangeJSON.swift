@@ -10,13 +10,15 @@ extension JSONWriter {
     private static let memberLengthMax = 1_024
 
     /// Ids are texts, because a JavaScript number cannot hold them.
-    mutating func writeMembers(of change: PlantChange) {
+    mutating func writeMembers(of change: PlantChange, at time: Instant) {
         member("id", "\(change.id)")
         member("at", change.at.description)
         member("since", change.since.description)
         member("by", change.by)
         member("reason", change.reason.isEmpty ? nil : change.reason)
         member("undoes", change.undoes.map { "\($0)" })
+        key("final")
+        value(change.lastingRefusal(at: time) != nil)
         writeEdits(of: change)
     }
 

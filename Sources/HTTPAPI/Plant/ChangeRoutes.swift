@@ -27,8 +27,9 @@ struct ChangeRoutes {
         let page = try await handlers.asking { () async throws(StoreError) in
             try await call.reader(of: plant).page(in: areas, before: before, limit: limit, from: handlers.plant)
         }
+        let time = handlers.node.receiptTime()
         var json = JSONWriter()
-        json.array(page.changes) { json, change in json.object { $0.writeMembers(of: change) } }
+        json.array(page.changes) { json, change in json.object { $0.writeMembers(of: change, at: time) } }
         var answer = Answer(json: json, headers: [.cacheControl: "no-store"])
         if let next = page.next, let name = HTTPField.Name("X-Starling-Before") { answer.headers[name] = "\(next)" }
         return answer

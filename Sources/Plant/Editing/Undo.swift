@@ -1,5 +1,5 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
 extension PlantDraft {
     /// Puts back what a change has replaced, unless a later change has edited one of those settings.
@@ -9,9 +9,7 @@ extension PlantDraft {
         if var course = change.enteredFitting.flatMap(plant.record).map(FittingCourse.init) {
             return try course.withdraw(in: &self)
         }
-        if change.edits.contains(where: { $0.key.kind == FittingRecord.kind && $0.new["withdrawn"] != nil }) {
-            throw .conflict("a replacement that was taken back stays so on record: replace the sensor again")
-        }
+        if let refusal = change.lastingRefusal(at: time) { throw refusal }
         let history = PlaceHistory(plant)
         if let (id, from, to) = change.move {
             guard MovedPlace(plant.facts[FactKey(MovedPlace.kind, id)])?.path == history.belowToday(to, of: change)
@@ -27,21 +25,16 @@ extension PlantDraft {
             let (key, present, today) = (edit.key, plant[edit.key].withoutSecret, history.today(edit, of: change))
             guard present == edit.new || present == today.new, !ended.contains(key) else { throw Self.overtaken(key) }
             switch key.kind {
-            case Work.kind where edit.old.isRemoved: withdraw(work: key.subject)
-            case Work.kind: throw .conflict("the end of planned work stays on record: announce the work again")
+            case Work.kind: withdraw(work: key.subject)
             case Mute.kind where Mute(key, edit.old)?.isInForce(at: time) != true: values[key] = .removed
-            default: values[key] = try restored(today.old, of: key)
+            default: values[key] = today.old.mapped { $0.name == FactValue.secret ? plant[key][$0.name] : $0.text }
             }
         }
         let followed = receivers(thatFollowedNamesIn: change, values)
         setKeepingRules(values.filter { $0.key.kind == NameEntry.kind })
         follow(values.filter { followed.contains($0.key) })
         set(values)
-        guard !keys.isEmpty else {
-            throw .conflict(
-                "this change left nothing to put back, as with a password, an address or a mute that is over: enter it again"
-            )
-        }
+        guard !keys.isEmpty else { throw PlantChange.nothingToUndo }
         if let fault = formulaFault { throw .conflict("the formula \(fault): remove the other formula first") }
     }
 
@@ -56,16 +49,34 @@ extension PlantDraft {
         return receivers.filter { replay.plant[$0] == plant[$0] }
     }
 
-    private func restored(_ old: FactValue, of key: FactKey) throws(PlantRefusal) -> FactValue {
-        guard old[FactValue.secret] != nil else { return old }
-        guard let secret = plant[key][FactValue.secret] else {
-            throw .conflict("no history keeps the secret of the \(key.title): add it again")
-        }
-        return old.mapped { $0.name == FactValue.secret ? secret : $0.text }
-    }
-
     private static func overtaken(_ key: FactKey) -> PlantRefusal {
         .conflict("the \(key.title) was changed again since: undo the later change first")
+    }
+}
+
+extension PlantChange {
+    fileprivate static let nothingToUndo = PlantRefusal.conflict(
+        "this change left nothing to put back, as with a password, an address or a mute that is over: enter it again")
+
+    /// Why nobody can undo this change, whatever else they undo first.
+    package func lastingRefusal(at time: Instant) -> PlantRefusal? {
+        guard enteredFitting == nil, move == nil else { return nil }
+        for edit in edits {
+            if edit.key.kind == FittingRecord.kind, edit.new["withdrawn"] != nil {
+                return .conflict("a replacement that was taken back stays so on record: replace the sensor again")
+            }
+            if edit.key.kind == Work.kind, !edit.old.isRemoved {
+                return .conflict("the end of planned work stays on record: announce the work again")
+            }
+            if edit.old[FactValue.secret] != nil, edit.new[FactValue.secret] == nil {
+                return .conflict("no history keeps the secret of the \(edit.key.title): add it again")
+            }
+        }
+        let isVoid = edits.allSatisfy {
+            $0.old == $0.new
+                || $0.key.kind == Mute.kind && $0.new.isRemoved && Mute($0.key, $0.old)?.isInForce(at: time) != true
+        }
+        return isVoid ? Self.nothingToUndo : nil
     }
 }
 
