@@ -217,11 +217,15 @@ final class PlaceView: NodeService {
 
     func limits() async throws(StoreError) -> [AlarmLimit] {
         let (own, fittings) = (names.places, node.names.fittings)
-        return try await node.limits().filter { limit in
-            if let device = limit.device(fittings) { return own[device] != nil }
-            let selector = limit.selector
-            return own.contains { selector.covers(Selector.Subject($0.key, in: $0.value)) }
+        let all = try await node.limits()
+        var (index, reaching) = (SelectorIndex<String>(), Set<String>())
+        for limit in all {
+            index.add(limit.id, for: Selector(devices: [limit.devices], places: limit.place.map { [Place($0)] }))
         }
+        for (device, place) in own {
+            index.forEach(covering: Metric(unchecked: ""), of: .init(device, in: place)) { reaching.insert($0) }
+        }
+        return all.filter { limit in limit.device(fittings).map { own[$0] != nil } ?? reaching.contains(limit.id) }
     }
 
     /// Whether a limit can concern no device of another place.

@@ -3,12 +3,16 @@ package import Telemetry
 
 /// Narrows the work for a limit to the devices that it can concern. A result may have more than those, and nil means all.
 extension PlantState {
+    private static let alwaysNarrowedMax = 5_000
+
     package func devices(under limits: [AlarmLimit]) -> Set<DeviceID>? {
         var (named, places) = ([DeviceID](), Set<Place>())
         for limit in limits {
             if let device = limit.device { named.append(device) } else { places.insert(Place(limit.place ?? "")) }
         }
-        guard !places.contains(.whole) else { return nil }
+        // A set of most devices of a large plant costs more than it saves.
+        let count = places.reduce(0) { $0 + (census.rows[$1]?.spellings.values.reduce(0, +) ?? 0) }
+        guard !places.contains(.whole), count <= max(Self.alwaysNarrowedMax, names.places.count / 2) else { return nil }
         // A limit for one id passes along fittings in both directions.
         var found: Set<DeviceID> = []
         while let device = named.popLast() {
