@@ -24,7 +24,7 @@ export async function sendEdit(path, send) {
   const start = path + (path.includes("?") ? "&" : "?");
   const trial = await send(`${start}dry_run=true`);
   const text = await trial.clone().text();
-  const { loses, loses_total: total, loses_partial: isPartial, borrows = [] } = text ? JSON.parse(text) : { loses: null, loses_total: 0, loses_partial: false };
+  const { loses, loses_total: total, loses_partial: isPartial, borrows = /** @type {string[]} */ ([]) } = text ? JSON.parse(text) : { loses: null, loses_total: 0, loses_partial: false };
   // A node of 0.3 names no losses. It knows a dry run only for a sheet, and has made any other edit by now.
   if (!Array.isArray(loses)) return path === "/names" ? send(path) : trial;
   if (loses.length + borrows.length === 0 && !isPartial) return send(path);

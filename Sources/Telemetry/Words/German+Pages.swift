@@ -101,6 +101,8 @@ extension Language {
         "{} readings were struck out: {} to {}": "{} Messwerte wurden gestrichen: {} bis {}",
         "Readings were deleted": "Messwerte wurden gelöscht",
         "The sensor {} was replaced by {}": "Der Sensor {} wurde durch {} ersetzt",
+        "The sensor {} was fitted elsewhere, so this log lacks its readings and alarms":
+            "Der Sensor {} wurde anderswo eingebaut, daher fehlen seine Messwerte und Alarme in diesem Protokoll",
         "A limit was set or removed": "Ein Grenzwert wurde gesetzt oder entfernt",
         "Corrections": "Korrekturen",
         "Time": "Zeit",

@@ -31,6 +31,30 @@ extension Serial {
             try node.expect("the alarm") { try node.get("/alarms").text.contains("cold no longer guards") }
         }
 
+        @Test func aBorrowedSensorLeavesALineInTheLogOfItsEmptyPlace() throws {
+            let folder = try TemporaryFolder()
+            let node = try NodeProcess.ready(at: try Nodes.place(in: folder, []))
+            @discardableResult
+            func ask(_ method: String, _ path: String, _ body: String) throws -> String {
+                try HTTPConnection(port: node.port).ask(
+                    method, path, headers: [("Content-Type", "application/json")], body: Array(body.utf8)
+                ).text
+            }
+            let time = Date(timeIntervalSinceNow: -60).ISO8601Format()
+            for (id, place) in ["a": "Abbey", "b": "Bridge"] {
+                try ask(
+                    "POST", "/data",
+                    #"{"device_id":"\#(id)","timestamp":"\#(time)","metrics":[{"type":"t","value":1}]}"#)
+                try node.expect("the device") { try node.get("/devices/\(id)").status == 200 }
+                try ask("PATCH", "/devices/\(id)", #"{"place":"\#(place)"}"#)
+            }
+            #expect(try ask("POST", "/devices/a/replace", #"{"by":"b"}"#).contains(#""borrows":["b"]"#))
+            for place in ["Abbey", "Bridge"] {
+                let log = try node.get("/report?place=\(place)&month=\(time.prefix(7))&time_zone=UTC").text
+                #expect(log.contains(#""kind":"borrowing""#) == (place == "Bridge"))
+            }
+        }
+
         @Test func eachLostWatchIsShownUntilItIsMended() throws {
             let folder = try TemporaryFolder()
             let flags = ["--webhook", "http://127.0.0.1:9/", "--webhook-rules", "only place Abbey/Cellar"]
