@@ -13,7 +13,7 @@ package protocol Source: Sendable {
     /// The help texts of the source's own metrics, by their names.
     var metricsHelp: [String: String] { get }
 
-    /// Runs on every node until a graceful shutdown, and fetches only while `host.isOwner`.
+    /// Runs on every node until a graceful shutdown, and fetches only while `host.holds` says so.
     func run(on host: SourceHost) async
 }
 
@@ -33,14 +33,16 @@ package struct SourceHost: Sendable {
     fileprivate let name: String
     fileprivate let board: SourceService.Board
 
-    /// Whether this node should fetch now. For a moment after the ring has changed, two nodes may think so.
-    package var isOwner: Bool { isAtWork && node.owns(Slot(ofSource: name)) }
-
     /// Whether this node may fetch what only it can reach.
     package var isAtWork: Bool { !Task.isShuttingDownGracefully && node.unreadiness == nil }
 
-    /// `isOwner` for one of the source's connections, each of which has an owner of its own.
-    package func owns(_ part: String) -> Bool { isAtWork && node.owns(Slot(ofSource: "\(name)/\(part)")) }
+    /// Whether this node should fetch now; ask at least once a second. For a moment, two nodes may think so.
+    /// - Parameter part: One of the source's connections, if each has a holder of its own.
+    package func holds(_ part: String? = nil, reach: Reach) -> Bool {
+        // A node that can take no readings, as with a full disk, lends the duty too.
+        let reach = isAtWork ? reach : Reach(isFailing: true) { false }
+        return node.holds(part.map { "\(name)/\($0)" } ?? name, reach) && isAtWork
+    }
 
     /// Sets the source's system alarm, or ends it with nil.
     package func report(_ trouble: Trouble?) { report(all: trouble.map { [$0] } ?? []) }

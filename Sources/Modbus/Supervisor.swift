@@ -57,7 +57,13 @@ actor Supervisor {
         repeat { await chore() } while (try? await Task.sleep(for: period)) != nil
     }
 
-    func owns(_ link: Link) -> Bool { link.node.map { $0 == node && host.isAtWork } ?? host.owns(link.id) }
+    func owns(_ link: Link) -> Bool {
+        if let named = link.node { return named == node && host.isAtWork }
+        let reach = Reach(isFailing: berths[link.id]?.thread?.health.isCutOff == true) {
+            await SystemChannel.reaches(link)
+        }
+        return host.holds(link.id, reach: reach)
+    }
 
     /// A new thread starts only after the old one has closed its connection.
     func steer() {

@@ -10,6 +10,10 @@ extension Node: SourceNode {
 
     package var knownFlock: FlockID? { flockID.withLock { $0 } }
 
+    package func holds(_ duty: String, _ reach: Reach) -> Bool {
+        duties.holds(duty, reach, owner: ringOwner(of: Slot(ofSource: duty)))
+    }
+
     package func show(_ status: MQTTReaderStatus) {
         var status = status
         status.node = settings.name

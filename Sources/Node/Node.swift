@@ -128,6 +128,8 @@ package final class Node: Service {
     let localCopy: LocalCopy?
     let rejected: Rejected
     let sourceBoard = SourceBoard()
+    let duties: SourceDuties
+    let errands: Errands
     let care: CareBoard
     let farewells: LeaveNotices
     let state = Mutex(State.starting("starting"))
@@ -190,6 +192,8 @@ package final class Node: Service {
         (audience, fills) = (NodeAudience(telling, plant: plantKeeper), StoreFallback(store))
         registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
         owner = Owner(name: settings.name, incarnation: incarnation)
+        duties = SourceDuties(on: owner, among: peers, logger: logger)
+        errands = Errands(telling, on: owner, among: peers, board: sourceBoard, logger: logger)
         receipts = ReceiptClock(clock: clock)
         ring = Mutex(Ring([]))
         startedAt = clock.instant
@@ -231,6 +235,7 @@ package final class Node: Service {
             group.addTask { await self.runScheduler() }
             group.addTask { await self.runAlerts() }
             group.addTask { await self.runCare() }
+            group.addTask { await self.duties.run(on: self.sourceBoard) }
             group.addTask { await self.watchIncidents() }
             group.addTask { await self.plantKeeper.run() }
             group.addTask { await self.fills.run() }
@@ -242,7 +247,7 @@ package final class Node: Service {
             await ingest.run()
             group.cancelAll()
         }
-        await telling.poster.close()
+        await errands.close()
         await neighbourhood?.system.shutdown()
         await neighbourhood?.transport.close()
         await log.close()

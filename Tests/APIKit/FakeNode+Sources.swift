@@ -3,7 +3,7 @@ import Telemetry
 
 extension FakeNode: SourceNode {
     var knownFlock: FlockID? { FlockID(high: 1, low: 2) }
-    func owns(_ slot: Slot) -> Bool { slot == Slot(ofSource: "meter/1") }
+    func holds(_ duty: String, _: Reach) -> Bool { duty == "meter/1" }
     func show(_: MQTTReaderStatus) {}
     func offer(_: @escaping BrokerListener) {}
     func withdraw(reader _: Int) {}

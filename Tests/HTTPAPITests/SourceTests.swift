@@ -24,7 +24,9 @@ import Testing
         let metricsHelp: [String: String] = [:]
 
         func run(on host: SourceHost) async {
-            guard host.isOwner, let payload = JSONTree(payload: Array(#"{"power":7,"note":"a b c d"}"#.utf8)) else {
+            guard host.holds(reach: Reach(isFailing: false, probe: { true })),
+                let payload = JSONTree(payload: Array(#"{"power":7,"note":"a b c d"}"#.utf8))
+            else {
                 return
             }
             let values = PayloadValues(payload, from: Sender(.plain, device: name), receivedAt: FakeNode.start)

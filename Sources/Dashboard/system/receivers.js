@@ -8,7 +8,7 @@ import { counted, isolated } from "../parts/format.js";
 import { t } from "../words/language.js";
 
 /** @param {Receiver} receiver */
-function receiverItem({ name, form, state, waiting, last_error, rules = [], fallback }) {
+function receiverItem({ name, form, state, waiting, last_error, rules = [], fallback, via }) {
   const isFailing = state === "failing";
   return element(
     "li.setting",
@@ -17,6 +17,7 @@ function receiverItem({ name, form, state, waiting, last_error, rules = [], fall
     form === name ? null : element("span.quiet", { text: form }),
     element("span.setting-state", { text: `${isFailing ? t("failing") : t("no failure known")}${waiting > 0 ? t`, ${counted(waiting, "message")} waiting` : ""}` }),
     last_error ? element("span.setting-more.setting-state", { dir: "auto", text: last_error }) : null,
+    via ? element("span.setting-more.quiet", { text: t`Its messages go through node ${via}.` }) : null,
     rules.length > 0 ? element("span.setting-more.quiet", { text: t`Rules: ${rules.map((rule) => `“${isolated(rule)}”`).join(", ")}` }) : null,
     fallback ? element("span.setting-more", { text: t("Fallback: it gets the high alarms that no receiver takes.") }) : null,
   );

@@ -91,6 +91,7 @@ extension Handlers {
             json.value(plant.plant.fallback == name)
             guard !(node is PlaceView) else { return }
             if !receiver.doubts.isEmpty { json.member("warnings", receiver.doubts) }
+            if let via = receiver.via { json.member("via", via) }
             guard let stored else { return }
             json.key("own_rules")
             json.array(stored.rules) { $0.value($1) }

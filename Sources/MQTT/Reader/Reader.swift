@@ -26,7 +26,7 @@ actor Reader {
     private var link: BrokerLink?
     /// Holds few events, because the link reads only on demand and one batch is in progress at a time.
     private let events = AsyncStream.makeStream(of: SessionEvent.self)
-    /// Since when this node has owned the reader's slot.
+    /// Since when this node has had the duty to read.
     private(set) var ownerSince: Moment?
 
     var interpreter: Interpreter
@@ -102,7 +102,10 @@ actor Reader {
             if Task.isShuttingDownGracefully || !isWanted() {
                 stopAt = stopAt ?? now.advanced(byMicroseconds: Self.stopTimeout)
             }
-            ownerSince = host.isOwner && stopAt == nil ? ownerSince ?? now : nil
+            let reach = Reach(isFailing: status.state == .disconnected) { [address = settings.address] in
+                await BrokerVisit(to: address, as: "starlingtest").logIn() == nil
+            }
+            ownerSince = host.holds(reach: reach) && stopAt == nil ? ownerSince ?? now : nil
             let isReader = ownerSince.map {
                 records.loadedAt >= $0 || $0.advanced(byMicroseconds: Self.recordsPatience) <= now
             }

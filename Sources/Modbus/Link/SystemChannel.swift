@@ -1,3 +1,4 @@
+import Foundation
 import Glibc
 import Platform
 import Telemetry
@@ -15,6 +16,21 @@ final class SystemChannel: Channel {
     init(_ link: Link, sleep: @escaping (Moment) -> Bool) { (self.link, sleeper) = (link, sleep) }
 
     deinit { hangUp() }
+
+    /// Whether a new connection stays open for the link's timeout. It sends nothing, because a gateway may give the answer
+    /// to the link's reader.
+    static func reaches(_ link: Link) async -> Bool {
+        let (outcome, input) = AsyncStream.makeStream(of: Bool.self)
+        Thread.detachNewThread {
+            let channel = SystemChannel(link) { _ in true }
+            try? channel.connect()
+            let isOpen = channel.receive(until: channel.now.advanced(byMicroseconds: link.timeout)) != nil
+            channel.hangUp()
+            input.yield(isOpen)
+            input.finish()
+        }
+        return await outcome.contains(true)
+    }
 
     var now: Moment { SystemClock().moment }
 

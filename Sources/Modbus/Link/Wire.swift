@@ -35,7 +35,7 @@ final class Wire {
     private var dialogues: [Int: Dialogue] = [:]
     private var pass = Pass()
     private var habit = IdleHabit()
-    private var isOpen = false
+    private(set) var isOpen = false
     /// Whether nothing has come since a timeout. A gateway that has lost its power never says so.
     private var mayBeDead = false
     /// When the last exchange on this connection has ended.

@@ -20,6 +20,8 @@ struct LinkHealth: Sendable {
 
     let link: Link
     var fault: LinkFault?
+    /// Whether the last round has ended without a value and without a connection.
+    var isCutOff = false
     private var units: [Seen]
 
     init(_ link: Link) {

@@ -35,7 +35,7 @@ extension Node {
             var settings = alertSettings
             settings.flock = flock()
             let alerts = Alerts(
-                settings: settings, poster: telling.poster,
+                settings: settings, poster: errands,
                 node: Alerts.Surroundings(
                     store: store, clock: clock, isSender: { self.owns(Self.alertSlot) }, flock: flock,
                     health: { await self.health() }, forecasts: { await self.forecasts() },
@@ -51,9 +51,12 @@ extension Node {
     }
 
     /// Whether this node is ready and owns the slot. Roles that one node plays for all go with a fixed slot.
-    package func owns(_ slot: Slot) -> Bool {
-        guard case .ready = state.withLock({ $0 }) else { return false }
-        return ring.withLock { $0.owner(of: slot) } == owner
+    package func owns(_ slot: Slot) -> Bool { ringOwner(of: slot) == owner }
+
+    /// Nil while this node is not ready.
+    func ringOwner(of slot: Slot) -> Owner? {
+        guard case .ready = state.withLock({ $0 }) else { return nil }
+        return ring.withLock { $0.owner(of: slot) }
     }
 
     /// The cluster's device count, as far as peers have reported it.

@@ -13,10 +13,13 @@ extension Node {
     package func receivers() async throws(StoreError) -> [ReceiverStatus] {
         let alerting = alertSettings
         let oldest = clock.instant.advanced(byMicroseconds: -alerting.limits.givenUpAfter)
+        let standIns = await errands.standIns(of: ringOwner(of: Self.alertSlot))
         var found: [ReceiverStatus] = []
         for target in alerting.targets {
             let queue = try await store.queue(of: target.id, after: oldest)
-            found.append(alerting.status(of: target, queue: queue, names: names))
+            var status = alerting.status(of: target, queue: queue, names: names)
+            status.via = standIns[target.id]
+            found.append(status)
         }
         return found
     }

@@ -10,7 +10,7 @@ package import Telemetry
 /// Calls a dead man's switch, which tells a person when the calls stop.
 package final class Heartbeat: TroubleSource {
     private let address: ReceiverAddress
-    let every: Duration
+    private let every: Duration
     private let agent: String
     private let client: HTTPClient
     /// Why the last call failed.
@@ -21,6 +21,10 @@ package final class Heartbeat: TroubleSource {
     /// Alertmanager keeps the alert for this many periods.
     private static let periodsKept: Int64 = 3
     private static let patience: Int64 = 90_000_000
+    private static let beatLook = Duration.milliseconds(500)
+    /// How long the sender's finding that the flock works counts, and the pause after a failed call, in microseconds.
+    private static let workedKept: Int64 = 5_000_000
+    private static let beatRetry: Int64 = 10_000_000
 
     /// - Parameter address: a plain webhook, or Alertmanager.
     package init(_ address: ReceiverAddress, every: Duration, version: String, environment: [String: String]) {
@@ -40,8 +44,8 @@ package final class Heartbeat: TroubleSource {
         ]
     }
 
-    /// - Returns: whether the switch has taken the call.
-    func beat(at time: Instant) async -> Bool {
+    /// Makes one request from this node. The words of the answer say why the switch has not taken it.
+    func call(at time: Instant) async -> PostAnswer {
         let request = address.heartbeat(until: time.advanced(byMicroseconds: Self.periodsKept * every.microseconds))
         var call = HTTPCall(
             request.contentType == nil ? .get : .post, request.url, timeout: Self.timeout,
@@ -49,50 +53,46 @@ package final class Heartbeat: TroubleSource {
         (call.body, call.bodyTimeout, call.headers) = (request.body, .seconds(1), [("user-agent", agent)])
         if let type = request.contentType { call.headers.append(("content-type", type)) }
         if let authorization = address.authorization { call.headers.append(("authorization", authorization)) }
-        var reason: String?
         do {
             let answer = try await client.send(call)
+            var words = ""
             // Healthchecks answers 200 for a check that does not exist.
-            if answer.body.starts(with: "OK (not found)".utf8) { reason = "it knows no such check" }
-            if !(200..<300).contains(answer.status) { reason = "it answered \(answer.status)" }
+            if answer.body.starts(with: "OK (not found)".utf8) { words = "it knows no such check" }
+            if !(200..<300).contains(answer.status) { words = "it answered \(answer.status)" }
+            return .answered(status: answer.status, retryAfter: nil, words: words)
         } catch {
-            reason = error.description
+            return .unanswered(reason: error.description)
         }
+    }
+
+    /// - Returns: whether the switch has taken the call.
+    private func note(_ answer: PostAnswer) -> Bool {
+        let outcome = ReceiverTest(answer)
+        let reason = outcome.words.isEmpty ? outcome.trouble : outcome.words
         failure.withLock { $0 = reason }
         return reason == nil
     }
 
-    /// Forgets a failure, because another node calls now.
-    func standBy() { failure.withLock { $0 = nil } }
-
-    func close() async { await client.close() }
-}
-
-extension Node {
-    private static let beatLook = Duration.milliseconds(500)
-    /// How long the sender's finding that the flock works counts, and the pause after a failed call, in microseconds.
-    private static let workedKept: Int64 = 5_000_000
-    private static let beatRetry: Int64 = 10_000_000
-
     /// The sender calls while no trouble halts the work, some receiver takes messages, and some device reports.
-    func beat() async {
-        guard let heartbeat = telling.heartbeat else { return }
-        watch(heartbeat)
+    func run(on node: Node) async {
+        let clock = node.clock
+        node.watch(self)
         var query = LatestQuery()
         query.limit = 1
         var dueAt = clock.moment
-        while (try? await Task.sleep(for: min(Self.beatLook, heartbeat.every / 4))) != nil {
+        while (try? await Task.sleep(for: min(Self.beatLook, every / 4))) != nil {
             let now = clock.moment
-            guard owns(Self.alertSlot) else {
-                heartbeat.standBy()
+            guard node.owns(Node.alertSlot) else {
+                failure.withLock { $0 = nil }
                 continue
             }
-            guard dueAt <= now, let workedAt = care.state.withLock({ $0.workedAt }),
+            guard dueAt <= now, let workedAt = node.care.state.withLock({ $0.workedAt }),
                 now.microseconds(since: workedAt) < Self.workedKept
             else { continue }
-            let isTaken = await !latest(query).devices.isEmpty ? await heartbeat.beat(at: clock.instant) : false
-            dueAt = now.advanced(byMicroseconds: min(heartbeat.every.microseconds, isTaken ? .max : Self.beatRetry))
+            let isTaken =
+                await !node.latest(query).devices.isEmpty ? note(await node.errands.beat(at: clock.instant)) : false
+            dueAt = now.advanced(byMicroseconds: min(every.microseconds, isTaken ? .max : Self.beatRetry))
         }
-        await heartbeat.close()
+        await client.close()
     }
 }

@@ -73,7 +73,7 @@ extension Node {
             group.addTask { await self.watchLosses() }
             group.addTask { await ProtectionWatch().run(on: self) }
             group.addTask { await self.storeGuard?.run(among: self.peers) }
-            group.addTask { await self.beat() }
+            group.addTask { await self.telling.heartbeat?.run(on: self) }
         }
     }
 

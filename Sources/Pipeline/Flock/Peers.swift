@@ -33,6 +33,14 @@ package struct Peers: Sendable {
         return try await system.ask(call: PlantCall.number, of: Role.overview, call, at: peer)
     }
 
+    /// - Returns: An empty text if the peer does not know the subject, and nil if it has not answered.
+    package func consult(_ peer: Owner, on subject: String, _ question: String, within patience: Duration) async
+        -> String?
+    {
+        let call = SourceCall(source: subject, text: question)
+        return await ask([peer], within: patience) { try await overview(of: $0).consult(call) }.given.first?.answer.text
+    }
+
     private func id(of owner: Owner, _ role: String) -> ClusterActorID {
         ClusterActorID(node: owner.name, incarnation: owner.incarnation, role: role)
     }

@@ -142,6 +142,8 @@ package struct ReceiverStatus: Hashable, Sendable {
     package let rules: [String]
     /// Why its rules may hold back more alarms than was meant.
     package var doubts: [String] = []
+    /// The node that sends to it in place of the alerting node.
+    package var via: String?
 
     package init(_ target: AlertTarget, queue: ReceiverQueue, rules: [String]) {
         self.target = target

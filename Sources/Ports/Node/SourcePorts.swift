@@ -5,8 +5,8 @@ package protocol SourceNode: NodeService {
     /// The flock's id, once known.
     var knownFlock: FlockID? { get }
 
-    /// Whether this node is ready and owns the slot.
-    func owns(_ slot: Slot) -> Bool
+    /// Whether this node should keep the connection of that name. Only a node that keeps asking can stand in for another.
+    func holds(_ duty: String, _ reach: Reach) -> Bool
 
     /// Sets what `NodeService.mqtt` says of one reader on this node.
     func show(_ status: MQTTReaderStatus)
@@ -23,6 +23,18 @@ package protocol SourceNode: NodeService {
     /// Puts a question to a source on all nodes, this one included.
     /// - Returns: The answers that came in time.
     func consult(_ source: String, _ question: String, within patience: Duration) async -> [String]
+}
+
+/// What a source knows of its node's way to a broker or a device.
+package struct Reach: Sendable {
+    /// Whether the node tries to keep the connection, and has none.
+    package let isFailing: Bool
+    /// Tells whether a short connection of its own works.
+    package let probe: @Sendable () async -> Bool
+
+    package init(isFailing: Bool, probe: @escaping @Sendable () async -> Bool) {
+        (self.isFailing, self.probe) = (isFailing, probe)
+    }
 }
 
 /// Returns nil if the question is for another node.
@@ -53,6 +65,6 @@ package enum SourceRecord {
 }
 
 extension Slot {
-    /// The owner of this slot runs the source of that name.
+    /// The owner of this slot runs the source of that name, or lends it to a node that can.
     package init(ofSource name: String) { self.init(of: DeviceID(unchecked: "starling/" + name)) }
 }

@@ -111,6 +111,7 @@ interface Receiver {
   warnings?: string[];
   waiting: number;
   last_error: string | null;
+  via?: string;
   rules?: string[];
 }
 

@@ -112,6 +112,7 @@ export const system = {
   "Listening for a minute. Make your devices send now.": "Starling hört eine Minute zu. Lassen Sie Ihre Geräte jetzt senden.",
   "Could not listen: {}.": "Zuhören nicht möglich: {}.",
   "failing": "gestört",
+  "Its messages go through node {}.": "Seine Nachrichten gehen über den Knoten {}.",
   "no failure known": "keine Störung bekannt",
   ", {} waiting": ", {} in der Warteschlange",
   "There is none, so alarms show only on these pages. An administrator adds a phone, a mailbox or a chat on the Set-up page, or with the node's setting “--webhook”.": "Es gibt keinen, daher erscheinen Alarme nur auf diesen Seiten. Ein Administrator fügt ein Telefon, ein Postfach oder einen Chat auf der Seite „Einrichtung“ oder mit der Einstellung „--webhook“ hinzu.",
