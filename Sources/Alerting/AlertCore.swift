@@ -198,8 +198,8 @@ package struct AlertCore: Hashable, Sendable {
             look(&step)
         }
         outbox.writes.start(limits, &step)
-        for target in settings.targets where !outbox.isEmpty {
-            if target.forgets { repeatAlarms(to: target, &step) }
+        for target in outbox.targets where !outbox.isEmpty {
+            if target.forgets, !settings.removed.contains(target) { repeatAlarms(to: target, &step) }
             outbox.post(to: target, &step)
         }
         return step.effects
@@ -243,4 +243,6 @@ struct Step {
     var effects: [AlertCore.Effect] = []
     /// The messages noted so far, without their targets.
     var told: Set<AlertDelivery.Key> = []
+    /// See `DeliveryPlan.reminded`.
+    var reminded: Set<String> = []
 }

@@ -14,6 +14,7 @@ package struct AlertSettings: Hashable, Sendable {
     package var rules: [AlertRule] = []
     /// See `Audience`.
     package var fallback: String?
+    package var removed: [AlertTarget] = []
     /// The time zone of the rules' hours.
     package var clock = LocalClock.utc
     package var language = Language.english
@@ -30,11 +31,12 @@ package struct AlertSettings: Hashable, Sendable {
     package var audience: Audience {
         get {
             var audience = Audience(targets: targets, rules: rules, filter: filter)
-            audience.fallback = fallback
+            (audience.fallback, audience.removed) = (fallback, removed)
             return audience
         }
         set {
             (targets, rules, filter, fallback) = (newValue.targets, newValue.rules, newValue.filter, newValue.fallback)
+            removed = newValue.removed
         }
     }
 
@@ -175,6 +177,15 @@ package struct AlertLimits: Hashable, Sendable {
     package var retryAfterMax: Int64 = 3_600_000_000
     /// Upper bound of the pause after a 429 without `Retry-After`. The pause doubles from `backOffMin`.
     package var throttledMax: Int64 = 60_000_000
+    /// The pause before a message that a quota has kept back is offered again.
+    package var withheldFor: Int64 = 300_000_000
+    /// For how long, and with which pauses, a service is asked what became of a message. The alarm's next message waits
+    /// for the answer only as long as the longest pause.
+    package var reportAwaitedFor: Int64 = 300_000_000
+    package var inquiryPauses: ClosedRange<Int64> = 1_000_000...10_000_000
+    /// The back-off of a message that was paid for and did not arrive. For an active high alarm it ends at `remindEvery`.
+    package var paidBackOffMin: Int64 = 60_000_000
+    package var paidBackOffMax: Int64 = 4 * 3_600_000_000
     package var attemptsMax = 2_000
     /// The age at which a delivery is abandoned. It outlasts a weekend. An alarm that is still active gets a new one.
     package var givenUpAfter: Int64 = 3 * 86_400_000_000

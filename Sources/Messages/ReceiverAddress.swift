@@ -1,3 +1,4 @@
+import Formats
 import Foundation
 import Telemetry
 
@@ -145,6 +146,17 @@ package struct ReceiverAddress: Hashable, Sendable, CustomStringConvertible, Cus
         Self.append("/bot\(parts[0])/sendMessage", to: &url)
         form = .telegram(chat: (Int64(parts[1]) == nil ? "@" : "") + parts[1])
         try aim(at: url)
+    }
+
+    /// The address with the chat that Telegram's refusal names. A group gets a new id when it becomes a supergroup.
+    package func moved(by answer: [UInt8]) -> ReceiverAddress? {
+        guard case .telegram = form,
+            case .number(let number) = JSONTree(parsing: answer[...])?[path: ["parameters", "migrate_to_chat_id"]],
+            let chat = Int64(exactly: number)
+        else { return nil }
+        var moved = self
+        moved.form = .telegram(chat: "\(chat)")
+        return moved
     }
 
     private mutating func readPagerDuty(_ rest: String) throws(AddressFault) {

@@ -109,7 +109,7 @@ extension AlertMessage {
         ]
     }
 
-    private var isBulletin: Bool { self["title"] != nil }
+    private var isBulletin: Bool { self["title"] != nil && kind != JointReminder.kind }
     private var mark: String { sign.emoji + " " }
 
     private var sign: (emoji: String, name: String) {
@@ -157,7 +157,7 @@ extension AlertMessage {
         let entitiesMax = 50
         let head = mark + news.cut(toBytes: 2_000)
         var (entities, offset) = ([JSONTree](), 0)
-        for word in head.utf16.split(separator: 0x20, omittingEmptySubsequences: false) {
+        for word in head.utf16.split(omittingEmptySubsequences: false, whereSeparator: { $0 == 0x20 || $0 == 0x0A }) {
             defer { offset += word.count + 1 }
             let text = String(decoding: word, as: UTF16.self)
             let isLive = text.utf8.contains { "@#".utf8.contains($0) } || text.hasPrefix("/") || text.contains("://")

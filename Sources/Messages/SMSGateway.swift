@@ -78,8 +78,9 @@ extension AlertMessage {
 
     /// Only the alarm and the link that acknowledges it.
     var sms: String {
-        let head = (isNotice || end != nil ? sentence : "\(heading): \(sentence)")
-            .cut(toBytes: Self.smsSentenceBytesMax).map { Self.gsmSpellings[$0] ?? String($0) }.joined()
+        let text = isNotice || end != nil ? sentence : "\(heading): \(sentence)"
+        let head = (kind == JointReminder.kind ? "\(title):\n\(text)" : text.cut(toBytes: Self.smsSentenceBytesMax))
+            .map { Self.gsmSpellings[$0] ?? String($0) }.joined()
         let whole = head + (acknowledgeLink.map { "\n" + say("Seen") + ": " + $0 } ?? "")
         return whole.utf8.count <= Self.smsBytesMax ? whole : head
     }

@@ -1,3 +1,4 @@
+import Platform
 package import Ports
 import Synchronization
 
@@ -85,7 +86,9 @@ extension SetupBook {
     /// - Returns: Why some cannot be used, by their names.
     func useReceivers(of setup: Setup) -> [String: String] {
         let entries = entries(of: setup)
-        var troubles = receivers.use(entries)
+        let keys = (try? keys.keys(.opening)) ?? []
+        let former = removed.withLock { $0.follow(setup.receivers, keys: keys, at: clock.instant) }
+        var troubles = receivers.use(entries + former)
         for one in setup.receivers
         where !receivers.isFixed(one.name) && !entries.contains(where: { $0.name == one.name }) {
             troubles[one.name] = Self.locked

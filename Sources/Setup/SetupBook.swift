@@ -22,6 +22,7 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     static let period = Duration.milliseconds(500)
 
     let state = Mutex(State())
+    let removed: Mutex<RemovedReceivers>
     let keys: SetupKeys
     let clock = SystemClock()
     /// Takes one set-up after the other.
@@ -33,7 +34,12 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
 
     package var description: String { "set-up" }
 
-    package init(plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl, keys: SetupKeys) {
+    /// - Parameter removedPath: The file in which removed receivers outlast a restart.
+    package init(
+        plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl, keys: SetupKeys,
+        removedPath: String? = nil
+    ) {
+        removed = Mutex(RemovedReceivers(path: removedPath))
         (self.plant, self.receivers, self.broker, self.keys) = (plant, receivers, broker, keys)
         plant.observe { [weak self] plant, kinds in
             if kinds?.contains(where: { SetupKind(rawValue: $0) != nil }) ?? true { self?.use(Setup(plant)) }
@@ -84,9 +90,10 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
         }
     }
 
-    /// Somebody may have put a missing key file back.
+    /// Somebody may have put a missing key file back, or the address of a removed receiver may have expired.
     private func retrySecrets() async {
-        guard !receiverTroubles.isEmpty || brokerTrouble != nil else { return }
+        let isStale = removed.withLock { $0.isStale(at: clock.instant) }
+        guard isStale || !receiverTroubles.isEmpty || brokerTrouble != nil else { return }
         await taking.run { [self] in useSecrets(of: setup) }
     }
 

@@ -7,7 +7,7 @@ import Testing
 
 /// A node's copy meets a store that was restored, and has been changed since through a node without a copy.
 struct SetupMergingTests {
-    private struct NoBroker: BrokerControl {
+    struct NoBroker: BrokerControl {
         let facts: BrokerFacts? = nil
 
         func check(_ entry: BrokerEntry) {}

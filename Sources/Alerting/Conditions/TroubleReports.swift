@@ -10,9 +10,12 @@ struct TroubleReports: ConditionSource {
     private let observed: [Metric: [Observation]]
 
     init(_ health: FlockHealth, _ outbox: Outbox, _ settings: AlertSettings, _ step: Step) {
+        let own =
+            Self.failingReceivers(outbox, settings, step)
+            + Lane.quotaTroubles(outbox.lanes, of: settings.targets, at: step.time)
         let all: [Observation] =
             health.reports.flatMap { report in report.troubles.map { ($0, report.node) } }
-            + Self.failingReceivers(outbox, settings, step).map { ($0, settings.node) }
+            + own.map { ($0, settings.node) }
         (self.health, observed) = (health, Dictionary(grouping: all, by: \.trouble.key))
     }
 

@@ -3,7 +3,7 @@ package import Telemetry
 
 /// The JSON body of a delivery. It is encoded once and stored, so that every attempt is identical.
 package enum AlertBody {
-    /// Maximum number of device names, of places and of other metrics in one message.
+    /// Maximum number of device names, of places, of other metrics and of reminders in one message.
     private static let listedMax = 20
 
     /// - Parameter event: the alert event to report.
@@ -68,8 +68,38 @@ package enum AlertBody {
         }
     }
 
+    /// The last member called `occasion` is the body's own. A device's label may have that name too.
+    static func isReminder(_ body: [UInt8]) -> Bool {
+        let key = Array(#""occasion":""#.utf8)
+        let start = body.indices.last { body[$0] == key[0] && body[$0...].starts(with: key) }
+        return start.map { body[($0 + key.count)...].starts(with: DeliveryPlan.Occasion.reminder.rawValue.utf8) }
+            == true
+    }
+
+    /// Makes the poster ask what became of a message, in place of sending one.
+    package static func inquiry(about receipt: String, isLast: Bool) -> [UInt8] {
+        JSONWriter.object { json in
+            json.member("receipt", receipt)
+            json.key("is_last")
+            json.value(isLast)
+        }
+    }
+
+    /// What the poster gets: the message with its link, or the first of several reminders with theirs.
+    package static func posted(for delivery: AlertDelivery, link: (AlertDelivery) -> String?) -> [UInt8] {
+        let bodies = ([delivery] + delivery.others).prefix(listedMax).map { one in
+            link(one).map { adding(link: $0, to: one.body) } ?? one.body
+        }
+        guard bodies.count > 1 else { return bodies[0] }
+        return JSONWriter.object { json in
+            json.key("reminders")
+            json.array(bodies) { $0.value(json: $1) }
+            json.member("count", Double(delivery.others.count + 1))
+        }
+    }
+
     /// Adds the link that acknowledges the alarm. It is a secret, so the stored body lacks it.
-    package static func adding(link: String, to body: [UInt8]) -> [UInt8] {
+    private static func adding(link: String, to body: [UInt8]) -> [UInt8] {
         guard body.last == UInt8(ascii: "}") else { return body }
         return body.dropLast() + ",".utf8 + JSONWriter.object { $0.member("acknowledge_url", link) }.dropFirst()
     }

@@ -11,7 +11,7 @@ extension AlertCore {
         _ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, under pauses: Pauses? = nil,
         _ step: inout Step
     ) {
-        guard entry.fate == .told, hasTargets else { return }
+        guard entry.fate == .told, !outbox.targets.isEmpty else { return }
         index(entry)
         let line = AlertLine(entry.episode)
         let others = (lines[line] ?? []).filter { $0.episode.id != entry.episode.id }
@@ -36,7 +36,7 @@ extension AlertCore {
     }
 
     mutating func follow(incident alert: Alert, isNews: Bool = false, _ step: inout Step) {
-        guard alert.fate == .told, hasTargets else { return }
+        guard alert.fate == .told, !outbox.targets.isEmpty else { return }
         var plan = plan(for: alarm(of: alert), step)
         plan.members = fleets[alert.id].flatMap { $0.devices.isEmpty ? nil : $0.devices }
         (plan.isNews, plan.hasRisen) = (isNews, true)
@@ -45,10 +45,11 @@ extension AlertCore {
     }
 
     private func plan(for alarm: Alarm, under pauses: Pauses? = nil, _ step: Step) -> DeliveryPlan {
-        DeliveryPlan(
+        var plan = DeliveryPlan(
             alarm, conversations: outbox.conversations[alarm.id], settings: settings, names: names,
-            pauses: pauses ?? self.pauses,
-            at: step.time)
+            pauses: pauses ?? self.pauses, at: step.time)
+        plan.reminded = step.reminded
+        return plan
     }
 
     func alarm(of alert: Alert) -> Alarm {
@@ -92,8 +93,12 @@ extension AlertCore {
         AlertTarget, Int64
     )] {
         var ends: [(AlertTarget, Int64)] = []
-        for target in settings.targets {
+        for target in outbox.targets {
             let conversation = outbox.conversations[stored.id][target.id] ?? Conversation()
+            if let key = outbox.unheardReminder(in: conversation) {
+                let body = plan.mayRemind(target) ? body(of: plan.alarm.alert, key.event, on: .reminder) : nil
+                outbox.renew(reminder: key, with: body, step)
+            }
             switch plan.owed(to: target) {
             case .start(let occasion):
                 // A message that was dropped for lack of room would only push out another.
@@ -105,6 +110,7 @@ extension AlertCore {
                 let event = outbox.takeEvent(preferring: named, of: stored, to: target)
                 write(stored)
                 queue(plan.alarm.alert, event, on: occasion, to: target, &step)
+                if occasion == .reminder, target.isRead { step.reminded.insert(target.id) }
                 if stored.episode.end != nil { ends.append((target, plan.endDelay(in: conversation))) }
             case .end(let delay): ends.append((target, delay))
             case .nothing, .held: break
@@ -155,7 +161,13 @@ extension AlertCore {
     /// Looks at all active alarms, because rules, mutes and reminders change with time alone. With many alarms it does
     /// so less often.
     mutating func review(_ step: inout Step) {
-        guard hasTargets, step.moment >= reviewAt else { return }
+        if hasTargets, step.moment >= reviewAt { followActive(&step) }
+        // A person's reminder takes along the alarms that were looked at before it fell due.
+        var served: Set<String> = []
+        while exchange(&served, with: step.reminded) != step.reminded { followActive(&step) }
+    }
+
+    private mutating func followActive(_ step: inout Step) {
         reviewAt = step.moment.advanced(
             byMicroseconds: max(limits.reviewEvery, Int64(entriesCount) * limits.reviewPerEntry))
         for line in lines.filter({ $0.value.contains { !$0.isOver } }).keys.sorted() {

@@ -5,6 +5,8 @@ import Telemetry
 /// All that decides who gets which alarm. It can change while a node runs.
 package struct Audience: Hashable, Sendable {
     package var targets: [AlertTarget]
+    /// The receivers that get only the ends of the alarms that they were told.
+    package var removed: [AlertTarget] = []
     package var rules: [AlertRule]
     package var filter: AlertFilter
     /// The name of the receiver that gets the high alarms which no rules admit.

@@ -32,6 +32,8 @@ package struct DeliveryPlan {
     /// Whether the sender has just learned of the fault, which is then told even if it is over.
     var isNews = false
     var hasRisen = false
+    /// The targets that people read and that get a reminder now. It takes all their unseen alarms along.
+    var reminded: Set<String> = []
 
     package init(
         _ alarm: Alarm, conversations: [String: Conversation], settings: AlertSettings, names: NameCatalogue,
@@ -57,14 +59,15 @@ package struct DeliveryPlan {
         guard !isAbout(target) else { return .held(by: .ownFailure) }
         let conversation = conversations[target.id] ?? Conversation()
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
-        if !alarm.isOver || isNews {
+        if !alarm.isOver || isNews, !settings.removed.contains(target) {
             if let start {
                 if let occasion = change(since: start) ?? news(since: start, in: conversation)
                     ?? (conversation.mayHaveEnded ? .returned : nil)
                 {
                     guard let pause else { return .start(occasion) }
                     if !alarm.isOver { return .held(by: pause) }
-                } else if pause == nil, isReminderDue(for: target, after: start), obstacle(to: target)?.isWait != false
+                } else if start.state == .delivered, let every = reminderInterval(for: target),
+                    age(of: start) >= every || reminded.contains(target.id), mayRemind(target)
                 {
                     return .start(.reminder)
                 }
@@ -119,19 +122,22 @@ package struct DeliveryPlan {
         return wasSeen || isRare ? .returned : nil
     }
 
-    private func isReminderDue(for target: AlertTarget, after message: AlertDelivery) -> Bool {
-        guard !alarm.isOver, message.state == .delivered else { return false }
+    func mayRemind(_ target: AlertTarget) -> Bool {
+        !alarm.isOver && isUnseen && pause == nil && obstacle(to: target)?.isWait != false
+    }
+
+    private func reminderInterval(for target: AlertTarget) -> Int64? {
         var every = target.isRead && alert.priority == .high ? limits.remindEvery : nil
         var rank = -1
         for rule in rulesInForce(for: target) where rule.rank > rank {
             if case .repeats(let interval) = rule.condition { (every, rank) = (interval, rule.rank) }
         }
-        return every.map { age(of: message) >= $0 && isUnseen } ?? false
+        return every
     }
 
     /// An alarm that keeps returning must stay away for longer before a receiver is told of its end again.
     func endDelay(in conversation: Conversation) -> Int64 {
-        let ends = conversation.messages.count { $0.key.event.isEnd && $0.state != .givenUp }
+        let ends = conversation.messages.count { $0.key.event.isEnd && ($0.state != .givenUp || $0.isWithdrawn) }
         return max(
             alert.offDelay,
             ends >= limits.flappingEnds ? limits.flappingEndsAfter : ends > 0 ? limits.returnedEndsAfter : 0)
@@ -249,7 +255,7 @@ package struct DeliveryPlan {
             return pending.trouble.isEmpty
                 ? DeliveryStatus(name, .waiting) : DeliveryStatus(name, .failing, at: pending.tried, pending.trouble)
         }
-        if let last = conversation.messages.last, last.state == .givenUp {
+        if let last = conversation.messages.last, last.state == .givenUp, !last.isWithdrawn {
             return DeliveryStatus(name, .failing, at: last.tried, "given up: \(last.trouble)")
         }
         switch owed {

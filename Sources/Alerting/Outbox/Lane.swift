@@ -1,20 +1,6 @@
 import Ports
 import Telemetry
 
-/// A pending delivery.
-struct Outgoing: Hashable, Sendable {
-    var delivery: AlertDelivery
-    /// The earliest time of the next attempt.
-    var due: Moment
-    /// Whether the delivery has been stored.
-    var isRecorded: Bool
-    var isInFlight = false
-    /// Nil if another sender queued it.
-    var queuedAt: Moment?
-
-    var priority: AlarmPriority { delivery.priority ?? .low }
-}
-
 /// A message's place in its target's queue. The lesser goes first.
 struct Turn: Hashable, Comparable, Sendable {
     let rank: Int
@@ -36,6 +22,8 @@ struct Lane: Hashable, Sendable {
     var failingSince: Moment?
     var trouble = ""
     var isWell: Bool { failingSince == nil }
+    /// The end of the day on which the service's quota has kept a message back.
+    private var shortUntil = Instant.distantPast
     /// The end of the pause that the receiver requested, or that its spacing requires.
     private var pausedUntil = Moment(microseconds: .min)
     /// The number of 429 answers since the last success.
@@ -57,6 +45,36 @@ struct Lane: Hashable, Sendable {
             throttled = 0
         }
         pausedUntil = max(pausedUntil, now.advanced(byMicroseconds: max(wait, spacing)))
+    }
+
+    /// The day ends a little after midnight UTC, so that the end of the quota's own alarm finds the new quota.
+    mutating func noteQuota(isShort: Bool, _ limits: AlertLimits, at time: Instant) {
+        let passed = time.advanced(byMicroseconds: -limits.withheldFor).microseconds % Bulletin.day
+        shortUntil = isShort ? time.advanced(byMicroseconds: Bulletin.day - passed) : .distantPast
+    }
+
+    /// One trouble tells of all receivers, because each alarm takes from the reserve.
+    static func quotaTroubles(_ lanes: [String: Lane], of targets: [AlertTarget], at time: Instant) -> [Trouble] {
+        let names = Set(targets.filter { time < lanes[$0.id]?.shortUntil ?? time }.map(\.name)).sorted()
+        guard !names.isEmpty else { return [] }
+        var trouble = Trouble(
+            .receiver, of: "daily quota", .high,
+            "The daily quota of messages is running out for \(names.joined(separator: ", ")). New high alarms still go "
+                + "there, but reminders and other messages may wait until midnight UTC. Watch the dashboard until "
+                + "then, or raise the quota")
+        trouble.isConfirmed = true
+        return [trouble]
+    }
+
+    /// A repetition is neither stored nor retried, because the next one replaces it.
+    /// - Parameter last: The alert of the last body, if the round goes on after it.
+    /// - Returns: The bodies as one JSON array; nil if there are none.
+    mutating func repetition(of bodies: [[UInt8]], through last: AlertID?, _ limits: AlertLimits, at now: Moment)
+        -> [UInt8]?
+    {
+        repeatAt = now.advanced(byMicroseconds: last == nil ? limits.repeatEvery : limits.repeatPartsEvery)
+        (repeatedThrough, isRepeating) = (last, !bodies.isEmpty)
+        return bodies.isEmpty ? nil : Array("[".utf8) + bodies.joined(separator: ",".utf8) + "]".utf8
     }
 
     func hasFailed(for length: Int64, at now: Moment) -> Bool {

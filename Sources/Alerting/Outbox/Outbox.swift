@@ -2,21 +2,24 @@ import Core
 import Ports
 import Telemetry
 
-/// Brings messages to their targets: stored first, in order, and at least once. It knows nothing of what they say.
+/// Brings messages to their targets: stored first, in order, and at least once.
 struct Outbox: Hashable, Sendable {
     /// An alert is stored in one transaction with its messages, so both wait here.
     var writes = WriteQueue()
     var conversations = Conversations()
     private(set) var lanes: [String: Lane] = [:]
     private var pending: [AlertDelivery.Key: Outgoing] = [:]
-    private var targets: [AlertTarget]
+    /// Including the removed ones, which get only ends.
+    private(set) var targets: [AlertTarget] = []
+    private var removed: Set<String> = []
     private var limits: AlertLimits
     private var random: SeededGenerator
     /// Nil while another node is the sender.
     private var sendingSince: Instant?
 
     init(_ settings: AlertSettings, seed: UInt64) {
-        (targets, limits, random) = (settings.targets, settings.limits, SeededGenerator(seed: seed))
+        (limits, random) = (settings.limits, SeededGenerator(seed: seed))
+        follow(settings)
     }
 
     var count: Int { pending.count }
@@ -24,13 +27,14 @@ struct Outbox: Hashable, Sendable {
 
     /// The targets with a message that has failed and still waits.
     var troubledTargets: Set<String> {
-        Set(pending.lazy.filter { !$0.value.delivery.trouble.isEmpty }.map(\.key.target))
+        Set(pending.lazy.filter { !$0.value.delivery.trouble.isEmpty && !$0.value.isWithheld }.map(\.key.target))
     }
 
-    /// The messages of a removed target stay in the store, where a poll finds them if it comes back.
+    /// The messages of a target that is gone stay in the store, where a poll finds them if it comes back.
     mutating func follow(_ settings: AlertSettings) {
-        let gone = Set(targets.map(\.id)).subtracting(settings.targets.map(\.id))
-        (targets, limits) = (settings.targets, settings.limits)
+        let old = exchange(&targets, with: settings.targets + settings.removed)
+        let gone = Set(old.map(\.id)).subtracting(targets.map(\.id))
+        (removed, limits) = (Set(settings.removed.map(\.id)), settings.limits)
         if !gone.isEmpty { pending = pending.filter { !gone.contains($0.key.target) } }
         for target in gone { lanes[target] = nil }
     }
@@ -85,13 +89,24 @@ struct Outbox: Hashable, Sendable {
     mutating func push(_ delivery: AlertDelivery, _ step: inout Step) {
         conversations.add(delivery)
         writes.add(delivery, isKnown: false, limits)
-        pending[delivery.key] = Outgoing(delivery: delivery, due: step.moment, isRecorded: false, queuedAt: step.moment)
+        pending[delivery.key] = Outgoing(delivery, due: step.moment, isRecorded: false)
         lanes[delivery.key.target]?.turns = []
         // A rise to high priority must not wait for the long back-off of the message before it.
         if delivery.priority == .high, let first = conversations[delivery.key]?.firstPending {
             pending[first.key]?.due = step.moment
         }
         makeRoom(&step)
+    }
+
+    /// Gives a reminder that has reached nobody the alarm's present body, or withdraws it if there is none.
+    mutating func renew(reminder key: AlertDelivery.Key, with body: [UInt8]?, _ step: Step) {
+        guard let outgoing = pending[key] else { return }
+        if let body { pending[key]?.delivery.body = body } else { withdraw(outgoing.delivery, step) }
+    }
+
+    func unheardReminder(in conversation: Conversation) -> AlertDelivery.Key? {
+        guard let key = conversation.firstPending?.key, let one = pending[key] else { return nil }
+        return one.isReminder && one.isUnheard && !one.isInFlight && conversation.hasHeardStart ? key : nil
     }
 
     /// Takes what the store knows of a message. One of 0.1 or 0.2 is taken to have described its alert as that is now.
@@ -119,8 +134,7 @@ struct Outbox: Hashable, Sendable {
         guard conversations.message(key)?.state == .pending else { return }
         // The receiver's settings may have been mended since the last attempt.
         let wait = min(max(0, delivery.next.microseconds(since: step.time)), limits.lookAgain)
-        pending[key] = Outgoing(
-            delivery: delivery, due: step.moment.advanced(byMicroseconds: wait), isRecorded: true)
+        pending[key] = Outgoing(delivery, due: step.moment.advanced(byMicroseconds: wait), isRecorded: true)
         makeRoom(&step)
     }
 
@@ -142,52 +156,59 @@ struct Outbox: Hashable, Sendable {
         var lane = lanes.removeValue(forKey: target.id) ?? Lane()
         defer { lanes[target.id] = lane }
         let room = (lane.isWell && target.spacing == 0 ? limits.postsMax : 1) - lane.inFlight
-        guard room > 0, lane.isOpen(at: step.moment), !target.forgets || step.moment < lane.repeatAt else { return }
+        let isRemoved = removed.contains(target.id)
+        guard room > 0, lane.isOpen(at: step.moment), !target.forgets || isRemoved || step.moment < lane.repeatAt
+        else { return }
         if lane.turns.isEmpty {
             lane.turns = pending.values.lazy.filter { $0.delivery.key.target == target.id }
-                .compactMap { [self, step] in turn(of: $0, step) }.sorted(by: >)
+                .compactMap { [self, step] in turn(of: $0, at: step.moment) }.sorted(by: >)
         }
-        for _ in 0..<room {
-            guard let key = lane.turns.popLast()?.key, let outgoing = pending[key] else { break }
-            pending[key]?.isInFlight = true
+        let inFlightMax = lane.inFlight + room
+        while lane.inFlight < inFlightMax, let key = lane.turns.popLast()?.key, let outgoing = pending[key] {
+            if isRemoved, outgoing.receipt == nil, !key.event.isEnd || conversations[key]?.hasHeardStart != true {
+                withdraw(outgoing.delivery, step)
+                continue
+            }
+            var others: [AlertDelivery] = []
+            if target.isRead, outgoing.isReminder {
+                lane.turns.removeAll { pending[$0.key]?.isReminder == true }
+                guard let joining = reminders(joining: outgoing) else { continue }
+                others = joining
+            }
+            for one in [outgoing.delivery] + others { pending[one.key]?.isInFlight = true }
+            pending[key]?.others = others.map(\.key)
             lane.inFlight += 1
-            step.effects.append(.post(outgoing.delivery))
+            step.effects.append(.post(outgoing.request(with: others, limits, at: step.moment)))
         }
     }
 
-    /// Posts the bodies as one JSON array. A repetition is neither stored nor retried, because the next one replaces it.
-    /// - Parameter last: The alert of the last body, if the round goes on after it.
+    /// The target's other reminders, due or not. Nil while some have yet to be stored.
+    private func reminders(joining first: Outgoing) -> [AlertDelivery]? {
+        let own = first.delivery.key
+        let all = pending.filter {
+            $0.target == own.target && $0 != own && $1.isReminder && $1.receipt == first.receipt
+        }
+        guard writes.isStoreAway || all.values.allSatisfy(\.isRecorded) else { return nil }
+        let turns = all.values.compactMap { turn(of: $0, at: $0.due) }
+        return turns.sorted().compactMap { all[$0.key]?.delivery }
+    }
+
+    /// See `Lane.repetition`.
     mutating func post(repetition bodies: [[UInt8]], through last: AlertID?, to target: String, _ step: inout Step) {
-        let pause = last == nil ? limits.repeatEvery : limits.repeatPartsEvery
-        lanes[target, default: Lane()].repeatedThrough = last
-        lanes[target]?.repeatAt = step.moment.advanced(byMicroseconds: pause)
-        guard !bodies.isEmpty else { return }
-        lanes[target]?.isRepeating = true
-        let list = Array("[".utf8) + bodies.joined(separator: ",".utf8) + "]".utf8
+        guard let list = lanes[target, default: Lane()].repetition(of: bodies, through: last, limits, at: step.moment)
+        else { return }
         step.effects.append(
             .post(AlertDelivery(key: .repetition(to: target), body: list, created: step.time, next: step.time)))
     }
 
-    /// Active alarms go first, by priority, then ended ones, each oldest first. An alarm's messages go in their order,
-    /// and are all as urgent as its last one.
-    /// - Returns: nil unless the message may go now.
-    private func turn(of outgoing: Outgoing, _ step: Step) -> Turn? {
-        let key = outgoing.delivery.key
-        guard !outgoing.isInFlight, outgoing.due <= step.moment, outgoing.isRecorded || writes.isStoreAway else {
-            return nil
-        }
-        let conversation = conversations[key]
-        guard conversation?.firstPending?.key ?? key == key else { return nil }
-        let last = conversation?.lastWord ?? outgoing.delivery
-        let priority = Int((last.priority ?? .low).rawValue)
-        let rank = last.key.event.isEnd ? AlarmPriority.allCases.count - priority : -priority
-        return Turn(rank: rank, created: outgoing.delivery.created, key: key)
+    private func turn(of outgoing: Outgoing, at now: Moment) -> Turn? {
+        outgoing.turn(in: conversations, isStoreAway: writes.isStoreAway, at: now)
     }
 
     /// Puts an alarm's next message into the ranking, once the one before it has its answer.
     private func admitNext(after key: AlertDelivery.Key, to lane: inout Lane, _ step: Step) {
         guard !lane.turns.isEmpty, let next = conversations[key]?.firstPending,
-            let turn = pending[next.key].flatMap({ turn(of: $0, step) })
+            let turn = pending[next.key].flatMap({ turn(of: $0, at: step.moment) })
         else { return }
         lane.turns.insert(turn, at: lane.turns.partitionPoint { $0 > turn })
     }
@@ -197,31 +218,47 @@ struct Outbox: Hashable, Sendable {
             lanes[key.target]?.isRepeating = false
             return pause(key.target, after: answer, step)
         }
-        guard var outgoing = pending[key], outgoing.isInFlight else { return }
+        guard let first = pending[key], first.isInFlight else { return }
         pause(key.target, after: answer, step)
         var lane = lanes.removeValue(forKey: key.target) ?? Lane()
         lane.inFlight = max(0, lane.inFlight - 1)
-        outgoing.isInFlight = false
-        outgoing.delivery.attempts += 1
-        outgoing.delivery.tried = step.time
+        for one in [key] + first.others {
+            note(answer, to: one, in: &lane, &step)
+            if let due = pending[key]?.due { pending[one]?.due = due }
+            admitNext(after: one, to: &lane, step)
+        }
+        if case .withheld = answer {
+            lane.noteQuota(isShort: true, limits, at: step.time)
+            if !lane.isWell, !troubledTargets.contains(key.target) { lane.failingSince = nil }
+        } else if case .again(let reason, _) = PostVerdict(answer) {
+            (lane.failingSince, lane.trouble) = (lane.failingSince ?? step.moment, reason)
+        }
+        lanes[key.target] = lane
+    }
+
+    private mutating func note(_ answer: PostAnswer, to key: AlertDelivery.Key, in lane: inout Lane, _ step: inout Step)
+    {
+        guard var outgoing = pending[key] else { return }
+        let later = conversations[key]?.messages.filter { $0.state == .pending && $0.key != key } ?? []
+        let wasWithheld = outgoing.isWithheld
+        let outcome = outgoing.take(answer, before: later, limits, step) { random.drawUnit() }
         pending[key] = outgoing
-        switch PostVerdict(answer) {
+        switch outcome {
         case .delivered:
             if !lane.isWell {
                 hurry(key.target, step)
-                lane.turns = []
+                (lane.turns, lane.failingSince) = ([], nil)
             }
-            lane.failingSince = nil
-            outgoing.delivery.trouble = ""
+            if wasWithheld { lane.noteQuota(isShort: false, limits, at: step.time) }
             step.effects.append(.note(.delivered(key)))
             settle(outgoing.delivery, as: .delivered, step)
-        case .again(let reason, _):
-            (lane.failingSince, lane.trouble) = (lane.failingSince ?? step.moment, reason)
-            outgoing.delivery.trouble = reason
-            retry(outgoing, reason, &step)
+        case .failed:
+            writes.add(outgoing.delivery, isKnown: outgoing.isRecorded, limits)
+            step.effects.append(.note(.failed(key, reason: outgoing.delivery.trouble)))
+        case .givenUp(let reason): giveUp(outgoing.delivery, reason, &step)
+        case .replaced: withdraw(outgoing.delivery, step)
+        case .awaited: break
         }
-        admitNext(after: key, to: &lane, step)
-        lanes[key.target] = lane
     }
 
     /// A receiver that works again need not wait for the back-off of its other messages.
@@ -234,44 +271,20 @@ struct Outbox: Hashable, Sendable {
         lanes[target, default: Lane()].pause(after: answer, spacing: spacing, limits, at: step.moment)
     }
 
-    private mutating func retry(_ outgoing: Outgoing, _ reason: String, _ step: inout Step) {
-        let delivery = outgoing.delivery
-        guard delivery.attempts < limits.attemptsMax else {
-            return giveUp(delivery, "\(reason); \(delivery.attempts) attempts", &step)
-        }
-        // A clock that jumps ahead does not age a message.
-        let waited = outgoing.queuedAt.map { step.moment.microseconds(since: $0) } ?? .max
-        guard min(waited, step.time.microseconds(since: delivery.created)) < limits.givenUpAfter else {
-            return giveUp(delivery, "\(reason); it is too old", &step)
-        }
-        let last = conversations[delivery.key]?.lastWord
-        let wait = backOff(after: delivery.attempts, isUrgent: outgoing.priority == .high || last?.priority == .high)
-        var next = outgoing
-        next.due = step.moment.advanced(byMicroseconds: wait)
-        next.delivery.next = step.time.advanced(byMicroseconds: wait)
-        pending[delivery.key] = next
-        writes.add(next.delivery, isKnown: next.isRecorded, limits)
-        step.effects.append(.note(.failed(delivery.key, reason: reason)))
-    }
-
-    /// Exponential back-off with full jitter, so that deliveries that failed together do not retry together.
-    private mutating func backOff(after attempts: Int, isUrgent: Bool) -> Int64 {
-        let cap = isUrgent ? min(limits.urgentBackOffMax, limits.backOffMax) : limits.backOffMax
-        let longest = min(cap, limits.backOffMin << Int64(min(max(0, attempts - 1), 30)))
-        return max(limits.backOffFloor, Int64(random.drawUnit() * Double(longest)))
-    }
+    /// A message that is no longer wanted is given up without a trouble.
+    private mutating func withdraw(_ delivery: AlertDelivery, _ step: Step) { settle(delivery, as: .givenUp, step) }
 
     private mutating func giveUp(_ delivery: AlertDelivery, _ reason: String, _ step: inout Step) {
         lanes[delivery.key.target]?.turns = []
         step.effects.append(.note(.gaveUp(delivery.key, reason: reason)))
-        var delivery = delivery
-        delivery.trouble = reason
-        settle(delivery, as: .givenUp, step)
+        settle(delivery, as: .givenUp, trouble: reason, step)
     }
 
-    private mutating func settle(_ delivery: AlertDelivery, as state: AlertDelivery.State, _ step: Step) {
+    private mutating func settle(
+        _ delivery: AlertDelivery, as state: AlertDelivery.State, trouble: String = "", _ step: Step
+    ) {
         var settled = delivery
-        settled.state = state
+        (settled.state, settled.trouble) = (state, trouble)
         settled.next = conversations[delivery.key]?.next(at: step.time) ?? step.time
         conversations.add(settled)
         writes.add(settled, isKnown: pending.removeValue(forKey: delivery.key)?.isRecorded == true, limits)

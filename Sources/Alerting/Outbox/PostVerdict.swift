@@ -8,8 +8,9 @@ package enum PostVerdict: Hashable, Sendable {
 
     package init(_ answer: PostAnswer) {
         switch answer {
-        case .unanswered(let reason): self = .again(reason: reason, after: nil)
-        case .answered(200..<300, _, _): self = .delivered
+        case .unanswered(let reason), .withheld(let reason), .undelivered(let reason):
+            self = .again(reason: reason, after: nil)
+        case .answered(200..<300, _, _), .queued: self = .delivered
         case .answered(let status, _, _) where (300..<400).contains(status):
             self = .again(
                 reason: "answered \(status), and redirects are not followed: a secret must not travel elsewhere; "

@@ -113,7 +113,7 @@ export class ReceiversSetup {
       await reach.now();
     };
     const remove = async () => {
-      if (!(await confirmed(t`Remove ${isolated(name)}?`, t("It will hear of no alarm, nor of the end of those that are open. Its address is forgotten, and the links in its messages stop working."), t("Remove")))) return false;
+      if (!(await confirmed(t`Remove ${isolated(name)}?`, t("It will hear of no new alarm. For 30 days it still gets the ends of those that it was told. The links in its messages stop working."), t("Remove")))) return false;
       await removeReceiver(name);
       await reach.now();
     };

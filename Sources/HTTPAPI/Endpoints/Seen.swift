@@ -4,46 +4,61 @@ import Ports
 import Telemetry
 
 /// `/seen/{token}`: the link in a message. Its signature stands in for a key, for this one alarm.
+///
+/// The link in a joint reminder has a token for each alarm, with `~` between them.
 extension Handlers {
+    private static let seenTokensMax = 20
+
     /// Changes nothing, because mail scanners and chats open every link.
     func getSeen(_ call: Call) async throws -> Answer {
         let say = call.request.language
-        return try await answer(to: call) { _, alarm in
-            let isSeen = alarm.acknowledgement(at: node.receiptTime()) != nil
-            return seenPage(.ok, alarm, in: say, isSeen ? say("Marked as seen.") : nil)
+        return try await answer(to: call) { found in
+            let isSeen = found.allSatisfy { $0.alarm.acknowledgement(at: node.receiptTime()) != nil }
+            return seenPage(.ok, found.map(\.alarm), in: say, isSeen ? say("Marked as seen.") : nil)
         }
     }
 
     func postSeen(_ call: Call) async throws -> Answer {
         let say = call.request.language
-        return try await answer(to: call) { link, alarm throws(StoreError) in
-            let isSeen = alarm.acknowledgement(at: node.receiptTime()) != nil
-            guard alarm.alert.priority <= link.priority || isSeen else {
-                return seenPage(
-                    .conflict, alarm, in: say,
-                    say("The alarm has become more urgent. Use the link in its newest message."))
+        return try await answer(to: call) { found throws(StoreError) in
+            var refusal: Answer?
+            for (link, alarm) in found {
+                guard let words = try await acknowledge(alarm, by: link, in: say) else { continue }
+                refusal = seenPage(.conflict, [alarm], in: say, words)
             }
-            let author = "\(link.receiver) (link)"
-            guard case .done = try await node.act(.acknowledge, on: alarm.id, by: author, note: "", rev: nil) else {
-                return seenPage(.conflict, alarm, in: say, say("The alarm has just changed. Try again."))
-            }
-            return seenPage(.ok, alarm, in: say, say("Marked as seen."))
+            return refusal ?? seenPage(.ok, found.map(\.alarm), in: say, say("Marked as seen."))
         }
     }
 
-    private func answer(to call: Call, _ page: (SeenLink, Alarm) async throws(StoreError) -> Answer) async throws
-        -> Answer
+    /// - Returns: Why the alarm stays unseen.
+    private func acknowledge(_ alarm: Alarm, by link: SeenLink, in say: Language) async throws(StoreError) -> String? {
+        guard alarm.alert.priority <= link.priority || alarm.acknowledgement(at: node.receiptTime()) != nil else {
+            return say("The alarm has become more urgent. Use the link in its newest message.")
+        }
+        let author = "\(link.receiver) (link)"
+        if case .done = try await node.act(.acknowledge, on: alarm.id, by: author, note: "", rev: nil) { return nil }
+        return say("The alarm has just changed. Try again.")
+    }
+
+    private func answer(to call: Call, _ page: ([(link: SeenLink, alarm: Alarm)]) async throws(StoreError) -> Answer)
+        async throws -> Answer
     {
         let say = call.request.language
         let wantsPage = call.headers[.accept]?.contains("text/html") == true
         do throws(StoreError) {
-            if let link = try await node.link(String(call.parameter)), let alarm = try await listed(link.alarm) {
-                return try await page(link, alarm)
+            var found: [(link: SeenLink, alarm: Alarm)] = []
+            let tokens = PercentCoding.decode(call.parameter, plusIsSpace: false) ?? ""
+            for token in tokens.split(separator: "~").prefix(Self.seenTokensMax) {
+                guard let link = try await node.link(String(token)), let alarm = try await listed(link.alarm) else {
+                    continue
+                }
+                found.append((link, alarm))
             }
+            if !found.isEmpty { return try await page(found) }
         } catch {
             guard wantsPage else { throw problem(of: error) }
             return seenPage(
-                .serviceUnavailable, nil, in: say,
+                .serviceUnavailable, [], in: say,
                 say("The store does not answer, so nothing was done. Try again later."))
         }
         let detail =
@@ -51,7 +66,7 @@ extension Handlers {
                 "This link is incomplete, or its alarm or its receiver no longer exists. Look at the dashboard instead."
             )
         guard wantsPage else { throw Problem.notFound(detail) }
-        return seenPage(.notFound, nil, in: say, detail)
+        return seenPage(.notFound, [], in: say, detail)
     }
 
     private func listed(_ id: AlertID) async throws(StoreError) -> Alarm? {
@@ -59,7 +74,7 @@ extension Handlers {
     }
 
     /// - Parameter outcome: Trusted text. Without it, the page offers the button.
-    private func seenPage(_ status: HTTPResponse.Status, _ alarm: Alarm?, in say: Language, _ outcome: String?)
+    private func seenPage(_ status: HTTPResponse.Status, _ alarms: [Alarm], in say: Language, _ outcome: String?)
         -> Answer
     {
         let action =
@@ -67,7 +82,7 @@ extension Handlers {
             ?? #"<form method="post"><button type="submit">\#(say("Seen"))</button></form>"#
         var answer = plainPage(
             status, title: say("Alarm"), in: say,
-            (alarm.map { description(of: $0, in: say) } ?? "<h1>Starling</h1>") + action)
+            (alarms.isEmpty ? "<h1>Starling</h1>" : alarms.map { description(of: $0, in: say) }.joined()) + action)
         // The web app of ntfy posts from its own origin.
         answer.headers[.accessControlAllowOrigin] = "*"
         return answer

@@ -242,7 +242,7 @@ actor Alerts {
                 step(.recordFailed(number))
             }
         case .post(var delivery):
-            if let link = node.link(delivery) { delivery.body = AlertBody.adding(link: link, to: delivery.body) }
+            (delivery.body, delivery.others) = (AlertBody.posted(for: delivery, link: node.link), [])
             let answer = await poster.post(delivery, at: node.clock.instant)
             step(.posted(delivery.key, answer))
         }
@@ -265,7 +265,7 @@ actor Alerts {
             // `AlertLimits.holdBack` counts on a poll having every mute that any node has confirmed.
             try await look.read(
                 from: node.store, at: node.clock.instant, plant: node.plant.freshPlant(),
-                targets: poster.targets.map(\.id),
+                targets: (poster.targets + node.audience().removed).map(\.id),
                 givenUpAfter: deliveriesSent
             ) { await typed($0) }
         } catch {

@@ -17,6 +17,7 @@ package final class NodeAudience: Sendable {
         var all = flags(in: plant.plant)
         let stored = telling.receivers?.ofStore ?? Audience()
         all.targets += stored.targets
+        all.removed = stored.removed
         all.rules += stored.rules
         return all
     }

@@ -1,3 +1,4 @@
+import Alerting
 import Formats
 import Foundation
 import Logging
@@ -75,7 +76,9 @@ final class Errands: AlertPoster {
         }
     }
 
-    private func target(_ id: String) -> AlertTarget? { targets.first { $0.id == id } }
+    private func target(_ id: String) -> AlertTarget? {
+        (targets + (telling.receivers?.ofStore.removed ?? [])).first { $0.id == id }
+    }
 
     private func knows(_ id: String) -> Bool { id == Self.heartbeat ? telling.heartbeat != nil : target(id) != nil }
 
@@ -137,6 +140,9 @@ extension PostAnswer {
     fileprivate var tree: JSONTree {
         switch self {
         case .unanswered(let reason): ["words": .text(reason)]
+        case .withheld(let words): ["words": .text(words), "kind": .text("withheld")]
+        case .queued(let words): ["words": .text(words), "kind": .text("queued")]
+        case .undelivered(let words): ["words": .text(words), "kind": .text("undelivered")]
         case .answered(let status, let retryAfter, let words):
             ["words": .text(words), "status": .text("\(status)"), "retry_after": retryAfter.map { .text("\($0)") }]
         }
@@ -145,6 +151,12 @@ extension PostAnswer {
     fileprivate init?(tree: JSONTree) {
         guard let words = tree["words"]?.text else { return nil }
         let (status, retryAfter) = (Int(tree["status"]?.text ?? ""), Int64(tree["retry_after"]?.text ?? ""))
-        self = status.map { .answered(status: $0, retryAfter: retryAfter, words: words) } ?? .unanswered(reason: words)
+        switch (tree["kind"]?.text ?? "", status) {
+        case ("withheld", _): self = .withheld(reason: words)
+        case ("queued", _): self = .queued(receipt: words)
+        case ("undelivered", _): self = .undelivered(reason: words)
+        case (_, let status?): self = .answered(status: status, retryAfter: retryAfter, words: words)
+        default: self = .unanswered(reason: words)
+        }
     }
 }

@@ -93,6 +93,8 @@ package struct AlertDelivery: Hashable, Sendable {
     /// When the last attempt ended, and why it failed. `trouble` is empty unless it did.
     package var tried: Instant?
     package var trouble = ""
+    /// The reminders that go in one request with this one. Each is stored on its own.
+    package var others: [AlertDelivery] = []
 
     package init(
         key: Key, body: [UInt8], created: Instant, state: State = .pending, attempts: Int = 0, next: Instant

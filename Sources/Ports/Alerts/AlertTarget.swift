@@ -37,6 +37,12 @@ package enum PostAnswer: Hashable, Sendable {
     /// the secrets of its address.
     case answered(status: Int, retryAfter: Int64?, words: String = "")
     case unanswered(reason: String)
+    /// The message was not sent, because the rest of the service's daily quota is kept for more urgent ones.
+    case withheld(reason: String)
+    /// The service has the message, and can tell later what became of it.
+    case queued(receipt: String)
+    /// The service took the message, and could not bring it to the person.
+    case undelivered(reason: String)
 }
 
 /// Makes one delivery attempt and returns the outcome. Never throws or exceeds its own timeout.

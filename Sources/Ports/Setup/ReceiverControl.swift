@@ -5,6 +5,8 @@ package struct ReceiverEntry: Hashable, Sendable, CustomReflectable {
     package let address: String
     /// As `--webhook-rules` takes them, without the receiver's name.
     package let rules: [String]
+    /// A removed receiver gets only the ends of the alarms that it was told.
+    package var isRemoved = false
 
     package init(name: String, address: String, rules: [String]) {
         (self.name, self.address, self.rules) = (name, address, rules)
@@ -34,7 +36,9 @@ package struct ReceiverTest: Hashable, Sendable {
 
     package init(_ answer: PostAnswer) {
         switch answer {
-        case .unanswered(let reason): (status, words, trouble) = (nil, "", reason)
+        case .unanswered(let reason), .withheld(let reason), .undelivered(let reason):
+            (status, words, trouble) = (nil, "", reason)
+        case .queued: (status, words, trouble) = (201, "the carrier has not confirmed it yet; look at the phone", nil)
         case .answered(let status, _, let words):
             (self.status, self.words, trouble) = (status, words, Self.trouble(status))
         }

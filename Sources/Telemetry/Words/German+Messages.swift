@@ -64,6 +64,7 @@ extension Language {
         "again": "erneut",
         "worse": "schlimmer",
         "still not seen": "noch nicht gesehen",
+        "{} alarms, still not seen": "{} Alarme, noch nicht gesehen",
         "not a number": "keine Zahl",
         " They are in {}.": " Orte: {}.",
         "Seen": "Gesehen",

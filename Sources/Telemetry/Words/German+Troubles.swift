@@ -97,6 +97,11 @@ extension Language {
         "The receiver {} takes no messages, so it hears of no alarm":
             "Der Empfänger {} nimmt keine Nachrichten an und erfährt daher von keinem Alarm",
         "Check its address with 'starling receivers test'": "Prüfen Sie seine Adresse mit 'starling receivers test'",
+        "The daily quota of messages is running out for {}": "Das Tageskontingent an Nachrichten geht zur Neige für {}",
+        "New high alarms still go there, but reminders and other messages may wait until midnight UTC":
+            "Neue dringende Alarme gehen weiter dorthin, aber Erinnerungen und andere Nachrichten warten womöglich bis Mitternacht UTC",
+        "Watch the dashboard until then, or raise the quota":
+            "Behalten Sie bis dahin die Übersicht im Blick, oder erhöhen Sie das Kontingent",
         "The receiver {} does not get its alarms: {}": "Der Empfänger {} erhält seine Alarme nicht: {}",
         "The flock has reached its limit of {} series, so new devices and metrics are refused":
             "Der Verbund hat seine Grenze von {} Messreihen erreicht, daher werden neue Geräte und Messgrößen abgelehnt",

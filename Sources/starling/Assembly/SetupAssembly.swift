@@ -12,7 +12,9 @@ enum SetupAssembly {
     static func book(
         _ settings: NodeSettings, plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl
     ) -> SetupBook {
-        SetupBook(plant: plant, receivers: receivers, broker: broker, keys: keys(settings))
+        SetupBook(
+            plant: plant, receivers: receivers, broker: broker, keys: keys(settings),
+            removedPath: settings.dataDirectory + "/removed-receivers")
     }
 
     /// Nodes on several machines share the cluster key. Those of one machine may have none, and share a file instead.

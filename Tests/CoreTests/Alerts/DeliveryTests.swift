@@ -16,7 +16,7 @@ import Testing
         }
     }
 
-    private static func broken(
+    static func broken(
         _ start: Double, _ end: Double? = nil, value: Double = 9, device: String = "d",
         _ priority: AlarmPriority = .high
     ) -> AnomalyEpisode {
@@ -44,7 +44,7 @@ import Testing
         return told
     }
 
-    private static func acknowledged(_ episode: AnomalyEpisode, _ bench: AlertBench) -> [Alarm] {
+    static func acknowledged(_ episode: AnomalyEpisode, _ bench: AlertBench) -> [Alarm] {
         var alert = Alert(episode, fate: .told)
         alert.priority = .high
         guard case .done(let seen) = Alarm(alert).after(AlarmAct(.acknowledge, by: "anna", at: bench.time)) else {

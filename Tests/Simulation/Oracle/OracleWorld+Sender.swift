@@ -130,6 +130,7 @@ extension OracleWorld {
             return (.recorded(number, fresh: fresh), delay)
         case .post(let delivery):
             let (answer, delay) = post(delivery, by: index)
+            for other in delivery.others { _ = post(other, by: index) }
             return (.posted(delivery.key, answer), delay)
         case .note: return nil
         }

@@ -154,6 +154,9 @@ class Handler(http.server.BaseHTTPRequestHandler):
     server: Service
 
     def do_GET(self) -> None:
+        if self.server.check is ntfy and self.path == "/v1/account":
+            self.answer(200, {}, {"limits": {"messages": 17280}, "stats": {"messages_remaining": 17280}})
+            return
         self.take(dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(self.path).query)))
 
     def do_POST(self) -> None:
@@ -171,10 +174,13 @@ class Handler(http.server.BaseHTTPRequestHandler):
         except (ValueError, KeyError) as fault:
             self.server.faults.append(f"{fault!r} in {body}")
             answer = (400, {}, {"error": str(fault)})
-        message.status, headers, content = answer
-        text = b"" if message.status == 204 else json.dumps(content).encode()
+        message.status = answer[0]
+        self.answer(*answer)
+
+    def answer(self, status: int, headers: dict[str, str], content: object) -> None:
+        text = b"" if status == 204 else json.dumps(content).encode()
         with contextlib.suppress(OSError):
-            self.send_response(message.status)
+            self.send_response(status)
             for name, value in (headers | {"Content-Length": str(len(text))}).items():
                 self.send_header(name, value)
             self.end_headers()

@@ -133,7 +133,7 @@ export const setup = {
   "Add": "Hinzufügen",
   "Rules (optional)": "Regeln (optional)",
   "Install the ntfy app on the phone, and subscribe to this topic on {}. It is not shown again.": "Installieren Sie die App ntfy auf dem Telefon und abonnieren Sie dieses Thema auf {}. Es wird nicht noch einmal gezeigt.",
-  "It will hear of no alarm, nor of the end of those that are open. Its address is forgotten, and the links in its messages stop working.": "Er erfährt von keinem Alarm mehr, auch nicht vom Ende der offenen. Seine Adresse wird vergessen, und die Links in seinen Nachrichten verfallen.",
+  "It will hear of no new alarm. For 30 days it still gets the ends of those that it was told. The links in its messages stop working.": "Er erfährt von keinem neuen Alarm. 30 Tage lang erhält er noch das Ende der ihm gemeldeten. Die Links in seinen Nachrichten verfallen.",
   "Receiver {}": "Empfänger {}",
   "Rules of {}": "Regeln von {}",
   "New address": "Neue Adresse",

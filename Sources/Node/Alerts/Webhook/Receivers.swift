@@ -21,8 +21,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
     }
 
     private struct Stored {
-        var targets: [AlertTarget] = []
-        var rules: [AlertRule] = []
+        var audience = Audience()
         /// By the target's id. Each has its own, so that a change of one cancels no request to another.
         var posters: [String: any AlertPoster] = [:]
     }
@@ -39,9 +38,9 @@ package final class Receivers: AlertPoster, ReceiverControl {
     }
 
     var ofFlags: Audience { Audience(targets: fixedPoster.targets, rules: fixed.rules) }
-    var ofStore: Audience { stored.withLock { Audience(targets: $0.targets, rules: $0.rules) } }
+    var ofStore: Audience { stored.withLock { $0.audience } }
 
-    package var targets: [AlertTarget] { fixedPoster.targets + stored.withLock { $0.targets } }
+    package var targets: [AlertTarget] { fixedPoster.targets + stored.withLock { $0.audience.targets } }
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
         await (stored.withLock { $0.posters[delivery.key.target] } ?? fixedPoster).post(delivery, at: time)
@@ -78,7 +77,7 @@ package final class Receivers: AlertPoster, ReceiverControl {
         var troubles: [String: String] = [:]
         let unused = stored.withLock { stored in
             var old = exchange(&stored, with: Stored()).posters
-            for entry in entries {
+            for entry in entries where !entry.isRemoved {
                 guard let (url, rules) = try? Self.parsed(entry) else {
                     troubles[entry.name] = "this node does not understand its address or its rules; upgrade the node"
                     continue
@@ -92,12 +91,24 @@ package final class Receivers: AlertPoster, ReceiverControl {
                     continue
                 }
                 if let (field, reason) = objection(to: url, rules) { troubles[entry.name] = "its \(field) \(reason)" }
-                guard !(fixedPoster.targets + stored.targets).contains(where: { $0.id == url.target.id }) else {
+                guard !(fixedPoster.targets + stored.audience.targets).contains(where: { $0.id == url.target.id })
+                else {
                     troubles[entry.name] = "another receiver has its address; remove one of them"
                     continue
                 }
-                stored.targets.append(url.target)
-                stored.rules += rules
+                stored.audience.targets.append(url.target)
+                stored.audience.rules += rules
+                stored.posters[url.target.id] = old.removeValue(forKey: url.target.id) ?? makePoster([url])
+            }
+            for (index, entry) in entries.filter(\.isRemoved).enumerated() {
+                // Another receiver may have its name now, and must not get its rules.
+                let renamed = ReceiverEntry(
+                    name: "\(entry.name)-removed-\(index)", address: entry.address, rules: entry.rules)
+                guard let (url, rules) = try? Self.parsed(renamed), stored.posters[url.target.id] == nil,
+                    !fixedPoster.targets.contains(where: { $0.id == url.target.id })
+                else { continue }
+                stored.audience.removed.append(url.target)
+                stored.audience.rules += rules
                 stored.posters[url.target.id] = old.removeValue(forKey: url.target.id) ?? makePoster([url])
             }
             return Array(old.values)
@@ -133,6 +144,9 @@ package final class Receivers: AlertPoster, ReceiverControl {
 
     // MARK: Tests
 
+    /// How often a test asks what became of its message, once a second.
+    private static let inquiriesMax = 8
+
     package func test(_ name: String) async -> ReceiverTest? {
         var last: ReceiverTest?
         // Several receivers of the settings may share a name.
@@ -155,8 +169,14 @@ package final class Receivers: AlertPoster, ReceiverControl {
             "model": .text("none"), "priority": .text("low"), "url": fixed.publicURL.map { .text($0 + "/") },
             "flock": .text(""), "node": .text(fixed.node),
         ]
-        let delivery = AlertDelivery(
+        var delivery = AlertDelivery(
             key: .init(alert: id, event: .start, target: target.id), body: body.bytes, created: now, next: now)
-        return ReceiverTest(await post(delivery, at: now))
+        var answer = await post(delivery, at: now)
+        for _ in 0..<Self.inquiriesMax {
+            guard case .queued(let receipt) = answer, (try? await Task.sleep(for: .seconds(1))) != nil else { break }
+            delivery.body = AlertBody.inquiry(about: receipt, isLast: false)
+            answer = await post(delivery, at: now)
+        }
+        return ReceiverTest(answer)
     }
 }

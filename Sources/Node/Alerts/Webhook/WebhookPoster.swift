@@ -1,7 +1,9 @@
+import Formats
 import Foundation
 import HTTPClient
 package import Messages
 package import Ports
+import Synchronization
 package import Telemetry
 
 /// Sends alerts in the form of each receiver, with one attempt per call. The caller handles retries.
@@ -14,7 +16,11 @@ package final class WebhookPoster: AlertPoster {
         /// The timeout of a whole request.
         package var answer = Duration.seconds(10)
         package var connect = Duration.seconds(5)
-        /// Limits on reading a response body. The status alone decides the outcome.
+        /// The timeout of a question about a quota or a message.
+        package var inquiry = Duration.seconds(3)
+        /// For how long a quota keeps messages back without a new question, in microseconds.
+        package var quotaKnownFor: Int64 = 60_000_000
+        /// Limits on reading a response body.
         package var drain = Duration.seconds(1)
         package var drainBytesMax = 64 << 10
         /// Maximum number of connections per receiver.
@@ -23,7 +29,9 @@ package final class WebhookPoster: AlertPoster {
         package init() {}
     }
 
-    private let urls: [String: WebhookURL]
+    /// By the target's id.
+    private let addresses: Mutex<[String: ReceiverAddress]>
+    private let quotas = Mutex<[String: (quota: DailyQuota, at: Instant)]>([:])
     private let secret: String?
     private let agent: String
     private let limits: Limits
@@ -46,7 +54,7 @@ package final class WebhookPoster: AlertPoster {
         (self.clock, self.language) = (clock, language)
         var known: Set<String> = []
         targets = urls.map(\.target).filter { known.insert($0.id).inserted }
-        self.urls = Dictionary(urls.map { ($0.target.id, $0) }) { first, _ in first }
+        addresses = Mutex(Dictionary(urls.map { ($0.target.id, $0.address) }) { first, _ in first })
         self.secret = secret
         agent = "starling/\(version)"
         self.limits = limits
@@ -59,11 +67,19 @@ package final class WebhookPoster: AlertPoster {
     }
 
     package func post(_ delivery: AlertDelivery, at time: Instant) async -> PostAnswer {
-        guard let address = urls[delivery.key.target]?.address else {
+        guard let address = addresses.withLock({ $0[delivery.key.target] }) else {
             return .unanswered(reason: "unknown webhook target")
         }
-        let messages =
-            address.form == .webhook ? [] : AlertMessage.all(in: delivery.body, clock: clock, language: language)
+        if case .twilio = address.form, let body = JSONTree(parsing: delivery.body[...]), let id = body["receipt"]?.text
+        {
+            let answer = await ask(TwilioReport.request(about: id, to: address), of: delivery.key, address, at: time)
+            let isLast = body["is_last"] == .boolean(true)
+            return PostAnswer(TwilioReport(answer: answer, isLast: isLast) ?? (isLast ? .delivered : .underWay(id: id)))
+        }
+        let messages = address.form.messages(in: delivery.body, clock: clock, language: language, at: time)
+        if let first = messages.first, let reason = await objection(to: first, of: delivery.key, address, at: time) {
+            return .withheld(reason: reason)
+        }
         if case .mail(let recipient) = address.form, let message = messages.first {
             guard let mailer else { return .unanswered(reason: "mailto: needs the mail server in --smtp") }
             let sender = mailer.server.sender(to: recipient)
@@ -75,7 +91,16 @@ package final class WebhookPoster: AlertPoster {
             ? address.request(posting: delivery.body) : address.request(telling: messages, at: time)
         guard let request else { return .unanswered(reason: "the stored message is damaged") }
         do {
-            let answer = try await client.send(call(request, of: delivery.key, to: address, at: time))
+            var answer = try await client.send(call(request, of: delivery.key, to: address, at: time))
+            if let moved = address.moved(by: answer.body), let again = moved.request(telling: messages, at: time) {
+                addresses.withLock { $0[delivery.key.target] = moved }
+                answer = try await client.send(call(again, of: delivery.key, to: moved, at: time))
+            }
+            if case .twilio = address.form, (200..<300).contains(answer.status),
+                let report = TwilioReport(answer: answer.body, isLast: false)
+            {
+                return PostAnswer(report)
+            }
             if let variable = answer.proxyVariable, answer.status == 401 || answer.status == 403 {
                 return .unanswered(
                     reason:
@@ -85,28 +110,50 @@ package final class WebhookPoster: AlertPoster {
             let inBody = answer.status == 429 ? ReceiverAddress.Form.retryAfter(in: answer.body) : nil
             return .answered(
                 status: answer.status, retryAfter: [inHeader, inBody].compactMap(\.self).max(),
-                words: words(of: answer.body, from: address, to: delivery))
+                words: words(of: answer.body, from: address, to: messages))
         } catch {
             return .unanswered(reason: error.description)
         }
     }
 
+    /// Why the service's quota keeps a message back. A service that does not tell its quota keeps none back.
+    private func objection(
+        to message: AlertMessage, of key: AlertDelivery.Key, _ address: ReceiverAddress, at time: Instant
+    ) async -> String? {
+        guard let request = DailyQuota.request(to: address, before: message) else { return nil }
+        if let known = quotas.withLock({ $0[key.target] }), let reason = known.quota.objection(to: message),
+            time.microseconds(since: known.at).magnitude < limits.quotaKnownFor
+        {
+            return reason
+        }
+        guard let quota = DailyQuota(answer: await ask(request, of: key, address, at: time)) else { return nil }
+        quotas.withLock { $0[key.target] = (quota, time) }
+        return quota.objection(to: message)
+    }
+
+    /// - Returns: The answer's body; nothing if the request fails.
+    private func ask(
+        _ request: ReceiverRequest, of key: AlertDelivery.Key, _ address: ReceiverAddress, at time: Instant
+    ) async -> [UInt8] {
+        let answer = try? await client.send(call(request, of: key, to: address, at: time, timeout: limits.inquiry))
+        return answer.flatMap { $0.status == 200 ? $0.body : nil } ?? []
+    }
+
     /// A receiver may echo the message too, and whoever reads its link can acknowledge the alarm.
-    private func words(of answer: [UInt8], from address: ReceiverAddress, to delivery: AlertDelivery) -> String {
+    private func words(of answer: [UInt8], from address: ReceiverAddress, to messages: [AlertMessage]) -> String {
         guard !answer.isEmpty else { return "" }
         var secrets = address.secrets
-        for link in AlertMessage.all(in: delivery.body, clock: clock).compactMap(\.acknowledgeLink) {
-            secrets.insert(link)
-        }
+        for link in messages.compactMap(\.acknowledgeLink) { secrets.insert(link) }
         return secrets.words(of: answer)
     }
 
     private func call(
-        _ request: ReceiverRequest, of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant
+        _ request: ReceiverRequest, of key: AlertDelivery.Key, to url: ReceiverAddress, at time: Instant,
+        timeout: Duration? = nil
     ) -> HTTPCall {
         let (timestamp, body) = (time.microseconds / 1_000_000, request.body)
         var call = HTTPCall(
-            request.contentType == nil ? .get : .post, request.url, timeout: limits.answer,
+            request.contentType == nil ? .get : .post, request.url, timeout: timeout ?? limits.answer,
             answerBytesMax: limits.drainBytesMax)
         (call.body, call.bodyTimeout) = (body, limits.drain)
         call.headers = [
@@ -139,5 +186,15 @@ package final class WebhookPoster: AlertPoster {
     package func close() async {
         mailer?.close()
         await client.close()
+    }
+}
+
+extension PostAnswer {
+    fileprivate init(_ report: TwilioReport) {
+        switch report {
+        case .delivered: self = .answered(status: 200, retryAfter: nil)
+        case .underWay(let id): self = .queued(receipt: id)
+        case .lost(let reason): self = .undelivered(reason: reason)
+        }
     }
 }

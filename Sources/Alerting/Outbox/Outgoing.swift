@@ -1,0 +1,116 @@
+import Ports
+import Telemetry
+
+/// A pending delivery, which decides when it is tried next.
+struct Outgoing: Hashable, Sendable {
+    enum Outcome {
+        case delivered
+        /// The service has the message, and is asked about it at `due`.
+        case awaited
+        case failed
+        case givenUp(reason: String)
+        /// The message has not arrived, and would only keep a high start waiting.
+        case replaced
+    }
+
+    var delivery: AlertDelivery
+    /// The earliest time of the next attempt.
+    var due: Moment
+    /// Whether the delivery has been stored.
+    var isRecorded: Bool
+    var isInFlight = false
+    /// The reminders that are in flight in this one's request.
+    var others: [AlertDelivery.Key] = []
+    let isReminder: Bool
+    /// Nil if another sender queued it.
+    private let queuedAt: Moment?
+    private var answer: PostAnswer?
+    private var triedAt = Moment(microseconds: 0)
+
+    init(_ delivery: AlertDelivery, due: Moment, isRecorded: Bool) {
+        (self.delivery, self.due, self.isRecorded, queuedAt) = (delivery, due, isRecorded, isRecorded ? nil : due)
+        isReminder = delivery.priority != nil && !delivery.key.event.isEnd && AlertBody.isReminder(delivery.body)
+    }
+
+    var priority: AlarmPriority { delivery.priority ?? .low }
+    var receipt: String? { if case .queued(let receipt) = answer { receipt } else { nil } }
+    var isWithheld: Bool { if case .withheld = answer { true } else { false } }
+    /// Whether the last attempt is known to have reached nobody.
+    var isUnheard: Bool { if case .undelivered = answer { true } else { isWithheld } }
+
+    /// Active alarms go first, by priority, then ended ones, each oldest first. An alarm's messages go in their order,
+    /// and are all as urgent as its last one. Inquiries that keep no message waiting go last.
+    /// - Returns: nil unless the message may go now.
+    func turn(in conversations: Conversations, isStoreAway: Bool, at now: Moment) -> Turn? {
+        guard !isInFlight, due <= now, isRecorded || isStoreAway else { return nil }
+        let (key, conversation) = (delivery.key, conversations[delivery.key])
+        guard conversation?.firstPending?.key ?? key == key else { return nil }
+        let last = conversation?.lastWord ?? delivery
+        let priority = Int((last.priority ?? .low).rawValue)
+        let rank = last.key.event.isEnd ? AlarmPriority.allCases.count - priority : -priority
+        return Turn(rank: receipt != nil && last.key == key ? .max : rank, created: delivery.created, key: key)
+    }
+
+    /// The message with the reminders that join it, or the inquiry about it once the service has given a receipt.
+    func request(with others: [AlertDelivery], _ limits: AlertLimits, at now: Moment) -> AlertDelivery {
+        var request = delivery
+        if let receipt {
+            let isLast = now.microseconds(since: triedAt) >= limits.reportAwaitedFor
+            request.body = AlertBody.inquiry(about: receipt, isLast: isLast)
+        } else {
+            request.others = others
+        }
+        return request
+    }
+
+    /// - Parameter later: The alarm's messages that wait behind this one.
+    /// - Parameter jitter: Gives a number from 0 to 1, so that requests that failed together do not retry together.
+    mutating func take(
+        _ new: PostAnswer, before later: [AlertDelivery], _ limits: AlertLimits, _ step: Step, jitter: () -> Double
+    ) -> Outcome {
+        if receipt == nil {
+            (delivery.attempts, delivery.tried, triedAt) = (delivery.attempts + 1, step.time, step.moment)
+        }
+        (isInFlight, others, answer) = (false, [], new)
+        guard case .again(let reason, _) = PostVerdict(new) else {
+            let waited = step.moment.microseconds(since: triedAt)
+            if receipt != nil, later.isEmpty || waited < limits.inquiryPauses.upperBound {
+                let pause = min(max(waited, limits.inquiryPauses.lowerBound), limits.inquiryPauses.upperBound)
+                due = step.moment.advanced(byMicroseconds: pause)
+                return .awaited
+            }
+            return .delivered
+        }
+        delivery.trouble = reason
+        if isUnheard, later.contains(where: \.isHighStart) { return .replaced }
+        guard delivery.attempts < limits.attemptsMax else {
+            return .givenUp(reason: "\(reason); \(delivery.attempts) attempts")
+        }
+        // A clock that jumps ahead does not age a message.
+        let waited = queuedAt.map { step.moment.microseconds(since: $0) } ?? .max
+        guard min(waited, step.time.microseconds(since: delivery.created)) < limits.givenUpAfter else {
+            return .givenUp(reason: "\(reason); it is too old")
+        }
+        let wait = backOff(last: later.last ?? delivery, limits, jitter: jitter)
+        (due, delivery.next) = (step.moment.advanced(byMicroseconds: wait), step.time.advanced(byMicroseconds: wait))
+        return .failed
+    }
+
+    private func backOff(last: AlertDelivery, _ limits: AlertLimits, jitter: () -> Double) -> Int64 {
+        guard !isWithheld else { return limits.withheldFor }
+        let doublings = Int64(min(max(0, delivery.attempts - 1), 30))
+        if isUnheard {
+            return min(
+                limits.paidBackOffMin << doublings, last.isHighStart ? limits.remindEvery : limits.paidBackOffMax)
+        }
+        let isUrgent = priority == .high || last.priority == .high
+        let cap = isUrgent ? min(limits.urgentBackOffMax, limits.backOffMax) : limits.backOffMax
+        return max(limits.backOffFloor, Int64(jitter() * Double(min(cap, limits.backOffMin << doublings))))
+    }
+}
+
+extension AlertDelivery {
+    /// Whether the sender dropped it as outdated. Rows of 0.1 and 0.2 have no trouble either, but also no time of a try.
+    var isWithdrawn: Bool { state == .givenUp && trouble.isEmpty && tried != nil }
+    fileprivate var isHighStart: Bool { priority == .high && !key.event.isEnd }
+}
