@@ -22,10 +22,4 @@ extension AlertCore {
         case .level, .stuck, .pattern, .drift, .together, .peers, .forecast, .system: return .low
         }
     }
-
-    /// Silence of a large share of the fleet is the only high-priority case without an operator-defined limit.
-    func priority(ofIncident alert: Alert) -> AlarmPriority {
-        let isMany = activeDevices > 0 && Double(alert.devices) >= limits.urgentSilenceShare * Double(activeDevices)
-        return alert.cause == .silence && isMany ? .high : .low
-    }
 }

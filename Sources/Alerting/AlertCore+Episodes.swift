@@ -62,21 +62,17 @@ extension AlertCore {
         // A flapping device already has an alarm and does not count towards incidents.
         let stutters = lines[line]?.contains { $0.fate.written != nil && $0.isClosing(at: episode.start) } == true
         let mayGroup = !stutters && episode.mayJoinIncident
-        if mayGroup, let incident = fleet(for: line, episode, isLive: source == .live, at: step.time) {
+        if mayGroup, let incident = fleet(for: episode, isLive: source == .live, at: step.time) {
             entry.fate = .member(incident)
-            join(incident, entry, in: line, &step)
+            join(incident, entry, &step)
             step.effects.append(.note(.grouped))
         } else {
             let wait = min(episode.due.microseconds(since: episode.start) / 4, limits.silenceHoldMax)
             let hold = line.kind.isOfDevice ? max(limits.holdBack, wait) : 0
             gather(line, from: episode.start, until: step.moment.advanced(byMicroseconds: hold))
-            // Episodes truncated by the row limit only appear to start together.
-            if source != .storeCut, mayGroup {
-                groups[line.group, default: []].append(
-                    GroupedEpisode(line: line, start: episode.start, due: episode.due, heard: step.moment))
-                changedGroups.insert(line.group)
-            }
         }
+        // Episodes truncated by the row limit only appear to start together.
+        if source != .storeCut, mayGroup { fleets.offer(entry, limits) }
         add(entry, to: line)
         guard closing.contains(line) else { return }
         for old in lines[line] ?? [] where old.isReplaced(by: entry, sendingSince: sendingSince, limits) {
@@ -129,7 +125,7 @@ extension AlertCore {
             }
         }
         if case .member(let id) = entry.fate, entry.episode.score > old.episode.score,
-            fleets[id]?.takePeak(of: entry.episode) == true
+            fleets.edit(id, { $0.takePeak(of: entry.episode) }) == true
         {
             raise(id, to: entry.alert.priority, &step)
         }
@@ -139,7 +135,7 @@ extension AlertCore {
         if isChanged, let fate = entry.fate.written { write(entry.written(fate)) }
         guard entry.isOver else { return }
         entry.standing = nil
-        endMembership(of: entry, in: line)
+        fleets.end(entry)
     }
 
     mutating func add(_ entry: AlertEntry, to line: AlertLine) {
@@ -214,8 +210,7 @@ extension AlertCore {
         let gone = Set(lines.values.joined().filter { $0.isOver && $0.touched < line && !awaitsLeader($0) })
         keepEntries { !($0.isOver && gone.contains($0)) }
         endings = endings.filter { lines[$0.key] != nil }
-        let fleetLine = step.moment.advanced(byMicroseconds: -2 * limits.lookBack)
-        fleets = fleets.filter { !($0.value.isOver && $0.value.joinedAt < fleetLine) }
+        fleets.forget(quietSince: step.moment.advanced(byMicroseconds: -2 * limits.lookBack))
         let known = Set(lines.values.joined().map(\.episode.id)).union(fleets.keys)
         let writes = outbox.writes
         outbox.forget { !known.contains($0) && !writes.has($0) }

@@ -4,52 +4,67 @@ import Telemetry
 
 /// How incidents form, grow and end.
 extension AlertCore {
-    /// The incident that an episode belongs to; the latest if several match. A suppressed incident does not absorb
-    /// episodes that should be sent, and an acknowledged one absorbs no limit that breaks later.
-    func fleet(for line: AlertLine, _ episode: AnomalyEpisode, isLive: Bool, at time: Instant) -> AlertID? {
+    /// The incident that an episode belongs to: one that lists it, or else the latest. A suppressed incident does not absorb
+    /// episodes that should be sent, and one that a person has handled absorbs nothing that the person could not know of.
+    mutating func fleet(for episode: AnomalyEpisode, isLive: Bool, at time: Instant) -> AlertID? {
+        fleets.follow(settings, names)
         let (isWanted, start) = (isWanted(episode, at: time), episode.start)
-        let covering = fleets.values.filter {
-            guard $0.group == line.group, $0.covers(episode, limits) else { return false }
-            if episode.isWatchedFault, !$0.spans(start), handled[$0.alert.id]?.acknowledgement != nil { return false }
+        let covering = fleets.near(episode).filter {
+            guard $0.covers(episode, limits) else { return false }
+            let isKnown = $0.lists(episode) || (!$0.isOfSite && $0.spans(start))
+            if !isKnown, let alarm = handled[$0.alert.id],
+                $0.isOfSite || (episode.isWatchedFault && alarm.acknowledgement != nil)
+            {
+                return false
+            }
             return !isWanted || $0.tellAt != nil || $0.alert.fate == .told
                 // The episode belonged to the incident before the mute was lifted.
-                || ($0.alert.fate == .muted && !isLive && $0.spans(start))
+                || ($0.alert.fate == .muted && !isLive && isKnown)
         }
-        return covering.max { ($0.alert.episode.start, $0.alert.id) < ($1.alert.episode.start, $1.alert.id) }?.alert.id
+        return covering.map { ($0.lists(episode) ? 1 : 0, $0.alert.episode.start, $0.alert.id) }.max(by: <)?.2
     }
 
-    /// Adds a member; the worst one sets the peak. Mutates in place, since an incident can be very large.
-    mutating func join(_ id: AlertID, _ entry: AlertEntry, in line: AlertLine, _ step: inout Step) {
-        let isWanted = settings.filter.accepts(entry.episode, names: names)
-        let limits = limits
-        fleets[id]?.join(entry, in: line, isWanted: isWanted, step.moment, limits)
+    /// Adds a member; the worst one sets the peak.
+    mutating func join(_ id: AlertID, _ entry: AlertEntry, _ step: inout Step) {
+        fleets.join(id, entry, isWanted: settings.filter.accepts(entry.episode, names: names), step, limits)
         raise(id, to: entry.alert.priority, &step)
     }
 
-    /// Adds to open incidents the devices recorded in another row: an alert sent before the incident formed, or a
-    /// duplicate incident written by a second sender.
-    mutating func adoptMembers(_ step: inout Step) {
-        for id in fleets.filter({ !$0.value.isOver }).keys.sorted() {
-            let found = lines.values.joined().filter {
-                $0.fate != .held && $0.fate != .muted && $0.episode.mayJoinIncident
-                    && fleets[id]?.lacks($0.episode, limits) == true
-            }
-            for entry in found.sorted(by: { $0.episode.id < $1.episode.id }) {
-                join(id, entry, in: AlertLine(entry.episode), &step)
-            }
+    /// An entry that has a row of its own keeps it.
+    private mutating func join(_ id: AlertID, at index: Int, in line: AlertLine, _ step: inout Step) {
+        guard let entry = lines[line]?[index] else { return }
+        if entry.fate == .held {
+            lines[line]?[index].fate = .member(id)
+            step.effects.append(.note(.grouped))
         }
+        join(id, entry, &step)
     }
 
-    /// Raises an incident's priority to at least that of a member.
+    /// Adds to open incidents the episodes that were heard before them, and the devices recorded in another row: an alert
+    /// sent before the incident formed, or a duplicate incident written by a second sender.
+    mutating func adoptMembers(_ step: inout Step) {
+        guard fleets.values.contains(where: { !$0.isOver }) else { return }
+        fleets.follow(settings, names)
+        var found: [(AlertID, AlertLine, Int)] = []
+        for (line, entries) in lines {
+            for (index, entry) in entries.enumerated() where entry.fate != .muted && entry.episode.mayJoinIncident {
+                let ids = fleets.near(entry.episode).filter { $0.lacks(entry.episode, limits) }.map(\.alert.id)
+                for id in ids where entry.fate != .held || id == fleet(for: entry.episode, isLive: false, at: step.time)
+                {
+                    found.append((id, line, index))
+                }
+            }
+        }
+        for (id, line, index) in found.sorted(by: <) { join(id, at: index, in: line, &step) }
+    }
+
+    /// Raises an incident's priority to at least that of a member, and has the incident stored.
     mutating func raise(_ id: AlertID, to member: AlarmPriority, _ step: inout Step) {
-        guard var alert = fleets[id]?.alert, alert.episode.end == nil else { return }
-        let old = alert.priority
-        alert.priority = max(old, member, priority(ofIncident: alert))
-        fleets[id]?.alert = alert
-        guard fleets[id]?.tellAt == nil else { return }
-        // Always store it: the next sender derives the incident's devices from the row.
-        write(alert)
-        if alert.priority > old { follow(incident: alert, &step) }
+        guard fleets[id]?.isOver == false, let old = fleets[id]?.alert.priority else { return }
+        let silent = fleets[id].map { $0.alert.cause == .silence ? $0.alert.devices : 0 } ?? 0
+        let new = limits.isUrgent(silent: silent, ofActive: activeDevices) ? .high : max(old, member)
+        fleets.edit(id, isToStore: true) { $0.alert.priority = new }
+        if new > old, let fleet = fleets[id], fleet.tellAt == nil { follow(incident: fleet.alert, &step) }
     }
 
     /// Turns members that have not recovered when their incident ends into individual alarms.
@@ -63,65 +78,31 @@ extension AlertCore {
         }
     }
 
-    /// Removes an ended entry from its incidents' open members.
-    mutating func endMembership(of entry: AlertEntry, in line: AlertLine) {
-        let member = FleetIncident.Member(line: line, start: entry.episode.start)
-        for (id, fleet) in fleets where fleet.open.contains(member) {
-            fleets[id]?.open.remove(member)
-            if let end = entry.episode.end { fleets[id]?.lastEnd = max(fleet.lastEnd, end) }
-        }
-    }
-
     // MARK: Forming incidents
 
     /// Searches the changed groups for many episodes that began together.
     mutating func formFleets(_ step: inout Step) {
-        for group in changedGroups.sorted() {
-            let isSilence = group.kind == .silence
-            let old = step.moment.advanced(byMicroseconds: isSilence ? -limits.silencesKept : -limits.lookBack)
-            var all = (groups[group] ?? []).filter { $0.heard > old }
-            all.sort { ($0.start, $0.line) < ($1.start, $1.line) }
-            // Drop the oldest starts, which exceed what an incident can track.
-            if all.count > 2 * limits.fleetMembersMax { all.removeFirst(all.count - 2 * limits.fleetMembersMax) }
-            while isSilence, let members = SilenceGroup.take(from: &all, limits) {
-                form(members[...], in: group, &step)
-            }
-            while !isSilence, let range = together(in: all) {
-                form(all[range], in: group, &step)
-                all.removeSubrange(range)
-            }
-            groups[group] = all.isEmpty ? nil : all
+        let (limits, active) = (limits, activeDevices)
+        let found = fleets.search(ofActive: active, limits, now: step.moment) { [lines] one in
+            lines[one.line]?.last(where: one.isPart)
         }
-        changedGroups = []
+        for (key, members) in found { form(members, under: key, &step) }
+        for line in fleets.takeOutage(if: { limits.isUrgent(silent: $0, ofActive: active) }) {
+            guard let index = lines[line]?.lastIndex(where: { !$0.isOver }) else { continue }
+            if lines[line]?[index].fate == .held { lines[line]?[index].alert.priority = .high }
+            if let id = lines[line]?[index].incident { raise(id, to: .high, &step) }
+        }
     }
 
-    /// The first window with enough distinct devices, extended by the episodes that follow closely.
-    private func together(in all: [GroupedEpisode]) -> Range<Int>? {
-        let needed = limits.fleetDevices(ofActive: activeDevices)
-        var counts: [DeviceID: Int] = [:]
-        var low = 0
-        for high in all.indices {
-            counts[all[high].line.series.device, default: 0] += 1
-            while all[high].start.microseconds(since: all[low].start) > limits.fleetWindow {
-                let device = all[low].line.series.device
-                counts[device] = counts[device].flatMap { $0 > 1 ? $0 - 1 : nil }
-                low += 1
-            }
-            guard counts.count >= needed else { continue }
-            var end = high + 1
-            while end < all.count, all[end].start.microseconds(since: all[end - 1].start) <= limits.fleetJoinWindow,
-                all[end].start.microseconds(since: all[low].start) <= limits.fleetSpanMax
-            {
-                end += 1
-            }
-            return low..<end
-        }
-        return nil
-    }
-
-    private mutating func form(_ members: ArraySlice<GroupedEpisode>, in group: AlertGroup, _ step: inout Step) {
+    private mutating func form(_ members: [GroupedEpisode], under key: IncidentKey, _ step: inout Step) {
         guard let first = members.first else { return }
-        var id = AlertID.incident(of: first.line.series.metric, group.kind, from: first.start)
+        var id = AlertID.incident(of: first.line.series.metric, key.group.kind, from: first.start)
+        // The incidents of several places may begin in the same microsecond.
+        if key.site != nil || !key.circle.isEmpty {
+            var hash = FNV1a()
+            hash.combine(first.line.series.device.text.utf8)
+            id = id.with(hash.text)
+        }
         // A suppressed incident already has this id.
         if let other = fleets[id], other.tellAt == nil, other.alert.fate != .told { id = id.with("wanted") }
         guard fleets[id] == nil else { return }
@@ -131,20 +112,12 @@ extension AlertCore {
             peak: first.start, end: nil, score: 0, value: 0, reason: "", model: .none)
         // Silences with one cause are detected over a whole interval, and their count decides the priority.
         let wait = max(limits.holdBack, min(first.due.microseconds(since: first.start) / 4, limits.silenceHoldMax))
-        fleets[id] = FleetIncident(
-            Alert(episode, cause: group.kind, through: first.start, devices: 0, fate: .unwanted),
+        let incident = FleetIncident(
+            Alert(episode, cause: key.group.kind, through: first.start, devices: 0, fate: .unwanted),
             lastEnd: first.start, tellAt: step.moment.advanced(byMicroseconds: wait), joinedAt: step.moment)
-        for member in members {
-            guard
-                let index = lines[member.line]?.lastIndex(where: {
-                    $0.episode.start <= member.start && member.start <= $0.episode.end ?? .distantFuture
-                }), let entry = lines[member.line]?[index]
-            else { continue }
-            if entry.fate == .held {
-                lines[member.line]?[index].fate = .member(id)
-                step.effects.append(.note(.grouped))
-            }
-            join(id, entry, in: member.line, &step)
+        fleets.add(incident, under: key)
+        for one in members {
+            if let index = lines[one.line]?.lastIndex(where: one.isPart) { join(id, at: index, in: one.line, &step) }
         }
     }
 
@@ -153,8 +126,8 @@ extension AlertCore {
     /// Reports incidents that are due, and ends those whose members have nearly all recovered with none joining for a
     /// while.
     mutating func moveFleets(_ step: inout Step) {
-        guard !fleets.isEmpty else { return }
-        for id in fleets.keys.sorted() {
+        for alert in fleets.takeUnwritten() { write(alert) }
+        for id in fleets.due(at: step.moment, limits) {
             guard var fleet = fleets[id], !fleet.isOver else { continue }
             if let tellAt = fleet.tellAt, tellAt <= step.moment {
                 fleet.tellAt = nil
@@ -163,9 +136,8 @@ extension AlertCore {
                 follow(incident: fleet.alert, isNews: true, &step)
                 if fleet.alert.fate == .muted { step.effects.append(.note(.muted(fleet.alert))) }
             }
-            let isQuiet = fleet.joinedAt.advanced(byMicroseconds: limits.fleetJoinWindow) <= step.moment
             let (left, all) = (fleet.open.count, fleet.alert.devices)
-            if fleet.tellAt == nil, left <= all / limits.fleetLeftOneIn, fleet.isWhole, isQuiet {
+            if fleet.tellAt == nil, let end = fleet.endsAt(limits), end <= step.moment {
                 if left > 0 {
                     let rest =
                         "\(left) \(left == 1 ? "is" : "are") \(fleet.alert.cause == .silence ? "missing" : "not")"
@@ -180,7 +152,7 @@ extension AlertCore {
                 write(fleet.alert)
                 follow(incident: fleet.alert, &step)
             }
-            fleets[id] = fleet
+            fleets.edit(id) { $0 = fleet }
         }
     }
 

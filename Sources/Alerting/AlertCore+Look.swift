@@ -75,10 +75,10 @@ extension AlertCore {
         }
         take(faults: look.faults, &step)
         let seen = max(look.request.from, look.cutAt ?? look.request.from)
-        for id in fleets.keys where fleets[id].map({ $0.alert.episode.start >= seen }) == true {
-            fleets[id]?.isWhole = true
-        }
         adoptMembers(&step)
+        for id in fleets.values.filter({ $0.alert.episode.start >= seen }).map(\.alert.id) {
+            fleets.edit(id) { $0.isWhole = true }
+        }
         endAlarms(of: look.deleted, &step)
         endAlarms(ofRetired: look.retired, &step)
         endUnwatched(&step)
@@ -117,7 +117,7 @@ extension AlertCore {
             let own = entries[known].alert
             let isNewer = !line.strand.isInReadings || (own.episode.namesState && own.episode.outranks(alert.episode))
             entries[known].alert = isNewer ? alert.joined(with: own) : own.joined(with: alert)
-            if entries[known].isOver, !wasOver { endMembership(of: entries[known], in: line) }
+            if entries[known].isOver, !wasOver { fleets.end(entries[known]) }
             lines[line] = entries
             return awaitEnd(of: entries[known].alert)
         }
@@ -175,17 +175,14 @@ extension AlertCore {
             var incident = FleetIncident(
                 alert, lastEnd: alert.episode.end ?? alert.episode.start, tellAt: nil, joinedAt: step.moment)
             incident.isWhole = incident.isOver
-            fleets[alert.id] = incident
-            return
+            return fleets.add(incident)
         }
         // Another sender has reported the incident's end.
         if let end = alert.episode.end, !known.isOver {
-            fleets[alert.id]?.alert.episode = known.alert.episode.with(end: end)
             dismiss(known.open, of: alert.id, step)
-            fleets[alert.id]?.open = []
+            fleets.edit(alert.id) { ($0.alert.episode, $0.open) = (known.alert.episode.with(end: end), []) }
         }
-        if known.tellAt != nil { fleets[alert.id]?.alert.fate = alert.fate }
-        fleets[alert.id]?.tellAt = nil
+        if known.tellAt != nil { fleets.edit(alert.id) { ($0.alert.fate, $0.tellAt) = (alert.fate, nil) } }
     }
 
     // MARK: Alerts older than the poll window
@@ -209,7 +206,7 @@ extension AlertCore {
     ) {
         for episode in episodes.sorted(by: Self.isBefore) { hearStored(episode, .store, &step) }
         if let fleet = fleets[id] {
-            fleets[id]?.isWhole = true
+            fleets.edit(id) { $0.isWhole = true }
             guard !look.partial.contains(id) else { return }
             let known = Set(episodes.map(AlertLine.init))
             for member in fleet.open.sorted(by: { ($0.start, $0.line) < ($1.start, $1.line) })

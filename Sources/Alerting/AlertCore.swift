@@ -90,9 +90,7 @@ package struct AlertCore: Hashable, Sendable {
     var entriesCount = 0
     var deviceLines: [DeviceID: DeviceLines] = [:]
     var held: [HeldEpisode] = []
-    var groups: [AlertGroup: [GroupedEpisode]] = [:]
-    var changedGroups: Set<AlertGroup> = []
-    var fleets: [AlertID: FleetIncident] = [:]
+    var fleets = Incidents()
     var reportedLines: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
     /// Each line's last record of an end without a recovery. It may come before that end.
     var endings: [AlertLine: AnomalyEpisode] = [:]
@@ -222,9 +220,7 @@ package struct AlertCore: Hashable, Sendable {
         entriesCount = 0
         held = []
         closing = []
-        groups = [:]
-        changedGroups = []
-        fleets = [:]
+        fleets = Incidents()
         (reportedLines, endings, newest, causes) = ([:], [:], [:], [])
         taken = [:]
         hasRestored = false

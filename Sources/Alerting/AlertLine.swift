@@ -175,15 +175,6 @@ struct HeldEpisode: Hashable, Sendable {
     let until: Moment
 }
 
-/// An episode that is a candidate for an incident.
-struct GroupedEpisode: Hashable, Sendable {
-    let line: AlertLine
-    let start: Instant
-    /// For a silence, when the next reading was due.
-    let due: Instant
-    let heard: Moment
-}
-
 extension AnomalyEpisode {
     /// Whether a receiver that has heard one of two faults would be told of the other as worse.
     func differs(from other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {

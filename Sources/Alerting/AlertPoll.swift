@@ -63,13 +63,14 @@ package struct AlertPoll: Hashable, Sendable {
 
         /// Covers an incident from its start to its last episode's start, or a single device's last episode.
         package init(_ alert: Alert, device: DeviceID? = nil) {
-            self.init(
-                alert: alert.id, cause: alert.cause,
-                query: AnomalyQuery(
-                    from: device == nil ? alert.episode.start : alert.through,
-                    to: alert.through.advanced(byMicroseconds: 1), device: device,
-                    metric: device == nil && alert.cause == .silence ? nil : alert.episode.series.metric,
-                    limit: Request.rowsMax))
+            var query = AnomalyQuery(
+                from: device == nil
+                    ? alert.members.values.reduce(alert.episode.start) { min($0, $1.start) } : alert.through,
+                to: alert.through.advanced(byMicroseconds: 1), device: device,
+                metric: device == nil && alert.cause == .silence ? nil : alert.episode.series.metric,
+                limit: Request.rowsMax)
+            if device == nil, alert.listsAllMembers { query.among = SeriesSelection(devices: Set(alert.members.keys)) }
+            self.init(alert: alert.id, cause: alert.cause, query: query)
         }
     }
 

@@ -11,10 +11,20 @@ package struct AlertSettings: Hashable, Sendable {
     package var flock: String
     package var node: String
     package var limits = AlertLimits()
-    package var rules: [AlertRule] = []
+    package var rules: [AlertRule] = [] {
+        didSet {
+            let receivers = Set(rules.map(\.receiver) + [nil])
+            ownRules = receivers.reduce(into: [:]) { own, name in
+                own[name] = rules.filter { $0.receiver ?? name == name }
+            }
+        }
+    }
+    /// By the names of the receivers; nil stands for one that no rule names.
+    private var ownRules: [String?: [AlertRule]] = [:]
     /// See `Audience`.
     package var fallback: String?
     package var removed: [AlertTarget] = []
+    package var readers: [[Place]] = []
     /// The time zone of the rules' hours.
     package var clock = LocalClock.utc
     package var language = Language.english
@@ -31,17 +41,37 @@ package struct AlertSettings: Hashable, Sendable {
     package var audience: Audience {
         get {
             var audience = Audience(targets: targets, rules: rules, filter: filter)
-            (audience.fallback, audience.removed) = (fallback, removed)
+            (audience.fallback, audience.removed, audience.readers) = (fallback, removed, readers)
             return audience
         }
         set {
             (targets, rules, filter, fallback) = (newValue.targets, newValue.rules, newValue.filter, newValue.fallback)
-            removed = newValue.removed
+            (removed, readers) = (newValue.removed, newValue.readers)
         }
     }
 
     package func rules(of target: AlertTarget) -> [AlertRule] {
-        rules.filter { $0.receiver ?? target.name == target.name }
+        ownRules[target.name] ?? ownRules[nil] ?? []
+    }
+
+    /// Those of an incident's devices that a receiver's rules give it at some hour. The fallback may get any.
+    package func part(of incident: Alert, for target: AlertTarget, names: NameCatalogue) -> [DeviceID] {
+        let own = rules(of: target).filter { $0.confines && $0.hours == .always && target.name != fallback }
+        return incident.members.keys.filter { device in own.allSatisfy { $0.admits(incident, of: device, names: names) }
+        }
+    }
+
+    /// One of the alarm's devices for each way in which the rules treat them, or only nil if the devices are unknown.
+    func distinctDevices(of alarm: Alarm, names: NameCatalogue) -> [DeviceID?] {
+        guard !alarm.alert.episode.kind.isOfDevice else { return [alarm.alert.episode.series.device] }
+        guard !rules.isEmpty else { return [nil] }
+        let selectors = rules.compactMap(\.selector).filter { $0.devices != nil }
+        var found: [Place?: [[Bool]: DeviceID]] = [:]
+        for device in alarm.members ?? alarm.alert.members.keys.sorted() {
+            let subject = selectors.isEmpty ? Selector.Subject(device) : names.subject(ofAlarm: device)
+            found[names.places[device], default: [:]][selectors.map { $0.covers(subject) }] = device
+        }
+        return found.isEmpty ? [nil] : found.values.flatMap(\.values).sorted()
     }
 
     package func status(of target: AlertTarget, queue: ReceiverQueue, names: NameCatalogue) -> ReceiverStatus {
@@ -127,6 +157,14 @@ package struct AlertLimits: Hashable, Sendable {
     package var fleetSmallMax = 100
     package var fleetSmallShare = 0.3
     package var fleetShare = 0.1
+    /// A site is the highest place with at most this many devices.
+    package var siteDevicesMax = 100
+    /// In a site, `fleetDevicesMin` lasting episodes within this window form an incident, if they are one in `siteOneIn`.
+    package var siteWindow: Int64 = 900_000_000
+    package var siteOneIn = 50
+    package var siteSpanMax: Int64 = 7_200_000_000
+    /// How often receivers hear that the incident of a site has more devices.
+    package var growthIsNewsAfter: Int64 = 300_000_000
     /// A silence incident needs this many devices, and `silentTimesUsual` times the usual number.
     package var silentDevicesMin = 3
     package var silentTimesUsual = 10.0
@@ -208,6 +246,18 @@ package struct AlertLimits: Hashable, Sendable {
     package var endsRepeatedFor: Int64 = 900_000_000
 
     package init() {}
+
+    /// How close the first episodes of an incident are, how soon each further one follows, and how long it takes members.
+    typealias Pace = (window: Int64, gap: Int64, span: Int64)
+
+    func pace(inSite: Bool) -> Pace {
+        inSite ? (siteWindow, siteWindow, siteSpanMax) : (fleetWindow, fleetJoinWindow, fleetSpanMax)
+    }
+
+    /// Silence of a large share of the fleet is the only high-priority case without an operator-defined limit.
+    func isUrgent(silent: Int, ofActive count: Int) -> Bool {
+        count > 0 && Double(silent) >= urgentSilenceShare * Double(count)
+    }
 
     /// The number of devices needed to form an incident.
     package func fleetDevices(ofActive count: Int) -> Int {

@@ -11,7 +11,13 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     var alert: Alert
-    /// The affected devices, up to `fleetMembersMax`.
+    /// Nil if the members have no common key, or 0.3 has chosen them.
+    var key: IncidentKey?
+    /// The lowest place that has all members.
+    private var area: Place?
+    /// When the incident of a site last got a new device, and when one outside its area.
+    private(set) var growth = DeliveryPlan.Growth()
+    /// The devices whose episodes this sender has heard, up to `fleetMembersMax`.
     private(set) var devices: Set<DeviceID> = []
     /// The first few device ids in sort order, for the reason text.
     private var names: [DeviceID] = []
@@ -32,16 +38,32 @@ struct FleetIncident: Hashable, Sendable {
     var isWhole = true
 
     var isOver: Bool { alert.episode.end != nil }
+    var isOfSite: Bool { key?.site != nil }
     var group: AlertGroup { AlertGroup(metric: alert.episode.series.metric, kind: alert.cause) }
 
     /// Whether the episode belongs to this incident. One that outlasts the incident is a separate alarm.
     func covers(_ episode: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
         let (first, last, start) = (alert.episode.start, alert.through, episode.start)
-        if sharesCause(episode) || spans(start) { return !isOver || episode.end != nil }
-        guard !isOver else { return false }
-        return start >= first.advanced(byMicroseconds: -limits.fleetWindow)
-            && start <= last.advanced(byMicroseconds: limits.fleetJoinWindow)
-            && start <= first.advanced(byMicroseconds: limits.fleetSpanMax)
+        if lists(episode) || sharesCause(episode) || (spans(start) && !isOfSite) {
+            return !isOver || episode.end != nil
+        }
+        let pace = limits.pace(inSite: isOfSite)
+        return !isOver && start >= first.advanced(byMicroseconds: -pace.window)
+            && start <= last.advanced(byMicroseconds: pace.gap) && start <= first.advanced(byMicroseconds: pace.span)
+    }
+
+    /// Whether a member's row stands for the episode. A new sender may hear that with a later start than its true one.
+    func lists(_ episode: AnomalyEpisode) -> Bool {
+        let device = episode.series.device
+        guard let row = alert.members[device], AlertLine(episode).group == group else { return false }
+        guard episode.start > row.start else { return alert.includes(episode) }
+        return row.end.map { episode.end ?? .distantFuture <= $0 } ?? (!isWhole && !devices.contains(device))
+    }
+
+    /// When the incident ends unless a device joins; nil while too many are affected.
+    func endsAt(_ limits: AlertLimits) -> Moment? {
+        !isOver && isWhole && open.count <= alert.devices / limits.fleetLeftOneIn
+            ? joinedAt.advanced(byMicroseconds: limits.fleetJoinWindow) : nil
     }
 
     /// Whether the episode is a silence that could have begun at the same moment as all the members.
@@ -53,8 +75,11 @@ struct FleetIncident: Hashable, Sendable {
 
     /// Whether the episode began together with the members but its device is not counted yet.
     func lacks(_ episode: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
-        (alert.includes(episode) || sharesCause(episode)) && devices.count < limits.fleetMembersMax
-            && !devices.contains(episode.series.device)
+        guard !isOver, devices.count < limits.fleetMembersMax, !devices.contains(episode.series.device) else {
+            return false
+        }
+        return lists(episode) || sharesCause(episode)
+            || (!isOfSite && episode.start <= alert.through && episode.due >= alert.episode.start)
     }
 
     /// Whether `start` lies between the starts of the first and last members.
@@ -68,18 +93,24 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     mutating func join(
-        _ entry: AlertEntry, in line: AlertLine, isWanted: Bool, _ now: Moment, _ limits: AlertLimits
+        _ entry: AlertEntry, in place: Place?, isWanted: Bool, _ step: Step, _ limits: AlertLimits
     ) {
-        let member = entry.episode
+        let (member, line, isListed) = (entry.episode, AlertLine(entry.episode), lists(entry.episode))
+        let (before, place) = (area, place ?? .whole)
+        area = sequence(first: area ?? place) { $0.parent }.first { $0.contains(place) }
+        if isOfSite, tellAt == nil, alert.members[member.series.device] == nil {
+            (growth.devices, growth.area) = (step.time, area == before ? growth.area : step.time)
+        }
         if devices.count < limits.fleetMembersMax, devices.insert(member.series.device).inserted {
             names.append(member.series.device)
             names.sort()
             if names.count > limits.fleetNamesMax { names.removeLast() }
         }
-        alert.through = max(alert.through, member.start)
-        alert.devices = max(alert.devices, devices.count)
+        if devices.contains(member.series.device) { list(member, isListed: isListed) }
+        if !isListed { alert.through = max(alert.through, member.start) }
+        alert.devices = max(alert.devices, alert.members.count)
         firstDue = min(firstDue ?? member.due, member.due)
-        joinedAt = now
+        joinedAt = step.moment
         self.isWanted = self.isWanted || isWanted
         noteLimit(of: member)
         if member.score > alert.episode.score {
@@ -92,6 +123,23 @@ struct FleetIncident: Hashable, Sendable {
         }
         // A restored incident keeps the previous sender's reason until all its devices are known again.
         if devices.count == alert.devices { alert.episode = alert.episode.with(reason: reason) }
+    }
+
+    private mutating func list(_ episode: AnomalyEpisode, isListed: Bool) {
+        let old = alert.members[episode.series.device]
+        var start = episode.start
+        if let old, isListed, episode.end ?? .distantFuture > old.start {
+            // Only a later start opens a row again, as for a silence that a late reading had cancelled.
+            start = old.start.advanced(byMicroseconds: old.end != nil && episode.end == nil ? 1 : 0)
+        }
+        let new = IncidentMember(start: start, end: episode.end)
+        alert.members[episode.series.device] = old?.joined(with: new) ?? new
+    }
+
+    mutating func end(_ member: Member, at end: Instant) {
+        open.remove(member)
+        lastEnd = max(lastEnd, end)
+        alert.members[member.line.series.device]?.end = end
     }
 
     /// - Returns: true if the member is now the worst of all.

@@ -13,7 +13,8 @@ extension SQLStore {
                     """, [.text(id.text)])
             }
             let sql = "SELECT \(AlarmTable.columns) FROM alerts WHERE id = $1 \(connection.dialect.forUpdate)"
-            guard let alarm = try connection.select(sql, [.text(id.text)], AlarmTable.row).first else {
+            let rows = try connection.select(sql, [.text(id.text)], AlarmTable.row)
+            guard let alarm = try connection.withMembers(rows, \.alert).first else {
                 return .unknown
             }
             let answer = alarm.after(act)
@@ -52,14 +53,17 @@ extension SQLStore {
                     values.add(.text($0))
                 }
             }
+            if let own = query.members { conditions += " AND " + MemberTable.mayHave(own, &values, connection.dialect) }
+            if query.needsShelving { conditions += " AND shelved_until IS NOT NULL" }
             if let now = query.currentAt {
                 conditions += " AND " + AlarmTable.current(at: now, &values, connection.dialect)
             }
-            return try connection.select(
+            let rows = try connection.select(
                 """
                 SELECT \(AlarmTable.columns) FROM alerts WHERE start < $2 AND (ended IS NULL OR ended >= $1)\(conditions)
                 ORDER BY start DESC, id LIMIT $3
                 """, values, AlarmTable.row)
+            return try connection.withMembers(rows, \.alert)
         }
     }
 

@@ -11,7 +11,8 @@ extension SQLStore {
                 SELECT \(AlertTable.columns) FROM alerts WHERE \(recent)
                 ORDER BY ended IS NOT NULL, start DESC, id LIMIT $2
                 """
-            return try connection.select(sql, [.time(time), .limit(limit)], AlertTable.row)
+            let rows = try connection.select(sql, [.time(time), .limit(limit)], AlertTable.row)
+            return try connection.withMembers(rows, \.self)
                 .sorted { ($1.episode.start, $0.id) < ($0.episode.start, $1.id) }
         }
     }
@@ -21,12 +22,13 @@ extension SQLStore {
             guard query.from < query.to else { return [] }
             var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit)]
             let conditions = values.add(filters: ["device": query.device?.text, "metric": query.metric?.text])
-            return try connection.select(
+            let rows = try connection.select(
                 """
                 SELECT \(AlertTable.columns) FROM alerts \(connection.dialect.indexed(by: "incidents_by_start"))
                 WHERE kind = 'fleet' AND start < $2 AND (ended IS NULL OR ended >= $1)\(conditions)
                 ORDER BY start DESC, id LIMIT $3
                 """, values, AlertTable.row)
+            return try connection.withMembers(rows, \.self)
         }
     }
 }

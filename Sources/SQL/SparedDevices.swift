@@ -49,7 +49,7 @@ package enum SparedDevices {
 
     /// Whether no alarm is shelved, or is unseen and matches the condition, and no fault is about to become an alarm.
     ///
-    /// An incident's row names no devices. One of silences counts for those that were last heard at its time, and one of
+    /// An incident of 0.3 names no devices. So one of silences counts for all that were last heard at its time, and one of
     /// anomalies for those that have its metric and still reported then.
     private static func hasNoAlarm(_ condition: String, seen: String, _ dialect: SQLDialect) -> String {
         let isUnseen = "alerts.id NOT IN (\(dialect.rows(seen, 1)))"

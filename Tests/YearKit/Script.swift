@@ -72,7 +72,7 @@ struct Script {
             3: .init(name: "Cold room", parent: 2), 4: .init(name: "Canal"), 5: .init(name: "Kühlhaus", parent: 0),
         ]
         script.add(.swap(out: nil, in: .bystander))
-        script.add(.setPhone(World.office, rule: "only device none"))
+        script.add(.setPhone(World.office, rule: "only type none"))
         for (number, place) in [1, 5, 3].enumerated() {
             PlaceSteps.install(number, in: place, isAnnounced: number == 1, &script)
         }

@@ -38,9 +38,9 @@ extension AlertCore {
     mutating func follow(incident alert: Alert, isNews: Bool = false, _ step: inout Step) {
         guard alert.fate == .told, !outbox.targets.isEmpty else { return }
         var plan = plan(for: alarm(of: alert), step)
-        plan.members = fleets[alert.id].flatMap { $0.devices.isEmpty ? nil : $0.devices }
+        plan.growth = fleets[alert.id]?.growth ?? plan.growth
         (plan.isNews, plan.hasRisen) = (isNews, true)
-        guard plan.members != nil || fleets[alert.id]?.isWhole != false else { return }
+        guard !alert.members.isEmpty || fleets[alert.id]?.isWhole != false else { return }
         for (target, _) in tellStarts(plan, of: alert, &step) { tellEnd(of: alert, to: target, &step) }
     }
 
@@ -63,7 +63,7 @@ extension AlertCore {
         var own = alarm(of: entry.presentAlert)
         if !handled.isEmpty, own.acknowledgement == nil, !entry.isOver {
             let twin = others.first { handled[$0.episode.id] != nil && $0.isListed(with: entry) }?.alert
-            let incident = fleets.values.first {
+            let incident = fleets.of(entry.episode.series.device).first {
                 !$0.isOver && $0.alert.cause == .silence && $0.alert.includes(entry.episode)
             }
             own.acknowledgement = (twin ?? incident?.alert).flatMap { handled[$0.id]?.acknowledgement }
@@ -96,7 +96,8 @@ extension AlertCore {
         for target in outbox.targets {
             let conversation = outbox.conversations[stored.id][target.id] ?? Conversation()
             if let key = outbox.unheardReminder(in: conversation) {
-                let body = plan.mayRemind(target) ? body(of: plan.alarm.alert, key.event, on: .reminder) : nil
+                let body =
+                    plan.mayRemind(target) ? body(of: plan.alarm.alert, key.event, on: .reminder, to: target) : nil
                 outbox.renew(reminder: key, with: body, step)
             }
             switch plan.owed(to: target) {
@@ -139,7 +140,7 @@ extension AlertCore {
         let created = ids.compactMap { outbox.conversations[$0][target.id]?.next(at: step.time) }.max() ?? step.time
         var delivery = AlertDelivery(
             key: AlertDelivery.Key(alert: alert.id, event: event, target: target.id),
-            body: body(of: alert, event, on: occasion),
+            body: body(of: alert, event, on: occasion, to: target),
             created: created, next: step.time)
         (delivery.priority, delivery.value) = (alert.priority, alert.episode.value.isFinite ? alert.episode.value : nil)
         delivery.isOfLimit = alert.what == .limit
@@ -149,12 +150,15 @@ extension AlertCore {
         outbox.push(delivery, &step)
     }
 
-    private func body(of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?) -> [UInt8] {
-        AlertBody.bytes(
-            of: alert, event, on: occasion, ending: alarm(of: alert).ending,
+    private func body(
+        of alert: Alert, _ event: AlertDelivery.Event, on occasion: DeliveryPlan.Occasion?, to target: AlertTarget
+    ) -> [UInt8] {
+        let own = settings.part(of: alert, for: target, names: names)
+        return AlertBody.bytes(
+            of: own.count < alert.members.count ? alert.part(naming: own.sorted()) : alert, event, on: occasion,
+            ending: alarm(of: alert).ending,
             present: occasion == .reminder && alert.episode.kind == .anomaly ? newest[alert.episode.series] : nil,
-            flock: settings.flock,
-            node: settings.node, names: names, members: fleets[alert.id]?.devices ?? [],
+            flock: settings.flock, node: settings.node, names: names, members: Set(own),
             also: metrics(ledBy: alert, isEnd: event.isEnd), publicURL: settings.publicURL, language: settings.language)
     }
 
@@ -176,11 +180,11 @@ extension AlertCore {
                 follow(entry, &step)
             }
         }
-        for id in fleets.filter({ !$0.value.isOver && $0.value.tellAt == nil }).keys.sorted() {
+        for id in fleets.values.filter({ !$0.isOver && $0.tellAt == nil }).map(\.alert.id).sorted() {
             guard var fleet = fleets[id] else { continue }
             if fleet.alert.fate != .told, fate(of: fleet, step) == .told {
                 fleet.alert.fate = .told
-                fleets[id] = fleet
+                fleets.edit(id) { $0 = fleet }
                 write(fleet.alert)
             }
             follow(incident: fleet.alert, &step)
@@ -202,7 +206,7 @@ extension AlertCore {
             return alert.episode.end != nil && sinceEnd < limits.endsRepeatedFor ? (alert, true) : nil
         }
         let part = due.prefix(limits.repeatedMax)
-        let bodies = part.map { body(of: $0.alert, $0.isEnded ? .end : .start, on: nil) }
+        let bodies = part.map { body(of: $0.alert, $0.isEnded ? .end : .start, on: nil, to: target) }
         outbox.post(
             repetition: bodies, through: part.count < due.count ? part.last?.alert.id : nil, to: target.id, &step)
     }

@@ -101,6 +101,11 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
 
     var selector: Selector? { if case .only(let selector) = condition { selector } else { nil } }
 
+    var deviceSelector: Selector? { selector?.metrics == nil ? selector : nil }
+
+    /// Whether the rule gives one receiver only some places or devices.
+    var confines: Bool { receiver != nil && deviceSelector != nil }
+
     /// Of two rules that set the same time, the one that names a receiver counts, and then the one with hours.
     var rank: Int { (receiver == nil ? 0 : 2) + (hours == .always ? 0 : 1) }
 

@@ -1,6 +1,6 @@
 package import Plant
 package import Ports
-import Telemetry
+package import Telemetry
 
 /// All that decides who gets which alarm. It can change while a node runs.
 package struct Audience: Hashable, Sendable {
@@ -11,6 +11,8 @@ package struct Audience: Hashable, Sendable {
     package var filter: AlertFilter
     /// The name of the receiver that gets the high alarms which no rules admit.
     package var fallback: String?
+    /// The places of each person who sees only some.
+    package var readers: [[Place]] = []
 
     package init(targets: [AlertTarget] = [], rules: [AlertRule] = [], filter: AlertFilter = AlertFilter()) {
         (self.targets, self.rules, self.filter) = (targets, rules, filter)
@@ -20,6 +22,8 @@ package struct Audience: Hashable, Sendable {
     package func following(_ plant: PlantState) -> Audience {
         var new = self
         new.fallback = plant.fallback
+        new.readers = plant.facts.all(of: SetupKind.person.rawValue).sorted { $0.key < $1.key }
+            .map { $0.value.list("place").map(Place.init) }.filter { !$0.isEmpty }
         guard !filter.places.isEmpty || rules.contains(where: { $0.selector?.places != nil }),
             let places = PlaceTree(ifMovedIn: plant)
         else { return new }

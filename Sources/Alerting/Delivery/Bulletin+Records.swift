@@ -30,8 +30,9 @@ extension Bulletin {
         let (say, clock, since, places) = (settings.language, settings.clock, since(settings), places(settings))
         let alarms = alarms.filter { alarm in
             let episode = alarm.alert.episode
-            return places.isEmpty || !episode.kind.isOfDevice
-                || places.contains { $0.contains(names.of(episode).place) }
+            let devices = episode.kind.isOfDevice ? [episode.series.device] : Array(alarm.alert.members.keys)
+            return places.isEmpty || devices.isEmpty
+                || devices.contains { Selector(places: places).covers(place: names.places[$0]) }
         }
         let entries = entries.reversed().filter { entry in
             places.isEmpty || places.contains { entry.concerns($0, names) }

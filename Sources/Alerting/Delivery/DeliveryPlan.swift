@@ -8,6 +8,12 @@ package struct DeliveryPlan {
     /// Why a start is sent.
     package enum Occasion: String, Sendable { case first, returned, graver, worse, reminder }
 
+    /// When an incident last got more devices, and a larger area.
+    struct Growth: Hashable, Sendable {
+        var devices = Instant.distantPast
+        var area = Instant.distantPast
+    }
+
     enum Owed: Hashable {
         case nothing
         case start(Occasion)
@@ -22,8 +28,9 @@ package struct DeliveryPlan {
     let alarm: Alarm
     /// The messages about the alarm, by target.
     let conversations: [String: Conversation]
-    /// The devices of an incident; nil if they are unknown.
-    package var members: Set<DeviceID>?
+    /// The alarm's devices, of which one stands for all that the rules cannot tell apart; nil if they are unknown.
+    private let devices: [DeviceID?]
+    var growth = Growth()
     /// The system alarms of the alarm's time.
     package var causes: [Alert] = []
     /// The alarm of the same device that was sent in this one's place.
@@ -44,6 +51,7 @@ package struct DeliveryPlan {
         )
         let isKnown = conversations.values.contains { $0.lastWord?.key.event.isEnd == false }
         pause = pauses.hold(on: alarm, isKnown: isKnown, at: time)
+        devices = settings.distinctDevices(of: alarm, names: names)
     }
 
     private var alert: Alert { alarm.alert }
@@ -104,6 +112,8 @@ package struct DeliveryPlan {
         {
             return .returned
         }
+        let grown = age(of: message) < limits.growthIsNewsAfter ? growth.area : growth.devices
+        if message.created < grown, grown <= time, !alarm.isOver, isUnseen { return .worse }
         guard let told = message.value, told != alert.episode.value, !alarm.isOver else { return nil }
         let wasSeen = alarm.acknowledgement != nil
         let times =
@@ -151,9 +161,26 @@ package struct DeliveryPlan {
         return settings.rules(of: target).filter { $0.hours.contains(minute) }
     }
 
-    private var devices: [DeviceID?] {
-        let known = alert.episode.kind.isOfDevice ? [alert.episode.series.device] : members?.sorted()
-        return known?.map { $0 } ?? [nil]
+    /// The rule that makes this a receiver of some devices, if the alarm is Starling's own and one of the whole plant hears it.
+    /// Only a high alarm cannot wait for that one's hours.
+    private func confinement(of target: AlertTarget, at time: Instant?) -> AlertRule? {
+        guard alert.cause == .system, target.name != settings.fallback,
+            let rule = rulesInForce(for: target, at: time).first(where: \.confines)
+        else { return nil }
+        let isTaken = settings.targets.contains { other in
+            guard !isAbout(other), !isFailing(other) else { return false }
+            let rules = rulesInForce(for: other, at: time)
+            return !rules.contains { $0.isWait || ($0.confines && other.name != settings.fallback) }
+                && rules.allSatisfy {
+                    $0.admits(alert, of: nil, names: names) || (alert.priority < .high && $0.hours != .always)
+                }
+        }
+        return isTaken ? rule : nil
+    }
+
+    private func isFailing(_ target: AlertTarget) -> Bool {
+        guard let message = conversations[target.id]?.firstPending else { return false }
+        return time.microseconds(since: message.created) >= limits.receiverPatience
     }
 
     /// Whether the alarm is high, and no receiver's rules admit it, or one device of its incident.
@@ -185,7 +212,7 @@ package struct DeliveryPlan {
             found = rules.first { !$0.admits(alert, of: device, names: names) }
             if found == nil { break }
         }
-        if let found { return found }
+        if let found = found ?? confinement(of: target, at: time) { return found }
         let waits = rules.filter(\.isWait)
         guard let rule = waits.max(by: { $0.rank < $1.rank }), case .unseen(let wait) = rule.condition else {
             return nil

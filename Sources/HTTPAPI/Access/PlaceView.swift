@@ -13,9 +13,6 @@ final class PlaceView: NodeService {
     /// The visible names, and the digest of all names that they were taken from.
     private let visible = Mutex<(digest: UInt64, names: NameCatalogue)?>(nil)
 
-    /// The most incidents whose devices `OperatorService.detailed` tells in one call.
-    private static let incidentsAtOnce = 10
-    private static let incidentsMax = 50
     private static let devicesPage = 5_000
 
     init(_ node: any NodeService, places: [Place]) { (self.node, self.places) = (node, places) }
@@ -136,21 +133,14 @@ final class PlaceView: NodeService {
     /// System alarms are left out, because their words may name any device.
     func alarms(_ query: AlarmQuery, in states: Set<Alarm.State>) async throws(StoreError) -> [Alarm] {
         var own = query
-        own.among = query.among ?? selection
+        own.among =
+            query.among.map {
+                SeriesSelection(devices: $0.devices.filter { has($0) }, series: $0.series.filter { has($0.device) })
+            } ?? selection
         guard own.among?.isEmpty == false else { return [] }
-        let alarms = try await node.alarms(own, in: states).filter { has($0.alert.episode) }
-        // The alarms of an incident's devices are not listed apart, so the incident must be.
-        guard query.among == nil, query.kind ?? .fleet == .fleet, query.device.map({ has($0) }) ?? true else {
-            return alarms
+        return try await node.alarms(own, in: states).compactMap { alarm in
+            alarm.alert.episode.kind == .fleet ? part(of: alarm) : has(alarm.alert.episode) ? alarm : nil
         }
-        var shared = query
-        (shared.kind, shared.limit) = (.fleet, min(query.limit, Self.incidentsMax))
-        let incidents = try await node.alarms(shared, in: states)
-        var shown: [Alarm] = []
-        for start in stride(from: 0, to: incidents.count, by: Self.incidentsAtOnce) {
-            shown += await detailed(Array(incidents[start...].prefix(Self.incidentsAtOnce))).filter { $0.members != [] }
-        }
-        return shown + alarms
     }
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] {
@@ -158,25 +148,18 @@ final class PlaceView: NodeService {
             var alarm = alarm
             // A receiver's rules and answers may name any device.
             alarm.deliveries = alarm.deliveries.map { DeliveryStatus($0.receiver, $0.state, at: $0.at) }
-            guard alarm.alert.episode.kind == .fleet else { return alarm }
-            alarm.members = alarm.members?.filter { has($0) }
-            alarm.alert.episode = Self.incident(alarm.alert, naming: alarm.members ?? [])
-            return alarm
+            return alarm.alert.episode.kind == .fleet ? part(of: alarm) : alarm
         }
     }
 
-    private static let namedMax = 5
-
-    /// An incident whose words name only these devices, and that has no value of another.
-    private static func incident(_ alert: Alert, naming devices: [DeviceID]) -> AnomalyEpisode {
-        let (old, named) = (alert.episode, devices.prefix(namedMax).map(\.text))
-        let more = alert.devices > named.count ? " and \(alert.devices - named.count) more" : ""
-        let reason =
-            old.reason.prefix { $0 != ":" } + (named.isEmpty ? "" : ": " + named.joined(separator: ", ") + more)
-        return AnomalyEpisode(
-            id: old.id, kind: old.kind, series: old.series, start: old.start, peak: old.peak, end: old.end,
-            score: old.score,
-            value: 0, reason: String(reason), model: old.model)
+    /// An incident reaches into other places only if 0.3 opened it, or if places or people have changed since it began.
+    private func part(of incident: Alarm) -> Alarm {
+        let own = incident.alert.members.keys.filter { has($0) }
+        guard own.count < max(incident.alert.devices, incident.alert.members.count) else { return incident }
+        var part = incident
+        part.members = incident.members?.filter { has($0) }
+        part.alert = incident.alert.part(naming: part.members ?? own.sorted())
+        return part
     }
 
     func act(_ kind: AlarmAct.Kind, on id: AlertID, by name: String, note: String, rev: Int64?) async throws(StoreError)
@@ -187,9 +170,9 @@ final class PlaceView: NodeService {
             return .unknown
         }
         if alarm.alert.episode.kind == .fleet {
-            guard let members = await node.detailed([alarm]).first?.members, members.contains(where: { has($0) }) else {
-                return .unknown
-            }
+            var members = Array(alarm.alert.members.keys)
+            if !alarm.alert.listsAllMembers { members += await node.detailed([alarm]).first?.members ?? [] }
+            guard members.contains(where: { has($0) }) else { return .unknown }
             guard members.allSatisfy({ has($0) }) else {
                 return .refused("this alarm concerns other places too: leave it to somebody who has all")
             }

@@ -54,7 +54,12 @@ extension Handlers {
                 }
                 found.append((link, alarm))
             }
-            if !found.isEmpty { return try await page(found) }
+            if case let own = found.filter({ !$0.link.concernsOthers }), !own.isEmpty { return try await page(own) }
+            if !found.isEmpty {
+                return seenPage(
+                    .conflict, [], in: say,
+                    say("This alarm also concerns the devices of others. Leave it to somebody who has all."))
+            }
         } catch {
             guard wantsPage else { throw problem(of: error) }
             return seenPage(

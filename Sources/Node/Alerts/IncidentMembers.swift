@@ -2,36 +2,64 @@ import Alerting
 import Ports
 import Telemetry
 
-/// Derives an incident's members, which have no alert rows of their own, from the stored episodes.
+/// Answers questions about the members of incidents. For an incident of 0.3 it derives them from the stored episodes.
 struct IncidentMembers {
     let store: any Store
     let now: Instant
 
-    /// Maximum number of incidents whose members one query looks up.
-    private static let incidentsMax = 50
-    /// The same for a search by names, which may cover weeks.
-    private static let searchedMax = 1_000
+    /// Maximum number of incidents that one question reads.
+    private static let incidentsMax = 1_000
+    /// Maximum number of incidents of 0.3 in one answer that get their members.
+    private static let derivedMax = 50
 
-    /// - Parameter device: nil selects all devices.
-    func episodes(of incident: Alert, device: DeviceID? = nil, among: SeriesSelection? = nil) async throws(StoreError)
-        -> [AnomalyEpisode]
-    {
+    func episodes(of incident: Alert, among: SeriesSelection? = nil) async throws(StoreError) -> [AnomalyEpisode] {
         var query = AlertPoll.Followed(incident).query
-        query.device = device
-        query.among = among
+        query.among = among ?? query.among
         return try await store.episodes(of: incident.cause, query, at: now).episodes.filter(incident.includes)
+    }
+
+    private func members(of incident: Alert) async throws(StoreError) -> [DeviceID: IncidentMember] {
+        guard !incident.listsAllMembers else { return incident.members }
+        let rows = try await episodes(of: incident).map {
+            ($0.series.device, IncidentMember(start: $0.start, end: $0.end))
+        }
+        return Dictionary(rows) { $0.joined(with: $1) }
+    }
+
+    /// Sets `Alarm.members`: the devices that are still affected, or all once the incident is over.
+    func added(to alarms: [Alarm]) async -> [Alarm] {
+        var (alarms, derivedCount) = (alarms, 0)
+        for (index, alarm) in alarms.enumerated() where alarm.alert.episode.kind == .fleet {
+            if !alarm.alert.listsAllMembers { derivedCount += 1 }
+            guard alarm.alert.listsAllMembers || derivedCount <= Self.derivedMax,
+                let all = try? await members(of: alarm.alert)
+            else { continue }
+            alarms[index].members = all.compactMap { alarm.isOver || $1.end == nil ? $0 : nil }.sorted()
+        }
+        return alarms
+    }
+
+    private func concerns(_ incident: Alert, _ among: SeriesSelection, of devices: Set<DeviceID>)
+        async throws(StoreError) -> Bool
+    {
+        guard incident.listsAllMembers else {
+            return try await episodes(of: incident, among: among).contains { devices.contains($0.series.device) }
+        }
+        return incident.members.keys.lazy.filter(devices.contains).contains {
+            incident.cause == .silence || among.devices.contains($0)
+                || among.series.contains(Series(device: $0, metric: incident.episode.series.metric))
+        }
     }
 
     /// The incidents in the query's time range that have a member among its series.
     func incidents(_ query: AlarmQuery) async throws(StoreError) -> [Alarm] {
+        let among = query.among ?? SeriesSelection(devices: query.device.map { [$0] } ?? [])
+        let devices = among.devices.union(among.series.map(\.device)).filter { $0 == query.device ?? $0 }
         var all = query
-        (all.device, all.among, all.kind) = (nil, nil, .fleet)
-        all.limit = query.among == nil ? Self.incidentsMax : Self.searchedMax
+        (all.device, all.among, all.kind, all.members, all.limit) = (nil, nil, .fleet, devices, Self.incidentsMax)
         var found: [Alarm] = []
-        for incident in try await store.alarms(all) {
-            if try await !episodes(of: incident.alert, device: query.device, among: query.among).isEmpty {
-                found.append(incident)
-            }
+        for incident in try await store.alarms(all) where found.count < query.limit {
+            if try await concerns(incident.alert, among, of: devices) { found.append(incident) }
         }
         return found
     }
@@ -39,24 +67,38 @@ struct IncidentMembers {
     /// Like `AlertStore.incidents`, but applies the query's selection to their members.
     func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert] {
         guard let among = query.among else { return try await store.incidents(query) }
+        let devices = among.devices.union(among.series.map(\.device))
         var all = query
-        all.limit = Self.searchedMax
+        all.limit = Self.incidentsMax
         var found: [Alert] = []
         for incident in try await store.incidents(all) where found.count < query.limit {
-            if try await !episodes(of: incident, among: among).isEmpty { found.append(incident) }
+            if try await concerns(incident, among, of: devices) { found.append(incident) }
         }
         return found
     }
 
+    /// The alarms of the first devices in a place, which were sent before there were enough for the incident.
+    func forerunners(of incident: Alert, names: NameCatalogue) async throws(StoreError) -> [Alarm] {
+        var query = AlarmQuery(from: incident.episode.start, kind: .anomaly, limit: AlertPoll.Request.rowsMax)
+        query.among = SeriesSelection(devices: Set(incident.members.keys.filter { names.places[$0] != nil }))
+        guard query.among?.isEmpty == false else { return [] }
+        return try await store.alarms(query).filter {
+            incident.includes($0.alert.episode) && $0.alert.through <= incident.through
+                && $0.alert.priority <= incident.priority && (incident.episode.end == nil || $0.isOver)
+        }
+    }
+
     /// Expands each shelved incident into a shelving for each of its devices.
     func shelvings() async throws(StoreError) -> [Shelving] {
+        var query = AlarmQuery(kind: .fleet, currentAt: now, limit: Self.incidentsMax)
+        query.needsShelving = true
         var found: [Shelving] = []
-        for incident in try await store.alarms(AlarmQuery(kind: .fleet, currentAt: now, limit: Self.incidentsMax)) {
+        for incident in try await store.alarms(query) {
             guard incident.alert.episode.kind == .fleet, let until = incident.shelvedUntil, until > now else {
                 continue
             }
-            found += try await episodes(of: incident.alert).map {
-                Shelving(device: $0.series.device, since: $0.start, until: until, remark: incident.shelved)
+            found += try await members(of: incident.alert).map {
+                Shelving(device: $0.key, since: $0.value.start, until: until, remark: incident.shelved)
             }
         }
         return found

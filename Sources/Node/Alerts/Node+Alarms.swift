@@ -48,8 +48,10 @@ extension Node {
     }
 
     private func parts(of id: AlertID) async throws(StoreError) -> [Alarm] {
-        guard let alarm = try await store.alarms(AlarmQuery(id: id, limit: 1)).first, alarm.alert.mayLead else {
-            return []
+        guard let alarm = try await store.alarms(AlarmQuery(id: id, limit: 1)).first else { return [] }
+        guard alarm.alert.mayLead else {
+            return try await IncidentMembers(store: store, now: clock.instant).forerunners(
+                of: alarm.alert, names: names)
         }
         return try await incidents(around: [alarm], at: clock.instant).first { $0.id == id }?.parts ?? []
     }

@@ -5,9 +5,8 @@ package import Telemetry
 
 /// Explains alarms and episodes. Baselines come from the states that owners save, so they are a few seconds old.
 extension Node {
-    /// Maximum number of alarms in one answer that get the range of their hour, and of incidents that get members.
+    /// Maximum number of alarms in one answer that get the range of their hour.
     private static let detailedAlarmsMax = 200
-    private static let detailedIncidentsMax = 10
     /// Maximum number of alarms searched for the episodes of one answer.
     private static let linkedAlarmsMax = 10_000
 
@@ -22,11 +21,11 @@ extension Node {
     }
 
     package func detailed(_ alarms: [Alarm]) async -> [Alarm] {
-        let detailed = await withRangesAndMembers(alarms)
+        let detailed = await IncidentMembers(store: store, now: clock.instant).added(to: withRanges(alarms))
         return (try? await withDeliveries(detailed)) ?? detailed
     }
 
-    private func withRangesAndMembers(_ alarms: [Alarm]) async -> [Alarm] {
+    private func withRanges(_ alarms: [Alarm]) async -> [Alarm] {
         var detailed = alarms
         let ranged = Array(alarms.indices.lazy.filter { alarms[$0].hasOwnBaseline }.prefix(Self.detailedAlarmsMax))
         guard let known = try? await baselines(of: ranged.map { alarms[$0].alert.episode.series }) else {
@@ -35,13 +34,6 @@ extension Node {
         for index in ranged {
             let episode = alarms[index].alert.episode
             detailed[index].usualAtPeak = known[episode.series]?.range(atPeakOf: episode)
-        }
-        let members = IncidentMembers(store: store, now: clock.instant)
-        let incidents = alarms.indices.filter { alarms[$0].alert.episode.kind == .fleet }
-        for index in incidents.prefix(Self.detailedIncidentsMax) {
-            guard let episodes = try? await members.episodes(of: alarms[index].alert) else { break }
-            let affected = episodes.filter { alarms[index].isOver || $0.end == nil }
-            detailed[index].members = Set(affected.map(\.series.device)).sorted()
         }
         return detailed
     }
@@ -55,6 +47,7 @@ extension Node {
         if devices.count == 1 {
             queries[0].device = devices.first
             queries.append(AlarmQuery(from: from, to: to, kind: .fleet, limit: Self.linkedAlarmsMax))
+            queries[1].members = devices
         }
         var rows: [Alarm] = []
         for query in queries { rows += (try? await store.alarms(query)) ?? [] }

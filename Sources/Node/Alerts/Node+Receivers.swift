@@ -48,7 +48,7 @@ extension Node {
             }
             var plan = DeliveryPlan(
                 alarm, conversations: conversations, settings: alerting, names: names, pauses: pauses, at: now)
-            (plan.members, plan.causes, plan.leader) = (alarm.members.map(Set.init), causes, leaders[alarm.id])
+            (plan.causes, plan.leader) = (causes, leaders[alarm.id])
             (alarm.deliveries, alarm.isUntaken) = (plan.statuses, plan.isUntaken)
             return alarm
         }
@@ -67,10 +67,13 @@ extension Node {
         guard let key = linkKey.withLock({ $0 }) else {
             throw StoreError(.unavailable, "the key for links is not read yet")
         }
-        return LinkToken(token, signedWith: key).flatMap { token in
-            telling.poster.targets.first { $0.id.hasPrefix(token.target) }.map {
-                SeenLink(alarm: token.alarm, priority: token.priority, receiver: $0.name)
-            }
+        guard let token = LinkToken(token, signedWith: key),
+            let target = telling.poster.targets.first(where: { $0.id.hasPrefix(token.target) })
+        else { return nil }
+        var link = SeenLink(alarm: token.alarm, priority: token.priority, receiver: target.name)
+        if let alert = try await store.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
+            link.concernsOthers = alertSettings.part(of: alert, for: target, names: names).count < alert.members.count
         }
+        return link
     }
 }

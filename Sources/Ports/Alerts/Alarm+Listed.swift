@@ -18,17 +18,14 @@ extension Alarm {
         var listed: [Alarm] = []
         var last: [Line: Int] = [:]
         for alarm in all.sorted(by: { ($0.alert.episode.start, $0.id) < ($1.alert.episode.start, $1.id) }) {
-            let line = Line(alarm.alert)
-            if let place = last[line], listed[place].isSame(asLater: alarm.alert) {
-                listed[place] = listed[place].joined(with: alarm)
-            } else {
-                last[line] = listed.count
-                listed.append(alarm)
-            }
+            let lines = Line.all(of: alarm.alert)
+            let place = Set(lines.compactMap { last[$0] }).filter { listed[$0].isSame(asLater: alarm.alert) }.max()
+            for line in lines { last[line] = place ?? listed.count }
+            if let place { listed[place] = listed[place].joined(with: alarm) } else { listed.append(alarm) }
         }
         // The first devices of an outage raise individual alarms before there are enough for an incident.
-        let outages = listed.filter { !$0.isOver && Line($0.alert).series == nil }
-        return listed.filter { alarm in !outages.contains { $0.alert.includes(alarm.alert.episode) } }
+        let outages = IncidentIndex(listed.filter { !$0.isOver && Line($0.alert).series == nil }.map(\.alert))
+        return listed.filter { outages.incident(of: $0.alert.episode) == nil }
     }
 
     private mutating func extendShelving(to until: Instant, _ remark: Remark?) {
@@ -59,6 +56,17 @@ extension Alarm {
         let kind: AnomalyEpisode.Kind
         let fate: Alert.Fate
         let strand: AnomalyEpisode.Strand
+        private var member: DeviceID?
+
+        /// Two incidents of different devices are two alarms, so an incident has a line for each member.
+        static func all(of alert: Alert) -> [Line] {
+            var line = Line(alert)
+            guard !alert.members.isEmpty else { return [line] }
+            return alert.members.keys.map {
+                line.member = $0
+                return line
+            }
+        }
 
         init(_ alert: Alert) {
             (kind, fate, strand) = (alert.episode.kind, alert.fate, alert.episode.strand)
@@ -103,12 +111,12 @@ extension AnomalyEpisode {
     /// Sets `alarm` to the listed alarm of the same series and time, or else to the incident that the episode is part of.
     package static func linked(_ episodes: [AnomalyEpisode], to alarms: [Alarm]) -> [AnomalyEpisode] {
         let bySeries = Dictionary(grouping: alarms.map(\.alert.episode), by: \.series)
-        let incidents = alarms.map(\.alert).filter { $0.episode.kind == .fleet }
+        let incidents = IncidentIndex(alarms.map(\.alert).filter { $0.episode.kind == .fleet })
         return episodes.map { episode in
             let own = bySeries[episode.series] ?? []
             let found = own.first { $0.id == episode.id } ?? own.last(where: episode.overlaps)
             var linked = episode
-            linked.alarm = found?.id ?? incidents.first { $0.includes(episode) }?.id
+            linked.alarm = found?.id ?? incidents.incident(of: episode)
             return linked
         }
     }

@@ -153,6 +153,10 @@ package struct AlarmQuery: Hashable, Sendable {
     package var device: DeviceID?
     /// Selects only the alarms of these series. A store then returns no fleet incidents.
     package var among: SeriesSelection?
+    /// Lets a store leave out the incidents that list all their members, and none of these.
+    package var members: Set<DeviceID>?
+    /// Lets a store leave out the alarms that nobody has shelved.
+    package var needsShelving = false
     package var kind: AnomalyEpisode.Kind?
     /// Selects only the alarm with this id.
     package var id: AlertID?

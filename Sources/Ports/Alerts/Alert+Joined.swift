@@ -20,6 +20,7 @@ extension Alert {
         alert.news = [news, other.news].compactMap(\.self).max()
         alert.through = max(through, other.through)
         alert.devices = max(devices, other.devices)
+        if members != other.members { alert.members.merge(other.members) { $0.joined(with: $1) } }
         alert.times = max(times, other.times)
         alert.priority = max(priority, other.priority)
         if other.fate == .told { alert.fate = .told }

@@ -22,13 +22,6 @@ extension Alert {
         }
     }
 
-    /// Whether this alert is an incident and `other` began together with its episodes.
-    package func includes(_ other: AnomalyEpisode) -> Bool {
-        episode.kind == .fleet && other.kind == cause && other.strand == .main && other.start <= through
-            && other.due >= episode.start
-            && (cause == .silence || other.series.metric == episode.series.metric)
-    }
-
     package func isEndSure(at now: Instant) -> Bool { hasBeenOver(for: offDelay, at: now) }
 
     /// An end far ahead of `now` dates from before the clock was set back.

@@ -35,6 +35,8 @@ package struct Alert: Hashable, Sendable {
     package var through: Instant
     /// The number of affected devices.
     package var devices: Int
+    /// The devices of a fleet incident. `AlertStore.handledAlarms` may leave them out.
+    package var members: [DeviceID: IncidentMember] = [:]
     package var fate: Fate
     /// The number of occurrences. A recurrence soon after the end belongs to the same alert.
     package var times: Int

@@ -7,6 +7,8 @@ package struct SeenLink: Hashable, Sendable {
     package let priority: AlarmPriority
     /// The name of the receiver that got the message.
     package let receiver: String
+    /// Whether the alarm is an incident with devices that the receiver's rules leave to others.
+    package var concernsOthers = false
 
     package init(alarm: AlertID, priority: AlarmPriority, receiver: String) {
         self.alarm = alarm

@@ -30,6 +30,12 @@ enum SQLiteAlerts {
             SELECT id FROM alerts INDEXED BY alerts_by_end WHERE ended < ? ORDER BY ended LIMIT ?)
         """
 
+    static let forgetMembers = """
+        DELETE FROM incident_members WHERE (incident, device) IN (
+            SELECT incident, device FROM incident_members INDEXED BY incident_members_by_start
+            WHERE start < ? AND \(MemberTable.isOrphan) LIMIT ?)
+        """
+
     /// Deletes a device's faults, its alerts and their deliveries.
     static let forgetDevice = [
         "DELETE FROM faults WHERE device = ?",

@@ -290,6 +290,7 @@ enum SQLiteMigrations {
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition,
         SQLDialect.sqlite.faultTables, JobTable.steadyClock(.sqlite), RetiredDevices.addition(.sqlite),
         LimitTable.states, ReadingTables.addition, SetupTable.addition, JournalTable.addition(.sqlite),
+        MemberTable.addition(.sqlite),
         StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
         SQLDialect.sqlite.turnColumns,
     ]

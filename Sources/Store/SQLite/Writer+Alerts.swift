@@ -1,5 +1,6 @@
 import CDatabases
 import Ports
+import SQL
 import Telemetry
 
 extension Writer {
@@ -11,6 +12,7 @@ extension Writer {
                 try SQLiteAlerts.bind(alert, upsert)
                 try upsert.run()
             }
+            for (sql, values) in MemberTable.upserts(of: change.alerts, .sqlite) { try connection.run(sql, values) }
             let insert = try connection.statement(SQLiteDeliveries.insert)
             let update = try connection.statement(SQLiteDeliveries.update)
             var fresh: Set<AlertDelivery.Key> = []
@@ -37,6 +39,7 @@ extension Writer {
     ) throws(StoreError) {
         for (sql, kept) in [
             (SQLiteAlerts.forget, AlertRetention.alertsKept), (SQLiteDeliveries.forget, AlertRetention.deliveriesKept),
+            (SQLiteAlerts.forgetMembers, AlertRetention.alertsKept),
         ] {
             let delete = try connection.statement(sql)
             try delete.bind(now.advanced(byMicroseconds: -kept).microseconds, 1)

@@ -29,6 +29,7 @@ struct SalvageCommand: AsyncParsableCommand {
         "plant_facts": "settings; nodes set them again from their copies", "plant_changes": "the list of changes",
         "plant_edits": "earlier values of settings",
         "alerts": "alarms", "deliveries": "what receivers were told", "mutes": "mutes", "audit": "the audit log",
+        "incident_members": "the devices of fleet incidents",
         "models": "trained models; nodes train new ones", "latest": "last values and what is usual",
         "silences": "past silences", "setup": "people, keys and receivers; nodes set them again from their copies",
         "journal": "notes, planned work, saved views and strikes; struck readings count again",

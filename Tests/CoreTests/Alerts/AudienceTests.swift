@@ -100,11 +100,13 @@ import Testing
         #expect(Self.told(Self.run(&bench, for: 60)) == ["l heard end", "l unheard end", "p heard end"])
     }
 
-    @Test(arguments: [("only device d7", 1), ("only device e*", 0)])
-    func anIncidentGoesWhereOneOfItsDevicesWould(rule: String, count: Int) {
+    @Test(arguments: [
+        ("only device d7*", ["p fleet start"]), ("only device d7", ["p d7 start"]), ("only device e*", []),
+    ])
+    func aReceiverGetsItsPartOfAnIncident(rule: String, told: [String]) {
         var bench = Self.sender(rule, to: [Self.phone])
         bench.give(.heard((0..<1_000).map { AlertBench.episode("d\($0)", 0) }))
-        #expect(Self.told(Self.run(&bench, for: 60)) == Array(repeating: "p fleet start", count: count))
+        #expect(Self.told(Self.run(&bench, for: 60)) == told)
     }
 
     @Test func anAlarmOfHoursIsRepeatedEveryMinuteAndItsEndForAWhile() {

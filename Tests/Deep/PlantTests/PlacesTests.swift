@@ -119,13 +119,21 @@ extension Serial {
             let anna = try person(#"{"name":"Anna","role":"operator","places":["Barn"]}"#)
             let berta = try person(#"{"name":"Berta","role":"viewer","places":["Cellar"]}"#)
             try root.must("PATCH", "/devices/cheese", #"{"place":"Cellar"}"#)
-            try warm(Dictionary(uniqueKeysWithValues: (1...7).map { ("foreign-\($0)", "Yard") } + [("own", "Barn")]))
-            try node.expect("one incident") { try root.ask("GET", "/alarms").text.contains(#""cause":"fleet""#) }
+            let own = [("own-1", "Barn/East"), ("own-2", "Barn/West")]
+            try warm(Dictionary(uniqueKeysWithValues: (1...7).map { ("foreign-\($0)", "Yard") } + own))
+            try node.expect("two incidents") {
+                try root.ask("GET", "/alarms").text.ranges(of: #""cause":"fleet""#).count == 2
+            }
             let text = try anna.ask("GET", "/alarms").text
-            #expect(text.contains("together: own and 7 more") && !text.contains("foreign"), "\(text)")
+            #expect(text.contains("together: own-1, own-2") && !text.contains("foreign"), "\(text)")
             #expect(try berta.ask("GET", "/alarms").text == "[]")
-            let id = try #require(text.firstMatch(of: /"id":"([^"]+)"/)).1
-            #expect(try anna.ask("POST", "/alarms/\(id)/acknowledge", "{}").status == 409)
+            let id = try #require(text.firstMatch(of: /"id":"(fleet[^"]+)"/)).1
+            #expect(try anna.ask("POST", "/alarms/\(id)/acknowledge", "{}").status == 200)
+            #expect(try root.ask("GET", "/alarms?state=open").text.contains("foreign-1"))
+            let carla = try person(#"{"name":"Carla","role":"operator","places":["Barn/East"]}"#)
+            let part = try carla.ask("GET", "/alarms").text
+            #expect(part.contains("together: own-1 and 1 more") && !part.contains("own-2"), "\(part)")
+            #expect(try carla.ask("POST", "/alarms/\(id)/acknowledge", "{}").status == 409)
         }
 
         @Test func onlyTheNamedProxyIsTrusted() throws {

@@ -39,9 +39,10 @@ struct CoreSender {
     private func phones(_ kind: AnomalyEpisode.Kind, _ series: Series, _ priority: AlarmPriority, _ model: ModelID)
         -> [String]
     {
-        let episode = AnomalyEpisode(
+        var episode = AnomalyEpisode(
             id: "alarm", kind: kind, series: series, start: time, peak: time, end: nil, score: 1, value: 0, reason: "",
             model: model)
+        if kind == .silence { episode.types = [series.metric] }
         guard !names.expects(episode) else { return [] }
         let alert = Alert(episode, cause: kind, through: time, devices: 1, fate: .told, priority: priority)
         let plan = DeliveryPlan(

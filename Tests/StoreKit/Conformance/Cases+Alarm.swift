@@ -5,6 +5,7 @@ import Testing
 
 extension ConformanceCase {
     static let alarms: [ConformanceCase] = [
+        .init("the members of an incident are joined, and find it", membersJoined),
         .init("an alert is an alarm, and begins again", alarmsAgain),
         .init("views of an alert join as Alert.joined says", viewsJoined),
         .init("what people do about an alarm is kept, and stands in the audit", acts),
@@ -17,6 +18,26 @@ extension ConformanceCase {
         .init("a deleted device's alarms do not come back, and new ones may", alarmsAfterDeletion),
         .init(stores: "of two people who acknowledge at once one is the first", actsAtOnce),
     ]
+
+    private static func membersJoined(_ store: any Store) async throws {
+        let (a, b) = (DeviceID(unchecked: "a"), DeviceID(unchecked: "b"))
+        func member(_ start: Int64, _ end: Int64?) -> IncidentMember {
+            IncidentMember(start: Make.time(start), end: end.map { Make.time($0) })
+        }
+        var (incident, released) = (alert("*", 1, kind: .fleet), alert("*", 2, kind: .fleet))
+        (incident.devices, released.devices) = (2, 2)
+        for members in [[a: member(1, 5), b: member(1, 5)], [a: member(1, nil), b: member(7, nil)]] {
+            incident.members = members
+            _ = try await store.record(AlertChange(alerts: [incident, released]))
+        }
+        var query = AlarmQuery(kind: .fleet, limit: 9)
+        query.members = [a]
+        let expected = [[:], [a: member(1, 5), b: member(7, nil)]]
+        #expect(try await store.alarms(query).map(\.alert.members) == expected)
+        #expect(try await store.alerts(endedSince: .epoch, limit: 9).map(\.members) == expected)
+        query.members = [DeviceID(unchecked: "c")]
+        #expect(try await store.alarms(query).map(\.id) == [released.id])
+    }
 
     private static func alert(
         _ device: String, _ start: Int64, _ end: Int64? = nil, priority: AlarmPriority = .low, score: Double = 0.75,

@@ -11,13 +11,14 @@ enum PostgresAlerts {
             alerts[alert.id] = alert
         }
         let deliveries = change.deliveries.sorted { $0.key < $1.key }
+        let members = MemberTable.upserts(of: alerts.values, .postgres).map { Link.Statement(shared: $0) }
         return try link.transaction { link throws(Failure) in
             let answers = try link.pipeline(
                 [
                     DeletionLock.keepOut, upsert(alerts.values.sorted { $0.id < $1.id }),
                     PostgresDeliveries.insert(deliveries.filter { !change.known.contains($0.key) }),
                     PostgresDeliveries.update(deliveries), PostgresDeliveries.forgetSuperseded(by: deliveries),
-                ] + forgetOld)
+                ] + members + forgetOld)
             return Set(try answers[2].decoded(DeliveryTable.key))
         }
     }
@@ -76,6 +77,12 @@ enum PostgresAlerts {
     /// Deletes alerts and deliveries that have expired by the server's clock.
     private static let forgetOld: [Link.Statement] = [
         forget("alerts", by: "ended", where: "ended < \(ago(AlertRetention.alertsKept))"),
+        forget(
+            "incident_members", by: "start",
+            where: """
+                start < extract(epoch FROM \(ago(AlertRetention.alertsKept)))::bigint * 1000000
+                    AND \(MemberTable.isOrphan)
+                """),
         forget(
             "deliveries", by: "created",
             where: """

@@ -12,7 +12,7 @@ enum PostgresMigrations {
         "devices", "series", "reading_counts", "deleted_series", "model_ids", "readings", "outlines", "latest",
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
-        "faults", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
+        "faults", "incident_members", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
         "plant_head", "plant_facts", "plant_changes", "plant_edits", "released_writes",
     ]
 
@@ -281,6 +281,7 @@ enum PostgresMigrations {
         ),
         shelvingAuthors, keptDevices, SilenceTable.causes, RecordTable.addition, SQLDialect.postgres.faultTables,
         JobTable.steadyClock(.postgres), RetiredDevices.addition(.postgres), LimitTable.states, SetupTable.addition,
+        MemberTable.addition(.postgres),
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
         ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
     ]

@@ -1,0 +1,63 @@
+package import Telemetry
+
+/// The latest episode of one device in a fleet incident.
+package struct IncidentMember: Hashable, Sendable {
+    package let start: Instant
+    package var end: Instant?
+
+    package init(start: Instant, end: Instant?) { (self.start, self.end) = (start, end) }
+
+    /// Of two records the later episode counts, and then the later end.
+    package func joined(with other: IncidentMember) -> IncidentMember {
+        (other.start, other.end ?? .distantPast) > (start, end ?? .distantPast) ? other : self
+    }
+}
+
+/// Who belongs to a fleet incident (docs/develop/decisions/0068).
+extension Alert {
+    /// False for an incident to which 0.3 has added devices. Only their episodes' times show that they belong to it.
+    package var listsAllMembers: Bool { members.count >= devices }
+
+    /// Whether this alert is an incident and `other` is one of its episodes.
+    package func includes(_ other: AnomalyEpisode) -> Bool {
+        guard episode.kind == .fleet, other.kind == cause, other.start <= through else { return false }
+        let member = members[other.series.device]
+        return (member != nil || !listsAllMembers) && other.due >= min(episode.start, member?.start ?? .distantFuture)
+            && other.strand == .main && (cause == .silence || other.series.metric == episode.series.metric)
+    }
+
+    private static let namedMax = 5
+
+    /// The incident in words that name only these devices, and without the value of another.
+    package func part(naming own: [DeviceID]) -> Alert {
+        let (old, named) = (episode, own.prefix(Self.namedMax).map(\.text))
+        let more = devices > named.count ? " and \(devices - named.count) more" : ""
+        let reason =
+            old.reason.prefix { $0 != ":" } + (named.isEmpty ? "" : ": " + named.joined(separator: ", ") + more)
+        var part = self
+        part.episode = AnomalyEpisode(
+            id: old.id, kind: old.kind, series: old.series, start: old.start, peak: old.peak, end: old.end,
+            score: old.score, value: 0, reason: String(reason), model: old.model)
+        return part
+    }
+}
+
+/// Finds the incident of an episode without trying all.
+struct IncidentIndex {
+    private let incidents: [Alert]
+    private var byMember: [DeviceID: [Int]] = [:]
+    private var unlisted: [Int] = []
+
+    init(_ incidents: [Alert]) {
+        self.incidents = incidents
+        for (index, incident) in incidents.enumerated() {
+            for device in incident.members.keys { byMember[device, default: []].append(index) }
+            if !incident.listsAllMembers { unlisted.append(index) }
+        }
+    }
+
+    func incident(of episode: AnomalyEpisode) -> AlertID? {
+        (byMember[episode.series.device, default: []] + unlisted).first { incidents[$0].includes(episode) }
+            .map { incidents[$0].id }
+    }
+}
