@@ -124,23 +124,9 @@ struct SparkplugEvidenceTests {
         #expect(bench.reader.sparkplug.troubles.count == 1)
     }
 
-    @Test(
-        arguments: [(1, 10, true), (1, 200, true), (0, 200, false), (1, 700, false), (1, 920, false)]
-            as [(UInt64, Int64, Bool)], [0, 3_600] as [Int64])
-    func aBirthCanShowAnOldLoss(row: (UInt64, Int64, Bool), lead: Int64) throws {
+    @Test func anOldLossNeedsNoEvidence() throws {
         var bench = try quiet(for: 910)
         bench.send("NDEATH")
-        #expect(struck(&bench, .strike) == ["all 301-900"])
-        try bench.changeReader(after: 1)
-        bench.send("NBIRTH", stamp(921 + lead), metric("door", 1, row.0, stamp(row.1 + lead, field: 3)))
-        #expect(struck(&bench, .strike) == (row.2 ? ["all 30-300"] : []))
-    }
-
-    @Test(arguments: [0, 1] as [UInt64]) func historyCanShowAnOldLoss(value: UInt64) throws {
-        var bench = try quiet(for: 910)
-        bench.send("NDEATH")
-        bench.send("NBIRTH", stamp(910), metric("door", 1, 0))
-        bench.send("NDATA", stamp(910), metric(nil, 1, value, stamp(200, field: 3) + SparkplugTests.field(5, 1)))
-        #expect(struck(&bench, .strike) == (value == 1 ? ["all 30-300"] : []) + ["all 301-900"])
+        #expect(struck(&bench, .strike) == ["all 30-900"])
     }
 }

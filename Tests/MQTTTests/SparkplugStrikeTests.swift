@@ -75,7 +75,7 @@ struct SparkplugStrikeTests {
     }
 
     @Test(arguments: ["death", "birth", "lost session", "gap while away", "gap"])
-    func onlyAnUnexplainedGapReachesBeyondTheKeepAlive(event: String) throws {
+    func aLossCanBeOfAnyAge(event: String) throws {
         var bench = try steady(for: 910)
         if event == "death" { bench.send("NDEATH", value(0, at: 0)) }
         if event == "birth" { bench.send("NBIRTH", value(3, at: 910)) }
@@ -83,15 +83,16 @@ struct SparkplugStrikeTests {
         bench.seq += 1
         if event.contains("gap") { bench.send("NDATA", value(3, at: bench.seconds)) }
         var copy = bench
-        #expect(struck(&bench) == [(event == "gap" ? 30 : 301)...900])
-        #expect(struck(&copy, .unconfirmed) == (event == "gap" ? [] : [30...300]))
+        #expect(struck(&bench) == [30...900])
+        #expect(struck(&copy, .unconfirmed) == [])
     }
 
-    @Test(arguments: [2, 3] as [UInt64]) func aNoteOutlastsTheReaderUnlessABirthConfirmsTheValues(born: UInt64) throws {
+    @Test(arguments: [2, 3] as [UInt64]) func aStrikeOutlastsTheReaderUnlessABirthConfirmsTheValues(born: UInt64) throws
+    {
         var bench = try steady(for: 910)
         bench.send("NBIRTH", value(born, at: 910))
         try bench.changeReader(after: 1)
-        #expect(struck(&bench, .unconfirmed) == (born == 2 ? [] : [30...300]))
+        #expect(struck(&bench) == (born == 2 ? [] : [30...900]))
     }
 
     @Test(arguments: [150, 200] as [Int64]) func aLongAbsenceStrikesUnlessTheBrokerQueues(sent: Int64) throws {

@@ -22,18 +22,12 @@ struct SparkplugAbsences: Sendable {
 
     init() {}
 
-    var readings: SparkplugRun? { Self.joined(all.map(\.readings)) }
-
-    private static func joined(_ runs: [SparkplugRun?]) -> SparkplugRun? {
-        var whole: SparkplugRun?
-        for case let run? in runs { if whole == nil { whole = run } else { whole?.join(run) } }
-        return whole
-    }
+    var readings: SparkplugRun? { all.map(\.readings).reduce(nil, SparkplugRun.joined) }
 
     mutating func add(_ unheard: SparkplugRun, session: UInt64?) {
         if all.count >= Self.countMax {
             let second = all.remove(at: 1)
-            all[0].readings = Self.joined([all[0].readings, second.readings])
+            all[0].readings = SparkplugRun.joined(all[0].readings, second.readings)
         }
         all.append(Absence(unheard: unheard))
         self.session = session
@@ -41,7 +35,7 @@ struct SparkplugAbsences: Sendable {
 
     mutating func include(_ run: SparkplugRun) {
         guard let last = all.indices.last else { return }
-        if all[last].readings == nil { all[last].readings = run } else { all[last].readings?.join(run) }
+        all[last].readings = SparkplugRun.joined(all[last].readings, run)
     }
 
     /// - Parameter message: The edge node's birth or death; nil if one may have been lost.
@@ -62,7 +56,7 @@ struct SparkplugAbsences: Sendable {
             end.microseconds(since: $0.unheard.last) <= Self.suspicionMax || $0.hasHiddenSession
                 || changes.contains(where: $0.unheard.span.contains)
         }
-        return first.flatMap { Self.joined(all[$0...].map(\.readings)) }
+        return first.flatMap { all[$0...].map(\.readings).reduce(nil, SparkplugRun.joined) }
     }
 
     // MARK: In the store

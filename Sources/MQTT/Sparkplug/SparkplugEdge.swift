@@ -84,7 +84,7 @@ struct SparkplugEdge: Sendable {
                 news.leave(
                     .unread, message, "has come after later ones: check the way from the edge node to the broker")
             case .missing(let isSingle):
-                timeline.noteGap(isSingle: isSingle, isExplained: confirmed == nil)
+                timeline.noteGap(isSingle: isSingle)
                 lose(.gap, aliases: true, &news, now)
             }
         }

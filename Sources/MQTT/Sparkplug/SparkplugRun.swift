@@ -30,6 +30,12 @@ struct SparkplugRun: Sendable {
     /// For a strike, both runs must be of presumed values.
     mutating func join(_ other: Self) { (first, last) = (min(first, other.first), max(last, other.last)) }
 
+    static func joined(_ one: Self?, _ other: Self?) -> Self? {
+        guard var whole = one, let other else { return one ?? other }
+        whole.join(other)
+        return whole
+    }
+
     func part(after time: Instant) -> Self? {
         guard time < last else { return nil }
         guard time >= first else { return self }
@@ -37,14 +43,6 @@ struct SparkplugRun: Sendable {
         rest.first = min(
             last, first.advanced(byMicroseconds: (time.microseconds(since: first) / Self.step + 1) * Self.step))
         return rest
-    }
-
-    /// The times that `part(after:)` leaves out.
-    func part(until time: Instant) -> Self? {
-        guard time >= first else { return nil }
-        var start = self
-        if time < last { start.last = max(first, Self.time(at: time)) }
-        return start
     }
 
     // MARK: In the store

@@ -44,8 +44,7 @@ struct SparkplugTimeline: Sendable {
 
     /// Call this for the edge node's birth or death.
     mutating func endSession(with message: SparkplugMessage) {
-        let stamp = message.beginsSession ? message.sent.map(clock.corrected) : nil
-        unproven.doubtAll(fault: stamp ?? .distantFuture, unlessReborn: message.beginsSession)
+        unproven.doubtAll(unlessReborn: message.beginsSession)
         // An absence just before the message explains any `bdSeq`.
         credit.endSession(with: interruption.room(queuedAt: nil) == nil ? message : nil)
     }
@@ -77,7 +76,7 @@ struct SparkplugTimeline: Sendable {
             // A long delay can hide that the clock has gone forward, so its stamps prove no repetition.
             let isDelayed =
                 clock.isCatchingUp && message.receivedAt.microseconds(since: stamp) > SparkplugClock.doubtMax
-            unproven.doubt(id, after: isDelayed ? .distantPast : held, fault: stamp)
+            unproven.doubt(id, after: isDelayed ? .distantPast : held)
             if let since, !isDelayed { unproven.prove(until: since) }
             unchecked.check(
                 message, at: time, clock.finding(after: former), of: devices.keys, withValues: unsaved.seen, &news)
@@ -103,8 +102,8 @@ struct SparkplugTimeline: Sendable {
     ) {
         let start = values.samples.count
         device.read(message, at: time, by: clock, into: &values, now)
-        unproven.note(message, at: time, of: device, values.samples[start...])
         if message.topic.kind == .birth {
+            if let time { unproven.noteBirth(of: device, at: time) }
             credit.note(birth: message, at: time, of: device)
         } else {
             credit.note(data: message, readBy: device.birth, as: values.samples[start...])
@@ -117,12 +116,10 @@ struct SparkplugTimeline: Sendable {
     }
 
     /// Call this when `seq` shows that messages are lost.
-    /// - Parameters:
-    ///   - isSingle: Whether only one is. It cannot have changed a value and changed it back.
-    ///   - isExplained: Whether the reader has just been away. Otherwise the loss can be of any age.
-    mutating func noteGap(isSingle: Bool, isExplained: Bool) {
+    /// - Parameter isSingle: Whether only one is. It cannot have changed a value and changed it back.
+    mutating func noteGap(isSingle: Bool) {
         unproven.noteChange(of: nil)
-        unproven.doubtAll(fault: isExplained ? .distantFuture : .distantPast, unlessReborn: isSingle)
+        unproven.doubtAll(unlessReborn: isSingle)
     }
 
     /// Takes the repetitions that are due. The parameters are those of `SparkplugDevice.repetitions`.
@@ -144,7 +141,7 @@ struct SparkplugTimeline: Sendable {
             for time in times { credit.note(SparkplugRun(at: time), of: id) }
             if let proven, !mayBeStraggler { times.remove(proven) }
             for time in times.sorted() {
-                unproven.add(SparkplugRun(at: time), of: id, digest: device.valuesDigest) { device.marks }
+                unproven.add(SparkplugRun(at: time), of: id, digest: device.valuesDigest)
             }
             if !times.isEmpty { isUnproven = true }
         }
@@ -165,7 +162,7 @@ struct SparkplugTimeline: Sendable {
         let known = devices.withMetrics
         if let run = unsaved.resume(at: listening.connectedAt, sureAt: clock.earliest, known: known) {
             for id in known {
-                unproven.add(run, of: id, digest: devices[id]?.valuesDigest) { devices[id]?.marks ?? [:] }
+                unproven.add(run, of: id, digest: devices[id]?.valuesDigest)
             }
         }
         return gone

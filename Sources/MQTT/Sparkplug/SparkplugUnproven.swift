@@ -20,27 +20,20 @@ struct SparkplugCorrection: Hashable, Sendable {
     var metric: Metric?
 }
 
-/// The readings of one edge node that no `seq` has proved yet. Each ends up proved, struck out or under a note
+/// The readings of one edge node that no `seq` has proved yet. Each ends up proved or struck out
 /// (docs/develop/decisions/0059). Spans are in microseconds.
 struct SparkplugUnproven: Sendable {
     private struct Readings {
         var runs: [SparkplugRun] = []
-        /// The span of the readings that get a note and no strike.
+        /// The span of the readings beyond the limits, which get a note and no strike.
         var noted: SparkplugRun?
         /// A hash of the values. A birth that has the same ones confirms the readings.
         var digest: UInt64?
         var doubtedAt: Moment?
-        /// The last time at which a reader is known to have heard the broker.
-        var heard = Instant.distantPast
-        /// The values, once they have been presumed for so long that a strike would spare some.
-        var values: SparkplugMarks = [:]
 
         var isEmpty: Bool { runs.isEmpty && noted == nil }
 
-        mutating func note(_ run: SparkplugRun?) {
-            guard let run else { return }
-            if noted == nil { noted = run } else { noted?.join(run) }
-        }
+        mutating func note(_ run: SparkplugRun?) { noted = SparkplugRun.joined(noted, run) }
 
         mutating func add(_ run: SparkplugRun) {
             runs.append(run)
@@ -50,12 +43,6 @@ struct SparkplugUnproven: Sendable {
             if let index = runs.firstIndex(where: \.isPresumed) { return runs[index].join(oldest) }
             note(runs[0])
             runs[0] = oldest
-        }
-
-        /// Leaves the runs up to that time to the note.
-        mutating func spare(until time: Instant) {
-            for run in runs { note(run.part(until: time)) }
-            runs = runs.compactMap { $0.part(after: time) }
         }
 
         mutating func extend(by run: SparkplugRun) {
@@ -76,15 +63,12 @@ struct SparkplugUnproven: Sendable {
 
     /// How long a strike waits for a birth that makes it needless.
     private static let patience: Int64 = 10_000_000
-    /// For how long a connection can be dead or stuck unnoticed. MQTT ends it after 1.5 times its keep-alive.
-    private static let unnoticedMax: Int64 = 600_000_000
     /// Maximum number of runs for one device, and of devices whose strikes wait.
     private static let runsMax = 256
     private static let devicesMax = Sparkplug.sizeMax
 
     private var open: [DeviceID: Readings] = [:]
     private var doubted: [DeviceID: Readings] = [:]
-    private var spared = SparkplugSpared()
     /// No open reading is older.
     private var oldest = Instant.distantPast
 
@@ -92,12 +76,10 @@ struct SparkplugUnproven: Sendable {
 
     var hasDoubts: Bool { !doubted.isEmpty }
 
-    mutating func add(_ run: SparkplugRun, of id: DeviceID, digest: UInt64?, values: () -> SparkplugMarks = { [:] }) {
+    mutating func add(_ run: SparkplugRun, of id: DeviceID, digest: UInt64?) {
         var readings = open.removeValue(forKey: id) ?? Readings()
         readings.extend(by: run)
-        let length = run.last.microseconds(since: readings.runs.first?.first ?? run.first)
-        readings.values = length >= Self.unnoticedMax ? values() : [:]
-        (readings.digest, readings.heard) = (digest, run.first)
+        readings.digest = digest
         (open[id], oldest) = (readings, min(oldest, run.first))
     }
 
@@ -109,18 +91,10 @@ struct SparkplugUnproven: Sendable {
     }
 
     /// Call this when the device's values may have changed before its open readings.
-    /// - Parameters:
-    ///   - sure: The time up to which they have not.
-    ///   - fault: The earliest time at which a connection has shown the fault. By default it has just done so.
-    mutating func doubt(
-        _ id: DeviceID, after sure: Instant = .distantPast, fault: Instant = .distantFuture, unlessReborn: Bool = false
-    ) {
-        guard var unsure = open[id]?.part(after: sure) else { return }
+    /// - Parameter sure: The time up to which they have not.
+    mutating func doubt(_ id: DeviceID, after sure: Instant = .distantPast, unlessReborn: Bool = false) {
+        guard let unsure = open[id]?.part(after: sure) else { return }
         open[id] = nil
-        // The values of a straggler were never true, however good the connection was.
-        let start = unsure.runs.allSatisfy(\.isPresumed) ? min(fault, unsure.heard) : .distantPast
-        unsure.spare(until: start.advanced(byMicroseconds: -Self.unnoticedMax))
-        if let run = unsure.noted, run.isPresumed { spared.add(run, of: id, values: unsure.values) }
         queue(unsure, of: id, unlessReborn: unlessReborn)
     }
 
@@ -128,7 +102,7 @@ struct SparkplugUnproven: Sendable {
         var (readings, id) = (readings, device)
         if doubted[id] == nil, doubted.count >= Self.devicesMax {
             // The devices beyond the limit share a note on their edge node.
-            readings.spare(until: .distantFuture)
+            for run in exchange(&readings.runs, with: []) { readings.note(run) }
             (id, readings.digest) = (DeviceID(unchecked: Sparkplug.edge(of: device.text)), nil)
         }
         var all = doubted[id] ?? Readings()
@@ -142,13 +116,12 @@ struct SparkplugUnproven: Sendable {
     mutating func inherit(_ former: Self) {
         var former = former
         former.doubtAll(unlessReborn: false)
-        spared.inherit(former.spared)
         for (id, readings) in former.doubted { queue(readings, of: id, unlessReborn: false) }
     }
 
     /// Call this when `seq` can no longer prove the open readings.
-    mutating func doubtAll(fault: Instant = .distantFuture, unlessReborn: Bool) {
-        for id in Array(open.keys) { doubt(id, fault: fault, unlessReborn: unlessReborn) }
+    mutating func doubtAll(unlessReborn: Bool) {
+        for id in Array(open.keys) { doubt(id, unlessReborn: unlessReborn) }
     }
 
     /// A message may have undone a lost change, so a birth with the former values no longer proves anything.
@@ -158,15 +131,8 @@ struct SparkplugUnproven: Sendable {
         for id in id.map({ [$0] }) ?? Array(doubted.keys) { doubted[id]?.digest = nil }
     }
 
-    /// Call this when the device has read the message into those samples.
-    mutating func note(
-        _ message: SparkplugMessage, at time: Instant?, of device: SparkplugDevice, _ samples: ArraySlice<Sample>
-    ) {
-        if let run = spared.takeRefuted(by: message, at: time, of: device, samples) {
-            settle(SparkplugCorrection(kind: .unconfirmed, device: device.id, span: run.span))
-            queue(Readings(runs: [run]), of: device.id, unlessReborn: false)
-        }
-        guard message.topic.kind == .birth, let time else { return }
+    /// Call this when the device has read its birth.
+    mutating func noteBirth(of device: SparkplugDevice, at time: Instant) {
         guard let digest = doubted[device.id]?.digest.take(), digest == device.valuesDigest else { return }
         doubted[device.id] = doubted[device.id]?.part(after: time.advanced(byMicroseconds: SparkplugClock.tolerance))
     }
@@ -203,12 +169,11 @@ struct SparkplugUnproven: Sendable {
                 all.map {
                     [
                         "id": .text($0.text), "runs": .array($1.runs.map(\.tree)), "digest": .whole($1.digest),
-                        "heard": .whole($1.heard.microseconds), "noted": $1.noted?.tree,
-                        "values": $1.values.isEmpty ? nil : $1.values.marksTree,
+                        "noted": $1.noted?.tree,
                     ]
                 })
         }
-        return ["open": list(open), "doubted": list(doubted), "spared": spared.tree]
+        return ["open": list(open), "doubted": list(doubted)]
     }
 
     init(_ tree: JSONTree?) {
@@ -217,15 +182,12 @@ struct SparkplugUnproven: Sendable {
             for one in tree?[key]?.elements ?? [] {
                 guard let id = one["id"]?.text.flatMap({ DeviceID($0) }) else { continue }
                 for run in (one["runs"]?.elements ?? []).compactMap({ SparkplugRun($0) }) {
-                    all[id, default: Readings(digest: one["digest"]?.bits, heard: one["heard"]?.instant ?? run.last)]
-                        .add(run)
+                    all[id, default: Readings(digest: one["digest"]?.bits)].add(run)
                 }
                 if let noted = SparkplugRun(one["noted"]) { all[id, default: Readings()].note(noted) }
-                all[id]?.values = SparkplugMarks(marks: one["values"])
             }
             return all
         }
         (open, doubted) = (read("open"), read("doubted"))
-        spared = SparkplugSpared(tree?["spared"])
     }
 }
