@@ -124,6 +124,53 @@ struct SparkplugEvidenceTests {
         #expect(bench.reader.sparkplug.troubles.count == 1)
     }
 
+    private func unit(_ text: String) -> [UInt8] {
+        let value = SparkplugTests.field(2, bytes: SparkplugTests.field(8, bytes: Array(text.utf8)))
+        return SparkplugTests.field(9, bytes: SparkplugTests.field(1, bytes: Array("engUnit".utf8)) + value)
+    }
+
+    @Test(arguments: ["alias", "type", "unit", "boolean", "text", "nothing"])
+    func dataThatContradictsItsBirthEndsAllAliases(difference: String) throws {
+        var bench = try quiet(for: 0)
+        bench.send("DBIRTH", stamp(0), metric("t", 3, 0, unit("K")), metric("p", 4, 0))
+        try bench.changeReader(after: 100)
+        let others = [
+            "alias": metric(nil, 9, 1), "type": SparkplugTests().metric(nil, alias: 3, type: 2, 1),
+            "unit": metric(nil, 3, 1, unit("bar")),
+            "boolean": SparkplugTests().metric(nil, alias: 3, nil, SparkplugTests.field(14, 1)),
+            "text": SparkplugTests().metric(nil, alias: 3, nil, SparkplugTests.field(15, bytes: [49])),
+        ]
+        let item = others[difference] ?? metric(nil, 3, 1, unit("K"))
+        var samples = bench.send("DDATA", stamp(100), metric(nil, 4, 1), item).samples
+        samples += bench.send("NDATA", stamp(100), metric(nil, 1, 1)).samples
+        #expect(
+            [samples.count, bench.reader.sparkplug.troubles.count] == (difference == "nothing" ? [3, 0] : [0, 1]))
+    }
+
+    @Test(arguments: [false, true]) func aBirthWithAnotherTypeOrUnitStrikesThatSeries(isUnit: Bool) throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(100), metric(nil, 1, 1))
+        let door = isUnit ? metric("door", 1, 1, unit("mm")) : SparkplugTests().metric("door", alias: 1, type: 8, 1)
+        bench.send("NBIRTH", stamp(101), door, metric("leak", 2, 0))
+        #expect(struck(&bench, .disputed) == ["door 100-100"])
+    }
+
+    @Test func aDoubtOutlastsACrashBeforeItsSave() throws {
+        var bench = try quiet(for: 10)
+        let births = bench.reader.sparkplug.record(of: DeviceID(unchecked: "g/e"))
+        try bench.changeReader(after: 90)
+        bench.wait(5)
+        var stored = bench.reader.sparkplug.takeRecords(bench.now)
+        stored.births["g/e"] = births
+        #expect(bench.send("NDATA", stamp(105), metric(nil, 2, 1)).samples.count == 1, "a leak waits for no store")
+        (bench.reader, bench.seconds) = (try Interpreter(), 110)
+        bench.reader.sparkplug.adopt(stored)
+        bench.reader.sparkplug.resume(hasSession: true, at: bench.time, bench.now)
+        bench.send("NBIRTH", stamp(110), metric("door", 2, 1), metric("leak", 1, 0))
+        #expect(struck(&bench, .disputed) == ["door 105-110", "leak 105-110"])
+    }
+
     @Test func anOldLossNeedsNoEvidence() throws {
         var bench = try quiet(for: 910)
         bench.send("NDEATH")

@@ -52,6 +52,7 @@ extension Sparkplug {
             edge.resume(listening, &news, now)
             if mayHaveOverflowed, !edge.isFresh(at: time) {
                 edge.timeline.interruption.noteOverflow()
+                news.unsaved.insert(name)
                 edge.suspend(&news, now)
             }
             edge.chores(at: present, &news, now)

@@ -38,6 +38,12 @@ struct SparkplugAbsences: Sendable {
         all[last].readings = SparkplugRun.joined(all[last].readings, run)
     }
 
+    /// Call this when data shows that a birth was missed.
+    mutating func blameLast() {
+        guard let last = all.indices.last else { return }
+        (all[last].hasHiddenSession, session) = (true, nil)
+    }
+
     /// - Parameter message: The edge node's birth or death; nil if one may have been lost.
     mutating func endSession(with message: SparkplugMessage?) {
         guard let old = session.take(), let message, let new = message.session, let last = all.indices.last else {

@@ -13,6 +13,8 @@ struct SparkplugBirth: Hashable, Sendable {
     private static let widths = [8, 16, 32, 64]
     /// DateTime and UUID.
     private static let describingTypes: Set<UInt32> = [13, 15]
+    /// The types below this one are numbers.
+    private static let booleanType: UInt32 = 11
     private static let templateType: UInt32 = 19
     private static let controlPrefixes = ["Node Control/", "Device Control/"]
     private static let mistyped = "comes as an integer, but its birth gives it no such type: correct the sender"
@@ -53,6 +55,29 @@ struct SparkplugBirth: Hashable, Sendable {
     func movesAliases(of former: Self) -> Bool {
         former.names.contains { alias, name in
             names[alias] ?? name != name || definitions[name]?.alias ?? alias != alias
+        }
+    }
+
+    /// The metrics that have another type or unit than before.
+    func redefinedNames(since former: Self) -> [String] {
+        former.seriesNames.filter { name in
+            guard let new = definitions[name], let old = former.definitions[name] else { return false }
+            return new.type != old.type || new.unit != old.unit
+        }
+    }
+
+    /// Whether the item has an unknown alias, or one that stands for a metric of another type or unit.
+    func isContradicted(by item: SparkplugPayload.Item) -> Bool {
+        guard let name = name(of: item) else { return true }
+        guard name != item.name, let known = definitions[name], let type = known.type else { return false }
+        if let unit = item.unit, unit != known.unit ?? unit { return true }
+        if let own = item.isTemplate ? Self.templateType : item.type { return own != type }
+        // The reader accepts any field for a number, so only the kind of the value counts.
+        switch item.value {
+        case .boolean: return type != Self.booleanType
+        case .text: return type <= Self.booleanType
+        case .integer, .float, .double: return type >= Self.booleanType && !Self.describingTypes.contains(type)
+        case .other, nil: return false
         }
     }
 

@@ -19,7 +19,16 @@ struct SparkplugCredit: Sendable {
 
     var hasCorrections: Bool { !due.isEmpty }
 
-    func isGiven(to id: DeviceID) -> Bool { accounts[id] != nil }
+    /// Call this before the message is read.
+    /// - Returns: Whether it shows that a birth was missed.
+    mutating func refute(by message: SparkplugMessage, among devices: SparkplugDevices) -> Bool {
+        guard message.topic.kind == .data, accounts.keys.contains(message.device),
+            let birth = devices[message.device]?.birth, birth.hasAliases,
+            message.payload.items.contains(where: birth.isContradicted)
+        else { return false }
+        for id in Array(accounts.keys) { accounts[id]?.absences.blameLast() }
+        return true
+    }
 
     /// - Returns: false if too many metrics wait for a birth or for the journal.
     mutating func give(to devices: SparkplugDevices, unheard: SparkplugRun, session: UInt64?) -> Bool {
@@ -80,6 +89,7 @@ struct SparkplugCredit: Sendable {
         if account.hasUsedAliases, device.birth.movesAliases(of: account.birth) {
             for name in account.birth.seriesNames { starts[name] = times.first }
         }
+        for name in device.birth.redefinedNames(since: account.birth) { starts[name] = times.first }
         let blamed = account.absences.blamedReadings(changes: changes)?.first ?? times.last.advanced(byMicroseconds: 1)
         for (name, start) in starts where max(start, blamed) <= times.last {
             guard let metric = Metric(name) else { continue }

@@ -98,6 +98,7 @@ struct SparkplugEdge: Sendable {
             begin(session: message.session, &news, now)
         }
         checkCount(before: message, &news, now)
+        if timeline.credit.refute(by: message, among: devices) { lose(.lostSession, aliases: true, &news, now) }
         let time = timeline.date(message, among: devices, &news)
         let mayBeDead = session.mayHaveEnded(after: message, at: time)
         let mayBeOutdated = timeline.mayHaveLostSuccessors(of: message, at: time)
@@ -125,7 +126,6 @@ struct SparkplugEdge: Sendable {
         // A whole session may have passed unseen while the device counted as dead.
         if before == 0, past.exists, device.hasMetrics { news.warn(.sessionEnd, of: [id], after: past.end) }
         news.size += device.size - before
-        if device.lacksBirth, timeline.credit.isGiven(to: id), device.birth.forgetAliases() { news.changed.insert(id) }
         if device.lacksBirth || mayBeOutdated { rebirths.isWanted = true }
         if mayBeOutdated {
             device.presume(now)
@@ -146,7 +146,7 @@ struct SparkplugEdge: Sendable {
         } else if doubt == .unheard {
             warn(.unconfirmed, &news)
         }
-        guard mayHideBirth, !timeline.giveCredit(to: devices, before: message, session: session.number) else { return }
+        guard mayHideBirth, !timeline.giveCredit(to: devices, at: message.receivedAt, in: session) else { return }
         lose(.lostSession, aliases: true, &news, now)
     }
 

@@ -27,6 +27,9 @@ struct SparkplugInterruption: Sendable {
 
     init() {}
 
+    /// Whether no message has ended the last interruption yet.
+    var isOpen: Bool { unseen.all != nil }
+
     mutating func note(_ absence: SparkplugListening.Absence, isCrash: Bool) {
         if absence.length > Self.bridgedMax, long?.doubt != .unsaved {
             long = (absence.start, isCrash ? .unsaved : .unheard)
@@ -68,7 +71,7 @@ struct SparkplugInterruption: Sendable {
     // MARK: In the store
 
     var tree: JSONTree? {
-        guard long != nil || unseen.all != nil else { return nil }
+        guard long != nil || isOpen else { return nil }
         return [
             "start": .whole(long?.start.microseconds), "doubt": long.map { .text($0.doubt.rawValue) },
             "unseen": .whole(unseen.all),

@@ -36,17 +36,17 @@ struct SparkplugTimeline: Sendable {
 
     /// Call this before a message that may follow a missed birth.
     /// - Returns: Whether the reader may go on using the aliases and values.
-    mutating func giveCredit(to devices: SparkplugDevices, before message: SparkplugMessage, session: UInt64?) -> Bool {
-        var unheard = SparkplugRun(at: message.receivedAt)
-        if let lastTime { unheard.join(SparkplugRun(at: min(lastTime, message.receivedAt))) }
-        return credit.give(to: devices, unheard: unheard, session: session)
+    mutating func giveCredit(to devices: SparkplugDevices, at time: Instant, in session: SparkplugSession?) -> Bool {
+        var unheard = SparkplugRun(at: time)
+        if let lastTime { unheard.join(SparkplugRun(at: min(lastTime, time))) }
+        return credit.give(to: devices, unheard: unheard, session: session?.number)
     }
 
     /// Call this for the edge node's birth or death.
     mutating func endSession(with message: SparkplugMessage) {
         unproven.doubtAll(unlessReborn: message.beginsSession)
         // An absence just before the message explains any `bdSeq`.
-        credit.endSession(with: interruption.room(queuedAt: nil) == nil ? message : nil)
+        credit.endSession(with: interruption.isOpen ? nil : message)
     }
 
     /// Call this when messages may be lost, for whatever reason.
@@ -151,6 +151,8 @@ struct SparkplugTimeline: Sendable {
     /// A reader that has crashed may have stored readings after its last saved state.
     /// - Returns: The devices that have gone, but may have come back to that reader.
     mutating func resume(_ listening: SparkplugListening, with devices: SparkplugDevices) -> Set<DeviceID> {
+        // The crashed reader may have used the aliases after its own absence, and not have saved that.
+        if unsaved.isPending, interruption.isOpen { _ = giveCredit(to: devices, at: listening.connectedAt, in: nil) }
         if let absence = listening.interruption { interruption.note(absence, isCrash: unsaved.isPending) }
         let gone = unsaved.isPending ? unsaved.seen.subtracting(devices.keys) : []
         if !devices.isEmpty || !gone.isEmpty {

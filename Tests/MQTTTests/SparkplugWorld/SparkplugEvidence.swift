@@ -13,7 +13,7 @@ struct SparkplugEvidence {
     mutating func noteSave() { saved = place }
     mutating func noteLostState() { forgotten.append(saved..<place) }
 
-    func isForgotten(_ place: Int) -> Bool { forgotten.contains { $0.contains(place) } }
+    private func isForgotten(_ place: Int) -> Bool { forgotten.contains { $0.contains(place) } }
 
     /// What the births around a reading show; nil unless both have been read and a reader has returned between them.
     /// - Parameters:

@@ -18,8 +18,6 @@ struct SparkplugJudge {
         case unseenBirth
         /// The same, but the next birth moves no alias that was in use, and data has replaced the value before it.
         case tracelessBirth
-        /// The same, but the reader has crashed before it could save its doubt.
-        case forgottenBirth
         /// The clock was set back while no node read, so a fresh message looks queued. A warning must name the span.
         case seemedQueued
     }
@@ -211,7 +209,6 @@ struct SparkplugJudge {
         guard let birth = reading.missedBirth,
             signs.has(.outdated, reading.series, from: birth.at, to: reading.storedAt)
         else { return nil }
-        if evidence.isForgotten(birth.place) { return .forgottenBirth }
         guard !isStruck,
             let next = evidence.around(reading.place, of: reading.series, stored: stored, since: birth.place)
         else {

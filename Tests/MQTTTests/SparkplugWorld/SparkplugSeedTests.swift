@@ -2,7 +2,7 @@ import Depth
 import Testing
 
 @Suite(.tags(.seeded)) struct SparkplugSeedTests {
-    @Test(arguments: [(false, false), (true, false), (false, true)])
+    @Test(arguments: [false, true], [false, true])
     func aValueMayBeMissingWithASignButIsNeverWrong(losesStore: Bool, hidesBirths: Bool) throws {
         var counts: [String: Int] = [:]
         for seed in Depth.seeds(quick: losesStore || hidesBirths ? 1 : 4, deep: 400) {
@@ -14,8 +14,7 @@ import Testing
             counts.merge(verdict.counts, uniquingKeysWith: +)
         }
         print(
-            losesStore
-                ? "Sparkplug, with a failing store:" : hidesBirths ? "Sparkplug, with hidden births:" : "Sparkplug:",
+            "Sparkplug\(losesStore ? ", with a failing store" : "")\(hidesBirths ? ", with hidden births" : ""):",
             counts.map { "\($0) \($1)" }.sorted().joined(separator: ", "))
     }
 
