@@ -191,6 +191,15 @@ struct SparkplugLatenessTests {
         #expect(bench.send("NBIRTH", value(3, at: 150)).samples == [] && bench.wait(3).contains("t=3.0"))
     }
 
+    @Test(arguments: [0, -55] as [Int64]) func aFreshMessageChecksTheClockForThoseThatWait(lead: Int64) throws {
+        var bench = try born()
+        try bench.changeReader(after: 300)
+        bench.seq += 1
+        bench.send("NDATA", value(3, at: 200 + lead))
+        bench.wait(3)
+        #expect(bench.send("NBIRTH", value(4, at: 303 + lead)).samples.map(\.value) == (lead == 0 ? [3, 4] : []))
+    }
+
     @Test func twoBirthsMayHaveTheSameBytes() throws {
         var bench = try born()
         bench.send("NBIRTH", value(1, at: 0))

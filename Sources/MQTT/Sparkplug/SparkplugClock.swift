@@ -101,6 +101,12 @@ struct SparkplugClock: Sendable {
         if last.microseconds(since: sent) > Self.doubtMax { trust = .unproven }
     }
 
+    /// Call this for a message that comes while others wait for their turn. If it contradicts the clock, so may they.
+    mutating func preview(_ message: SparkplugMessage) {
+        guard isMeasured, message.backlog == nil, message.isPresent, let sent = message.sent else { return }
+        if abs(message.receivedAt.microseconds(since: corrected(sent))) > Self.doubtMax { trust = .unproven }
+    }
+
     /// The time after which the last message was surely sent. A stamp that is in doubt, or that has just measured the
     /// clock, cannot show that its message has come in time.
     /// - Parameter former: The clock before that message.

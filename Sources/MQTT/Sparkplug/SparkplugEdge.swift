@@ -38,10 +38,9 @@ struct SparkplugEdge: Sendable {
 
     /// Whether a measured clock shows that the last message has not waited in a queue.
     func isFresh(at time: Instant) -> Bool {
-        clock.isMeasured && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
+        timeline.clock.isMeasured && confirmed?.time.map { time.microseconds(since: $0) <= Self.quietMin } == true
     }
 
-    private var clock: SparkplugClock { timeline.clock }
     private var lastTime: Instant? { timeline.lastTime }
 
     // MARK: Messages
@@ -51,6 +50,7 @@ struct SparkplugEdge: Sendable {
         if message.isOfEdge, message.topic.kind == .death { return bury(message, &news, now) }
         rebirths.hear()
         isHeard = true
+        if order.hasGap { timeline.clock.preview(message) }
         follow(order.take(message, isOfEndedSession: session.isStale(birth: message, now), now), &news, now)
     }
 
@@ -77,7 +77,7 @@ struct SparkplugEdge: Sendable {
             case .again(let message, let time?):
                 // The first copy may not have reached the log.
                 var copy = devices[message.device].map { SparkplugDevice($0.id, birth: $0.birth) }
-                copy?.read(message, at: time, by: clock, into: &news.meaning.values, now)
+                copy?.read(message, at: time, by: timeline.clock, into: &news.meaning.values, now)
             case .again(let message, nil): news.leave(.dropped, message, "has come twice")
             case .tooLate(let message):
                 timeline.clock.pass(message)
@@ -137,7 +137,7 @@ struct SparkplugEdge: Sendable {
 
     /// After an interruption, a `seq` that fits may have gone around or started again.
     private mutating func checkCount(before message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
-        let time = message.sent.map(clock.corrected) ?? message.receivedAt
+        let time = message.sent.map(timeline.clock.corrected) ?? message.receivedAt
         let doubt = timeline.interruption.takeDoubt(ofMessageAt: time)
         guard confirmed == nil, !devices.isEmpty || !awaited.isEmpty && !message.beginsSession else { return }
         let mayHideBirth = timeline.checkForMissedBirth(before: message, sentAt: time, order, among: devices)
@@ -174,7 +174,7 @@ struct SparkplugEdge: Sendable {
     private mutating func bury(_ will: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
         if session.isStale(will: will.session, now) { return rebirths.wantSignOfLife() }
         follow(order.endSession(), &news, now)
-        session.end(with: will, last: clock.last)
+        session.end(with: will, last: timeline.clock.last)
         timeline.endSession(with: will)
         if let death = will.session, let birth = session.number, death != birth {
             doubt(&news, now) { _ in true }
@@ -259,7 +259,7 @@ struct SparkplugEdge: Sendable {
             isUnanswered || $0.presumedSince.map { now.microseconds(since: $0) > Self.presumptionMax } == true
         }
         let quiet = confirmed.map { now.microseconds(since: $0.at) }
-        let patience = clock.isCatchingUp ? SparkplugDevice.repeatPeriod / 2 : Self.quietMin
+        let patience = timeline.clock.isCatchingUp ? SparkplugDevice.repeatPeriod / 2 : Self.quietMin
         let present = order.hasGap || quiet ?? .max < patience ? nil : time
         let proven = quiet ?? .max < SparkplugDevice.repeatPeriod / 2 ? confirmed?.time : nil
         let isUnproven = timeline.repeatValues(

@@ -31,8 +31,8 @@ import Testing
         #expect(try world.run().faults == [])
     }
 
-    @Test(arguments: Depth.choose(quick: [983_565], deep: [983_565, 983_654]))
-    func aSeqThatFitsByChanceHidesNothing(seed: Int) throws {
+    @Test(arguments: Depth.choose(quick: [983_565], deep: [983_565, 983_654, 1_010_163]))
+    func rareCoincidencesWithAFailingStoreLeaveNoWrongValue(seed: Int) throws {
         var world = try SparkplugWorld(seed: UInt64(seed), losesStore: true)
         #expect(try world.run().faults == [])
     }
