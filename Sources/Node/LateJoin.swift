@@ -5,7 +5,7 @@ import Platform
 import Ports
 import Telemetry
 
-/// Derives from the store what an owner could not: from live operands that came one series after the other, from history
+/// Derives from the store what an owner could not: from live operands that came far apart or out of order, from history
 /// that met a failing store, and at a `DerivedSeam`.
 struct LateJoin: Sendable {
     /// Tells whether the store has all that this node, and on request its peers, had accepted or derived at some moment.
@@ -25,26 +25,46 @@ struct LateJoin: Sendable {
     /// About this many readings share one wait for the store.
     private static let foundMax = 100_000
     private static let notInTime = "was not derived from late readings, because the store did not have them in time"
+    private static let outdated =
+        "was derived with an outdated operand in this span, because its change came late; send the operands in one message"
+    private static let unpaired =
+        "lacks derived readings, because an operand came late and the others have no reading of its time; give them equal times"
 
     func run(for scoring: Scoring) async {
+        var undone = LateRows()
         while !Task.isCancelled {
             try? await Task.sleep(for: Self.period)
             let work = await scoring.whenLocal { ($0.deriving.queue.takeLate(), $0.deriving.queue.takeSeams()) }
             guard let (late, seams) = work else { return }
-            await derive(late, seams)
+            undone.add(late)
+            undone = await derive(undone, seams)
         }
     }
 
-    func derive(_ late: [Series: ClosedRange<Instant>], _ seams: [Series: DerivedSeam]) async {
-        guard !late.isEmpty || !seams.isEmpty else { return }
+    /// - Returns: The rows to try again, because the store has failed.
+    @discardableResult func derive(_ late: LateRows, _ seams: [Series: DerivedSeam]) async -> LateRows {
+        for (series, span) in late.outdated { warn(series, Self.outdated, "\(span.lowerBound)/\(span.upperBound)") }
+        var undone = LateRows(live: late.live, history: late.history)
+        let wanted = Set(late.live.keys).union(late.history.keys)
+        guard !wanted.isEmpty || !seams.isEmpty else { return undone }
         guard await waitForStore() else {
             // Most seams have no hole, so a stop does not report them.
-            return deriver.report(Set(late.keys).union(Task.isCancelled ? [] : Array(seams.keys)), Self.notInTime)
+            deriver.report(wanted.union(Task.isCancelled ? [] : Array(seams.keys)), Self.notInTime)
+            undone.add(LateRows(history: seams.compactMapValues(\.gap)))
+            return undone
         }
-        await join(late, hasPartners: true)
-        await join(seams.compactMapValues(\.gap), hasPartners: false)
-        guard !seams.isEmpty, await waitForStore() else { return }
+        undone.live = await join(late.live, hasPartners: true, isHistory: false)
+        undone.history = await join(late.history, hasPartners: true, isHistory: true)
+        undone.add(LateRows(history: await join(seams.compactMapValues(\.gap), hasPartners: false, isHistory: true)))
+        guard !seams.isEmpty, await waitForStore() else { return undone }
         for (series, seam) in seams { await reportHole(in: series, at: seam) }
+        return undone
+    }
+
+    private func warn(_ series: Series, _ reason: String, _ sample: String) {
+        deriver.reject([
+            Rejection(.warning, of: series.device, field: series.metric.text, reason: reason, sample: sample)
+        ])
     }
 
     /// A series that the store never saw has no readings.
@@ -83,43 +103,62 @@ struct LateJoin: Sendable {
     }
 
     /// - Parameter hasPartners: Whether each operand is known to have readings through the end of its span.
-    private func join(_ spans: [Series: ClosedRange<Instant>], hasPartners: Bool) async {
-        var (found, count) = ([[Reading]](), 0)
+    /// - Returns: The spans for which the store has failed.
+    private func join(_ spans: LateRows.Spans, hasPartners: Bool, isHistory: Bool) async -> LateRows.Spans {
+        var (found, count, failed) = ([[Reading]](), 0, Set<Series>())
         for (series, times) in spans {
             var from = times.lowerBound
             while from <= times.upperBound, let formula = names().formulas[series.device]?[series.metric] {
+                var lacksOperand = false
                 let step = await deriver.retrying { () -> (readings: [Reading], end: Instant)? in
                     let columns = try await columns(of: formula, series.device, from: from)
                     guard let end = columns.map({ $0.last?.time ?? .distantPast }).min(), end >= from else {
+                        lacksOperand = true
                         return hasPartners ? nil : ([], times.upperBound)
                     }
+                    if hasPartners { try await reportUnpaired(columns, of: series, until: min(end, times.upperBound)) }
                     let joined = Derivation.joined(columns, by: formula, as: series, names())
                     return (try await unstored(joined.filter { times.contains($0.time) }), end)
                 }
                 guard let step else {
                     deriver.report([series], Self.notInTime)
+                    if !lacksOperand { failed.insert(series) }
                     break
                 }
                 if !step.readings.isEmpty { found.append(step.readings) }
                 (from, count) = (step.end.advanced(byMicroseconds: 1), count + step.readings.count)
                 guard count >= Self.foundMax else { continue }
-                await log(found)
+                failed.formUnion(await log(found, isHistory: isHistory))
                 (found, count) = ([], 0)
             }
         }
-        if !found.isEmpty { await log(found) }
+        if !found.isEmpty { failed.formUnion(await log(found, isHistory: isHistory)) }
+        return spans.filter { failed.contains($0.key) }
+    }
+
+    /// Warns if an operand has more readings without partners of their time than the owner has derived from those.
+    private func reportUnpaired(_ columns: [[HistoryPoint]], of series: Series, until end: Instant) async throws {
+        let times = columns.map { Set($0.lazy.map(\.time).filter { $0 <= end }) }
+        let lone = Set(times.joined().filter { time in !times.allSatisfy { $0.contains(time) } })
+        guard let first = lone.min() else { return }
+        let derived = try await page(of: series, from: first, limit: Self.pageMax).count { lone.contains($0.time) }
+        if times.contains(where: { $0.intersection(lone).count > derived }) { warn(series, Self.unpaired, "\(first)") }
     }
 
     /// Looks once more, because the owner's own results reach the store after their operands. A repeat would be scored again.
-    private func log(_ found: [[Reading]]) async {
+    /// - Returns: The series for which the store has failed.
+    private func log(_ found: [[Reading]], isHistory: Bool) async -> Set<Series> {
+        var failed: Set<Series> = []
         let isStored = await waitForStore()
         for readings in found {
             guard isStored, let missing = await deriver.retrying({ try await unstored(readings) }) else {
-                deriver.report(readings.prefix(1).map(\.series), Self.notInTime)
+                failed.formUnion(readings.prefix(1).map(\.series))
                 continue
             }
-            if !missing.isEmpty { await deriver.log(missing, nil, isHistory: true) }
+            if !missing.isEmpty { await deriver.log(missing, nil, isHistory: isHistory) }
         }
+        deriver.report(failed, Self.notInTime)
+        return failed
     }
 
     private func reportHole(in series: Series, at seam: DerivedSeam) async {
@@ -134,9 +173,7 @@ struct LateJoin: Sendable {
         let joined = Derivation.joined(operands, by: formula, as: series, names())
         guard let time = seam.hole(in: derived, operands: operands, joined: joined) else { return }
         let reason = "lacks a derived reading from before a restart or a change of nodes; see its operands at that time"
-        deriver.reject([
-            Rejection(.warning, of: series.device, field: series.metric.text, reason: reason, sample: "\(time)")
-        ])
+        warn(series, reason, "\(time)")
     }
 }
 

@@ -19,6 +19,7 @@ import Transport
             /// They reach the store during the second wait for it.
             var underWay: [Reading] = []
             var logged: [Reading] = []
+            var hasLoggedHistory = false
             var rejections: [Rejection] = []
             var (refusals, readFailures, marks) = (0, 0, 0)
             var (isStopping, isBehind, isPeerBehind) = (false, false, false)
@@ -41,9 +42,10 @@ import Transport
                     try self.state.withLock { state in
                         state.refusals -= 1
                         guard state.refusals < 0 else { throw AcceptError.logFull(retryAfterSeconds: 1) }
+                        if batch.isHistory(0) { state.hasLoggedHistory = true }
                         state.logged += (0..<batch.count).map { batch[$0] }
                     }
-                }, receipt: { .epoch }, pause: { self.state.withLock { !$0.isStopping } },
+                }, receipt: { time(200_000) }, pause: { self.state.withLock { !$0.isStopping } },
                 reject: { rejections in self.state.withLock { $0.rejections += rejections } })
         }
 
@@ -70,7 +72,7 @@ import Transport
     }
 
     private static let sum = series("sum")
-    private static let late = [sum: time(1)...time(9)]
+    private static let late = LateRows(live: [sum: time(1)...time(9)])
     private static let names = NameCatalogue().applying(
         [
             NameEntry(
@@ -121,9 +123,26 @@ import Transport
             case .stop: $0.isStopping = true
             }
         }
-        await bench.join.derive(Self.late, [:])
+        let undone = await bench.join.derive(Self.late, [:])
+        #expect(undone == (fault == .fullLog || fault == .noPartners ? LateRows() : Self.late))
         #expect(bench.logged == [])
         #expect(bench.reasons.map { $0.hasSuffix(fault == .fullLog ? "no room" : "in time") } == [true])
+    }
+
+    @Test(arguments: [false, true]) func onlyHistoryGivesHistory(isHistory: Bool) async {
+        let bench = Bench { _ in }
+        await bench.join.derive(isHistory ? LateRows(history: Self.late.live) : Self.late, [:])
+        let hasLoggedHistory = bench.state.withLock { $0.hasLoggedHistory }
+        #expect(bench.logged.count == 9 && hasLoggedHistory == isHistory)
+    }
+
+    @Test(arguments: [false, true]) func lateOperandsWithUnequalTimesLeaveASign(isDerived: Bool) async {
+        let bench = Bench {
+            $0.stored = Self.readings("a", 1...10, offset: -300) + Self.readings("b", 1...10)
+            if isDerived { $0.stored += Self.readings("sum", 1...10) }
+        }
+        await bench.join.derive(Self.late, [:])
+        #expect(bench.reasons.map { $0.hasSuffix("equal times") } == (isDerived ? [] : [true]))
     }
 
     @Test func whatTheOwnerHasDerivedIsNotRepeated() async {
@@ -143,7 +162,8 @@ import Transport
             $0.stored = Self.readings("a", 1...9, offset: -offset) + Self.readings("b", 1...9)
             $0.stored += Self.readings("sum", (1...9).filter { $0 != lost })
         }
-        await bench.join.derive([:], [Self.sum: DerivedSeam(last: Self.time(6), first: Self.time(9), interval: 0)])
+        await bench.join.derive(
+            LateRows(), [Self.sum: DerivedSeam(last: Self.time(6), first: Self.time(9), interval: 0)])
         let isDerived = lost == 7 && offset == 0
         #expect(bench.logged == Self.readings("sum", isDerived ? [7] : []))
         #expect(bench.reasons.map { $0.hasPrefix("sum lacks") } == (isDerived || lost == 0 ? [] : [true]))

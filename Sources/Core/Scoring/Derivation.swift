@@ -14,6 +14,39 @@ package struct Derivation: Sendable {
         var pace: Int64 = 0
     }
 
+    /// What the owner knows of one formula's operands, by their places.
+    private struct Partners {
+        var known: [Operand?]
+        var runs: [LeadingOperands.Run]
+        let stored: [[Instant: Double]]
+        /// The time of the newest derived reading.
+        var derivedAt: Instant
+
+        /// - Parameter before: The reading before that of the row's own operands.
+        func value(of place: Int, at time: Instant, after before: Operand?, isHistory: Bool) -> Double? {
+            if let exact = stored[place][time] ?? runs[place].value(at: time) { return exact }
+            // History that is ahead may have a nearer reading, which is not in the store yet.
+            guard var operand = known[place], !isHistory || operand.time <= time else { return nil }
+            for point in runs[place].candidates(for: time, newest: (operand.time, operand.value)) {
+                operand.time = point.time
+                if operand.belongs(to: time, after: before) { return point.value }
+            }
+            return nil
+        }
+
+        /// - Parameter isKept: Whether other operands may look for the reading later.
+        mutating func take(_ value: Double, of place: Int, at time: Instant, isKept: Bool) {
+            if isKept { runs[place].add((time, value), newest: known[place].map { ($0.time, $0.value) }) }
+            guard known[place]?.time ?? .distantPast < time else { return }
+            var operand = known[place] ?? Operand(time: time, value: value)
+            (operand.time, operand.value) = (time, value)
+            known[place] = operand
+        }
+
+        /// The time that all operands have reached.
+        var reached: Instant { known.lazy.map { $0?.time ?? .distantPast }.min() ?? .distantPast }
+    }
+
     struct Result: Sendable {
         let reading: Reading
         let isHistory: Bool
@@ -25,8 +58,7 @@ package struct Derivation: Sendable {
     private typealias Arrival = (place: Int, index: Int)
 
     private(set) var results: [Result] = []
-    /// The times of readings that came after newer ones of another operand. Only the store has their partners.
-    private(set) var late: [Series: ClosedRange<Instant>] = [:]
+    private(set) var late = LateRows()
     private(set) var seams: [Series: DerivedSeam] = [:]
 
     /// Operands belong together if one comes within this part of its own pause after the others.
@@ -40,7 +72,7 @@ package struct Derivation: Sendable {
     /// - Parameter newest: What the owner knows of a series.
     init(
         _ call: ScoreCall, _ names: NameCatalogue, stored: StoredOperands = StoredOperands(),
-        newest: (Series) -> SeriesState?
+        leading: inout LeadingOperands, newest: (Series) -> SeriesState?
     ) {
         let isWanted = call.series.map { names.formulas[$0.device] != nil }
         var indices: [Series: [Int]] = [:]
@@ -60,16 +92,17 @@ package struct Derivation: Sendable {
                 }
                 guard !arrivals.isEmpty, names.roles.role(of: series) != .dropped else { continue }
                 var states = operands.map { newest($0) ?? SeriesState() }
-                var known = states.map(Operand.init)
-                let result = Self.result(of: formula, device, names)
-                let (partners, first) = (operands.map { stored[$0] }, results.count)
+                var partners = Partners(
+                    known: states.map(Operand.init), runs: leading.take(formula.operands, of: series),
+                    stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast)
+                let (result, first) = (Self.result(of: formula, device, names), results.count)
                 for request in Self.requests(of: arrivals, in: call) {
-                    derive(
-                        series, from: request, of: call, known: &known, stored: partners, result: result)
+                    derive(series, from: request, of: call, with: &partners, result: result)
                     for (place, index) in request where !call.isHistory(index) {
-                        known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
+                        partners.known[place]?.followRhythm(of: &states[place], hearing: index, of: call)
                     }
                 }
+                leading.keep(partners.runs, formula.operands, of: series)
                 seams[series] = DerivedSeam(newest(series), before: results[first...].lazy.map(\.reading.time))
             }
         }
@@ -111,33 +144,37 @@ package struct Derivation: Sendable {
     }
 
     private mutating func derive(
-        _ series: Series, from arrivals: [Arrival], of call: ScoreCall, known: inout [Operand?],
-        stored: [[Instant: Double]], result: ([Double]) -> Double?
+        _ series: Series, from arrivals: [Arrival], of call: ScoreCall, with partners: inout Partners,
+        result: ([Double]) -> Double?
     ) {
         var after = 0
         for (time, row) in Dictionary(grouping: arrivals, by: { call.times[$0.index] }).sorted(by: { $0.key < $1.key })
         {
             let own = Dictionary(row.map { ($0.place, call.values[$0.index]) }) { $1 }
-            let before = own.keys.compactMap { known[$0] }.max {
+            let before = own.keys.compactMap { partners.known[$0] }.max {
                 ($0.time, $0.pace, $0.interval) < ($1.time, $1.pace, $1.interval)
             }
-            let values = known.indices.compactMap { place -> Double? in
-                if let exact = own[place] ?? stored[place][time] { return exact }
-                return known[place].flatMap { $0.belongs(to: time, after: before) ? $0.value : nil }
+            let (isHistory, count) = (call.isHistory(row[0].index), partners.known.count)
+            let values = (0..<count).compactMap {
+                own[$0] ?? partners.value(of: $0, at: time, after: before, isHistory: isHistory)
             }
-            for (place, value) in own where known[place]?.time ?? .distantPast < time {
-                var operand = known[place] ?? Operand(time: time, value: value)
-                (operand.time, operand.value) = (time, value)
-                known[place] = operand
+            for (place, value) in own {
+                if time < partners.derivedAt, let old = partners.known[place], old.time < time, old.value != value {
+                    late.add(time...partners.derivedAt, of: series, to: \.outdated)
+                }
+                partners.take(value, of: place, at: time, isKept: !isHistory && own.count < count)
             }
-            if values.count < known.count, known.allSatisfy({ $0?.time ?? .distantPast >= time }) {
-                late[series] = min(late[series]?.lowerBound ?? time, time)...max(late[series]?.upperBound ?? time, time)
+            if values.count < count, partners.reached >= time {
+                late.add(time...time, of: series, to: isHistory ? \.history : \.live)
             }
-            guard values.count == known.count, let value = result(values) else { continue }
+            guard values.count == count, let value = result(values) else { continue }
             let reading = Reading(series: series, time: time, value: value)
             after = row.reduce(after) { max($0, $1.index) }
-            results.append(Result(reading: reading, isHistory: call.isHistory(row[0].index), after: after))
+            results.append(Result(reading: reading, isHistory: isHistory, after: after))
+            partners.derivedAt = max(partners.derivedAt, time)
         }
+        let reached = partners.reached
+        for place in partners.runs.indices { partners.runs[place].forget(until: reached) }
     }
 }
 

@@ -23,7 +23,7 @@ package struct DerivedQueue: Sendable {
     private static let hurryFor: Int64 = 30_000_000
 
     private var unlogged = Unlogged()
-    private var late: [Series: ClosedRange<Instant>] = [:]
+    private var late = LateRows()
     private var seams: [Series: DerivedSeam] = [:]
     private var hurriesUntil = Moment(microseconds: .min)
     /// How many readings have entered the queue, and how many of them are logged or reported as lost.
@@ -36,7 +36,7 @@ package struct DerivedQueue: Sendable {
 
     /// - Returns: The answer for the origin.
     package mutating func settle(_ woven: WovenCall, _ answer: ScoreAnswer) -> ScoreAnswer {
-        late.merge(woven.made.late) { min($0.lowerBound, $1.lowerBound)...max($0.upperBound, $1.upperBound) }
+        late.add(woven.made.late)
         seams.merge(woven.made.seams) { first, next in first.gap == nil ? next : first }
         return woven.unweave(answer) { add((woven.call[$0], $1), isHistory: woven.call.isHistory($0)) }
     }
@@ -59,6 +59,6 @@ package struct DerivedQueue: Sendable {
     /// Pass the result to `finish` afterwards.
     package mutating func takeUnlogged() -> Unlogged { exchange(&unlogged, with: Unlogged()) }
     package mutating func finish(_ taken: Unlogged) { doneCount += taken.count }
-    package mutating func takeLate() -> [Series: ClosedRange<Instant>] { exchange(&late, with: [:]) }
+    package mutating func takeLate() -> LateRows { exchange(&late, with: LateRows()) }
     package mutating func takeSeams() -> [Series: DerivedSeam] { exchange(&seams, with: [:]) }
 }

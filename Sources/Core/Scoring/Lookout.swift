@@ -45,6 +45,7 @@ package struct Lookout: Sendable {
 
     private var copies: [Series: Copy] = [:]
     private var devices: Set<DeviceID> = []
+    private var leading = LeadingOperands()
     private var checkAt = Moment(microseconds: .min)
     private var roundAt = Moment(microseconds: .min)
 
@@ -59,7 +60,9 @@ package struct Lookout: Sendable {
     package mutating func take(
         _ call: ScoreCall, _ names: NameCatalogue, _ models: ModelRegistry, now: Moment, slot: (DeviceID) -> SlotCore
     ) -> [LiveReading] {
-        let derived = Derivation(call, names) { copies[$0]?.state ?? slot($0.device).series?[$0] }.results
+        let derived = Derivation(call, names, leading: &leading) { [copies] in
+            copies[$0]?.state ?? slot($0.device).series?[$0]
+        }.results
         let all =
             (0..<call.count).map { (call[$0], call.receivedAt[$0]) }
             + derived.filter { !$0.isHistory }.map { ($0.reading, call.receivedAt[$0.after]) }

@@ -10,9 +10,11 @@ package struct WovenCall: Sendable {
     /// Score `call` in place of the original, and pass the answer to `DerivedQueue.settle`.
     /// - Parameter newest: What the owner knows of a series.
     package init(
-        _ original: ScoreCall, _ names: NameCatalogue, stored: StoredOperands, newest: (Series) -> SeriesState?
+        _ original: ScoreCall, _ names: NameCatalogue, stored: StoredOperands, leading: inout LeadingOperands,
+        newest: (Series) -> SeriesState?
     ) {
-        (call, self.original, made) = (original, original, Derivation(original, names, stored: stored, newest: newest))
+        (call, self.original) = (original, original)
+        made = Derivation(original, names, stored: stored, leading: &leading, newest: newest)
         guard !made.results.isEmpty else { return }
         call = ScoreCall(origin: original.origin, writer: original.writer, number: original.number)
         call.reserve(original.count + made.results.count)

@@ -10,6 +10,7 @@ package struct Deriving: Sendable {
     package typealias Page = @Sendable (Series, Instant, Int) async throws -> [HistoryPoint]
 
     package var queue = DerivedQueue()
+    var leading = LeadingOperands()
     /// The node sets it while it runs.
     package var page: Page?
     /// Signals the node to log the queue. Repeated signals are coalesced.
@@ -27,7 +28,9 @@ package struct Deriving: Sendable {
         for slot in Set(call.series.map(\.device).filter { owner.names.formulas[$0] != nil }.map(Slot.init(of:))) {
             while case .warming = owner.slots[Int(slot.number)].state { try await owner.pause() }
         }
-        let woven = WovenCall(call, owner.names, stored: stored) { owner.slot(of: $0.device).series?[$0] }
+        let woven = WovenCall(call, owner.names, stored: stored, leading: &owner.deriving.leading) {
+            owner.slot(of: $0.device).series?[$0]
+        }
         let scored = try await owner.judge(woven.call)
         let answer = owner.deriving.queue.settle(woven, scored)
         guard answer.verdicts.count < scored.verdicts.count else { return answer }

@@ -11,6 +11,7 @@ struct DerivedTests {
     private struct Bench {
         var owner = SlotBench("n0")
         var queue = DerivedQueue()
+        var leading = LeadingOperands()
         var log: [ReadingBatch] = []
         var stored: [Reading: Verdict] = [:]
         let names: NameCatalogue
@@ -40,7 +41,9 @@ struct DerivedTests {
         }
 
         @discardableResult mutating func score(_ call: ScoreCall) -> ScoreAnswer {
-            let woven = WovenCall(call, names, stored: StoredOperands()) { owner.core.series?[$0] }
+            let woven = WovenCall(call, names, stored: StoredOperands(), leading: &leading) { [owner] in
+                owner.core.series?[$0]
+            }
             let effects = woven.call.parts.flatMap { owner.handle(.score(.init(1), woven.call, $0)) }
             var verdicts = VerdictBatch()
             for verdict in SlotBench.verdicts(effects) { verdicts.append(verdict) }
@@ -155,6 +158,47 @@ struct DerivedTests {
         }
     }
 
+    /// Sends each reading in a message of its own, with its second as its value.
+    private func send(_ name: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0, to bench: inout Bench) {
+        for second in seconds {
+            let time = Instant(microseconds: second * 1_000_000 + offset)
+            let reading = Reading(series: Self.series(name), time: time, value: Double(second))
+            bench.log.append(ReadingBatch(receivedAt: time, readings: [reading]))
+        }
+        bench.drain()
+    }
+
+    private func sums(in bench: Bench) -> [Int64] {
+        bench.stored.keys.filter { $0.series == Self.series("sum") }.map { Int64($0.value) }.sorted()
+    }
+
+    @Test(arguments: [0, 10_000, -10_000] as [Int64]) func anOperandThatLagsFindsItsOwnRows(offset: Int64) throws {
+        var bench = try Bench()
+        let seconds: [Int64] = [120, 180, 240, 300, 360, 420, 430]
+        for name in ["a", "b"] { send(name, [60], to: &bench) }
+        send("a", seconds, to: &bench)
+        send("b", seconds, offset: offset, to: &bench)
+        #expect(sums(in: bench) == [120] + seconds.map { 2 * $0 })
+        #expect(bench.queue.takeLate() == LateRows())
+    }
+
+    @Test func theStoreJoinsWhatTheOwnerCannotKeep() throws {
+        var bench = try Bench()
+        for name in ["a", "b"] { send(name, 1...1_030, to: &bench) }
+        #expect(sums(in: bench) == (7...1_030).map { (second: Int64) in 2 * second })
+        let span = Instant(microseconds: 1_000_000)...Instant(microseconds: 6_000_000)
+        #expect(bench.queue.takeLate() == LateRows(live: [Self.series("sum"): span]))
+    }
+
+    @Test func aLateChangeOfAHeldOperandLeavesASign() throws {
+        var bench = try Bench()
+        send("b", stride(from: 60, through: 1_200, by: 60), to: &bench)
+        send("a", 1_200...1_220, to: &bench)
+        send("b", [1_210], to: &bench)
+        let span = Instant(microseconds: 1_210_000_000)...Instant(microseconds: 1_220_000_000)
+        #expect(bench.queue.takeLate().outdated == [Self.series("sum"): span])
+    }
+
     private func benchWithRows() throws -> Bench {
         var (bench, random) = (try Bench(), SeededGenerator(seed: 1))
         bench.log = Self.requests(of: .wholeRows, rows: 5, &random)
@@ -228,7 +272,7 @@ struct DerivedTests {
                     HistoryPoint(time: Instant(microseconds: $0), value: Double($0), score: 0, result: .normal)
                 })
         }
-        let woven = WovenCall(call, bench.names, stored: stored) { _ in nil }
+        let woven = WovenCall(call, bench.names, stored: stored, leading: &bench.leading) { _ in nil }
         #expect(woven.call.values.filter { $0 > 0 } == times.map { Double($0.microseconds) })
         #expect(count < 1_000)
     }
