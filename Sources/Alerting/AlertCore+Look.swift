@@ -35,12 +35,10 @@ extension AlertCore {
     mutating func take(_ look: AlertPoll, _ step: inout Step) {
         isLooking = false
         guard isSender else { return }
-        if look.request.isFull { incidentShelvings = look.incidentShelvings }
-        pauses = Pauses(mutes: look.mutes, shelvings: look.shelvings + incidentShelvings)
         mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
-        handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
+        recall(look, &step)
+        for turn in look.episodes + look.faults where turn.ending != nil { take(turn: turn, &step) }
         guard look.request.isFull else {
-            for turn in look.faults where turn.ending != nil { take(turn: turn, &step) }
             if hasRestored { take(faults: look.faults, &step) }
             return
         }
@@ -48,15 +46,9 @@ extension AlertCore {
         // the live feed.
         let usual = hasTargets ? limits.lookEvery : limits.lookEveryAlone
         lookAt = step.moment.advanced(byMicroseconds: answersSince == nil ? limits.lookAgain : usual)
-        (hasPolled, hasRestored) = (true, true)
+        hasRestored = true
         answersSince = answersSince ?? step.moment
         activeDevices = look.activeDevices
-        taken = Dictionary(look.alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
-        let stored = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
-        for message in look.told { outbox.learn(of: message, about: stored[message.key.alert], at: step.time) }
-        for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
-        for delivery in look.deliveries { outbox.restore(delivery, &step) }
-        for turn in look.episodes + look.faults where turn.ending != nil { take(turn: turn, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
         for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
             follow(id, episodes, look, &step)
@@ -94,6 +86,19 @@ extension AlertCore {
     }
 
     // MARK: Restoring another sender's state
+
+    mutating func recall(_ look: AlertPoll, _ step: inout Step) {
+        if look.request.isFull { incidentShelvings = look.incidentShelvings }
+        pauses = Pauses(mutes: look.mutes, shelvings: look.shelvings + incidentShelvings)
+        handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
+        guard look.request.isFull else { return }
+        hasPolled = true
+        taken = Dictionary(look.alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
+        let stored = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
+        for message in look.told { outbox.learn(of: message, about: stored[message.key.alert], at: step.time) }
+        for alert in look.alerts.sorted(by: Self.isBefore) { restore(alert, look.request, &step) }
+        for delivery in look.deliveries { outbox.restore(delivery, &step) }
+    }
 
     private mutating func restore(_ alert: Alert, _ request: AlertPoll.Request, _ step: inout Step) {
         if alert.cause == .system { causes = causes.filter { $0.id != alert.id } + [alert] }

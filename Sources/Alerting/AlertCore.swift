@@ -17,8 +17,8 @@ package import Telemetry
 ///
 /// ## Guarantees
 ///
-/// 1. **Stored before sent.** A delivery is sent once it is stored with its alert. If the store is unavailable, it is
-///    sent immediately and stored later.
+/// 1. **Stored before sent.** A delivery is sent once it is stored with its alert. If that fails, it is sent
+///    immediately and stored later.
 /// 2. **At least once.** After a crash, the next sender finds the stored deliveries and derives the rest from the
 ///    stored episodes. A delivery has the same id on every node, so receivers can deduplicate.
 /// 3. **Once per episode.** An episode that overlaps a known one of its series is the same, whatever its id: a new
@@ -45,6 +45,8 @@ package struct AlertCore: Hashable, Sendable {
         /// What a `Bulletin` has made.
         case composed([AlertDelivery])
         case looked(AlertPoll)
+        /// What the node's copy of the alarms has, while a poll fails or hangs. It has no episodes, and ends no poll.
+        case recalled(AlertPoll)
         /// - Parameter activeDevices: the count according to the nodes.
         case lookFailed(activeDevices: Int)
         /// - Parameter fresh: the newly inserted deliveries.
@@ -132,6 +134,8 @@ package struct AlertCore: Hashable, Sendable {
 
     /// The number of pending deliveries known to this node.
     package var pendingCount: Int { outbox.count }
+    /// What has become of a message so far.
+    package func message(_ key: AlertDelivery.Key) -> AlertDelivery? { outbox.conversations.message(key) }
     /// The number of tracked episodes.
     package var knownCount: Int { entriesCount }
     /// When the next held episode and the next end are due, for drivers that do not tick continuously.
@@ -178,6 +182,7 @@ package struct AlertCore: Hashable, Sendable {
         case .compared(let alarms, let kind): take(PeerSource(alarms, of: kind), &step)
         case .composed(let deliveries): for one in deliveries { outbox.add(composed: one, &step) }
         case .looked(let look): take(look, &step)
+        case .recalled(let look): if isSender { recall(look, &step) }
         case .lookFailed(let activeDevices): missLook(activeDevices, &step)
         case .recorded(let number, let fresh): if outbox.noteRecorded(number, fresh, at: now) { lookAt = now }
         case .recordFailed(let number): outbox.writes.fail(number, limits, at: now)

@@ -5,7 +5,7 @@ package import Telemetry
 package struct AlertPoll: Hashable, Sendable {
     package struct Request: Hashable, Sendable {
         /// If false, only mutes, shelvings, `handled` and `faults` are read.
-        package let isFull: Bool
+        package var isFull: Bool
         /// Selects episodes that overlap `from..<to`.
         package let from: Instant
         package let to: Instant

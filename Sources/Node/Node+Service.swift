@@ -52,7 +52,7 @@ extension Node: NodeService {
             query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
         let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await unstruck(rows)))
         let silences = try await store.silences(query)
-        let incidents = try await IncidentMembers(store: store, now: clock.instant).incidents(query).map(\.episode)
+        let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
         // Most faults are also in the readings, and are listed once.
         var others = Dictionary(grouping: episodes, by: \.series)
         var faults: [AnomalyEpisode] = []

@@ -125,6 +125,7 @@ package final class Node: Service {
     package let audience: NodeAudience
     /// The key that signs the links in messages.
     let linkKey = Mutex<String?>(nil)
+    let desk: AlarmDesk
     let localCopy: LocalCopy?
     let rejected: Rejected
     let sourceBoard = SourceBoard()
@@ -187,6 +188,7 @@ package final class Node: Service {
         (self.scoring, self.ingest) = (scoring, ingest)
         keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)
         localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
+        desk = AlarmDesk(store: store, folder: settings.dataDirectory, peers: peers, logger: logger)
         plantKeeper = PlantKeeper(
             settings, store: store.plant, roles: (ingest, scoring), peers: peers, neighbourhood, logger: logger)
         (audience, fills) = (NodeAudience(telling, plant: plantKeeper), StoreFallback(store))
@@ -203,10 +205,11 @@ package final class Node: Service {
         let (schedulers, farewells) = (SchedulerHolder(), LeaveNotices())
         (self.schedulers, self.farewells) = (schedulers, farewells)
         care = CareBoard(node: settings.name)
-        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper, storeGuard, plantKeeper] in
+        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper, storeGuard, plantKeeper, desk] in
             Overview(
                 actorSystem: system, rejected: rejected, sources: sourceBoard, care: care, keeper: keeper,
-                storeGuard: storeGuard, give: { await plantKeeper.courier.answer($0) }
+                storeGuard: storeGuard, give: { await plantKeeper.courier.answer($0) },
+                trade: { try await desk.courier.answer($0) }
             ) {
                 var ledger = await ingest.ledger
                 ledger.rejected = rejected.count
@@ -234,6 +237,7 @@ package final class Node: Service {
             group.addTask { await self.publishLive() }
             group.addTask { await self.runScheduler() }
             group.addTask { await self.runAlerts() }
+            group.addTask { await self.desk.run(self.storeGuard) }
             group.addTask { await self.runCare() }
             group.addTask { await self.duties.run(on: self.sourceBoard) }
             group.addTask { await self.watchIncidents() }

@@ -158,6 +158,15 @@ extension Report {
             + (entry.withdrawal.map { "\n" + say("Taken back by \(signed($0, say))") } ?? "")
     }
 
+    private func signed(_ record: ActRecord, _ say: Language) -> String {
+        let words = signed(record.remark, say)
+        return switch record.kind {
+        case .acknowledge, .accept: words
+        case .shelve: say("Under repair: \(words)")
+        case .unacknowledge, .reopen, .unshelve: say("Taken back by \(words)")
+        }
+    }
+
     private func list(_ title: String, _ headings: [String], _ rows: [[String]], _ say: Language) -> Document.Table {
         Document.Table(title, headings, rows.map { $0.map(Cell.text) }, remark: rows.isEmpty ? say("None.") : "")
     }
@@ -166,9 +175,10 @@ extension Report {
         let notes = Dictionary(grouping: entries.filter { $0.kind == .note }, by: \.link)
         let rows = alarms.map { alarm in
             let episode = alarm.alert.episode
-            let seen = alarm.acknowledgement.map { signed(Alarm.Remark(by: $0.by, at: $0.at, note: $0.note), say) }
+            let history = alarm.history
+            let seen = history.filter { !$0.kind.isOfShelving }.map { signed($0, say) }
             let noted =
-                [alarm.shelved.map { say("Under repair: \(signed($0, say))") }]
+                history.filter(\.kind.isOfShelving).map { signed($0, say) }
                 + (notes[alarm.id.address] ?? []).map { signed($0, say) }
             let subject =
                 episode.kind.isOfDevice
@@ -179,7 +189,7 @@ extension Report {
                 clock.minute(of: episode.start), episode.end.map(clock.minute) ?? say("goes on"),
                 subject + episode.words(names: names, in: say)
                     + (alarm.ending?.remark(in: say).map { " (\($0))" } ?? ""),
-                seen ?? say("nobody"), noted.compactMap(\.self).joined(separator: "\n"),
+                seen.isEmpty ? say("nobody") : seen.joined(separator: "\n"), noted.joined(separator: "\n"),
             ]
         }
         return list(say("Alarms"), [say("From"), say("To"), say("Alarm"), say("Seen by"), say("Notes")], rows, say)

@@ -2,47 +2,49 @@ package import Ports
 package import Telemetry
 
 extension SQLStore {
-    /// Locks rows in ID order, as recording alerts does, to avoid deadlocks.
     package func act(_ act: AlarmAct, on id: AlertID) async throws(StoreError) -> AlarmAnswer {
         try await write("changing an alarm") { connection in
-            if act.kind == .unshelve, connection.dialect.locksRows {
-                try connection.run(
-                    """
-                    SELECT id FROM alerts WHERE id = $1 OR (shelved_until IS NOT NULL AND \(AlertTable.isOfDevice)
-                        AND device = (SELECT device FROM alerts WHERE id = $1)) ORDER BY id FOR UPDATE
-                    """, [.text(id.text)])
-            }
-            let sql = "SELECT \(AlarmTable.columns) FROM alerts WHERE id = $1 \(connection.dialect.forUpdate)"
-            let rows = try connection.select(sql, [.text(id.text)], AlarmTable.row)
-            guard let alarm = try connection.withMembers(rows, \.alert).first else {
+            let shelved = """
+                 OR (shelved_until IS NOT NULL AND \(AlertTable.isOfDevice)
+                    AND device = (SELECT device FROM alerts WHERE id = $1))
+                """
+            let rows = try connection.lockAlarms("id = $1" + (act.kind == .unshelve ? shelved : ""), [.text(id.text)])
+            guard let (answer, changed) = rows[id]?.after(act, beside: rows.values.sorted { $0.id < $1.id }) else {
                 return .unknown
             }
-            let answer = alarm.after(act)
-            guard case .done(let changed) = answer else { return answer }
-            let device = alarm.alert.episode.kind.isOfDevice ? alarm.alert.episode.series.device : nil
-            // An alarm can be shelved through another alarm of its device, while its own row is not.
-            var unshelved = 0
-            if act.kind == .unshelve, let device {
-                unshelved = try connection.run(
-                    """
-                    UPDATE alerts SET shelved_at = NULL, shelved_until = NULL, rev = rev + 1
-                    WHERE device = $1 AND \(AlertTable.isOfDevice) AND shelved_until IS NOT NULL
-                    """, [.text(device.text)])
-            }
-            guard changed != alarm || unshelved > 0 else { return answer }
-            try AlarmTable.update(changed, connection)
-            try connection.audit(act.decision, job: AuditRow.operatorJob, of: device, act.reason(for: id), nil)
+            for alarm in changed { try AlarmTable.update(alarm, from: rows[alarm.id] ?? alarm, connection) }
             return answer
         }
     }
 
+    package func keep(actsOf alarms: [Alarm]) async throws(StoreError) {
+        try await write("storing what people did about alarms") { connection in
+            let rows = try connection.lockAlarms(
+                "id IN (\(connection.dialect.rows("$1", 1)))", [.rows(alarms.map { [$0.id.text] })])
+            for given in alarms {
+                guard let old = rows[given.id] else { continue }
+                var alarm = old
+                alarm.acts = old.history
+                alarm.take(given.acts)
+                try AlarmTable.update(alarm, from: old, isLate: true, connection)
+            }
+        }
+    }
+
     package func alarms(_ query: AlarmQuery) async throws(StoreError) -> [Alarm] {
-        try await read("reading alarms", on: .search) { connection in
+        try await read("reading alarms", on: query.shelvedAt == nil ? .search : .short) { connection in
             guard query.from < query.to else { return [] }
             var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit)]
             var conditions = values.add(filters: [
                 "device": query.device?.text, "kind": query.kind?.rawValue, "id": query.id?.text,
             ])
+            if let ids = query.ids {
+                conditions += " AND id IN (\(connection.dialect.rows(values.add(.rows(ids.map { [$0.text] })), 1)))"
+            }
+            if let time = query.shelvedAt {
+                let shelved = "shelved_until > \(values.add(.time(time))) AND \(AlertTable.isOfDevice)"
+                conditions += " AND " + connection.dialect.any(of: [("alerts_shelved", shelved)], in: "alerts")
+            }
             if let since = query.acceptedSince {
                 let accepted = "accepted_through IS NOT NULL AND seen_at >= \(values.add(.time(since)))"
                 conditions += " AND " + connection.dialect.any(of: [("alerts_accepted", accepted)], in: "alerts")
@@ -58,32 +60,14 @@ extension SQLStore {
             if let now = query.currentAt {
                 conditions += " AND " + AlarmTable.current(at: now, &values, connection.dialect)
             }
-            let rows = try connection.select(
-                """
-                SELECT \(AlarmTable.columns) FROM alerts WHERE start < $2 AND (ended IS NULL OR ended >= $1)\(conditions)
-                ORDER BY start DESC, id LIMIT $3
-                """, values, AlarmTable.row)
+            let rows = try connection.alarms(
+                "start < $2 AND (ended IS NULL OR ended >= $1)\(conditions)", by: "start DESC, id", "LIMIT $3", values)
             return try connection.withMembers(rows, \.alert)
         }
     }
 
     package func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm] {
         try await read("reading what is acknowledged") { try $0.handledAlarms(endedSince: time, limit: limit) }
-    }
-
-    package func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving] {
-        try await read("reading what is shelved") { connection in
-            let sql = """
-                SELECT device, shelved_at, shelved_until, shelved_by, shelved_note
-                FROM alerts \(connection.dialect.indexed(by: "alerts_shelved"))
-                WHERE shelved_until > $1 AND \(AlertTable.isOfDevice) ORDER BY shelved_until DESC, id LIMIT $2
-                """
-            return try connection.select(sql, [.time(time), .limit(limit)]) { row in
-                Shelving(
-                    device: DeviceID(unchecked: row.text(0)), since: row.time(1), until: row.time(2),
-                    remark: AlarmTable.remark(row, at: 1, by: 3))
-            }
-        }
     }
 }
 
@@ -96,19 +80,44 @@ extension SQLConnection {
                 ("alerts_by_end", "ended >= $1 AND \(isHandled)"),
             ],
             in: "alerts")
-        return try select(
-            "SELECT \(AlarmTable.columns) FROM alerts WHERE \(handled) ORDER BY priority DESC, id LIMIT $2",
-            [.time(time), .limit(limit)]
-        ) { AlarmTable.row($0) }
+        return try alarms(handled, by: "priority DESC, id", "LIMIT $2", [.time(time), .limit(limit)])
+    }
+
+    /// Reads alarms and their records in one statement, so that the two agree.
+    fileprivate func alarms(_ condition: String, by order: String, _ limit: String, _ values: [SQLValue]) throws(Fault)
+        -> [Alarm]
+    {
+        let sql = """
+            SELECT chosen.*, \(ActTable.columns)
+            FROM (SELECT \(AlarmTable.columns) FROM alerts WHERE \(condition) ORDER BY \(order) \(limit)) AS chosen
+            LEFT JOIN alarm_acts ON alarm = id ORDER BY \(order), turn, act
+            """
+        var alarms: [Alarm] = []
+        let rows = try select(sql, values) { (AlarmTable.row($0), ActTable.row($0, from: AlarmTable.columnsCount)) }
+        for case (let alarm?, let record) in rows {
+            if alarms.last?.id != alarm.id { alarms.append(alarm) }
+            guard let record else { continue }
+            if alarms[alarms.count - 1].acts.count == ActRecord.countMax { alarms[alarms.count - 1].acts.removeFirst() }
+            alarms[alarms.count - 1].acts.append(record)
+        }
+        return alarms
+    }
+
+    /// Locks rows in ID order, as recording alerts does, to avoid deadlocks.
+    fileprivate func lockAlarms(_ condition: String, _ values: [SQLValue]) throws(Fault) -> [AlertID: Alarm] {
+        if dialect.locksRows { try run("SELECT id FROM alerts WHERE \(condition) ORDER BY id FOR UPDATE", values) }
+        let rows = try withMembers(alarms(condition, by: "id", "", values), \.alert)
+        return Dictionary(rows.map { ($0.id, $0) }) { first, _ in first }
     }
 }
 
-/// SQL for operator actions on alarms, which are stored in columns of the table `alerts`.
+/// SQL for the state that operators give an alarm, which is stored in columns of the table `alerts`.
 private enum AlarmTable {
     static let columns = """
         \(AlertTable.columns), seen_by, seen_at, seen_note, seen_priority, shelved_at, shelved_until, rev,
         seen_value, accepted_through, shelved_by, shelved_note
         """
+    static let columnsCount = Int32(columns.split(separator: ",").count)
 
     /// Selects the candidates for current alarms through three indexes.
     static func current(at now: Instant, _ values: inout [SQLValue], _ dialect: SQLDialect) -> String {
@@ -121,7 +130,8 @@ private enum AlarmTable {
         return dialect.any(of: parts, in: "alerts")
     }
 
-    static func update(_ alarm: Alarm, _ connection: some SQLConnection) throws {
+    static func update(_ alarm: Alarm, from old: Alarm, isLate: Bool = false, _ connection: some SQLConnection) throws {
+        try ActTable.add(actsOf: alarm, to: old, isLate: isLate, connection)
         let seen = alarm.acknowledgement
         try connection.run(
             """

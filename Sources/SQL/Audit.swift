@@ -33,13 +33,17 @@ extension SQLConnection {
     /// - Parameter token: nil for an operator's action.
     package func audit(
         _ decision: AuditRow.Decision, job: String = JobTable.job, of device: DeviceID? = nil, _ reason: String,
-        _ token: FencingToken?
+        _ token: FencingToken?, at time: Instant? = nil
     ) throws(Fault) {
+        var values: [SQLValue] = [
+            .text(job), .text(device?.text), .text(decision.rawValue), .text(reason), .bits(token?.number),
+        ]
+        let time = time.map { values.add(.time($0)) } ?? dialect.now
         try run(
             """
             INSERT INTO audit (time, job, device, decision, reason, fencing_token)
-            VALUES (\(dialect.now), $1, $2, $3, $4, $5)
-            """, [.text(job), .text(device?.text), .text(decision.rawValue), .text(reason), .bits(token?.number)])
+            VALUES (\(time), $1, $2, $3, $4, $5)
+            """, values)
     }
 
     /// Trims the oldest rows. The ID span is an upper bound of the row count, so a small table costs two lookups.

@@ -49,7 +49,10 @@ extension MemoryStore {
     func alarms(_ query: AlarmQuery) async throws(StoreError) -> [Alarm] {
         try keep { tables in
             let all = tables.alarms.values.filter { alarm in
-                (query.id ?? alarm.id) == alarm.id && alarm.alert.episode.start < query.to
+                if query.ids?.contains(alarm.id) == false || query.shelvedAt.map(alarm.isShelved) == false {
+                    return false
+                }
+                return (query.id ?? alarm.id) == alarm.id && alarm.alert.episode.start < query.to
                     && (alarm.alert.episode.end ?? .distantFuture) >= query.from
             }
             return Array(all.sorted { $0.alert.episode.start > $1.alert.episode.start }.prefix(query.limit))
@@ -68,15 +71,8 @@ extension MemoryStore {
         try keep { $0.notes.append("\(decision) \(device): \(reason)") }
     }
 
-    func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving] {
-        try keep { tables in
-            tables.alarms.values.compactMap { alarm in
-                guard alarm.isShelved(at: time), let since = alarm.shelvedAt, let until = alarm.shelvedUntil else {
-                    return nil
-                }
-                return Shelving(device: alarm.alert.episode.series.device, since: since, until: until)
-            }
-        }
+    func keep(actsOf alarms: [Alarm]) async throws(StoreError) {
+        try keep { tables in for alarm in alarms { tables.alarms[alarm.id]?.take(alarm.acts) } }
     }
 
     func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert] {

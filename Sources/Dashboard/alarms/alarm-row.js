@@ -51,9 +51,16 @@ function told(words, deed, timeText) {
 
 /** @param {Alarm} alarm @param {(time: number) => string} timeText */
 export function recordOf(alarm, timeText = when) {
-  const record = [];
+  const seen = alarm.accepted ?? alarm.acknowledged;
+  const others = (alarm.acts ?? []).filter(({ at }) => at !== seen?.at && at !== alarm.shelved?.at);
+  /** An act that no longer holds must not read as if it did. @param {AlarmAct & {act: string}} one */
+  const holds = (one) => one.act === "acknowledge" && !!seen && Date.parse(one.at) > Date.parse(seen.at);
+  /** @type {Record<string, string>} */
+  const earlier = { acknowledge: t("Earlier seen"), accept: t("Earlier called normal"), shelve: t("Earlier under repair") };
+  const record = others.filter((one) => !holds(one)).map((one) => told(earlier[one.act] ?? t("Taken back"), one, timeText));
   if (alarm.accepted) record.push(told(t("Called normal"), alarm.accepted, timeText));
   else if (alarm.acknowledged) record.push(told(t("Seen"), alarm.acknowledged, timeText));
+  for (const one of others.filter(holds)) record.push(told(t("Seen"), one, timeText));
   if (alarm.shelved_until) record.push(told(t`Under repair until ${timeText(Date.parse(alarm.shelved_until))}${alarm.shelved ? t(", set") : ""}`, alarm.shelved, timeText));
   if (alarm.muted) record.push(told(t("Muted: no notification was sent"), null, timeText));
   for (const { by, written, text = "" } of journal.ofAlarm(alarm.id)) record.push(told(t("Noted"), { by, at: written, note: text }, timeText));

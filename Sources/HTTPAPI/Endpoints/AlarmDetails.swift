@@ -22,6 +22,10 @@ extension JSONWriter {
         write(remark: alarm.isShelved(at: now) ? alarm.shelved : nil)
         key("accepted")
         write(remark: alarm.isAccepted ? seen : nil)
+        if case let history = alarm.history, !history.isEmpty {
+            key("acts")
+            array(history) { $0.write(remark: $1.remark, of: $1.kind) }
+        }
         if alarm.isUntaken {
             key("untaken")
             value(true)
@@ -46,9 +50,14 @@ extension JSONWriter {
         }
     }
 
-    private mutating func write(remark: Alarm.Remark?) {
+    private mutating func write(remark: Alarm.Remark?, of kind: AlarmAct.Kind? = nil) {
         guard let remark else { return null() }
         object { json in
+            if let kind { json.member("act", kind.decision.rawValue) }
+            if let until = kind?.until {
+                json.key("until")
+                json.value(until)
+            }
             json.key("by")
             json.value(remark.by)
             json.key("at")

@@ -8,8 +8,18 @@ import Telemetry
 struct AlertLog {
     let logger: Logger
     let poster: any AlertPoster
+    var isStoreStuck = false
     /// Targets whose last request failed, so that the warning is logged once.
     var failing: Set<String> = []
+
+    mutating func tell(ofStore failure: StoreError?) {
+        // Without targets, a store outage affects no delivery.
+        guard (failure != nil) != isStoreStuck, !poster.targets.isEmpty else { return }
+        isStoreStuck = failure != nil
+        guard let failure else { return logger.notice("alerts are being stored again") }
+        logger.warning(
+            "the store does not answer: alerts are sent without being stored first", metadata: ["reason": "\(failure)"])
+    }
 
     mutating func tell(_ note: AlertCore.Note) {
         AlertMetrics.count(note)

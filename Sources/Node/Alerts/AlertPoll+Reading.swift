@@ -10,30 +10,39 @@ extension AlertPoll {
     ///   - givenUpAfter: Maximum age of a delivery that is still sent, in microseconds.
     ///   - typed: Adds their devices' metrics to silences.
     mutating func read(
-        from store: any Store, at now: Instant, plant: PlantState, targets: [String], givenUpAfter: Int64,
+        from reader: AlarmReader, at now: Instant, plant: PlantState, targets: [String], givenUpAfter: Int64,
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
         mutes = plant.mutes(at: .distantPast)
-        shelvings = try await store.shelvings(at: now, in: plant)
         let rows = Request.rowsMax
-        faults = try await store.newFaults(limit: Request.faultsMax)
+        faults = try await reader.store?.newFaults(limit: Request.faultsMax) ?? []
+        if request.isFull {
+            alerts = try await reader.alerts(endedSince: request.alertsFrom, limit: rows)
+            for id in Set(request.doubted).subtracting(alerts.map(\.id)) {
+                alerts += try await reader.alarms(AlarmQuery(id: id, limit: 1)).map(\.alert)
+            }
+            if !targets.isEmpty {
+                told = try await reader.deliveries(of: Array(Set(alerts.map(\.id) + request.unsettled)))
+            }
+            // Deliveries that are expired or for other targets must not use up the row limit.
+            deliveries = try await reader.pendingDeliveries(
+                to: targets, after: now.advanced(byMicroseconds: -givenUpAfter), limit: rows)
+            incidentShelvings = try await IncidentMembers(reader: reader, now: now).shelvings().filter(
+                plant.names.holds)
+            if let store = reader.store { try await readEpisodes(from: store, at: now, typed: typed) }
+        }
+        // People's actions come last, so that a poll which has hung takes none of them back.
+        shelvings = try await reader.shelvings(at: now, in: plant)
         if !targets.isEmpty {
             let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
-            handled = try await store.handledAlarms(endedSince: since, limit: rows)
+            handled = try await reader.handledAlarms(endedSince: since, limit: rows)
         }
-        guard request.isFull else { return }
-        incidentShelvings = try await IncidentMembers(store: store, now: now).shelvings().filter(plant.names.holds)
-        alerts = try await store.alerts(endedSince: request.alertsFrom, limit: rows)
-        for id in Set(request.doubted).subtracting(alerts.map(\.id)) {
-            alerts += try await store.alarms(AlarmQuery(id: id, limit: 1)).map(\.alert)
-        }
-        if !targets.isEmpty {
-            told = try await store.deliveries(of: Array(Set(alerts.map(\.id) + request.unsettled)))
-        }
-        // Deliveries that are expired or for other targets must not use up the row limit.
-        deliveries = try await store.pendingDeliveries(
-            to: targets, after: now.advanced(byMicroseconds: -givenUpAfter),
-            limit: rows)
+    }
+
+    private mutating func readEpisodes(
+        from store: any Store, at now: Instant, typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
+    ) async throws(StoreError) {
+        let rows = Request.rowsMax
         var query = AnomalyQuery(from: request.from, to: request.to, limit: rows)
         query.lateFrom = now.advanced(byMicroseconds: -ReadingBatch.historyAge)
         let anomalies = try await store.episodes(of: .anomaly, query, at: now)
@@ -49,7 +58,7 @@ extension AlertPoll {
     }
 }
 
-extension AlertStore {
+extension AlarmSource {
     /// Those of single alarms, and of planned work.
     func shelvings(at now: Instant, in plant: PlantState) async throws(StoreError) -> [Shelving] {
         try await shelvings(at: now, limit: Node.shelvingsMax).filter(plant.names.holds) + plant.shelvings(at: now)

@@ -7,8 +7,8 @@ import Pipeline
 import Plant
 import Platform
 import Ports
+import Synchronization
 import Telemetry
-import Upkeep
 
 /// The alerting role: on one node at a time, detects alerts and notifies the targets.
 ///
@@ -36,7 +36,7 @@ actor Alerts {
         /// The address that acknowledges the alarm of a message, if the node can make one.
         var link: @Sendable (AlertDelivery) -> String?
         var audience: @Sendable () -> Audience
-        var storeGuard: StoreGuard?
+        var desk: AlarmDesk
     }
 
     private enum Order: Sendable {
@@ -67,8 +67,9 @@ actor Alerts {
     private var deletionsKnown: Int64?
     private var listener: AlertListener?
     private var log: AlertLog
-    private var recent = RecentAlerts()
-    private var isStoreStuck = false
+    /// The courier's `arrivals` when the core last got all of the copy; nil if it needs all again.
+    private var recalled: Int?
+    private let typing = Impatience()
     private var countedAt: Moment?
     private let counts = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
@@ -92,7 +93,6 @@ actor Alerts {
             group.addTask { await self.examineAlways() }
             group.addTask { await self.askOwnersAlways() }
             group.addTask { await self.composeAlways() }
-            group.addTask { await self.storeAgainAfterSteps() }
             group.addTask { await self.countDevicesAlways() }
             for await order in orders {
                 group.addTask { await self.perform(order) }
@@ -146,21 +146,14 @@ actor Alerts {
         }
     }
 
-    private func storeAgainAfterSteps() async {
-        var known = node.storeGuard?.era
-        while (try? await Task.sleep(for: Self.examinePeriod)) != nil {
-            recent.note([], now: node.clock.moment)
-            guard let era = node.storeGuard?.era, era != known, case let alerts = recent.all else { continue }
-            if !alerts.isEmpty, (try? await node.store.record(AlertChange(alerts: alerts))) == nil { continue }
-            known = era
-        }
-    }
-
     private func listen() async {
         for await batch in heard {
             if !batch.turns.isEmpty { step(.turned(batch.turns)) }
             let episodes = batch.anomalies.filter { $0.kind != .fleet } + batch.lasting
-            if !episodes.isEmpty { step(.heard(await typed(episodes))) }
+            if !episodes.isEmpty {
+                let typed = try? await typing.wait(AlarmDesk.patience) { await self.typed(episodes) }
+                step(.heard(typed ?? episodes))
+            }
             core.note(batch.readings)
             let ends = core.ends(shownBy: batch.readings, now: node.clock.moment)
             if !ends.isEmpty { step(.heard(ends)) }
@@ -189,7 +182,7 @@ actor Alerts {
     private func follow(isSender: Bool) {
         guard isSender != core.isSender else { return }
         step(.sending(isSender))
-        countedAt = nil
+        (countedAt, recalled) = (nil, nil)
         AlertMetrics.sends.set(isSender ? 1 : 0)
         logger.info(isSender ? "this node sends alerts" : "this node no longer sends alerts")
         listener?.stop()
@@ -220,31 +213,37 @@ actor Alerts {
         switch order {
         case .look(let request):
             if request.isFull { counts.continuation.yield() }
-            let (read, failure) = await look(request)
-            note(failure)
+            async let _: Void = recallWhileWaiting(request)
+            // A store that has just returned lacks what the sender before has left with its peers.
+            if request.isFull, recalled == nil { await node.desk.courier.fetch() }
+            let (read, failure) = await look(request, node.desk.both)
+            log.tell(ofStore: failure)
             if var read {
                 if request.isFull { (read.deleted, read.retired) = await removals() }
                 read.activeDevices = core.activeDevices
                 step(.looked(read))
             } else {
+                await recall(request)
                 step(.lookFailed(activeDevices: core.activeDevices))
             }
         case .record(let number, let change):
-            recent.note(change.alerts, now: node.clock.moment)
             do throws(StoreError) {
-                let fresh = try await node.store.record(change)
-                note(nil)
-                // A fault that stays unmarked comes again with the next poll.
-                if !change.taken.isEmpty { try? await node.store.markTaken(change.taken, at: node.clock.instant) }
+                let (fresh, failure) = try await node.desk.record(change, at: node.clock.instant)
+                log.tell(ofStore: failure)
+                if fresh.count + change.known.count < change.deliveries.count { recalled = nil }
                 step(.recorded(number, fresh: fresh))
             } catch {
-                note(error)
+                log.tell(ofStore: error)
                 step(.recordFailed(number))
             }
         case .post(var delivery):
             (delivery.body, delivery.others) = (AlertBody.posted(for: delivery, link: node.link), [])
             let answer = await poster.post(delivery, at: node.clock.instant)
             step(.posted(delivery.key, answer))
+            // The core's next write may wait for the store, and a successor would meanwhile send the message again.
+            if log.isStoreStuck, let sent = core.message(delivery.key), sent.state == .delivered {
+                await node.desk.keep(AlertChange(deliveries: [sent]))
+            }
         }
     }
 
@@ -259,12 +258,30 @@ actor Alerts {
         }
     }
 
-    private nonisolated func look(_ request: AlertPoll.Request) async -> (AlertPoll?, StoreError?) {
+    private func recallWhileWaiting(_ request: AlertPoll.Request) async {
+        while (try? await Task.sleep(for: AlarmDesk.patience)) != nil {
+            if node.desk.isWhole { await recall(request) }
+        }
+    }
+
+    private func recall(_ asked: AlertPoll.Request) async {
+        if recalled == nil { await node.desk.courier.fetch() }
+        guard !Task.isCancelled else { return }
+        var request = asked
+        let arrivals = node.desk.courier.arrivals.load(ordering: .relaxed)
+        request.isFull = exchange(&recalled, with: arrivals) != arrivals
+        if let read = await look(request, node.desk.copy).0 { step(.recalled(read)) }
+    }
+
+    private nonisolated func look(_ request: AlertPoll.Request, _ reader: AlarmReader) async -> (
+        AlertPoll?, StoreError?
+    ) {
         var look = AlertPoll(request)
         do {
             // `AlertLimits.holdBack` counts on a poll having every mute that any node has confirmed.
             try await look.read(
-                from: node.store, at: node.clock.instant, plant: node.plant.freshPlant(),
+                from: reader, at: node.clock.instant,
+                plant: reader.store == nil ? node.plant.plant : node.plant.freshPlant(),
                 targets: (poster.targets + node.audience().removed).map(\.id),
                 givenUpAfter: deliveriesSent
             ) { await typed($0) }
@@ -273,20 +290,4 @@ actor Alerts {
         }
         return (look, nil)
     }
-
-    // MARK: Logging
-
-    private func note(_ failure: StoreError?) {
-        // Without targets, a store outage affects no delivery.
-        guard (failure != nil) != isStoreStuck, !poster.targets.isEmpty else { return }
-        isStoreStuck = failure != nil
-        if let failure {
-            logger.warning(
-                "the store does not answer: alerts are sent without being stored first",
-                metadata: ["reason": "\(failure)"])
-        } else {
-            logger.notice("alerts are being stored again")
-        }
-    }
-
 }

@@ -4,7 +4,7 @@ import Telemetry
 
 /// Answers questions about the members of incidents. For an incident of 0.3 it derives them from the stored episodes.
 struct IncidentMembers {
-    let store: any Store
+    let reader: AlarmReader
     let now: Instant
 
     /// Maximum number of incidents that one question reads.
@@ -15,7 +15,8 @@ struct IncidentMembers {
     func episodes(of incident: Alert, among: SeriesSelection? = nil) async throws(StoreError) -> [AnomalyEpisode] {
         var query = AlertPoll.Followed(incident).query
         query.among = among ?? query.among
-        return try await store.episodes(of: incident.cause, query, at: now).episodes.filter(incident.includes)
+        return try await reader.store?.episodes(of: incident.cause, query, at: now).episodes.filter(incident.includes)
+            ?? []
     }
 
     private func members(of incident: Alert) async throws(StoreError) -> [DeviceID: IncidentMember] {
@@ -58,7 +59,7 @@ struct IncidentMembers {
         var all = query
         (all.device, all.among, all.kind, all.members, all.limit) = (nil, nil, .fleet, devices, Self.incidentsMax)
         var found: [Alarm] = []
-        for incident in try await store.alarms(all) where found.count < query.limit {
+        for incident in try await reader.alarms(all) where found.count < query.limit {
             if try await concerns(incident.alert, among, of: devices) { found.append(incident) }
         }
         return found
@@ -66,12 +67,12 @@ struct IncidentMembers {
 
     /// Like `AlertStore.incidents`, but applies the query's selection to their members.
     func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert] {
-        guard let among = query.among else { return try await store.incidents(query) }
+        guard let among = query.among else { return try await reader.store?.incidents(query) ?? [] }
         let devices = among.devices.union(among.series.map(\.device))
         var all = query
         all.limit = Self.incidentsMax
         var found: [Alert] = []
-        for incident in try await store.incidents(all) where found.count < query.limit {
+        for incident in try await reader.store?.incidents(all) ?? [] where found.count < query.limit {
             if try await concerns(incident, among, of: devices) { found.append(incident) }
         }
         return found
@@ -82,7 +83,7 @@ struct IncidentMembers {
         var query = AlarmQuery(from: incident.episode.start, kind: .anomaly, limit: AlertPoll.Request.rowsMax)
         query.among = SeriesSelection(devices: Set(incident.members.keys.filter { names.places[$0] != nil }))
         guard query.among?.isEmpty == false else { return [] }
-        return try await store.alarms(query).filter {
+        return try await reader.alarms(query).filter {
             incident.includes($0.alert.episode) && $0.alert.through <= incident.through
                 && $0.alert.priority <= incident.priority && (incident.episode.end == nil || $0.isOver)
         }
@@ -93,7 +94,7 @@ struct IncidentMembers {
         var query = AlarmQuery(kind: .fleet, currentAt: now, limit: Self.incidentsMax)
         query.needsShelving = true
         var found: [Shelving] = []
-        for incident in try await store.alarms(query) {
+        for incident in try await reader.alarms(query) {
             guard incident.alert.episode.kind == .fleet, let until = incident.shelvedUntil, until > now else {
                 continue
             }

@@ -5,7 +5,7 @@ import Platform
 package import Ports
 package import Telemetry
 
-/// Alarm queries and operator actions. Any node serves them from the store.
+/// Alarm queries and operator actions. Any node serves them.
 extension Node {
     static let shelvingsMax = 10_000
     /// Maximum number of a device's rows searched for duplicates of an alarm.
@@ -21,17 +21,28 @@ extension Node {
         let now = clock.instant
         var query = query
         if !states.contains(.ended) { query.currentAt = now }
-        let members = IncidentMembers(store: store, now: now)
-        var found = try await store.alarms(query)
+        // The copy lacks older alarms, and a history with gaps would be untrue.
+        let isHistory = query.currentAt == nil && query.id == nil
+        var found = try await isHistory ? desk.both.alarms(query) : desk.alarms(query)
+        let members = isHistory ? IncidentMembers(reader: desk.both, now: now) : desk.members(at: now)
         if query.device != nil || query.among != nil, query.kind ?? .fleet == .fleet {
             found += try await members.incidents(query)
         }
         if query.device != nil || query.among != nil { found.removeAll { names.fittings.isOfShelf($0.alert.episode) } }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
-        let own = try await store.shelvings(at: now, in: plantKeeper.freshPlant())
+        let own = try await shelvings(at: now)
         let shelvings = try await own + members.shelvings().filter(names.holds)
+        let byDevice = Dictionary(grouping: own, by: \.device)
+        for index in found.indices { found[index].shelvings = byDevice[found[index].alert.episode.series.device] ?? [] }
         let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
         return Alarm.inOrder(alarms, at: now)
+    }
+
+    /// Those of single alarms, and of planned work. The node's plant is fresh afterwards.
+    func shelvings(at now: Instant) async throws(StoreError) -> [Shelving] {
+        try await desk.read { [plantKeeper] in
+            try await $0.shelvings(at: now, in: $0.store == nil ? plantKeeper.plant : plantKeeper.freshPlant())
+        }
     }
 
     package func act(
@@ -48,10 +59,9 @@ extension Node {
     }
 
     private func parts(of id: AlertID) async throws(StoreError) -> [Alarm] {
-        guard let alarm = try await store.alarms(AlarmQuery(id: id, limit: 1)).first else { return [] }
+        guard let alarm = try await desk.alarms(AlarmQuery(id: id, limit: 1)).first else { return [] }
         guard alarm.alert.mayLead else {
-            return try await IncidentMembers(store: store, now: clock.instant).forerunners(
-                of: alarm.alert, names: names)
+            return try await desk.members(at: clock.instant).forerunners(of: alarm.alert, names: names)
         }
         return try await incidents(around: [alarm], at: clock.instant).first { $0.id == id }?.parts ?? []
     }
@@ -73,23 +83,24 @@ extension Node {
             from: from.advanced(byMicroseconds: -Alert.partsWithin),
             to: to.advanced(byMicroseconds: Alert.partsWithin + 1), kind: .anomaly, limit: Self.partsMax)
         query.among = SeriesSelection(devices: Set(alarms.map(\.alert.episode.series.device)))
-        return Alarm.folded(Alarm.listed(try await store.alarms(query), []), at: now)
+        return Alarm.folded(Alarm.listed(try await desk.alarms(query), []), at: now)
     }
 
     private func actAlone(
         _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
     ) async throws(StoreError) -> AlarmAnswer {
         var act = AlarmAct(kind, by: name, at: clock.instant, note: note, rev: rev)
-        guard var known = try await store.alarms(AlarmQuery(id: alarm, limit: 1)).first else { return .unknown }
+        guard var known = try await desk.alarms(AlarmQuery(id: alarm, limit: 1)).first else { return .unknown }
         let trial = known.after(act)
         guard case .done = trial else { return trial }
         if kind == .unshelve, known.shelvedUntil == nil,
-            try await IncidentMembers(store: store, now: act.at).shelvings().contains(where: { $0.covers(known.alert) })
+            try await desk.members(at: act.at).shelvings().contains(where: { $0.covers(known.alert) })
         {
             return .refused("this device was shelved as part of a fleet incident: unshelve that incident")
         }
         if kind == .unshelve, known.shelvedUntil == nil,
-            try await plantKeeper.freshPlant().shelvings(at: act.at).contains(where: { $0.covers(known.alert) })
+            case let plant = try await desk.hasStore ? plantKeeper.freshPlant() : plantKeeper.plant,
+            plant.shelvings(at: act.at).contains(where: { $0.covers(known.alert) })
         {
             return .refused("work was announced on this device or its place: end that work")
         }
@@ -97,11 +108,12 @@ extension Node {
             known.alert = joined
             act = AlarmAct(kind, by: name, at: act.at, note: note)
         }
-        guard let lesson = kind.lesson else { return try await store.act(act, on: alarm) }
+        guard let lesson = kind.lesson else { return try await desk.act(act, on: alarm) }
         if let reason = known.refusal(of: lesson) { return .refused(reason) }
+        guard desk.hasStore else { throw StoreError(.unavailable, "the store does not answer: try again later") }
         // Update the owner first, so that only actions that took effect are stored.
         switch try await teach(lesson, about: known.alert) {
-        case .done: return try await store.act(act, on: alarm)
+        case .done: return try await desk.act(act, on: alarm)
         case .nothing
         where lesson == .accept && known.alert.what == .together && known.alert.episode.finding.kind != .context:
             return .refused("this alarm concerns the whole device: relearn the device, or shelve the alarm")
@@ -115,13 +127,13 @@ extension Node {
     /// - Returns: the merged alert, if the row changed.
     private func mergeDuplicates(of alarm: Alarm) async throws(StoreError) -> Alert? {
         let episode = alarm.alert.episode
-        let rows = try await store.alarms(
+        let rows = try await desk.alarms(
             AlarmQuery(from: episode.start, device: episode.series.device, kind: episode.kind, limit: Self.twinsMax))
         let row = rows.first { $0.id == alarm.id }
         guard let shown = Alarm.listed(rows, []).first(where: { $0.id == alarm.id }), shown.alert != row?.alert else {
             return nil
         }
-        _ = try await store.record(AlertChange(alerts: [shown.alert]))
+        _ = try await desk.record(AlertChange(alerts: [shown.alert]), at: clock.instant)
         return shown.alert
     }
 
@@ -140,7 +152,7 @@ extension Node {
     {
         var episodes = [alert.episode]
         if alert.episode.kind == .fleet {
-            let members = try await IncidentMembers(store: store, now: clock.instant).episodes(of: alert)
+            let members = try await IncidentMembers(reader: desk.both, now: clock.instant).episodes(of: alert)
             episodes = members.filter { lesson != .accept || $0.end == nil }
         }
         var outcomes: Set<OperatorFeedback.Outcome> = []

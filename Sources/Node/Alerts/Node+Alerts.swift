@@ -43,7 +43,7 @@ extension Node {
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     plant: plantKeeper, link: { self.link(for: $0) },
-                    audience: { self.audience.present }, storeGuard: storeGuard),
+                    audience: { self.audience.present }, desk: desk),
                 seed: random.next(), logger: logger)
             await alerts.run()
             return

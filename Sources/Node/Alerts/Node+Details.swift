@@ -21,7 +21,7 @@ extension Node {
     }
 
     package func detailed(_ alarms: [Alarm]) async -> [Alarm] {
-        let detailed = await IncidentMembers(store: store, now: clock.instant).added(to: withRanges(alarms))
+        let detailed = await desk.members(at: clock.instant).added(to: desk.hasStore ? withRanges(alarms) : alarms)
         return (try? await withDeliveries(detailed)) ?? detailed
     }
 

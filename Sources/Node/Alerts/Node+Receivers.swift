@@ -5,7 +5,7 @@ package import Ports
 import Synchronization
 import Telemetry
 
-/// Shows where alarms stand with the receivers, and signs the links in messages. Any node does so from the store.
+/// Shows where alarms stand with the receivers, and signs the links in messages. Any node does so.
 extension Node {
     /// Maximum number of system alarms that are searched for the causes of silences.
     private static let causesMax = 100
@@ -27,16 +27,16 @@ extension Node {
     func withDeliveries(_ alarms: [Alarm]) async throws(StoreError) -> [Alarm] {
         let alerting = alertSettings
         guard !alerting.targets.isEmpty, !alarms.isEmpty else { return alarms }
-        let told = Dictionary(
-            grouping: try await store.deliveries(of: alarms.flatMap { [$0.id] + $0.twins }), by: \.key.alert)
-        let (plant, names, now) = (try await plantKeeper.freshPlant(), names, clock.instant)
-        let shelvings = try await store.shelvings(at: now, in: plant)
-        let pauses = Pauses(mutes: plant.mutes(at: .distantPast), shelvings: shelvings)
+        let ids = alarms.flatMap { [$0.id] + $0.twins }
+        let told = Dictionary(grouping: try await desk.read { try await $0.deliveries(of: ids) }, by: \.key.alert)
+        let (names, now, listed) = (names, clock.instant, alarms.compactMap(\.shelvings))
+        let shelvings = listed.count == alarms.count ? Array(Set(listed.joined())) : try await shelvings(at: now)
+        let pauses = Pauses(mutes: plantKeeper.plant.mutes(at: .distantPast), shelvings: shelvings)
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
         let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
         var causes: [Alert] = []
         if let from = held.map(\.alert.episode.start).min() {
-            causes = try await store.alarms(AlarmQuery(from: from, kind: .system, limit: Self.causesMax)).map(\.alert)
+            causes = try await desk.alarms(AlarmQuery(from: from, kind: .system, limit: Self.causesMax)).map(\.alert)
         }
         let leaders = try await leaders(of: alarms, at: now)
         return alarms.map { alarm in
@@ -71,7 +71,7 @@ extension Node {
             let target = telling.poster.targets.first(where: { $0.id.hasPrefix(token.target) })
         else { return nil }
         var link = SeenLink(alarm: token.alarm, priority: token.priority, receiver: target.name)
-        if let alert = try await store.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
+        if let alert = try await desk.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
             link.concernsOthers = alertSettings.part(of: alert, for: target, names: names).count < alert.members.count
         }
         return link

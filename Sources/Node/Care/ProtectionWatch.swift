@@ -51,9 +51,9 @@ final class ProtectionWatch: TroubleSource {
 
     private func look(_ watch: inout LossWatch, _ node: Node) async {
         var seen: Set<Metric> = []
-        if !watch.troubles.isEmpty, node.store.isReachable {
+        if !watch.troubles.isEmpty {
             let query = AlarmQuery(kind: .system, currentAt: node.clock.instant, limit: Self.alarmsMax)
-            let alarms = (try? await node.store.alarms(query)) ?? []
+            let alarms = (try? await node.desk.alarms(query)) ?? []
             seen = Set(alarms.filter { $0.acknowledgement != nil }.map(\.alert.episode.series.metric))
         }
         let plant = node.plantKeeper.plant

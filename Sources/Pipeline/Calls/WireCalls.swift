@@ -63,6 +63,7 @@ extension Overview: WireActor {
             WireCall(11, "consult") { _ = try await $0.consult(SourceCall(source: "", text: "")) },
             WireCall(12, "objects") { _ = try await $0.objects(MarkCall(node: "", count: 0, since: .epoch)) },
             WireCall(PlantCall.number, "plant") { _ = try await $0.plant(PlantCall(offset: nil)) },
+            WireCall(14, "alarms") { _ = try await $0.alarms(AlarmPage()) },
         ]
     }
 }

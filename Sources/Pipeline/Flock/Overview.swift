@@ -15,6 +15,7 @@ package distributed actor Overview {
     private let keeper: Keeper
     private let storeGuard: StoreGuard?
     private let give: @Sendable (PlantCall) async -> PlantPage
+    private let trade: @Sendable (AlarmPage) async throws -> AlarmPage
     private let hear: @Sendable (LeaveNotice) -> Void
 
     /// - Parameters:
@@ -23,6 +24,7 @@ package distributed actor Overview {
     package init(
         actorSystem: ClusterActorSystem, rejected: Rejected, sources: SourceBoard, care: CareBoard, keeper: Keeper,
         storeGuard: StoreGuard? = nil, give: @escaping @Sendable (PlantCall) async -> PlantPage,
+        trade: @escaping @Sendable (AlarmPage) async throws -> AlarmPage,
         answer: @escaping @Sendable () async -> NodeStatus,
         settle: @escaping @Sendable () async -> Bool, hear: @escaping @Sendable (LeaveNotice) -> Void
     ) {
@@ -35,6 +37,7 @@ package distributed actor Overview {
         self.keeper = keeper
         self.storeGuard = storeGuard
         self.give = give
+        self.trade = trade
         self.hear = hear
     }
 
@@ -68,6 +71,8 @@ package distributed actor Overview {
     }
 
     package distributed func plant(_ call: PlantCall) async throws -> PlantPage { await give(call) }
+
+    package distributed func alarms(_ page: AlarmPage) async throws -> AlarmPage { try await trade(page) }
 
     /// Records the notice of a node that is leaving with unstored readings in its log.
     package distributed func remember(_ word: LeaveNotice) async throws -> Flag {

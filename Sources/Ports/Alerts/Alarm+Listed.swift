@@ -82,6 +82,7 @@ extension Alarm {
         if !isOver, other.isOver { return self }
         var alarm = self
         alarm.twins.append(other.id)
+        alarm.acts = history + other.history.filter { one in !acts.contains { $0.id == one.id } }
         var twin = other.alert
         // Of two ended rows the later end counts, whichever seems to have returned last.
         if isOver, other.isOver {

@@ -61,7 +61,11 @@ package struct Alarm: Hashable, Sendable {
     package var isUntaken = false
     package var shelved: Remark?
     package var shelvedUntil: Instant?
-    /// The revision. Increases with every operator action, and when the priority or device count rises.
+    /// What operators have done, in its order. `history` is the list to show.
+    package var acts: [ActRecord] = []
+    /// The shelvings and the planned work of its device, once a list has read them.
+    package var shelvings: [Shelving]?
+    /// The revision. Increases when an operator changes the state, and when the priority or device count rises.
     package var rev: Int64
     /// The usual range for the hour of the peak, and the devices of an incident. `OperatorService.detailed` adds them.
     package var usualAtPeak: ClosedRange<Double>?
@@ -160,6 +164,10 @@ package struct AlarmQuery: Hashable, Sendable {
     package var kind: AnomalyEpisode.Kind?
     /// Selects only the alarm with this id.
     package var id: AlertID?
+    /// Selects only the alarms with these ids.
+    package var ids: Set<AlertID>?
+    /// Selects only the alarms of devices that are themselves shelved at this time.
+    package var shelvedAt: Instant?
     /// Selects only alarms whose state may differ from `ended` at this time; nil selects all.
     package var currentAt: Instant?
     /// Selects only alarms that an operator accepted at or after this time.

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// An operator's action on an alarm. The store decides the outcome, so that all nodes agree.
+/// An operator's action on an alarm. While the store answers, it decides the outcome, so that all nodes agree.
 package struct AlarmAct: Hashable, Sendable {
     package enum Kind: Hashable, Sendable {
         /// Marks the alarm as seen. This never ends it.
@@ -24,6 +24,17 @@ package struct AlarmAct: Hashable, Sendable {
             }
         }
 
+        package var decision: AuditRow.Decision {
+            switch self {
+            case .acknowledge: .acknowledge
+            case .unacknowledge: .unacknowledge
+            case .shelve: .shelve
+            case .unshelve: .unshelve
+            case .accept: .accept
+            case .reopen: .reopen
+            }
+        }
+
         /// The feedback that the device's owner must apply before the action is stored.
         package var lesson: OperatorFeedback? {
             switch self {
@@ -41,6 +52,8 @@ package struct AlarmAct: Hashable, Sendable {
     package let note: String
     /// The alarm revision that the operator saw; nil matches any revision.
     package let rev: Int64?
+    /// A random number. With it, an action counts once even if both the store and a node apply it.
+    package var id: Int64?
 
     package static let noteBytesMax = 1_024
     /// The maximum and default shelving durations, in microseconds.
@@ -53,17 +66,6 @@ package struct AlarmAct: Hashable, Sendable {
         self.at = at
         self.note = note
         self.rev = rev
-    }
-
-    package var decision: AuditRow.Decision {
-        switch kind {
-        case .acknowledge: .acknowledge
-        case .unacknowledge: .unacknowledge
-        case .shelve: .shelve
-        case .unshelve: .unshelve
-        case .accept: .accept
-        case .reopen: .reopen
-        }
     }
 
     /// The text of this action's `/audit` entry.
@@ -112,33 +114,35 @@ extension Alarm {
         return isOver ? "the device has recovered from this alarm: there is nothing to accept" : nil
     }
 
-    /// Applies an action; every store uses this rule. A redundant action returns the alarm unchanged, so the first
-    /// acknowledgement is kept.
+    /// Applies an action; every store uses this rule. The first acknowledgement holds, and further ones are only recorded.
+    /// An action that says nothing new returns the alarm unchanged.
     package func after(_ act: AlarmAct) -> AlarmAnswer {
+        if acts.contains(where: { $0.id == act.id }) { return .done(self) }
         if let rev = act.rev, rev != self.rev { return .changed(self) }
-        var alarm = self
+        let holding = acknowledgement(at: act.at)
         switch act.kind {
-        case .acknowledge where acknowledgement(at: act.at) != nil: return .done(self)
-        case .acknowledge, .accept:
-            alarm.acknowledgement = Acknowledgement(
-                by: act.by, at: act.at, note: act.note, priority: alert.priority, value: alert.episode.value,
-                acceptedThrough: act.kind == .accept ? alert.through : nil)
+        case .acknowledge where holding != nil:
+            let since = history.drop { $0.seen.at != holding?.at }.filter { !$0.kind.isOfShelving }
+            if since.contains(where: { $0.seen.by == act.by && $0.seen.note == act.note }) { return .done(self) }
         case .shelve where alert.what == .forecast:
             return .refused(
                 "shelving would also hold back the alarm of the limit itself: acknowledge the forecast instead")
-        case .shelve(let until):
-            alarm.shelved = Remark(by: act.by, at: act.at, note: act.note)
-            alarm.shelvedUntil = until
-        case .unshelve:
-            guard shelvedUntil != nil else { return .done(self) }
-            alarm.shelved = nil
-            alarm.shelvedUntil = nil
+        case .unshelve where shelvedUntil == nil: return .done(self)
         case .unacknowledge where isAccepted: return .refused("this alarm was accepted as normal: reopen it instead")
-        case .unacknowledge where acknowledgement(at: act.at) == nil: return .done(self)
-        case .reopen, .unacknowledge:
-            alarm.acknowledgement = nil
+        case .unacknowledge where holding == nil: return .done(self)
+        default: break
         }
-        alarm.rev = rev == .max ? 1 : rev + 1
+        var alarm = self
+        alarm.acts = history.suffix(ActRecord.countMax)
+        let order = max(act.at, alarm.acts.last?.order.advanced(byMicroseconds: 1) ?? act.at)
+        let seen = Acknowledgement(
+            by: act.by, at: act.at, note: act.note, priority: alert.priority, value: alert.episode.value,
+            acceptedThrough: act.kind == .accept ? alert.through : nil)
+        alarm.take([
+            ActRecord(
+                id: act.id ?? order.microseconds, order: order, kind: act.kind, seen: seen,
+                isRepeat: act.kind == .acknowledge && holding != nil)
+        ])
         return .done(alarm)
     }
 }

@@ -1,34 +1,13 @@
 package import Telemetry
 
-/// Stores alerts, operator actions and pending deliveries.
-package protocol AlertStore: Sendable {
-    /// Stores a change in one transaction. An existing alert is merged with its row (`Alert.joined`) and keeps its fate
-    /// and operator actions; its `rev` increases if the priority or device count rises. An existing delivery has its
-    /// state, attempts, times and trouble updated unless it is finished. Deliveries in `known` are never inserted. Each call also
-    /// deletes a batch of expired rows.
-    /// - Returns: the newly inserted deliveries.
-    func record(_ change: AlertChange) async throws(StoreError) -> Set<AlertDelivery.Key>
-
+/// Reads alarms and their deliveries.
+package protocol AlarmSource: Sendable {
     /// Up to `limit` alerts that are active or ended at or after `time`, latest start first. The limit leaves out
     /// ended ones first.
     func alerts(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alert]
 
     /// Up to `query.limit` matching alarms, latest start first.
     func alarms(_ query: AlarmQuery) async throws(StoreError) -> [Alarm]
-
-    /// Applies an operator's action (`Alarm.after`) and writes an audit row, in one transaction. `unshelve` applies to
-    /// all shelved alarms of the device.
-    func act(_ act: AlarmAct, on alarm: AlertID) async throws(StoreError) -> AlarmAnswer
-
-    /// Writes an audit row for an operator's decision about a device.
-    func note(_ decision: AuditRow.Decision, of device: DeviceID, reason: String) async throws(StoreError)
-
-    /// Up to `limit` shelvings of individual devices in force at `time`, latest end first.
-    func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving]
-
-    /// Up to `limit` fleet incidents overlapping `from..<to`, latest start first, filtered by device and metric if
-    /// given.
-    func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert]
 
     /// Up to `limit` pending deliveries to `targets` created after `time`, oldest first.
     func pendingDeliveries(
@@ -38,11 +17,48 @@ package protocol AlertStore: Sendable {
     /// The deliveries of these alerts in any state, without their bodies.
     func deliveries(of alerts: [AlertID]) async throws(StoreError) -> [AlertDelivery]
 
-    /// Counts only the pending deliveries created after `time`.
-    func queue(of target: String, after time: Instant) async throws(StoreError) -> ReceiverQueue
-
     /// Up to `limit` acknowledged or shelved alarms that are active or ended at or after `time`.
     func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm]
+}
+
+extension AlarmSource {
+    /// Up to `limit` shelvings of individual devices in force at `time`, latest end first.
+    package func shelvings(at time: Instant, limit: Int) async throws(StoreError) -> [Shelving] {
+        var query = AlarmQuery(limit: .max)
+        query.shelvedAt = time
+        let all = try await alarms(query).compactMap { alarm -> Shelving? in
+            guard let remark = alarm.shelved, let until = alarm.shelvedUntil else { return nil }
+            return Shelving(device: alarm.alert.episode.series.device, since: remark.at, until: until, remark: remark)
+        }
+        return Array(all.sorted { ($1.until, $0.device) < ($0.until, $1.device) }.prefix(max(0, limit)))
+    }
+}
+
+/// Stores alerts, operator actions and pending deliveries.
+package protocol AlertStore: AlarmSource {
+    /// Stores a change in one transaction. An existing alert is merged with its row (`Alert.joined`) and keeps its fate
+    /// and operator actions; its `rev` increases if the priority or device count rises. An existing delivery has its
+    /// state, attempts, times and trouble updated unless it is finished. Deliveries in `known` are never inserted. Each call also
+    /// deletes a batch of expired rows.
+    /// - Returns: the newly inserted deliveries.
+    func record(_ change: AlertChange) async throws(StoreError) -> Set<AlertDelivery.Key>
+
+    /// Applies an operator's action (`Alarm.after`) and writes an audit row, in one transaction. `unshelve` applies to
+    /// all shelved alarms of the device.
+    func act(_ act: AlarmAct, on alarm: AlertID) async throws(StoreError) -> AlarmAnswer
+
+    /// Adds the `acts` of these alarms that the store lacks (`Alarm.take`), each with its audit row.
+    func keep(actsOf alarms: [Alarm]) async throws(StoreError)
+
+    /// Writes an audit row for an operator's decision about a device.
+    func note(_ decision: AuditRow.Decision, of device: DeviceID, reason: String) async throws(StoreError)
+
+    /// Up to `limit` fleet incidents overlapping `from..<to`, latest start first, filtered by device and metric if
+    /// given.
+    func incidents(_ query: AnomalyQuery) async throws(StoreError) -> [Alert]
+
+    /// Counts only the pending deliveries created after `time`.
+    func queue(of target: String, after time: Instant) async throws(StoreError) -> ReceiverQueue
 
     /// The flock's key for signing links. The first proposal becomes the key.
     func linkKey(proposing key: String) async throws(StoreError) -> String

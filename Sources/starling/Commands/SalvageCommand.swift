@@ -27,7 +27,7 @@ struct SalvageCommand: AsyncParsableCommand {
     private static let contents: [String: String] = [
         "limits": "value limits; nodes set them again from their copies", "device_names": "names, places and units",
         "plant_facts": "settings; nodes set them again from their copies", "plant_changes": "the list of changes",
-        "plant_edits": "earlier values of settings",
+        "plant_edits": "earlier values of settings", "alarm_acts": "earlier acknowledgements and their notes",
         "alerts": "alarms", "deliveries": "what receivers were told", "mutes": "mutes", "audit": "the audit log",
         "incident_members": "the devices of fleet incidents",
         "models": "trained models; nodes train new ones", "latest": "last values and what is usual",

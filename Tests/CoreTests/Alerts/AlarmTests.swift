@@ -128,7 +128,10 @@ import Testing
         }
         #expect(seen.state(at: time) == .acknowledged && seen.rev == old + 1)
         #expect(seen.after(AlarmAct(.acknowledge, by: "ben", at: time, rev: old)) == .changed(seen))
-        #expect(seen.after(AlarmAct(.acknowledge, by: "ben", at: time)) == .done(seen))
+        #expect(seen.after(AlarmAct(.acknowledge, by: "anna", at: time)) == .done(seen))
+        let twice = try #require(seen.after(AlarmAct(.acknowledge, by: "ben", at: time), beside: []).changed.first)
+        #expect(twice.acknowledgement == seen.acknowledgement && twice.rev == seen.rev)
+        #expect(twice.history.map(\.seen.by) == ["anna", "ben"])
         let until = time.advanced(byMicroseconds: 1_000)
         guard case .done(let shelved) = seen.after(AlarmAct(.shelve(until: until), by: "anna", at: time)) else {
             Issue.record("it was not shelved")

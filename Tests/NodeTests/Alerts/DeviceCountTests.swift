@@ -19,6 +19,7 @@ import Testing
         let store = MemoryStore()
         store.content.withLock { $0.isAway = true }
         let (examined, examine) = AsyncStream.makeStream(of: Void.self)
+        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
         let node = Alerts.Surroundings(
             store: store, clock: SystemClock(), isSender: { true }, flock: { "f" }, health: { FlockHealth([]) },
             forecasts: { ([], true) }, peerNews: { _ in [] }, compose: { _, _ in nil }, note: { _ in examine.finish() },
@@ -26,8 +27,7 @@ import Testing
                 for await _ in examined {}
                 return 700
             }, subscribe: { _ in }, plant: BareNode(store.plant), link: { _ in nil },
-            audience: { Audience() })
-        let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+            audience: { Audience() }, desk: AlarmDesk(store: store, logger: logger))
         let alerts = Alerts(settings: settings, poster: NodeTests.Receiver(), node: node, seed: 1, logger: logger)
         try await withThrowingDiscardingTaskGroup { group in
             group.addTask { await alerts.run() }

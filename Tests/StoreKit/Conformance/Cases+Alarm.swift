@@ -10,6 +10,7 @@ extension ConformanceCase {
         .init("views of an alert join as Alert.joined says", viewsJoined),
         .init("what people do about an alarm is kept, and stands in the audit", acts),
         .init("an alarm that is sent late, accepted, and just over is kept as that", lateAndAccepted),
+        .init("acts that a node has kept are stored once, with their own times", lateActs),
         .init("an act on what changed since does nothing", oldActs),
         .init("the alarms that may be current, and those of a time, are told", alarmsChosen),
         .init("limits are set, replaced and removed, and stand in the audit", limits),
@@ -120,11 +121,14 @@ extension ConformanceCase {
             Issue.record("it was not acknowledged")
             return
         }
-        #expect(seen == Alarm(alert, acknowledgement: seen.acknowledgement, rev: 2))
+        #expect(seen.alert == alert && seen.rev == 2 && seen.shelved == nil && seen.acts.count == 1)
         #expect(seen.acknowledgement?.by == "anna ü" && seen.acknowledgement?.note == first.note)
         #expect(try await all(store) == [seen])
-        // The first acknowledgement stands, and a second one has no effect.
-        #expect(try await store.act(AlarmAct(.acknowledge, by: "ben", at: Make.time(30)), on: alert.id) == .done(seen))
+        // The first acknowledgement stands, and a second one is kept beside it.
+        _ = try await store.act(AlarmAct(.acknowledge, by: "ben", at: Make.time(30), note: "me too"), on: alert.id)
+        let twice = try #require(try await all(store).first)
+        #expect(twice.acknowledgement == seen.acknowledgement && twice.rev == seen.rev)
+        #expect(twice.history.map(\.seen.note) == [first.note, "me too"])
         let until = Make.time(99)
         let shelve = AlarmAct(.shelve(until: until), by: "ben", at: Make.time(40))
         guard case .done(let shelved) = try await store.act(shelve, on: alert.id) else {
@@ -137,10 +141,22 @@ extension ConformanceCase {
         #expect(try await all(store).first?.acknowledgement == seen.acknowledgement)
         #expect(try await all(store).first?.alert.episode.end == Make.time(50))
         let audit = try await store.audit(limit: 10)
-        #expect(audit.map(\.decision) == [.shelve, .acknowledge])
+        #expect(audit.map(\.decision) == [.shelve, .acknowledge, .acknowledge])
         #expect(audit.allSatisfy { $0.job == AuditRow.operatorJob && $0.device == alert.episode.series.device })
         #expect(audit.last?.reason.contains("anna ü") == true && audit.last?.reason.contains("on my way") == true)
         #expect(try await store.act(shelve, on: "nothing/t/1") == .unknown)
+    }
+
+    private static func lateActs(_ store: any Store) async throws {
+        let alert = alert("d", 10)
+        try await record(store, alert)
+        let act = AlarmAct(.acknowledge, by: "a", at: Make.time(20), note: "door")
+        let kept = Alarm(alert).after(act, beside: []).changed
+        for _ in 0..<2 { try await store.keep(actsOf: kept) }
+        var query = AlarmQuery(limit: 9)
+        query.ids = [alert.id, "nothing/t/1"]
+        #expect(try await store.alarms(query) == kept)
+        #expect(try await store.audit(limit: 9).map(\.time) == [act.at])
     }
 
     private static func oldActs(_ store: any Store) async throws {

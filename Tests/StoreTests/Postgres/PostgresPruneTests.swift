@@ -121,7 +121,7 @@ struct PostgresPruneTests {
             ALTER TABLE readings DROP COLUMN reason; ALTER TABLE flock DROP COLUMN models_revision;
             DROP TABLE shadow_scores; ALTER TABLE models DROP COLUMN shadow, DROP COLUMN alarm_rate, DROP COLUMN activated;
             DROP TABLE alerts, deliveries, mutes; DROP TABLE jobs, ticks, silences; ALTER TABLE devices DROP COLUMN restored;
-            DROP TABLE faults, link_key; ALTER TABLE limits DROP COLUMN place;
+            DROP TABLE faults, link_key, alarm_acts; ALTER TABLE limits DROP COLUMN place;
             UPDATE flock SET schema_version = 1
             """, in: database)
         let upgraded = try await prepared(database)

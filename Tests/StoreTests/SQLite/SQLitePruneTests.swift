@@ -39,7 +39,7 @@ import Testing
         ALTER TABLE readings DROP COLUMN reason; ALTER TABLE flock DROP COLUMN models_revision;
         DROP TABLE shadow_scores; DROP INDEX models_shadow; ALTER TABLE models DROP COLUMN shadow; ALTER TABLE models DROP COLUMN alarm_rate;
         ALTER TABLE models DROP COLUMN activated;
-        DROP TABLE alerts; DROP TABLE deliveries; DROP TABLE mutes;
+        DROP TABLE alerts; DROP TABLE alarm_acts; DROP TABLE deliveries; DROP TABLE mutes;
         DROP TABLE faults; DROP TABLE link_key; ALTER TABLE limits DROP COLUMN place;
         DROP TABLE jobs; DROP TABLE ticks; DROP TABLE silences; ALTER TABLE devices DROP COLUMN restored;
         UPDATE flock SET schema_version = 2

@@ -175,6 +175,7 @@ interface Alarm extends SeriesNames {
   parts?: Alarm[];
   muted: boolean;
   acknowledged: AlarmAct | null;
+  acts?: (AlarmAct & { act: string; until?: string })[];
   shelved?: AlarmAct | null;
   shelved_until: string | null;
   accepted: AlarmAct | null;

@@ -13,7 +13,7 @@ enum PostgresMigrations {
         "models", "checkpoints", "tombstones", "quarantine", "audit", "jobs", "ticks", "silences",
         "alerts", "deliveries", "mutes", "shadow_scores", "limits", "device_names", "name_stamp", "mqtt_records",
         "faults", "incident_members", "link_key", "setup", "journal", "marks", "deeds", "imports", "unnoted_series",
-        "plant_head", "plant_facts", "plant_changes", "plant_edits", "released_writes",
+        "alarm_acts", "plant_head", "plant_facts", "plant_changes", "plant_edits", "released_writes",
     ]
 
     /// Names are compared as bytes. `result` is `ScoreResult`'s raw value; the two partial indexes hold only anomalies.
@@ -284,5 +284,6 @@ enum PostgresMigrations {
         MemberTable.addition(.postgres),
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
         ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
+        ActTable.addition(.postgres),
     ]
 }
