@@ -111,6 +111,12 @@ extension AlertCore {
         }
         for (index, var entry) in (lines[line] ?? []).enumerated() {
             guard entry.explain(by: turn) || entry.take(further: turn, at: step.time) else { continue }
+            // An incident's message names no state, and comes again after *Seen* only if its priority rises.
+            if turn.isFurther, let id = entry.incident, priority(of: entry, at: step.time) == entry.alert.priority,
+                turn.namesState || handled[id]?.acknowledgement != nil
+            {
+                entry.fate = .unwanted
+            }
             keep(entry, at: index, &step)
         }
     }

@@ -149,6 +149,7 @@ extension AlertCore {
                 // The members' end times may have been deleted with their devices.
                 let episode = fleet.alert.episode
                 fleet.alert.episode = episode.with(end: max(fleet.lastEnd, episode.start, episode.peak))
+                fleet.alert.episode.ending = fleet.ending
                 write(fleet.alert)
                 follow(incident: fleet.alert, &step)
             }

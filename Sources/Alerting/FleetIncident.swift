@@ -26,6 +26,8 @@ struct FleetIncident: Hashable, Sendable {
     var open: Set<Member> = []
     /// The latest end among the members that have ended.
     var lastEnd: Instant
+    /// Nil while all those have recovered.
+    private(set) var ending: Ending?
     /// Of silences: the earliest time at which a member's next reading was due. The common cause came before it.
     private var firstDue: Instant?
     /// When to report the incident; nil once it is reported.
@@ -117,6 +119,7 @@ struct FleetIncident: Hashable, Sendable {
             alert.episode = alert.episode.with(peakOf: member, end: alert.episode.end)
         }
         if let end = member.end {
+            ending = [ending, member.ending].compactMap(\.self).max()
             lastEnd = max(lastEnd, end)
         } else if open.count < limits.fleetMembersMax {
             open.insert(Member(line: line, start: member.start))
@@ -136,7 +139,8 @@ struct FleetIncident: Hashable, Sendable {
         alert.members[episode.series.device] = old?.joined(with: new) ?? new
     }
 
-    mutating func end(_ member: Member, at end: Instant) {
+    mutating func end(_ member: Member, at end: Instant, because why: Ending?) {
+        ending = [ending, why].compactMap(\.self).max()
         open.remove(member)
         lastEnd = max(lastEnd, end)
         alert.members[member.line.series.device]?.end = end

@@ -107,7 +107,9 @@ struct Incidents: Hashable, Sendable {
         let member = FleetIncident.Member(line: AlertLine(entry.episode), start: entry.episode.start)
         let ids = (byDevice[entry.episode.series.device] ?? []).union([entry.incident].compactMap(\.self))
         for id in ids where all[id]?.open.contains(member) == true {
-            edit(id, isToStore: true) { $0.end(member, at: entry.episode.end ?? member.start) }
+            edit(id, isToStore: true) {
+                $0.end(member, at: entry.episode.end ?? member.start, because: entry.episode.ending)
+            }
         }
     }
 

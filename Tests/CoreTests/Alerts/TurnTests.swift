@@ -86,11 +86,11 @@ struct TurnTests {
 
     @Test(arguments: [Ending.recovered, .learned, .accepted]) func aLearnedAlarmSaysWhyItEnds(why: Ending) {
         var site = Site()
-        for index in 0..<40 { site.hear(4 + 0.1 * Double(index % 3)) }
+        for index in 0..<40 { site.hear(20 + 0.1 * Double(index % 3)) }
         for _ in 0..<4 { site.hear(60) }
         #expect(site.state == .open)
         if why == .accepted { _ = site.owner.slot.take(.accept, of: SlotBench.device, nil, at: site.owner.time()) }
-        for _ in 0..<12 { site.hear(why == .recovered ? 4 : 60, for: 50) }
+        for _ in 0..<12 { site.hear(why == .recovered ? 20.1 : 60, for: 50) }
         #expect(site.alarm?.ending == why)
     }
 
@@ -132,6 +132,29 @@ struct TurnTests {
         #expect(site.hear(StateWord.code(of: next)).map { $0.has("phrase", "\"\(next)\"") } == [true])
         #expect(site.hear(StateWord.code(of: next), for: 100).isEmpty && site.state == .open)
         #expect(site.alarm?.alert.episode.finding.phrase == (next == "fault" ? next : "blocked"), "the gravest")
+    }
+
+    @Test func anIncidentTellsTheTurnsOfItsMembers() {
+        var bench = AlertBench.sender(activeDevices: 5)
+        let members = (0..<5).map { AlertBench.episode("d\($0)", 0) }
+        bench.give(.heard(members))
+        bench.wait(3)
+        #expect(bench.deliverAll().count == 1)
+
+        var rare = AnomalyEpisode(
+            id: "rare", kind: .anomaly, series: members[0].series, start: bench.time, peak: bench.time, end: nil,
+            score: 0.7,
+            value: 2, reason: "rare", model: .states)
+        var learned = members[1]
+        (rare.isFurther, learned.ending) = (true, .learned)
+        bench.give(.turned([rare, learned]))
+        #expect(bench.deliverAll() == ["\(members[0].id)/start"])
+
+        bench.give(.heard((0..<5).map { AlertBench.episode("d\($0)", 0, 4) }))
+        #expect(bench.deliverAll() == ["\(members[0].id)/end"])
+        bench.wait(70)
+        bench.recordAll()
+        #expect(BodyText(bench.posts).has("ended_because", #""learned""#))
     }
 
     @Test func aReminderGivesThePresentValue() {
