@@ -171,6 +171,18 @@ struct SparkplugEvidenceTests {
         #expect(struck(&bench, .disputed) == ["door 105-110", "leak 105-110"])
     }
 
+    @Test func aStrikeCoversTheCopyOfAMessage() throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(100), metric(nil, 1, 1))
+        for _ in 0..<2 {
+            bench.seq = 2
+            bench.send("NDATA", stamp(101), metric(nil, 1, 0, stamp(99, field: 3)))
+        }
+        bench.send("NBIRTH", stamp(102), metric("door", 2, 0), metric("leak", 1, 0))
+        #expect(struck(&bench, .disputed) == ["door 99-101", "leak 99-101"])
+    }
+
     @Test func anOldLossNeedsNoEvidence() throws {
         var bench = try quiet(for: 910)
         bench.send("NDEATH")

@@ -75,9 +75,8 @@ struct SparkplugEdge: Sendable {
             switch step {
             case .read(let message): read(message, &news, now)
             case .again(let message, let time?):
-                // The first copy may not have reached the log.
-                var copy = devices[message.device].map { SparkplugDevice($0.id, birth: $0.birth) }
-                copy?.read(message, at: time, by: timeline.clock, into: &news.meaning.values, now)
+                guard let birth = devices[message.device]?.birth else { continue }
+                timeline.read(copy: message, at: time, by: birth, into: &news.meaning.values, now)
             case .again(let message, nil): news.leave(.dropped, message, "has come twice")
             case .tooLate(let message):
                 timeline.clock.pass(message)

@@ -115,6 +115,18 @@ struct SparkplugTimeline: Sendable {
         }
     }
 
+    /// Reads a message again, because its first copy may not have reached the log.
+    mutating func read(
+        copy message: SparkplugMessage, at time: Instant, by birth: SparkplugBirth, into values: inout PayloadValues,
+        _ now: Moment
+    ) {
+        var device = SparkplugDevice(message.device, birth: birth)
+        let start = values.samples.count
+        device.read(message, at: time, by: clock, into: &values, now)
+        // A repetition may have moved the first copy's readings to other times.
+        for time in values.samples[start...].compactMap(\.time) { credit.note(SparkplugRun(at: time), of: device.id) }
+    }
+
     /// Call this when `seq` shows that messages are lost.
     /// - Parameter isSingle: Whether only one is. It cannot have changed a value and changed it back.
     mutating func noteGap(isSingle: Bool) {
