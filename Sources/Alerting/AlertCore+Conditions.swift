@@ -112,7 +112,8 @@ extension AlertCore {
         for (index, var entry) in (lines[line] ?? []).enumerated() {
             guard entry.explain(by: turn) || entry.take(further: turn, at: step.time) else { continue }
             // An incident's message names no state, and comes again after *Seen* only if its priority rises.
-            if turn.isFurther, let id = entry.incident, priority(of: entry, at: step.time) == entry.alert.priority,
+            if turn.isFurther, let id = entry.incident,
+                priority(of: entry, at: step.time) <= fleets[id]?.alert.priority ?? .high,
                 turn.namesState || handled[id]?.acknowledgement != nil
             {
                 entry.fate = .unwanted

@@ -28,8 +28,7 @@ package struct DeliveryPlan {
     let alarm: Alarm
     /// The messages about the alarm, by target.
     let conversations: [String: Conversation]
-    /// The alarm's devices, of which one stands for all that the rules cannot tell apart; nil if they are unknown.
-    private let devices: [DeviceID?]
+    private let admission: Admission
     var growth = Growth()
     /// The system alarms of the alarm's time.
     package var causes: [Alert] = []
@@ -51,20 +50,15 @@ package struct DeliveryPlan {
         )
         let isKnown = conversations.values.contains { $0.lastWord?.key.event.isEnd == false }
         pause = pauses.hold(on: alarm, isKnown: isKnown, at: time)
-        devices = settings.distinctDevices(of: alarm, names: names)
+        admission = Admission(alarm, conversations: conversations, settings: settings, names: names, at: time)
     }
 
     private var alert: Alert { alarm.alert }
     private var limits: AlertLimits { settings.limits }
     private var isUnseen: Bool { alarm.acknowledgement(at: time) == nil && !alarm.isShelved(at: time) }
 
-    private func isAbout(_ target: AlertTarget) -> Bool {
-        alert.part == .receiver && alert.subject == target.name
-            && settings.targets.count { $0.name == target.name } == 1
-    }
-
     func owed(to target: AlertTarget) -> Owed {
-        guard !isAbout(target) else { return .held(by: .ownFailure) }
+        guard !admission.isAbout(target) else { return .held(by: .ownFailure) }
         let conversation = conversations[target.id] ?? Conversation()
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
         if !alarm.isOver || isNews, !settings.removed.contains(target) {
@@ -139,7 +133,7 @@ package struct DeliveryPlan {
     private func reminderInterval(for target: AlertTarget) -> Int64? {
         var every = target.isRead && alert.priority == .high ? limits.remindEvery : nil
         var rank = -1
-        for rule in rulesInForce(for: target) where rule.rank > rank {
+        for rule in admission.rulesInForce(for: target) where rule.rank > rank {
             if case .repeats(let interval) = rule.condition { (every, rank) = (interval, rule.rank) }
         }
         return every
@@ -155,43 +149,6 @@ package struct DeliveryPlan {
 
     // MARK: Rules
 
-    private func rulesInForce(for target: AlertTarget, at time: Instant? = nil) -> [AlertRule] {
-        guard !settings.rules.isEmpty else { return [] }
-        let minute = WeekHours.minute(of: time ?? self.time, on: settings.clock)
-        return settings.rules(of: target).filter { $0.hours.contains(minute) }
-    }
-
-    /// The rule that makes this a receiver of some devices, if the alarm is Starling's own and one of the whole plant hears it.
-    /// Only a high alarm cannot wait for that one's hours.
-    private func confinement(of target: AlertTarget, at time: Instant?) -> AlertRule? {
-        guard alert.cause == .system, target.name != settings.fallback,
-            let rule = rulesInForce(for: target, at: time).first(where: \.confines)
-        else { return nil }
-        let isTaken = settings.targets.contains { other in
-            guard !isAbout(other), !isFailing(other) else { return false }
-            let rules = rulesInForce(for: other, at: time)
-            return !rules.contains { $0.isWait || ($0.confines && other.name != settings.fallback) }
-                && rules.allSatisfy {
-                    $0.admits(alert, of: nil, names: names) || (alert.priority < .high && $0.hours != .always)
-                }
-        }
-        return isTaken ? rule : nil
-    }
-
-    private func isFailing(_ target: AlertTarget) -> Bool {
-        guard let message = conversations[target.id]?.firstPending else { return false }
-        return time.microseconds(since: message.created) >= limits.receiverPatience
-    }
-
-    /// Whether the alarm is high, and no receiver's rules admit it, or one device of its incident.
-    private func needsFallback(at time: Instant?) -> Bool {
-        guard alert.priority == .high else { return false }
-        let all = settings.targets.filter { !isAbout($0) }.map { rulesInForce(for: $0, at: time) }
-        return devices.contains { device in
-            !all.contains { $0.allSatisfy { $0.admits(alert, of: device, names: names) } }
-        }
-    }
-
     /// See `Alarm.isUntaken`. A receiver that was told before its quiet hours began has taken the alarm.
     package var isUntaken: Bool {
         guard alert.priority == .high, !alarm.isOver, !alert.episode.series.device.isOfDemo, alert.part != .receiver,
@@ -199,20 +156,15 @@ package struct DeliveryPlan {
                 $0.name != settings.fallback && conversations[$0.id]?.lastWord?.key.event.isEnd == false
             })
         else { return false }
-        return needsFallback(at: time)
+        return admission.needsFallback(at: time)
             || (alert.episode.kind.isOfDevice && !settings.filter.accepts(alert.episode, names: names))
     }
 
-    /// The rule that holds the alarm back from a receiver. An incident is admitted if one of its devices is.
+    /// The rule that holds the alarm back from a receiver.
     private func obstacle(to target: AlertTarget, at time: Instant? = nil) -> AlertRule? {
-        let rules = rulesInForce(for: target, at: time)
-        guard !rules.isEmpty, target.name != settings.fallback || !needsFallback(at: time) else { return nil }
-        var found: AlertRule?
-        for device in devices {
-            found = rules.first { !$0.admits(alert, of: device, names: names) }
-            if found == nil { break }
-        }
-        if let found = found ?? confinement(of: target, at: time) { return found }
+        let rules = admission.rulesInForce(for: target, at: time)
+        guard !rules.isEmpty, target.name != settings.fallback || !admission.needsFallback(at: time) else { return nil }
+        if let rule = admission.refusal(of: target, among: rules, at: time) { return rule }
         let waits = rules.filter(\.isWait)
         guard let rule = waits.max(by: { $0.rank < $1.rank }), case .unseen(let wait) = rule.condition else {
             return nil

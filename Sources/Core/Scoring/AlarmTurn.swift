@@ -32,7 +32,7 @@ struct AlarmTurn {
             var end = fault(last.value, at: last.time, last.verdict)
             end = end.with(id: end.id.with("end"), end: nil)
             end.ending = end.isWatchedFault ? ending(ofLimit: end.finding, by: reading.value) : learnedEnding
-            // `SlotCore.Open.settle` decides on the alarm of a whole device.
+            // `SlotCore.Open.settled` decides on the alarm of a whole device.
             if end.ending != .recovered || end.model.name == DevicePanel.model.name { faults.append(end) }
             return
         }
@@ -60,16 +60,18 @@ struct AlarmTurn {
 
 extension SlotCore.Open {
     /// Completes the record of an end with what the device's other metrics say, and drops that of a recovery.
-    func settle(_ faults: inout [AnomalyEpisode], after verdict: Verdict, _ row: ContextRow) {
-        guard var end = faults.last, end.ending != nil else { return }
-        faults.removeLast()
+    func settled(_ found: SeriesState.Watched, after verdict: Verdict, _ row: ContextRow) -> SeriesState.Watched {
+        guard var end = found.faults.last, end.ending != nil else { return found }
+        var watched = found
+        watched.faults.removeLast()
         if end.ending == .recovered {
             let panel = panels[end.series.device].flatMap { series[$0]?.panel }
             guard end.model == DevicePanel.model ? panel?.hasLearnedAlarm != false : row.found.hasLearnedAlarm else {
-                return
+                return watched
             }
             end.ending = .learned
         }
-        if verdict.result != .anomaly { faults.append(end) }
+        if verdict.result != .anomaly { watched.faults.append(end) }
+        return watched
     }
 }

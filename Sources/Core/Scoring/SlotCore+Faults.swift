@@ -17,6 +17,9 @@ package struct FaultNews: Hashable, Sendable {
 
 /// A slot's faults that wait for `takeFaults`, and its timers.
 struct FaultWatch: Hashable, Sendable {
+    /// Maximum number of faults that wait in one slot.
+    static let faultsMax = 10_000
+
     var news = FaultNews()
     /// When a timer may run out next.
     var dueAt = Moment(microseconds: .min)
@@ -27,7 +30,7 @@ struct FaultWatch: Hashable, Sendable {
     mutating func take(_ watched: SeriesState.Watched) {
         if let due = watched.due { dueAt = min(dueAt, due) }
         // The readings of a fault that finds no room are still marked, and alarms also come from those.
-        news.faults += watched.faults.prefix(max(0, SlotCore.faultsMax - news.faults.count))
+        news.faults += watched.faults.prefix(max(0, Self.faultsMax - news.faults.count))
     }
 }
 
@@ -43,8 +46,6 @@ private struct Hearings {
 
 /// Finds the faults that no reading shows: a `for` that runs out, and a watched series that falls silent.
 extension SlotCore {
-    /// Maximum number of faults that wait in one slot.
-    static let faultsMax = 10_000
     /// The time between two rounds, in microseconds.
     package static let roundEvery: Int64 = 20_000_000
     /// The shortest time between two checks of a slot's timers, in microseconds.

@@ -103,9 +103,7 @@ extension SlotCore {
         guard let judged else { return .unscored }
         let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
         if judged.watched.due != nil || !judged.watched.faults.isEmpty {
-            var watched = judged.watched
-            open.settle(&watched.faults, after: verdict, row)
-            faults.take(watched)
+            faults.take(open.settled(judged.watched, after: verdict, row))
         }
         return verdict
     }

@@ -42,7 +42,8 @@ extension Handlers {
         report.borrowings = report.borrowings.filter(isVisible)
         var answer =
             type == MediaType.json
-            ? Answer(json: JSONWriter.whole(report)) : document(of: report, isSheet: type == "text/csv", query, call)
+            ? Answer(json: ReportJSON(report: report).whole)
+            : document(of: report, isSheet: type == "text/csv", query, call)
         answer.headers[.cacheControl] = "no-store"
         return answer
     }
@@ -69,8 +70,10 @@ extension Handlers {
     }
 }
 
-extension JSONWriter {
-    fileprivate static func whole(_ report: Report) -> JSONWriter {
+private struct ReportJSON {
+    let report: Report
+
+    var whole: JSONWriter {
         var json = JSONWriter(capacity: 64 << 10)
         json.object { json in
             json.member("place", report.place)
@@ -80,7 +83,7 @@ extension JSONWriter {
             json.key("incomplete")
             json.value(report.isCut)
             json.key("series")
-            json.array(report.series) { $0.write($1.log, of: $1.series, in: report) }
+            json.array(report.series) { write($1.log, of: $1.series, to: &$0) }
             json.key("alarms")
             json.array(report.alarms) { $0.write($1, at: report.made, names: report.names) }
             for (name, kind) in [("notes", JournalEntry.Kind.note), ("work", .work)] {
@@ -93,7 +96,7 @@ extension JSONWriter {
                 if index < stored.count {
                     json.write(stored[index])
                 } else {
-                    json.write(report.borrowings[index - stored.count])
+                    write(report.borrowings[index - stored.count], to: &json)
                 }
             }
             json.key("limit_changes")
@@ -107,8 +110,8 @@ extension JSONWriter {
         return json
     }
 
-    private mutating func write(_ borrowing: Borrowing) {
-        object { json in
+    private func write(_ borrowing: Borrowing, to json: inout JSONWriter) {
+        json.object { json in
             json.member("id", "\(borrowing.remark.at.microseconds)")
             json.member("kind", "borrowing")
             json.member("device_id", borrowing.device.text)
@@ -121,8 +124,8 @@ extension JSONWriter {
         }
     }
 
-    private mutating func write(_ log: DayLog, of series: Series, in report: Report) {
-        object { json in
+    private func write(_ log: DayLog, of series: Series, to json: inout JSONWriter) {
+        json.object { json in
             json.member("device_id", series.device.text)
             json.member("type", series.metric.text)
             json.writeSeriesNames(report.names[series.device], series.metric)

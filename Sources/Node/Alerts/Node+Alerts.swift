@@ -39,7 +39,8 @@ extension Node {
                 node: Alerts.Surroundings(
                     store: store, clock: clock, isSender: { self.owns(Self.alertSlot) }, flock: flock,
                     health: { await self.health() }, forecasts: { await self.forecasts() },
-                    peerNews: { await self.peerNews($0) }, compose: { try? await self.compose($0, $1) },
+                    peerNews: { await self.peerNews($0) },
+                    compose: { try? await BulletinWriter(node: self).compose($0, $1) },
                     note: { works in self.care.state.withLock { $0.workedAt = works ? self.clock.moment : nil } },
                     activeDevices: { await self.devicesOfFlock() }, subscribe: { self.subscribe($0) },
                     plant: plantKeeper, link: { self.link(for: $0) },

@@ -36,13 +36,7 @@ extension Scoring {
         silences.note(noticed)
         NodeMetrics.silences.increment(by: noticed.count)
         guard feed.isWatched(clock.moment) else { return }
-        for silence in noticed {
-            for metric in slots[index].metrics(of: silence.series.device) {
-                let series = Series(device: silence.series.device, metric: metric)
-                let row = slots[index].series?.row(of: series, isSilent: true, because: silence.cause.reason)
-                row.map { feed.note(silent: $0) }
-            }
-        }
+        for silence in noticed { feed.note(silence, in: slots[index]) }
     }
 
     func hearAgain(_ end: SilenceEnd) {
@@ -63,6 +57,17 @@ extension Scoring {
         guard !began.isEmpty || !ended.isEmpty else { return }
         guard let unknown = try? await store.note(began, ended: ended) else { return }
         silences.forget(began, ended: ended, but: Set(unknown), at: clock.instant)
+    }
+}
+
+extension LiveFeed {
+    fileprivate mutating func note(_ silence: Silence, in slot: SlotCore) {
+        for metric in slot.metrics(of: silence.series.device) {
+            let series = Series(device: silence.series.device, metric: metric)
+            if let row = slot.series?.row(of: series, isSilent: true, because: silence.cause.reason) {
+                note(silent: row)
+            }
+        }
     }
 }
 

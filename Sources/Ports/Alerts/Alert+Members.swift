@@ -38,6 +38,7 @@ extension Alert {
         part.episode = AnomalyEpisode(
             id: old.id, kind: old.kind, series: old.series, start: old.start, peak: old.peak, end: old.end,
             score: old.score, value: 0, reason: String(reason), model: old.model)
+        part.episode.ending = old.ending
         return part
     }
 }

@@ -94,32 +94,13 @@ extension OracleWorld {
             let readings = probe.samples[from..<arrived[index]].map {
                 Reading(series: probe.series, time: stamp(of: $0.at, probe), value: $0.value)
             }
-            for batch in batches(of: readings, probe.route) { receive(batch) }
+            for batch in probe.route.batches(of: readings, at: wall, fault) { receive(batch) }
         }
     }
 
     /// The time that a reading has in the store.
     func stamp(of time: Int, _ probe: OraclePlant.Probe) -> Instant {
         probe.route == .unstamped ? weather.wall(time) : weather.trueTime(time)
-    }
-
-    private func batches(of readings: [Reading], _ route: OraclePlant.Route) -> [ReadingBatch] {
-        switch route {
-        case .stamped, .unstamped: return [ReadingBatch(receivedAt: wall, readings: readings)]
-        case .imported:
-            let taught = fault == .importTeachesNothing ? Array(readings.suffix(1)) : readings
-            return [ReadingBatch(receivedAt: wall, readings: taught).markedAsHistory().historyInOrder()]
-        case .agent(_, let size, let isPresentFirst):
-            var rest = readings[...]
-            if fault == .backlogAsHistory, rest.count > 1 {
-                rest = rest.drop { wall.microseconds(since: $0.time) > ReadingBatch.historyAge }
-            }
-            var parts = isPresentFirst ? rest.popLast().map { [[$0]] } ?? [] : []
-            parts += stride(from: 0, to: rest.count, by: size).map { Array(rest.dropFirst($0).prefix(size)) }
-            return parts.enumerated().map {
-                ReadingBatch(receivedAt: wall.advanced(byMicroseconds: Int64($0)), readings: $1).markedUnlessBuffered()
-            }
-        }
     }
 
     private func receive(_ batch: ReadingBatch) {
@@ -254,6 +235,27 @@ extension OracleWorld {
                 hearAgain(end)
             }
             noticeFaults()
+        }
+    }
+}
+
+extension OraclePlant.Route {
+    fileprivate func batches(of readings: [Reading], at wall: Instant, _ fault: OracleFault?) -> [ReadingBatch] {
+        switch self {
+        case .stamped, .unstamped: return [ReadingBatch(receivedAt: wall, readings: readings)]
+        case .imported:
+            let taught = fault == .importTeachesNothing ? Array(readings.suffix(1)) : readings
+            return [ReadingBatch(receivedAt: wall, readings: taught).markedAsHistory().historyInOrder()]
+        case .agent(_, let size, let isPresentFirst):
+            var rest = readings[...]
+            if fault == .backlogAsHistory, rest.count > 1 {
+                rest = rest.drop { wall.microseconds(since: $0.time) > ReadingBatch.historyAge }
+            }
+            var parts = isPresentFirst ? rest.popLast().map { [[$0]] } ?? [] : []
+            parts += stride(from: 0, to: rest.count, by: size).map { Array(rest.dropFirst($0).prefix(size)) }
+            return parts.enumerated().map {
+                ReadingBatch(receivedAt: wall.advanced(byMicroseconds: Int64($0)), readings: $1).markedUnlessBuffered()
+            }
         }
     }
 }

@@ -13,7 +13,7 @@ extension ConformanceCase {
         .init("acts that a node has kept are stored once, with their own times", lateActs),
         .init("an act on what changed since does nothing", oldActs),
         .init("the alarms that may be current, and those of a time, are told", alarmsChosen),
-        .init("limits are set, replaced and removed, and stand in the audit", limits),
+        .init("limits are set, replaced and removed, and stand in the audit", valueLimits),
         .init("shelving is for a device, until it is lifted", shelvings),
         .init("actions keep their authors and are undone", authors),
         .init("a deleted device's alarms do not come back, and new ones may", alarmsAfterDeletion),
@@ -198,27 +198,6 @@ extension ConformanceCase {
         #expect(try await names(AlarmQuery(device: DeviceID("over"), limit: 9)) == ["over"])
         #expect(try await names(AlarmQuery(id: alerts[1].id, limit: 9)) == ["over"])
         #expect(try await names(AlarmQuery(kind: .fleet, currentAt: Make.time(30), limit: 9)) == ["*"])
-    }
-
-    private static func limits(_ store: any Store) async throws {
-        let all = [
-            AlarmLimit(id: "b", metric: Metric(unchecked: "t"), low: nil, high: 8),
-            AlarmLimit(
-                id: "a", metric: Metric(unchecked: "Feuchte ü"), devices: GlobPattern("a*"), low: -1.5, high: 1e300,
-                hysteresis: 0, patience: 0, priority: .high),
-        ]
-        for limit in all { #expect(try await store.put(limit, by: "anna")) }
-        #expect(try await store.limits() == [all[1], all[0]])
-        let other = AlarmLimit(
-            id: "b", metric: Metric(unchecked: "t"), low: nil, high: nil, states: ["fault", "Tür auf"], priority: .low)
-        #expect(try await store.put(other, by: "ben"))
-        #expect(try await store.removeLimit("a", by: "ben"))
-        #expect(try await !store.removeLimit("a", by: "ben"))
-        #expect(try await store.limits() == [other])
-        try await store.note(.relearn, of: DeviceID(unchecked: "d"), reason: "new sensor")
-        let audit = try await store.audit(limit: 9)
-        #expect(audit.map(\.decision) == [.relearn, .limit, .limit, .limit, .limit])
-        #expect(audit.first?.device == DeviceID(unchecked: "d") && audit[1].reason == "ben: limit a is removed")
     }
 
     private static func shelvings(_ store: any Store) async throws {
