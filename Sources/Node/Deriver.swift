@@ -50,6 +50,15 @@ struct Deriver: Sendable {
         reject(lost.map { Rejection(.dropped, of: $0.device, field: $0.metric.text, reason: reason) })
     }
 
+    /// A late result may outdate another of its time, and those that follow it.
+    static func outdated(by queue: DerivedQueue.Unlogged) -> LateRows {
+        var rows = LateRows()
+        for (reading, verdict) in queue.live where verdict.isLate {
+            rows.add(LateRows(outdated: [reading.series: reading.time...reading.time]))
+        }
+        return rows
+    }
+
     static func run(on node: Node) async {
         let deriver = Deriver(
             accept: { try await node.ingest.accept($0, verdicts: $1) }, receipt: { node.receipts.next() },
@@ -58,13 +67,22 @@ struct Deriver: Sendable {
         let (scoring, join) = (node.scoring, LateJoin(deriver, on: node))
         guard let orders = await scoring.whenLocal({ $0.deriving.orders.stream }) else { return }
         await scoring.whenLocal { $0.deriving.page = join.page }
-        async let joining: Void = join.run(for: scoring)
+        let book = await LateBook(node.localCopy)
+        @Sendable func collect() async {
+            await book.add(scoring.whenLocal { $0.deriving.queue.takeLate() } ?? LateRows())
+        }
+        async let joining: Void = join.run(book, for: scoring)
+        // A call that gives no derived reading sends no order.
+        async let collecting: Void = { while await deriver.pause() { await collect() } }()
         for await _ in orders {
             guard let taken = await scoring.whenLocal({ $0.deriving.queue.takeUnlogged() }) else { break }
+            await collect()
+            await book.add(outdated(by: taken))
             await deriver.log(taken)
             await scoring.whenLocal { Deriving.finish(taken, on: $0) }
         }
-        await joining
+        _ = await (joining, collecting)
+        await collect()
         await scoring.whenLocal { $0.deriving.page = nil }
     }
 }

@@ -6,14 +6,18 @@ import Ports
 import Telemetry
 
 /// Derives from the store what an owner could not: from live operands that came far apart or out of order, from history
-/// that met a failing store, and at a `DerivedSeam`.
+/// that met a failing store, and at a `DerivedSeam`. It also replaces the results of an outdated operand.
 struct LateJoin: Sendable {
     /// Tells whether the store has all that this node, and on request its peers, had accepted or derived at some moment.
     typealias Mark = @Sendable (_ asksPeers: Bool) async -> Bool
 
+    private enum Cause { case live, history, outdated, seam }
+    private typealias Found = (series: Series, span: ClosedRange<Instant>, mending: DerivedReplay.Mending)
+
     let deriver: Deriver
     let names: @Sendable () -> NameCatalogue
     let read: Deriving.Page
+    let erase: @Sendable (ReadingChoice) async throws -> Void
     /// Gives the mark of this moment.
     let mark: @Sendable () async -> Mark
 
@@ -22,30 +26,29 @@ struct LateJoin: Sendable {
     private static let storeLooksMax = 14_400
     private static let peerLooksMax = 240
     private static let pageMax = 5_000
+    /// One step checks this many times of operands. A page thus also has the rest of the last row, and repeated times.
+    private static let stepMax = 2_000
+    /// This many readings before a span show an operand's rhythm, and this many reads search for them.
+    private static let leadIn = 64..<512
+    private static let searchesMax = 64
     /// About this many readings share one wait for the store.
     private static let foundMax = 100_000
     private static let notInTime = "was not derived from late readings, because the store did not have them in time"
-    private static let outdated =
-        "was derived with an outdated operand in this span, because its change came late; send the operands in one message"
-    private static let unpaired =
-        "lacks derived readings, because an operand came late and the others have no reading of its time; give them equal times"
+    private static let replaced = "was derived anew in this span, because an operand's change came late"
 
-    func run(for scoring: Scoring) async {
-        var undone = LateRows()
-        while !Task.isCancelled {
-            try? await Task.sleep(for: Self.period)
-            let work = await scoring.whenLocal { ($0.deriving.queue.takeLate(), $0.deriving.queue.takeSeams()) }
-            guard let (late, seams) = work else { return }
-            undone.add(late)
-            undone = await derive(undone, seams)
+    func run(_ book: LateBook, for scoring: Scoring) async {
+        while (try? await Task.sleep(for: Self.period)) != nil {
+            guard let seams = await scoring.whenLocal({ $0.deriving.queue.takeSeams() }) else { return }
+            let undone = await derive(book.take(), seams)
+            // A stop may have kept rows out of the log.
+            if !Task.isCancelled { await book.finish(leaving: undone) }
         }
     }
 
     /// - Returns: The rows to try again, because the store has failed.
     @discardableResult func derive(_ late: LateRows, _ seams: [Series: DerivedSeam]) async -> LateRows {
-        for (series, span) in late.outdated { warn(series, Self.outdated, "\(span.lowerBound)/\(span.upperBound)") }
-        var undone = LateRows(live: late.live, history: late.history)
-        let wanted = Set(late.live.keys).union(late.history.keys)
+        var undone = late
+        let wanted = Set(late.live.keys).union(late.history.keys).union(late.outdated.keys)
         guard !wanted.isEmpty || !seams.isEmpty else { return undone }
         guard await waitForStore() else {
             // Most seams have no hole, so a stop does not report them.
@@ -53,9 +56,10 @@ struct LateJoin: Sendable {
             undone.add(LateRows(history: seams.compactMapValues(\.gap)))
             return undone
         }
-        undone.live = await join(late.live, hasPartners: true, isHistory: false)
-        undone.history = await join(late.history, hasPartners: true, isHistory: true)
-        undone.add(LateRows(history: await join(seams.compactMapValues(\.gap), hasPartners: false, isHistory: true)))
+        undone.live = await join(late.live, .live)
+        undone.history = await join(late.history, .history)
+        undone.outdated = await join(late.outdated, .outdated)
+        undone.add(LateRows(history: await join(seams.compactMapValues(\.gap), .seam)))
         guard !seams.isEmpty, await waitForStore() else { return undone }
         for (series, seam) in seams { await reportHole(in: series, at: seam) }
         return undone
@@ -86,79 +90,123 @@ struct LateJoin: Sendable {
         return false
     }
 
-    private func columns(of formula: Formula, _ device: DeviceID, from: Instant) async throws -> [[HistoryPoint]] {
+    /// The last readings before a time. A store reads only forwards, so this bisects how far back they begin.
+    private func points(of series: Series, before time: Instant) async throws -> [HistoryPoint] {
+        var (near, far, found) = (1.0, Double(Int64.max / 4), [HistoryPoint]())
+        for search in 0..<Self.searchesMax {
+            let back = search == 0 ? far : (near * far).squareRoot()
+            let from = max(.epoch, time.advanced(byMicroseconds: -Int64(back)))
+            let points = try await page(of: series, from: from, limit: Self.leadIn.upperBound).filter { $0.time < time }
+            if points.count == Self.leadIn.upperBound { far = back } else { (near, found) = (back, points) }
+            if Self.leadIn.contains(found.count) || near == far { break }
+        }
+        return found
+    }
+
+    private func columns(of series: Series, from: Instant, limit: Int = pageMax) async throws -> [[HistoryPoint]] {
         var columns: [[HistoryPoint]] = []
-        for metric in formula.operands {
-            columns.append(try await page(of: Series(device: device, metric: metric), from: from, limit: Self.pageMax))
+        for metric in names().formulas[series.device]?[series.metric]?.operands ?? [] {
+            columns.append(try await page(of: Series(device: series.device, metric: metric), from: from, limit: limit))
         }
         return columns
     }
 
-    /// - Parameter readings: Of one series, oldest first.
-    private func unstored(_ readings: [Reading]) async throws -> [Reading] {
-        guard let first = readings.first else { return [] }
-        let points = try await page(of: first.series, from: first.time, limit: Self.pageMax)
-        let known = Set(points.map { Reading(series: first.series, time: $0.time, value: $0.value) })
-        return readings.filter { !known.contains($0) }
+    /// Checks the start of a span.
+    /// - Returns: Also whether today's formula gave the last reading before the span; nil if there is none.
+    private func check(_ series: Series, in span: ClosedRange<Instant>) async throws -> (Found, isSameFormula: Bool?) {
+        let (from, names) = (span.lowerBound, names())
+        var columns = try await columns(of: series, from: from)
+        let times = Set(columns.joined().map(\.time).filter { span.contains($0) }).sorted()
+        guard !times.isEmpty, let formula = names.formulas[series.device]?[series.metric],
+            formula == self.names().formulas[series.device]?[series.metric]
+        else { return ((series, span, DerivedReplay.Mending()), false) }
+        let part = from...(times.dropFirst(Self.stepMax).first ?? span.upperBound)
+        let end = columns.joined().map(\.time).filter { $0 > part.upperBound }.sorted().prefix(2 * columns.count).last
+        for (place, metric) in zip(columns.indices, formula.operands) {
+            let before = try await points(of: Series(device: series.device, metric: metric), before: from)
+            columns[place] = before + columns[place].filter { $0.time <= end ?? part.upperBound }
+        }
+        let replay = DerivedReplay(columns, by: formula, as: series, names)
+        let before = try await points(of: series, before: from)
+        let stored = try await before + page(of: series, from: from, limit: Self.pageMax)
+        return ((series, part, replay.mending(of: stored, in: part)), before.last.map(replay.confirms))
     }
 
-    /// - Parameter hasPartners: Whether each operand is known to have readings through the end of its span.
+    /// The last time at which a reading of the span holds, if its operand has a later one.
+    private func reach(of span: ClosedRange<Instant>, in series: Series) async throws -> Instant {
+        let first = try await columns(of: series, from: span.lowerBound, limit: 1)
+        let next = try await columns(of: series, from: span.upperBound.advanced(byMicroseconds: 1), limit: 1)
+        let ends = zip(first, next).compactMap { $0.contains { span.contains($0.time) } ? $1.first?.time : nil }
+        return ends.max()?.advanced(byMicroseconds: -1) ?? span.upperBound
+    }
+
     /// - Returns: The spans for which the store has failed.
-    private func join(_ spans: LateRows.Spans, hasPartners: Bool, isHistory: Bool) async -> LateRows.Spans {
-        var (found, count, failed) = ([[Reading]](), 0, Set<Series>())
-        for (series, times) in spans {
-            var from = times.lowerBound
-            while from <= times.upperBound, let formula = names().formulas[series.device]?[series.metric] {
-                var lacksOperand = false
-                let step = await deriver.retrying { () -> (readings: [Reading], end: Instant)? in
-                    let columns = try await columns(of: formula, series.device, from: from)
-                    guard let end = columns.map({ $0.last?.time ?? .distantPast }).min(), end >= from else {
-                        lacksOperand = true
-                        return hasPartners ? nil : ([], times.upperBound)
-                    }
-                    if hasPartners { try await reportUnpaired(columns, of: series, until: min(end, times.upperBound)) }
-                    let joined = Derivation.joined(columns, by: formula, as: series, names())
-                    return (try await unstored(joined.filter { times.contains($0.time) }), end)
+    private func join(_ spans: LateRows.Spans, _ cause: Cause) async -> LateRows.Spans {
+        var (found, count, failed) = ([Found](), 0, Set<Series>())
+        for (series, span) in spans {
+            // The owner has seen each operand of a late row reach the end of its span.
+            let reached = max(span.lowerBound, span.upperBound.advanced(byMicroseconds: -LateBook.slack))
+            var isWhole = cause == .outdated || cause == .seam
+            if !isWhole {
+                isWhole =
+                    await deriver.retrying {
+                        try await columns(of: series, from: reached, limit: 1).contains([]) ? nil : true
+                    } ?? false
+            }
+            let end = await deriver.retrying { try await reach(of: span, in: series) }
+            var (from, replaces) = (span.lowerBound, cause == .outdated)
+            while let end, from <= end,
+                case (var step, let isSameFormula)? = await deriver.retrying({ try await check(series, in: from...end) }
+                )
+            {
+                // The results of a former formula stay.
+                if from == span.lowerBound, cause == .live || replaces {
+                    replaces = isWhole && isSameFormula ?? replaces
                 }
-                guard let step else {
-                    deriver.report([series], Self.notInTime)
-                    if !lacksOperand { failed.insert(series) }
-                    break
-                }
-                if !step.readings.isEmpty { found.append(step.readings) }
-                (from, count) = (step.end.advanced(byMicroseconds: 1), count + step.readings.count)
+                if !replaces { step.mending.wrong = [] }
+                if step.mending.count > 0 { found.append(step) }
+                (from, count) = (step.span.upperBound.advanced(byMicroseconds: 1), count + step.mending.count)
                 guard count >= Self.foundMax else { continue }
-                failed.formUnion(await log(found, isHistory: isHistory))
+                failed.formUnion(await mend(found, cause))
                 (found, count) = ([], 0)
             }
+            if from <= end ?? from {
+                failed.insert(series)
+            } else if !isWhole {
+                deriver.report([series], Self.notInTime)
+            }
         }
-        if !found.isEmpty { failed.formUnion(await log(found, isHistory: isHistory)) }
+        if !found.isEmpty { failed.formUnion(await mend(found, cause)) }
+        deriver.report(failed, Self.notInTime)
         return spans.filter { failed.contains($0.key) }
     }
 
-    /// Warns if an operand has more readings without partners of their time than the owner has derived from those.
-    private func reportUnpaired(_ columns: [[HistoryPoint]], of series: Series, until end: Instant) async throws {
-        let times = columns.map { Set($0.lazy.map(\.time).filter { $0 <= end }) }
-        let lone = Set(times.joined().filter { time in !times.allSatisfy { $0.contains(time) } })
-        guard let first = lone.min() else { return }
-        let derived = try await page(of: series, from: first, limit: Self.pageMax).count { lone.contains($0.time) }
-        if times.contains(where: { $0.intersection(lone).count > derived }) { warn(series, Self.unpaired, "\(first)") }
-    }
-
-    /// Looks once more, because the owner's own results reach the store after their operands. A repeat would be scored again.
+    /// Looks once more, because the owner's results and their operands reach the store apart. A repeat would be scored again.
     /// - Returns: The series for which the store has failed.
-    private func log(_ found: [[Reading]], isHistory: Bool) async -> Set<Series> {
+    private func mend(_ found: [Found], _ cause: Cause) async -> Set<Series> {
+        guard await waitForStore() else { return Set(found.map(\.series)) }
         var failed: Set<Series> = []
-        let isStored = await waitForStore()
-        for readings in found {
-            guard isStored, let missing = await deriver.retrying({ try await unstored(readings) }) else {
-                failed.formUnion(readings.prefix(1).map(\.series))
+        for (series, span, first) in found {
+            guard
+                let mending = await deriver.retrying({ try await check(series, in: span).0.mending.intersection(first) }
+                ),
+                await deriver.retrying({ try await remove(mending.wrong, from: series) }) != nil
+            else {
+                failed.insert(series)
                 continue
             }
-            if !missing.isEmpty { await deriver.log(missing, nil, isHistory: isHistory) }
+            // An import can outdate rows too. Limits still check the history of a live series' last day.
+            if !mending.missing.isEmpty { await deriver.log(mending.missing, nil, isHistory: cause != .live) }
         }
-        deriver.report(failed, Self.notInTime)
         return failed
+    }
+
+    /// A strike would also hide the right value of the same time.
+    private func remove(_ wrong: Set<Reading>, from series: Series) async throws {
+        guard !wrong.isEmpty else { return }
+        let choice = ReadingChoice(series, keys: Set(wrong.map { ReadingChoice.Key(time: $0.time, value: $0.value) }))
+        try await erase(choice)
+        warn(series, Self.replaced, "\(choice.range.lowerBound)/\(choice.range.upperBound)")
     }
 
     private func reportHole(in series: Series, at seam: DerivedSeam) async {
@@ -166,7 +214,7 @@ struct LateJoin: Sendable {
         let stored = await deriver.retrying {
             try await (
                 page(of: series, from: .epoch, limit: 1) + page(of: series, from: seam.from, limit: Self.pageMax),
-                columns(of: formula, series.device, from: seam.from)
+                columns(of: series, from: seam.from)
             )
         }
         guard let (derived, operands) = stored else { return deriver.report([series], Self.notInTime) }
@@ -178,10 +226,23 @@ struct LateJoin: Sendable {
 }
 
 extension LateJoin {
+    /// The log of a past day gets its line first, so that no crash leaves a change without one.
+    private static func erase(_ choice: ReadingChoice, on node: Node) async throws {
+        let now = node.receiptTime()
+        if choice.range.lowerBound < CalendarUnit.day.period(around: now, on: node.settings.wallClock).lowerBound {
+            var entry = JournalEntry(.deletion, Alarm.Remark(by: "Starling", at: now, note: replaced))
+            (entry.device, entry.metric, entry.span) = (choice.series.device, choice.series.metric, choice.range)
+            entry.readings = choice.keys?.reduce(into: JournalEntry.Readings()) { $0.add($1.value) }
+            guard try await node.add(entry) != nil else { throw StoreError(.refused, "the journal is full") }
+        }
+        _ = try await Eraser(node.store, node.storeGuard).delete(choice, at: now)
+    }
+
     init(_ deriver: Deriver, on node: Node) {
         self.init(
             deriver: deriver, names: { node.names },
             read: { try await node.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
+            erase: { try await Self.erase($0, on: node) },
             mark: {
                 // The deriver logs or reports each reading within its own limits.
                 let count = await node.scoring.whenLocal { $0.deriving.queue.addedCount } ?? 0

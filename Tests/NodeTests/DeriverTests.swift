@@ -50,9 +50,21 @@ import Transport
         }
 
         var join: LateJoin {
-            LateJoin(deriver: deriver, names: { names }, read: read) {
+            LateJoin(deriver: deriver, names: { names }, read: read, erase: erase) {
                 self.state.withLock { $0.marks += 1 }
                 return { asksPeers in self.state.withLock { !$0.isBehind && !(asksPeers && $0.isPeerBehind) } }
+            }
+        }
+
+        var sums: [Reading] {
+            state.withLock { $0.stored + $0.logged }.filter { $0.series == sum }.sorted { $0.time < $1.time }
+        }
+
+        private func erase(_ choice: ReadingChoice) {
+            state.withLock { state in
+                state.stored.removeAll {
+                    $0.series == choice.series && choice.keys?.contains(.init(time: $0.time, value: $0.value)) != false
+                }
             }
         }
 
@@ -86,10 +98,13 @@ import Transport
 
     private static func time(_ second: Int64) -> Instant { Instant(microseconds: second * 1_000_000) }
 
-    private static func readings(_ metric: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0) -> [Reading] {
+    private static func readings(
+        _ metric: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0, value: ((Int64) -> Int64)? = nil
+    ) -> [Reading] {
         seconds.map {
             Reading(
-                series: series(metric), time: time($0).advanced(byMicroseconds: offset), value: metric == "sum" ? 2 : 1)
+                series: series(metric), time: time($0).advanced(byMicroseconds: offset),
+                value: Double(value?($0) ?? (metric == "sum" ? 2 : 1)))
         }
     }
 
@@ -136,13 +151,50 @@ import Transport
         #expect(bench.logged.count == 9 && hasLoggedHistory == isHistory)
     }
 
-    @Test(arguments: [false, true]) func lateOperandsWithUnequalTimesLeaveASign(isDerived: Bool) async {
+    /// The owner has derived the last rows itself, at the times of the operand that lags.
+    @Test(arguments: [-300, 300] as [Int64]) func lateOperandsNeedNoEqualTimes(offset: Int64) async {
         let bench = Bench {
-            $0.stored = Self.readings("a", 1...10, offset: -300) + Self.readings("b", 1...10)
-            if isDerived { $0.stored += Self.readings("sum", 1...10) }
+            $0.stored = Self.readings("a", 1...1_700, offset: offset) { $0 } + Self.readings("b", 1...1_700) { $0 }
+            $0.stored += Self.readings("sum", 1_690...1_700) { 2 * $0 }
         }
-        await bench.join.derive(Self.late, [:])
-        #expect(bench.reasons.map { $0.hasSuffix("equal times") } == (isDerived ? [] : [true]))
+        await bench.join.derive(LateRows(live: [Self.sum: Self.time(600)...Self.time(1_695)]), [:])
+        #expect(bench.logged == Self.readings("sum", 600..<1_690, offset: max(0, offset)) { 2 * $0 })
+        #expect(bench.reasons == [])
+    }
+
+    /// A change that is older than its operand's newest reading comes as a single late row.
+    @Test(arguments: [false, true]) func aLateChangeReplacesTheRowsThatItOutdates(isNewest: Bool) async {
+        let bench = Bench {
+            $0.stored = Self.readings("a", 590...630) + Self.readings("sum", 590...630)
+            $0.stored +=
+                Self.readings("b", stride(from: 60, through: 600, by: 60)) + Self.readings("b", [610]) { _ in 8 }
+            if !isNewest { $0.stored += Self.readings("b", [620]) }
+        }
+        let span = [Self.sum: Self.time(610)...Self.time(isNewest ? 630 : 610)]
+        for _ in 0..<2 { await bench.join.derive(isNewest ? LateRows(outdated: span) : LateRows(live: span), [:]) }
+        let right = Self.readings("sum", 590...630) { $0 >= 610 && (isNewest || $0 < 620) ? 9 : 2 }
+        #expect(bench.sums == right)
+        #expect(bench.reasons.map { $0.hasPrefix("sum was derived anew") } == [true])
+    }
+
+    @Test func theResultsOfAFormerFormulaStay() async {
+        let former = Self.readings("sum", 1...9) { _ in 0 }
+        let bench = Bench { $0.stored += former }
+        await bench.join.derive(LateRows(live: [Self.sum: Self.time(3)...Self.time(5)]), [:])
+        #expect(Set(bench.sums).isSuperset(of: former))
+    }
+
+    @Test func waitingRowsOutlastACrash() async throws {
+        let folder = try TemporaryFolder()
+        func start() async -> LateBook { await LateBook(LocalCopy(folder: folder.path, logger: Logger(label: "test"))) }
+        let crashed = await start()
+        await crashed.add(Self.late)
+        _ = await crashed.take()
+        await crashed.add(LateRows(outdated: [Self.sum: Self.time(9)...Self.time(9)]))
+        let (book, bench) = (await start(), Bench { _ in })
+        await book.finish(leaving: bench.join.derive(book.take(), [:]))
+        #expect(bench.logged == Self.readings("sum", 1...9) && bench.reasons == [])
+        #expect(await start().take() == LateRows())
     }
 
     @Test func whatTheOwnerHasDerivedIsNotRepeated() async {
@@ -164,7 +216,7 @@ import Transport
         }
         await bench.join.derive(
             LateRows(), [Self.sum: DerivedSeam(last: Self.time(6), first: Self.time(9), interval: 0)])
-        let isDerived = lost == 7 && offset == 0
+        let isDerived = lost == 7
         #expect(bench.logged == Self.readings("sum", isDerived ? [7] : []))
         #expect(bench.reasons.map { $0.hasPrefix("sum lacks") } == (isDerived || lost == 0 ? [] : [true]))
     }

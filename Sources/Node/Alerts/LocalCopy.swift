@@ -8,7 +8,7 @@ import Telemetry
 import Upkeep
 
 /// What a node keeps in its data folder for a start before its store: the key for links, and faults that wait for the store.
-/// It also keeps how its disks have filled.
+/// It also keeps how its disks have filled, and the `LateBook`.
 ///
 /// Each file has a version, its content and a checksum. A file that cannot be read is ignored, and written anew.
 actor LocalCopy {
@@ -20,6 +20,7 @@ actor LocalCopy {
     private let logger: Logger
     /// What the file holds.
     private var faults: [AnomalyEpisode] = []
+    private var lateRows = LateRows()
     private var failing: Set<String> = []
     private let queue = SerialQueue("local-copy")
 
@@ -47,6 +48,19 @@ actor LocalCopy {
         saving("faults") {
             try write("faults") { FaultList(faults).encode(into: &$0) }
             self.faults = faults
+        }
+    }
+
+    func readLateRows() -> LateRows {
+        lateRows = read("late-rows", LateBook.read) ?? LateRows()
+        return lateRows
+    }
+
+    func keep(_ rows: LateRows) {
+        guard rows != lateRows else { return }
+        saving("late-rows") {
+            try write("late-rows") { LateBook.write(rows, to: &$0) }
+            lateRows = rows
         }
     }
 
