@@ -107,7 +107,7 @@ extension AlertCore {
     mutating func take(turn: AnomalyEpisode, _ step: inout Step) {
         let line = AlertLine(turn)
         if turn.ending != nil, endings[line] != nil || endings.count < limits.entriesMax {
-            if turn.start >= endings[line]?.start ?? .distantPast { endings[line] = turn }
+            endings[line] = (endings[line, default: []].filter { $0.id != turn.id } + [turn]).suffix(limits.endingsMax)
         }
         for (index, var entry) in (lines[line] ?? []).enumerated() {
             guard entry.explain(by: turn) || entry.take(further: turn, at: step.time) else { continue }
@@ -135,8 +135,8 @@ extension AlertEntry {
     /// - Parameter turn: The owner's record of the last anomalous reading before an end.
     /// - Returns: Whether it gives another reason for the end.
     @discardableResult
-    mutating func explain(by turn: AnomalyEpisode?) -> Bool {
-        guard let turn, let why = turn.ending, why > episode.ending ?? .recovered, let end = episode.end,
+    mutating func explain(by turn: AnomalyEpisode) -> Bool {
+        guard let why = turn.ending, why > episode.ending ?? .recovered, let end = episode.end,
             alert.through <= turn.start, turn.start < end
         else { return false }
         episode.ending = why

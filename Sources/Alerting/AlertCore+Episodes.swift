@@ -51,7 +51,7 @@ extension AlertCore {
         let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
         var entry = AlertEntry(new, .held, touched: step.moment)
         (entry.episode, entry.isApart) = (episode, isApart)
-        entry.explain(by: endings[line])
+        for turn in endings[line] ?? [] { entry.explain(by: turn) }
         entry.alert.priority = max(new.priority, priority(of: entry, at: step.time))
         if isPaused(entry.alert, at: step.time) {
             entry.fate = .muted
@@ -109,7 +109,7 @@ extension AlertCore {
             id: isEarlier ? episode.id : nil, start: isEarlier || isMissed ? episode.start : nil,
             peakOf: episode.outranks(old.episode) ? episode : nil, end: episode.end)
         entry.episode.ending = episode.ending
-        entry.explain(by: endings[line])
+        for turn in endings[line] ?? [] { entry.explain(by: turn) }
         // A worse value may score lower, while the `for` of a more urgent limit starts anew.
         let isWorse = episode.isWatchedFault && episode.isWorse(than: (entry.present ?? old.episode).value, times: 1)
         // After a clock went back, a new worst reading seems to be older than the alarm's return.

@@ -94,8 +94,8 @@ package struct AlertCore: Hashable, Sendable {
     var held: [HeldEpisode] = []
     var fleets = Incidents()
     var reportedLines: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
-    /// Each line's last record of an end without a recovery. It may come before that end.
-    var endings: [AlertLine: AnomalyEpisode] = [:]
+    /// Each line's latest records of ends without a recovery. They may come before those ends.
+    var endings: [AlertLine: [AnomalyEpisode]] = [:]
     var newest: [Series: LatestMetric] = [:]
     /// The troubles that may explain silences.
     var causes: [Alert] = []

@@ -79,12 +79,12 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "AlertCore": 1_634,
-            "Handlers": 2_963,
+            "AlertCore": 1_537,
+            "Handlers": 2_957,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Node": 2_184,
-            "OracleWorld": 858,
+            "Node": 2_136,
+            "OracleWorld": 848,
             "Scoring": 1_040,
             "SeriesState": 997,
             "SlotCore": 928,

@@ -61,7 +61,8 @@ extension Alert: Packed {
             episode, cause: need(.init(rawValue: from.text())), through: need(from.time()), devices: from.amount(),
             fate: need(from.choice()), times: from.amount(), priority: need(from.choice()))
         self.episode.limitSince = try from.time()
-        if case (let start?, let heard?) = try (from.time(), from.time()) { news = News(start: start, heard: heard) }
+        let (start, heard) = try (from.time(), from.time())
+        if let start, let heard { news = News(start: start, heard: heard) }
         self.episode.ending = try from.choice()
         for _ in 0..<(try from.amount()) {
             let device = try DeviceID(unchecked: from.text())

@@ -53,7 +53,10 @@ function told(words, deed, timeText) {
 export function recordOf(alarm, timeText = when) {
   const seen = alarm.accepted ?? alarm.acknowledged;
   const others = (alarm.acts ?? []).filter(({ at }) => at !== seen?.at && at !== alarm.shelved?.at);
-  /** An act that no longer holds must not read as if it did. @param {AlarmAct & {act: string}} one */
+  /**
+   * An act that no longer holds must not read as if it did.
+   * @param {AlarmAct & {act: string}} one
+   */
   const holds = (one) => one.act === "acknowledge" && !!seen && Date.parse(one.at) > Date.parse(seen.at);
   /** @type {Record<string, string>} */
   const earlier = { acknowledge: t("Earlier seen"), accept: t("Earlier called normal"), shelve: t("Earlier under repair") };

@@ -134,6 +134,19 @@ struct TurnTests {
         #expect(site.alarm?.alert.episode.finding.phrase == (next == "fault" ? next : "blocked"), "the gravest")
     }
 
+    @Test func eachEndInABacklogKeepsItsReason() {
+        var bench = AlertBench.sender()
+        bench.give(.heard([AlertBench.episode("d", 0)]))
+        bench.wait(20_000)
+        #expect(bench.deliverAll().count == 1)
+        var turns = [AlertBench.episode("d", 50), AlertBench.episode("d", 9_050)]
+        (turns[0].ending, turns[1].ending) = (.learned, .unwatched)
+        bench.give(.turned(turns))
+        bench.give(.heard([AlertBench.episode("d", 0, 60), AlertBench.episode("d", 9_000, 9_060)]))
+        bench.recordAll()
+        #expect(BodyText(bench.posts).has("ended_because", #""learned""#))
+    }
+
     @Test func anIncidentTellsTheTurnsOfItsMembers() {
         var bench = AlertBench.sender(activeDevices: 5)
         let members = (0..<5).map { AlertBench.episode("d\($0)", 0) }
