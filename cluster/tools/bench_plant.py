@@ -104,7 +104,8 @@ def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
         times = [seconds(functools.partial(edit, node, other, path, {member: f"{text} {n}"})) for n in range(EDITS)]
         report(what, times)
     for path in "/changes?device_id=d1", "/changes", "/limits", "/protection", "/places":
-        print(f"GET {path}: {seconds(functools.partial(node.ask, 'GET', path)):.2f} s")
+        times = [seconds(functools.partial(node.ask, "GET", path)) for _ in range(EDITS)]
+        print(f"GET {path}: {statistics.median(times):.3f} s")
 
 
 def main() -> None:
