@@ -98,8 +98,8 @@ struct FleetIncident: Hashable, Sendable {
         _ entry: AlertEntry, in place: Place?, isWanted: Bool, _ step: Step, _ limits: AlertLimits
     ) {
         let (member, line, isListed) = (entry.episode, AlertLine(entry.episode), lists(entry.episode))
-        let (before, place) = (area, place ?? .whole)
-        area = sequence(first: area ?? place) { $0.parent }.first { $0.contains(place) }
+        let before = area
+        widen(to: place ?? .whole)
         if isOfSite, tellAt == nil, alert.members[member.series.device] == nil {
             (growth.devices, growth.area) = (step.time, area == before ? growth.area : step.time)
         }
@@ -126,6 +126,16 @@ struct FleetIncident: Hashable, Sendable {
         }
         // A restored incident keeps the previous sender's reason until all its devices are known again.
         if devices.count == alert.devices { alert.episode = alert.episode.with(reason: reason) }
+    }
+
+    /// Finds the area of the listed members, whose episodes a new sender has yet to hear.
+    mutating func locate(by names: NameCatalogue) {
+        area = nil
+        for device in alert.members.keys { widen(to: names.places[device] ?? .whole) }
+    }
+
+    private mutating func widen(to place: Place) {
+        area = sequence(first: area ?? place) { $0.parent }.first { $0.contains(place) }
     }
 
     private mutating func list(_ episode: AnomalyEpisode, isListed: Bool) {

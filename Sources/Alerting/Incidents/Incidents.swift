@@ -30,6 +30,7 @@ struct Incidents: Hashable, Sendable {
         guard let alert = all[id]?.alert, !unlisted.contains(id) else { return }
         let key = given ?? circles.key(of: alert)
         all[id]?.key = key
+        all[id]?.locate(by: circles.names)
         if let key { byKey[key, default: []].insert(id) }
     }
 

@@ -154,6 +154,14 @@ private struct Chain {
         #expect(chain.rows.values.flatMap(\.alert.members.values).count { $0.end == nil } == 2)
     }
 
+    @Test func aMemberThatComesAfterARestartWidensNoArea() {
+        var chain = Chain(Self.shops)
+        chain.pass(10, hearing: Self.thaws(1..<6))
+        chain.restart(hearing: [], stored: Self.thaws(0..<6))
+        chain.pass(20)
+        #expect(chain.sent.isEmpty && chain.listed == ["d0d1d2d3d4d5"])
+    }
+
     @Test(arguments: [false, true]) func anIncidentOfTheReleaseBeforeStaysWholeAndQuiet(isLive: Bool) {
         var chain = Chain(Self.shops)
         chain.pass(10, hearing: Self.thaws(0..<6))
