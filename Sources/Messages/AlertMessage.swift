@@ -106,7 +106,7 @@ package struct AlertMessage: Sendable {
     }
 
     private func ending(of subject: String, after length: SpanText) -> String {
-        let isAccepted = body["accepted"] == .boolean(true)
+        let isAccepted = endedBecause == .accepted && kind != "system"
         let over = isAccepted ? say("was accepted as normal after \(length)") : say("is over after \(length)")
         if kind == "system", self["type"]?.hasPrefix("store[deletion") == true {
             return say("The warning \(over): its devices have been deleted, unless they reported again or were kept.")
@@ -117,7 +117,7 @@ package struct AlertMessage: Sendable {
         }
         if kind == "system" { return say("This trouble \(over): \(words.split(separator: ". ").first ?? "").") }
         if kind == "fleet" { return say("The incident \(over). It began when \(words).") + places }
-        if finding["deleted"] == .boolean(true) {
+        if endedBecause == .deleted {
             return say("The readings of \(subject) were deleted, which ends its alarm.")
         }
         if finding["retired"] == .boolean(true) {

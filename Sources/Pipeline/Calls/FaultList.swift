@@ -6,6 +6,7 @@ import Transport
 package struct FaultList: Hashable, Sendable, WireValue {
     package let faults: [AnomalyEpisode]
 
+    static let countMax = 20_000
     private static let textBytesMax = 4_096
 
     package init(_ faults: [AnomalyEpisode]) { self.faults = faults }
@@ -31,7 +32,7 @@ package struct FaultList: Hashable, Sendable, WireValue {
         func text() throws(FormatError) -> String { try reader.readString("text", utf8CountMax: Self.textBytesMax) }
         func time() throws(FormatError) -> Instant { Instant(microseconds: try reader.readInt64()) }
         var faults: [AnomalyEpisode] = []
-        for _ in 0..<(try reader.readCount(of: "faults", max: FaultLog.faultsMax)) {
+        for _ in 0..<(try reader.readCount(of: "faults", max: Self.countMax)) {
             var fault = try AnomalyEpisode(
                 id: AlertID(text()), kind: AnomalyEpisode.Kind(rawValue: text()) ?? .anomaly,
                 series: Series(device: DeviceID(unchecked: text()), metric: Metric(unchecked: text())), start: time(),

@@ -9,7 +9,7 @@ package import Telemetry
 /// The faults that wait for the store, and the quiet series that wait to be compared with it.
 package struct FaultLog {
     /// Maximum number of buffered faults. The readings of further ones are still marked, and raise alarms that way.
-    package static let faultsMax = 20_000
+    static let faultsMax = FaultList.countMax
     /// Maximum number of faults per store call, and of series that wait to be compared.
     static let toldMax = 500
     static let quietMax = 20_000

@@ -63,6 +63,19 @@ import Testing
         #expect(try Self.message(Self.tank, end).acknowledgeLink == nil)
     }
 
+    @Test(arguments: Ending.allCases, ["anomaly", "fleet", "system"])
+    func onlyARecoveryGetsTheGreenTick(why: Ending, kind: String) throws {
+        let changes = Self.merged([ReceiverTests.end, ["kind": kind, "ended_because": why.name]])
+        let text = try #require(try ReceiverTests.body("slack+https://h/x", changes)["text"]?.text)
+        #expect([text.hasPrefix("✅"), text.contains("is over")] == [why == .recovered, why == .recovered])
+    }
+
+    @Test func aReminderGivesTheLastReading() throws {
+        let present: [String: Any] = ["timestamp": "2026-11-22T15:34:00.000Z", "value": 8.5]
+        let sentence = try Self.message(Self.tank, ["present": present]).sentence
+        #expect(sentence == Self.sentence + " Last reading: 8.5 °C (2026-11-22 16:34).")
+    }
+
     @Test func aMessageOfAnOlderReleaseGetsThePlainWords() throws {
         let limit: [String: Any] = ["reason": "91.5 is above the limit oil-1ukhb5b of 9", "unit": "°C"]
         let deleted = ["reason": "reported offline; its readings are deleted", "kind": "silence"]

@@ -1,3 +1,4 @@
+import Alerting
 import Core
 import Ports
 import Telemetry
@@ -48,7 +49,8 @@ enum CallFuzz: FuzzCheck {
         { check(MarkCall.self, $0) }, { check(ReportReply.self, $0) }, { check(PlantCall.self, $0) },
         { check(PlantPage.self, $0) },
         { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try PlantParcel(decoding: &reader) } },
-        { check(SeriesTally.self, $0) },
+        { check(SeriesTally.self, $0) }, { check(AlarmPage.self, $0) }, { _ = try? AlarmParcel(Array($0)) },
+        { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try LiveNews(decoding: &reader) } },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {
