@@ -130,7 +130,7 @@ extension AlertCore {
 extension AlertEntry {
     /// Whether `new` starts soon after this alarm and is not much worse, or arrived late and ended soon before it.
     func isContinued(by new: AlertEntry, _ limits: AlertLimits) -> Bool {
-        guard !isVoid, !new.isApart else { return false }
+        guard !isVoid, !new.isApart, episode.ending != .deleted else { return false }
         // Another sender has reported it in the meantime.
         if isSame(new.episode) { return true }
         if let end = episode.end, new.episode.start >= end {

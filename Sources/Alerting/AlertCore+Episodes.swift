@@ -46,7 +46,7 @@ extension AlertCore {
         _ step: inout Step
     ) {
         let heard = new.episode
-        guard !names.expects(heard) else { return }
+        guard !names.expects(heard), !isDropped(line) else { return }
         let isTaken = taken[heard.id].map { $0 != heard.series } == true
         let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
         var entry = AlertEntry(new, .held, touched: step.moment)

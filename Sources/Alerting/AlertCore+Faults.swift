@@ -35,7 +35,10 @@ extension AlertCore {
         } else if !ended.isEmpty {
             guard past.allSatisfy({ step.moment.microseconds(since: $0.touched) > limits.feedLagMax }) else { return }
             // The fault returns after the alarms that seem to cover it, and has a start of its own among the others.
-            var start = past.reduce(episode.start) { max($0, $1.episode.end ?? $0) }
+            // A store refuses an alarm that starts at the very time of its device's deletion.
+            var start = past.reduce(episode.start) {
+                max($0, $1.episode.end?.advanced(byMicroseconds: $1.episode.ending == .deleted ? 1 : 0) ?? $0)
+            }
             while entries.contains(where: { $0.alert.through == start || $0.episode.start == start }) {
                 start = start.advanced(byMicroseconds: 1)
             }
@@ -126,7 +129,11 @@ extension AlertCore {
     }
 
     /// Ends the silences of series that no limit covers any more, once their owners have stopped repeating them.
+    /// It also ends the alarms of series whose readings are dropped.
     mutating func endUnwatched(_ step: inout Step) {
+        for entry in lines.keys.filter(isDropped).sorted().flatMap({ lines[$0] ?? [] }) where !entry.isOver {
+            end(entry, at: step.time, because: .unwatched, &step)
+        }
         for line in lines.keys.filter({ $0.strand == .silenceOfSeries && valueLimits.limits(of: $0.series).isEmpty })
             .sorted()
         {
@@ -136,6 +143,8 @@ extension AlertCore {
             }
         }
     }
+
+    func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.roles.role(of: line.series) == .dropped }
 
     private func stands(_ entry: AlertEntry, at now: Moment) -> Bool {
         !entry.isOver && entry.standing.map { now.microseconds(since: $0.at) < limits.standsFor } == true

@@ -155,9 +155,14 @@ extension AlertCore {
     private mutating func endAlarms(of deleted: [Tombstone], _ step: inout Step) {
         guard !deleted.isEmpty else { return }
         let times = Dictionary(deleted.map { ($0.device, $0.time) }, uniquingKeysWith: max)
+        for (device, time) in times { fleets.bury(device, at: time) }
         for line in lines.keys.filter({ $0.kind.isOfDevice && times[$0.series.device] != nil }).sorted() {
             guard let time = times[line.series.device] else { continue }
-            for entry in lines[line] ?? [] where !entry.isOver && entry.alert.through < time {
+            let deletedAt = step.moment.advanced(byMicroseconds: time.microseconds(since: step.time))
+            for entry in lines[line] ?? [] where !entry.isOver {
+                // A device's clock may be ahead.
+                let margin = entry.knownSince < deletedAt ? Alert.aheadMax : 0
+                guard entry.alert.through.microseconds(since: time) < margin else { continue }
                 end(entry, at: time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
             }
         }

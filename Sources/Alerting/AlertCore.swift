@@ -158,6 +158,7 @@ package struct AlertCore: Hashable, Sendable {
     /// The devices with an open alarm.
     package var alarmedDevices: Set<DeviceID> {
         Set(lines.lazy.filter { $0.key.kind.isOfDevice && $0.value.contains { !$0.isOver } }.map(\.key.series.device))
+            .union(fleets.values.filter { !$0.isOver }.flatMap(\.alert.members.keys))
     }
 
     /// - Parameters:

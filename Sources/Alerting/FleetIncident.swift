@@ -64,7 +64,8 @@ struct FleetIncident: Hashable, Sendable {
 
     /// When the incident ends unless a device joins; nil while too many are affected.
     func endsAt(_ limits: AlertLimits) -> Moment? {
-        !isOver && isWhole && open.count <= alert.devices / limits.fleetLeftOneIn
+        let isKnown = isWhole || (alert.listsAllMembers && alert.members.values.allSatisfy { $0.end != nil })
+        return !isOver && isKnown && open.count <= alert.devices / limits.fleetLeftOneIn
             ? joinedAt.advanced(byMicroseconds: limits.fleetJoinWindow) : nil
     }
 
@@ -89,9 +90,10 @@ struct FleetIncident: Hashable, Sendable {
 
     init(_ alert: Alert, lastEnd: Instant, tellAt: Moment?, joinedAt: Moment) {
         self.alert = alert
-        self.lastEnd = lastEnd
+        self.lastEnd = alert.members.values.compactMap(\.end).reduce(lastEnd, max)
         self.tellAt = tellAt
         self.joinedAt = joinedAt
+        worstLimit = ReasonText.worst(in: alert.episode.reason)
     }
 
     mutating func join(
@@ -154,6 +156,11 @@ struct FleetIncident: Hashable, Sendable {
         open.remove(member)
         lastEnd = max(lastEnd, end)
         alert.members[member.line.series.device]?.end = end
+    }
+
+    mutating func bury(_ device: DeviceID, at time: Instant) {
+        guard let row = alert.members[device], row.start < time, row.end ?? time >= time else { return }
+        (alert.members[device], ending) = (IncidentMember(start: row.start, end: time), .deleted)
     }
 
     /// - Returns: true if the member is now the worst of all.

@@ -46,8 +46,9 @@ package enum AlertTable {
     /// Keeps the more severe peak when two versions of an alert are merged (`Alert.joined`).
     package static let peak = ["peak", "score", "value", "reason", "model", "model_version"].map { column in
         """
-        \(column) = CASE WHEN (excluded.score, excluded.devices, excluded.through)
-            >= (alerts.score, alerts.devices, alerts.through) THEN excluded.\(column) ELSE alerts.\(column) END
+        \(column) = CASE WHEN (excluded.score, excluded.devices, excluded.through, coalesce(excluded.news_start, excluded.through))
+            >= (alerts.score, alerts.devices, alerts.through, coalesce(alerts.news_start, alerts.through))
+            THEN excluded.\(column) ELSE alerts.\(column) END
         """
     }.joined(separator: ", ")
 

@@ -45,6 +45,11 @@ struct TroubleReports: ConditionSource {
         guard !same.contains(where: { $0.trouble.priority >= alert.priority }) else { return nil }
         let patience = scene.settings.limits.troubleEndsAfter
         guard isShownOver(alert) else { return isSeen ? Absence(.accepted, after: patience) : nil }
+        if alert.part == .receiver, alert.priority == .high, let name = alert.subject, name != Lane.quotaSubject,
+            !scene.settings.targets.contains(where: { $0.name == name })
+        {
+            return Absence(.unwatched, after: patience)
+        }
         return Absence(alert.part == .protection && isSeen ? .accepted : .recovered, after: patience)
     }
 

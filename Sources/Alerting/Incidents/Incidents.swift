@@ -114,6 +114,13 @@ struct Incidents: Hashable, Sendable {
         }
     }
 
+    /// A deleted device has left no episode from which a new sender could learn of its end.
+    mutating func bury(_ device: DeviceID, at time: Instant) {
+        for id in byDevice[device] ?? [] where all[id]?.isOver == false {
+            edit(id, isToStore: true) { $0.bury(device, at: time) }
+        }
+    }
+
     // MARK: Candidates
 
     mutating func offer(_ entry: AlertEntry, _ limits: AlertLimits) {

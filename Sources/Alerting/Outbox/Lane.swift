@@ -53,12 +53,14 @@ struct Lane: Hashable, Sendable {
         shortUntil = isShort ? time.advanced(byMicroseconds: Bulletin.day - passed) : .distantPast
     }
 
+    static let quotaSubject = "daily quota"
+
     /// One trouble tells of all receivers, because each alarm takes from the reserve.
     static func quotaTroubles(_ lanes: [String: Lane], of targets: [AlertTarget], at time: Instant) -> [Trouble] {
         let names = Set(targets.filter { time < lanes[$0.id]?.shortUntil ?? time }.map(\.name)).sorted()
         guard !names.isEmpty else { return [] }
         var trouble = Trouble(
-            .receiver, of: "daily quota", .high,
+            .receiver, of: quotaSubject, .high,
             "The daily quota of messages is running out for \(names.joined(separator: ", ")). New high alarms still go "
                 + "there, but reminders and other messages may wait until midnight UTC. Watch the dashboard until "
                 + "then, or raise the quota")

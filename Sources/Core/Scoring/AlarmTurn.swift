@@ -7,18 +7,18 @@ import Telemetry
 struct AlarmTurn {
     private let series: Series
     private let last: (time: Instant, value: Double, verdict: Verdict)
-    /// Why a learned alarm would end. The detector can tell that only before it takes the reading.
-    private let learnedEnding: Ending
+    /// Why the alarm would end. The state can tell that only before it takes the reading.
+    private let supposed: Ending
 
     /// - Returns: nil for history, which raises no alarm.
-    init?(from state: SeriesState, of series: Series, by reading: SeriesState.Arrival, isWatched: Bool) {
+    init?(from state: SeriesState, of series: Series, by reading: SeriesState.Arrival, _ models: ModelRegistry) {
         guard let time = state.time, !state.verdict.isLate, !reading.isHistory else { return nil }
         (self.series, last) = (series, (time, state.heldValue, state.verdict))
-        learnedEnding =
-            if !isWatched {
+        supposed =
+            if AlarmLimit.priority(of: state.verdict.model) != nil {
+                Self.breaks(state, models.limits.limits(of: series), at: time) ? .recovered : .unwatched
+            } else if models.roles.role(of: series) != .watched {
                 .unwatched
-            } else if AlarmLimit.priority(of: state.verdict.model) != nil {
-                .recovered
             } else if state.verdict.model == StateWatch.model {
                 reading.value != state.value ? .recovered : state.hasStates ? .accepted : .learned
             } else {
@@ -31,7 +31,7 @@ struct AlarmTurn {
         guard verdict.result == .anomaly else {
             var end = fault(last.value, at: last.time, last.verdict)
             end = end.with(id: end.id.with("end"), end: nil)
-            end.ending = end.isWatchedFault ? ending(ofLimit: end.finding, by: reading.value) : learnedEnding
+            end.ending = end.isWatchedFault ? ending(ofLimit: end.finding, by: reading.value) : supposed
             // `SlotCore.Open.settled` decides on the alarm of a whole device.
             if end.ending != .recovered || end.model.name == DevicePanel.model.name { faults.append(end) }
             return
@@ -45,10 +45,15 @@ struct AlarmTurn {
         faults[faults.count - 1].isFurther = true
     }
 
-    /// A value that the former limit would still find fault with has not recovered.
+    /// Whether the present limits still find fault with the newest value.
+    private static func breaks(_ state: SeriesState, _ known: [AlarmLimit], at time: Instant) -> Bool {
+        var watch = state.limits
+        return watch.take(state.heldValue, at: time, until: time, known, usual: state.usual) != nil
+    }
+
+    /// The former bound decides, if it is known. A state from the store has no reason, and so no bound.
     private func ending(ofLimit finding: Finding, by value: Double) -> Ending {
-        if finding.kind == .state { return value == last.value ? .unwatched : .recovered }
-        guard let bound = finding.bound, let side = finding.side else { return .recovered }
+        guard let bound = finding.bound, let side = finding.side else { return supposed }
         let level = StateWord.level(of: value)
         return (side == .above ? level > bound : level < bound) ? .unwatched : .recovered
     }

@@ -133,7 +133,7 @@ package struct SeriesState: Hashable, Sendable {
         let held = wasBreached ? heldValue : value
         let turn =
             self.verdict.result == .anomaly
-            ? AlarmTurn(from: self, of: series, by: reading, isWatched: models.roles.role(of: series) == .watched) : nil
+            ? AlarmTurn(from: self, of: series, by: reading, models) : nil
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
         var measured = reading
         detector.replaceError(&measured)

@@ -36,7 +36,8 @@ extension Alert {
     }
 
     private func isAsBad(as other: Alert) -> Bool {
-        (episode.score, devices, through) >= (other.episode.score, other.devices, other.through)
+        (episode.score, devices, through, news?.start ?? through)
+            >= (other.episode.score, other.devices, other.through, other.news?.start ?? other.through)
     }
 }
 

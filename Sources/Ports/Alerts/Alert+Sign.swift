@@ -13,7 +13,7 @@ extension Alert {
     /// How long the series must stay normal before the alarm ends, in microseconds (the ISA-18.2 off-delay). Zero for a
     /// new series, which has no usual range, and for a switch that was on too long and has now switched.
     package var offDelay: Int64 {
-        guard episode.kind == .anomaly else { return 0 }
+        guard episode.kind == .anomaly, episode.ending != .deleted else { return 0 }
         return switch what {
         case .silence, .pattern, .peers, .forecast, .system: 0
         case .limit: 60_000_000

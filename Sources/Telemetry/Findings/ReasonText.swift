@@ -78,6 +78,12 @@ package enum ReasonText {
         model == .states || reason.utf8.starts(with: statePrefix.utf8)
     }
 
+    /// The reason of the worst broken limit, in that of an incident.
+    package static func worst(in reason: String) -> String? {
+        var text = ReasonScanner(reason)
+        return text.cut(atLast: worstMark)?.string
+    }
+
     package static func isUnconfirmed(_ reason: String) -> Bool { ReasonScanner(reason).contains(unconfirmedMark) }
     package static func hasExpected(_ reason: String) -> Bool { ReasonScanner(reason).contains(expectedMark) }
 

@@ -154,6 +154,22 @@ private struct Chain {
         #expect(chain.rows.values.flatMap(\.alert.members.values).count { $0.end == nil } == 2)
     }
 
+    @Test func aRestartKeepsTheWorstLimitAndTheEndsOfDeletedMembers() {
+        var chain = Chain(Self.shops)
+        chain.pass(10, hearing: Self.thaws(0..<6))
+        let reasons = chain.rows.mapValues(\.alert.episode.reason)
+        chain.restart(hearing: [], stored: (0..<6).map { AlertBench.episode("d\($0)", 0) })
+        chain.pass(10)
+        #expect(chain.rows.mapValues(\.alert.episode.reason) == reasons)
+
+        chain.restart(hearing: [], stored: [])
+        chain.bench.wait(5)
+        let tombstones = chain.bench.core.alarmedDevices.map { Tombstone(device: $0, time: chain.bench.time) }
+        chain.bench.answerLook { $0.deleted = tombstones }
+        chain.pass(70)
+        #expect(chain.rows.values.map(\.ending) == [.deleted])
+    }
+
     @Test func aMemberThatComesAfterARestartWidensNoArea() {
         var chain = Chain(Self.shops)
         chain.pass(10, hearing: Self.thaws(1..<6))

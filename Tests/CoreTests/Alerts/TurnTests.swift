@@ -94,6 +94,46 @@ struct TurnTests {
         #expect(site.alarm?.ending == why)
     }
 
+    @Test(arguments: [false, true]) func aRestartedOwnerKnowsWhetherTheLimitIsGone(isRemoved: Bool) {
+        var old = FaultBench(for: 0)
+        old.hear(9)
+        let rows = old.slot.takeChanged(atMost: 9).map {
+            LatestRow(
+                series: $0.series, time: $0.time, value: $0.value,
+                verdict: Verdict(result: .anomaly, score: $0.verdict.score, model: $0.verdict.model, isLate: false),
+                lastHeard: $0.lastHeard, usualInterval: 0, state: $0.state, isHeard: false)
+        }
+        var owner = FaultBench(for: 0, rows: rows)
+        if isRemoved { owner.models.limits = LimitIndex() }
+        owner.wait(5)
+        owner.hear(isRemoved ? 9 : 4)
+        owner.wait(1)
+        #expect(owner.faults.compactMap(\.ending) == (isRemoved ? [.unwatched] : []))
+    }
+
+    @Test func droppingASeriesEndsItsAlarm() {
+        var site = Site(Self.limit(high: 8))
+        site.hear(9)
+        site.sender.core.names = NameCatalogue().applying([
+            NameEntry(SlotBench.device, metric: Metric(unchecked: "t"), .role, "dropped")
+        ])
+        #expect(
+            (0..<3).flatMap { _ in site.hear(9, for: 70) }.map { $0.has("ended_because", #""unwatched""#) } == [true])
+    }
+
+    @Test(arguments: [0, 50]) func aDeletedDeviceThatStaysWarmGetsANewAlarm(clockError: Int64) {
+        var site = Site(Self.limit(high: 8), clockError: clockError)
+        site.hear(9)
+        let tombstone = Tombstone(device: SlotBench.device, time: site.sender.time)
+        site.sender.wait(40)
+        site.sender.answerLook { $0.deleted = [tombstone] }
+        #expect(site.sender.deliverAll().map { $0.hasSuffix("/end") } == [true])
+        site.sender.wait(10)
+        (site.owner.now, site.alarm) = (site.owner.now + 50, nil)
+        #expect(site.hear(9).map { $0.has("occasion", #""first""#) } == [true])
+        #expect(site.alarm?.alert.through ?? .distantPast > tombstone.time)
+    }
+
     @Test func relearningEndsNoBrokenLimit() {
         var owner = FaultBench(for: 10)
         owner.hear(9)
