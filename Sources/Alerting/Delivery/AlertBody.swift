@@ -52,7 +52,8 @@ package enum AlertBody {
             json.member("flock", flock)
             json.member("node", node)
             json.writeFinding(of: episode, names: names, in: language)
-            if let present {
+            // The code of a state whose word this node lacks would mean nothing to a reader.
+            if let present, !StateWord.isCode(present.value) || device.metrics[metric]?.states[present.value] != nil {
                 json.key("present")
                 json.object {
                     $0.member("timestamp", present.time.description)

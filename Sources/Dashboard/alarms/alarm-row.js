@@ -59,7 +59,7 @@ export function recordOf(alarm, timeText = when) {
    */
   const holds = (one) => one.act === "acknowledge" && !!seen && Date.parse(one.at) > Date.parse(seen.at);
   /** @type {Record<string, string>} */
-  const earlier = { acknowledge: t("Earlier seen"), accept: t("Earlier called normal"), shelve: t("Earlier under repair") };
+  const earlier = { acknowledge: t("Earlier seen"), accept: t("Earlier called normal"), shelve: t("Earlier under repair"), unshelve: t("Back in service") };
   const record = others.filter((one) => !holds(one)).map((one) => told(earlier[one.act] ?? t("Taken back"), one, timeText));
   if (alarm.accepted) record.push(told(t("Called normal"), alarm.accepted, timeText));
   else if (alarm.acknowledged) record.push(told(t("Seen"), alarm.acknowledged, timeText));

@@ -170,7 +170,7 @@ final class PlaceView: NodeService {
             return .unknown
         }
         if alarm.alert.episode.kind == .fleet {
-            var members = Array(alarm.alert.members.keys)
+            var members = alarm.alert.concerned(by: node.names)
             if !alarm.alert.listsAllMembers { members += await node.detailed([alarm]).first?.members ?? [] }
             guard members.contains(where: { has($0) }) else { return .unknown }
             guard members.allSatisfy({ has($0) }) else {

@@ -48,12 +48,14 @@ extension Handlers {
         do throws(StoreError) {
             var found: [(link: SeenLink, alarm: Alarm)] = []
             let tokens = PercentCoding.decode(call.parameter, plusIsSpace: false) ?? ""
+            var failure: StoreError?
             for token in tokens.split(separator: "~").prefix(Self.seenTokensMax) {
-                guard let link = try await node.link(String(token)), let alarm = try await listed(link.alarm) else {
-                    continue
-                }
-                found.append((link, alarm))
+                do throws(StoreError) {
+                    guard let link = try await node.link(String(token)) else { continue }
+                    if let alarm = try await listed(link.alarm) { found.append((link, alarm)) }
+                } catch { failure = error }
             }
+            if found.isEmpty, let failure { throw failure }
             if case let own = found.filter({ !$0.link.concernsOthers }), !own.isEmpty { return try await page(own) }
             if !found.isEmpty {
                 return seenPage(

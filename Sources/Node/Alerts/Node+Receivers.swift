@@ -72,7 +72,8 @@ extension Node {
         else { return nil }
         var link = SeenLink(alarm: token.alarm, priority: token.priority, receiver: target.name)
         if let alert = try await desk.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
-            link.concernsOthers = alertSettings.part(of: alert, for: target, names: names).count < alert.members.count
+            let own = alertSettings.part(of: alert, for: target, names: names)
+            link.concernsOthers = !Set(own).isSuperset(of: alert.concerned(by: names))
         }
         return link
     }

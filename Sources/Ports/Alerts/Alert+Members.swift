@@ -26,6 +26,11 @@ extension Alert {
             && other.strand == .main && (cause == .silence || other.series.metric == episode.series.metric)
     }
 
+    /// The members that an acknowledgement concerns. One that has ended and has no place, as after its deletion, is nobody's.
+    package func concerned(by names: NameCatalogue) -> [DeviceID] {
+        members.filter { $0.value.end == nil || names.places[$0.key] != nil }.map(\.key)
+    }
+
     private static let namedMax = 5
 
     /// The incident in words that name only these devices, and without the value of another.

@@ -115,7 +115,7 @@ struct TurnTests {
         var site = Site(Self.limit(high: 8))
         site.hear(9)
         site.sender.core.names = NameCatalogue().applying([
-            NameEntry(SlotBench.device, metric: Metric(unchecked: "t"), .role, "dropped")
+            NameEntry(SlotBench.device, .role(Metric(unchecked: "t")), "dropped")
         ])
         #expect(
             (0..<3).flatMap { _ in site.hear(9, for: 70) }.map { $0.has("ended_because", #""unwatched""#) } == [true])
