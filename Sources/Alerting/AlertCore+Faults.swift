@@ -187,12 +187,16 @@ extension AlertCore {
     }
 
     /// A logger may send its present reading first. A fault from before a repair then joins an alarm that the repair
-    /// already holds back.
+    /// already holds back. Or it is more urgent than all that the receivers have heard of the alarm.
     private mutating func tell(beforeRepair fault: AnomalyEpisode, _ step: inout Step) {
         guard fault.kind == .anomaly, !isPaused(Alert(fault, fate: .unwanted), at: step.time) else { return }
         for (index, var entry) in (lines[AlertLine(fault)] ?? []).enumerated() where entry.isSame(fault) {
-            guard entry.fate.written != nil, case .repair? = hold(on: entry, step) else { continue }
-            let isNews = exchange(&entry.fate, with: .told) != .told
+            let told = outbox.conversations[entry.episode.id].values.flatMap(\.messages).filter { !$0.key.event.isEnd }
+            let isRise = told.compactMap(\.priority).max() ?? .high < AlarmLimit.priority(of: fault.model) ?? .low
+            let hold =
+                isRise ? pauses.hold(on: Alarm(entry.alert), isKnown: true, at: step.time) : hold(on: entry, step)
+            guard entry.fate.written != nil, case .repair? = hold else { continue }
+            let isNews = exchange(&entry.fate, with: .told) != .told || isRise
             lines[AlertLine(fault)]?[index] = entry
             write(entry.written(.told))
             follow(entry, isNews: isNews, under: Pauses(), &step)
