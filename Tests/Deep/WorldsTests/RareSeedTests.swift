@@ -19,6 +19,9 @@ import Testing
     ])
     func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed, isWide: false).findings == []) }
 
+    @Test(arguments: [920_110, 920_113, 920_298])
+    func aRiseFromBeforeWorkIsTold(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+
     /// In these, three or four devices fall silent at about the same time.
     @Test(
         arguments: [(700_002, .stutter), (700_011, .faults), (700_019, .faults)] as [(UInt64, DeliveryReport.Course)])
