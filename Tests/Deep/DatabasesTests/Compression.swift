@@ -1,6 +1,8 @@
 import Harness
 
 extension PostgresServer {
+    private static let compressionRacesMax = 200
+
     /// Compresses chunks of `readings` immediately. Starling does not enable compression before TimescaleDB 2.16, so
     /// there this first enables it as an older Starling version did.
     /// - Parameter chunks: a FROM clause with a column `c`.
@@ -17,7 +19,12 @@ extension PostgresServer {
                     timescaledb.compress_orderby = 'time, value')
                 """, in: database)
         }
-        return try run("SELECT count(compress_chunk(c, if_not_compressed => true)) FROM \(chunks)", in: database)
+        let sql = "SELECT count(compress_chunk(c, if_not_compressed => true)) FROM \(chunks)"
+        // The policy's own job may finish a chunk while this statement waits for it.
+        for _ in 0..<Self.compressionRacesMax {
+            do { return try run(sql, in: database) } catch  where "\(error)".contains("is already compressed") {}
+        }
+        return try run(sql, in: database)
     }
 
     /// Whether Starling compresses old readings, which it does from TimescaleDB 2.16 on.
