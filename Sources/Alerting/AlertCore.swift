@@ -3,8 +3,7 @@ package import Detection
 package import Ports
 package import Telemetry
 
-/// The alerting state machine: turns episodes into alerts, groups similar ones into incidents, and tracks their
-/// delivery.
+/// The alerting state machine. Sources report to the `AlarmBook`, and the `Messenger` tells what that has done.
 ///
 /// It is deterministic, with no clock, socket or randomness of its own. The node drives it, as do simulations with
 /// sender crashes, store outages and failing receivers.
@@ -78,87 +77,83 @@ package struct AlertCore: Hashable, Sendable {
         case gaveUp(AlertDelivery.Key, reason: String)
     }
 
-    package var settings: AlertSettings { didSet { outbox.follow(settings) } }
-    /// The names for messages and for the filter. The driver keeps them current.
-    package var names = NameCatalogue()
-    /// The value limits, which give a silence its priority. The driver keeps them current too.
-    package var valueLimits = LimitIndex()
-    package internal(set) var isSender = false
-    var sendingSince = Instant.distantPast
-    var outbox: Outbox
-
-    // Known episodes and incidents
-    var lines: [AlertLine: [AlertEntry]] = [:]
-    var entriesCount = 0
-    var deviceLines: [DeviceID: DeviceLines] = [:]
-    var held: [HeldEpisode] = []
-    var fleets = Incidents()
-    var reportedLines: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
-    /// Each line's latest records of ends without a recovery. They may come before those ends.
-    var endings: [AlertLine: [AnomalyEpisode]] = [:]
-    var newest: [Series: LatestMetric] = [:]
-    /// The troubles that may explain silences.
-    var causes: [Alert] = []
-    /// The series of each alert id in the last poll. Ids written by release 0.1 may collide with new ones.
-    var taken: [AlertID: Series] = [:]
-    var pauses = Pauses()
-    var incidentShelvings: [Shelving] = []
-    package var activeDevices = 0
-    /// The alarms that operators have acknowledged or shelved.
-    var handled: [AlertID: Alarm] = [:]
-    var reviewAt = Moment(microseconds: .min)
-    /// Lines with an alarm in its off-delay, and when to check them next.
-    var closing: Set<AlertLine> = []
-    var closingAt = Instant.distantFuture
-
-    // Store polls
-    var isLooking = false
-    /// Whether a poll has succeeded or failed since this node became the sender. Nothing is reported before that.
-    var hasPolled = false
-    var lookAt = Moment(microseconds: .min)
-    var mutesAt = Moment(microseconds: .min)
-    var followFrom = 0
-    /// Whether a full poll has succeeded since this node became the sender.
-    var hasRestored = false
-    /// The start of the current run of successful polls; nil after a failure.
-    var answersSince: Moment?
+    package private(set) var isSender = false
+    private var book: AlarmBook
+    private var messenger: Messenger
+    private var watch = StoreWatch()
+    private var reviewAt = Moment(microseconds: .min)
 
     /// - Parameter seed: the random seed for this process run; different on every node.
     package init(settings: AlertSettings, seed: UInt64) {
-        self.settings = settings
-        outbox = Outbox(settings, seed: seed)
+        (book, messenger) = (AlarmBook(AlarmContext(settings)), Messenger(Outbox(settings, seed: seed)))
     }
 
-    package var limits: AlertLimits { settings.limits }
-    var hasTargets: Bool { !settings.targets.isEmpty }
+    package var settings: AlertSettings {
+        get { book.context.settings }
+        set {
+            book.context.settings = newValue
+            messenger.outbox.follow(newValue)
+        }
+    }
+    /// The names for messages and for the filter. The driver keeps them current.
+    package var names: NameCatalogue {
+        get { book.context.names }
+        set { book.context.names = newValue }
+    }
+    /// The value limits, which give a silence its priority. The driver keeps them current too.
+    package var valueLimits: LimitIndex {
+        get { book.context.valueLimits }
+        set { book.context.valueLimits = newValue }
+    }
+    package var activeDevices: Int {
+        get { book.context.activeDevices }
+        set { book.context.activeDevices = newValue }
+    }
 
+    package var limits: AlertLimits { book.limits }
     /// The number of pending deliveries known to this node.
-    package var pendingCount: Int { outbox.count }
-    /// What has become of a message so far.
-    package func message(_ key: AlertDelivery.Key) -> AlertDelivery? { outbox.conversations.message(key) }
+    package var pendingCount: Int { messenger.outbox.count }
     /// The number of tracked episodes.
-    package var knownCount: Int { entriesCount }
+    package var knownCount: Int { book.lines.count }
     /// When the next held episode and the next end are due, for drivers that do not tick continuously.
-    package var heldUntil: Moment? { held.first?.until }
-    package var endsAt: Instant { closingAt }
+    package var heldUntil: Moment? { book.lines.held.first?.until }
+    package var endsAt: Instant { messenger.closingAt }
+
+    /// What has become of a message so far.
+    package func message(_ key: AlertDelivery.Key) -> AlertDelivery? { messenger.outbox.conversations.message(key) }
+
     /// Whether the core has not seen this episode yet.
     package func isNew(_ episode: AnomalyEpisode) -> Bool {
-        lines[AlertLine(episode)]?.contains { $0.isSame(episode) } != true
+        !book.lines[AlertLine(episode)].contains { $0.isSame(episode) }
     }
 
     /// Whether all alarms are muted for good, or there are receivers and all of them have failed for some time.
     package func reachesNobody(now: Moment) -> Bool {
-        pauses.muteAllForGood
-            || hasTargets
-                && settings.targets.allSatisfy {
-                    outbox.lanes[$0.id]?.hasFailed(for: limits.receiverPatience, at: now) == true
-                }
+        let allFail = settings.targets.allSatisfy {
+            messenger.outbox.lanes[$0.id]?.hasFailed(for: limits.receiverPatience, at: now) == true
+        }
+        return book.context.pauses.muteAllForGood || (book.context.hasTargets && allFail)
     }
 
     /// The devices with an open alarm.
     package var alarmedDevices: Set<DeviceID> {
-        Set(lines.lazy.filter { $0.key.kind.isOfDevice && $0.value.contains { !$0.isOver } }.map(\.key.series.device))
-            .union(fleets.values.filter { !$0.isOver }.flatMap(\.alert.members.keys))
+        Set(book.lines.all.lazy.filter { !$0.isOver && $0.episode.kind.isOfDevice }.map(\.episode.series.device))
+            .union(book.incidents.all.values.filter { !$0.isOver }.flatMap(\.alert.members.keys))
+    }
+
+    /// - Parameter round: Counts the questions.
+    package func peerAlarms(of kind: PeerGroup.Kind, round: Int = 0) -> [PeerAlarm] {
+        let active = book.lines.entries(of: PeerSource([], of: kind).strand).filter { !$0.isOver }
+        return PeerSource.question(about: active.map(\.alert), round: round)
+    }
+
+    /// Notes the newest values of the series with an alarm, for reminders.
+    package mutating func note(_ rows: [LiveReading]) {
+        if knownCount > 0 { messenger.note(LiveReading.rows(rows, of: book.lines.keys.map(\.series))) }
+    }
+
+    package func ends(shownBy rows: [LiveReading], now: Moment) -> [AnomalyEpisode] {
+        FeedIntake.ends(shownBy: rows, book, now: now)
     }
 
     /// - Parameters:
@@ -166,85 +161,119 @@ package struct AlertCore: Hashable, Sendable {
     ///   - time: wall-clock time, for stored timestamps.
     package mutating func handle(_ event: Event, now: Moment, at time: Instant) -> [Effect] {
         var step = Step(moment: now, time: time)
-        if !event.isAnswer { outbox.discardRankings() }
+        if !event.isAnswer { messenger.outbox.discardRankings() }
         switch event {
         case .tick: break
-        case .sending(let isSender): send(isSender, &step)
-        case .receivers(let audience): take(audience, &step)
-        case .heard(let episodes):
-            guard isSender else { break }
-            for episode in episodes { hearLive(episode, &step) }
-        case .turned(let turns): for turn in turns where isSender { take(turn: turn, &step) }
+        case .sending(let isSender): send(isSender, step)
+        case .receivers(let audience): take(audience, step)
+        case .heard(let episodes): for one in episodes where isSender { FeedIntake.take(one, &book, &step) }
+        case .turned(let turns): for turn in turns where isSender { book.take(turn: turn, &step) }
         case .examined(let health):
-            let reports = TroubleReports(health, outbox, settings, step)
+            let reports = TroubleReports(health, messenger.outbox, settings, step)
             take(reports, &step)
-            causes = entries(of: .system).map(\.alert) + reports.suspicions(at: time)
+            book.context.causes = book.lines.entries(of: .system).map(\.alert) + reports.suspicions(at: time)
         case .foreseen(let forecasts, let isWhole): take(ForecastSource(forecasts, isWhole: isWhole), &step)
         case .compared(let alarms, let kind): take(PeerSource(alarms, of: kind), &step)
-        case .composed(let deliveries): for one in deliveries { outbox.add(composed: one, &step) }
+        case .composed(let deliveries): for one in deliveries { messenger.outbox.add(composed: one, &step) }
         case .looked(let look): take(look, &step)
         case .recalled(let look): if isSender { recall(look, &step) }
-        case .lookFailed(let activeDevices): missLook(activeDevices, &step)
-        case .recorded(let number, let fresh): if outbox.noteRecorded(number, fresh, at: now) { lookAt = now }
-        case .recordFailed(let number): outbox.writes.fail(number, limits, at: now)
-        case .posted(let key, let answer): outbox.note(answer, to: key, &step)
+        case .lookFailed(let count):
+            activeDevices = count
+            watch.noteFailure(limits, step)
+        case .recorded(let number, let fresh):
+            if messenger.outbox.noteRecorded(number, fresh, at: now) { watch.hurry(at: now) }
+        case .recordFailed(let number): messenger.outbox.writes.fail(number, limits, at: now)
+        case .posted(let key, let answer): messenger.outbox.note(answer, to: key, &step)
         }
-        if isSender {
-            if hasPolled {
-                formFleets(&step)
-                releaseHeld(&step)
-                releaseEnds(&step)
-                moveFleets(&step)
-                // Members that outlast their incident get their rows in the same write as its end.
-                releaseHeld(&step)
-                review(&step)
-            }
-            look(&step)
-        }
-        outbox.writes.start(limits, &step)
-        for target in outbox.targets where !outbox.isEmpty {
-            if target.forgets, !settings.removed.contains(target) { repeatAlarms(to: target, &step) }
-            outbox.post(to: target, &step)
-        }
+        messenger.follow(book, &step)
+        if isSender, watch.hasPolled { advance(&step) }
+        if isSender { watch.look(for: book, messenger.outbox.conversations, &step) }
+        messenger.send(book, &step)
         return step.effects
     }
 
-    mutating func write(_ alert: Alert) { outbox.writes.add(alert, limits) }
+    /// Like `handle`, for one look of any source. Call it every few seconds.
+    package mutating func handle(reportOf source: some ConditionSource, now: Moment, at time: Instant) -> [Effect] {
+        var step = Step(moment: now, time: time)
+        take(source, &step)
+        messenger.follow(book, &step)
+        return step.effects + handle(.tick, now: now, at: time)
+    }
+
+    private mutating func take(_ source: some ConditionSource, _ step: inout Step) {
+        if isSender { ConditionIntake(watch: watch).take(source, &book, &step) }
+    }
+
+    private mutating func take(_ look: AlertPoll, _ step: inout Step) {
+        watch.noteAnswer(isFull: look.request.isFull, book.context, step)
+        guard isSender else { return }
+        recall(look, &step)
+        if look.request.isFull { activeDevices = look.activeDevices }
+        StoreIntake(look: look, watch: watch).take(&book, &step)
+        guard look.request.isFull else { return }
+        for kind in PeerGroup.Kind.allCases { take(PeerSource(of: kind, in: names), &step) }
+        book.review(isRating: true, &step)
+        messenger.follow(book, &step)
+        book.forgetOver(closing: messenger.closing, step)
+        messenger.forget(allBut: book)
+    }
+
+    /// Takes up what people and other senders have done.
+    private mutating func recall(_ look: AlertPoll, _ step: inout Step) {
+        book.context.take(look)
+        guard look.request.isFull else { return }
+        watch.hasPolled = true
+        let stored = Dictionary(look.alerts.map { ($0.id, $0) }) { first, _ in first }
+        for one in look.told { messenger.outbox.learn(of: one, about: stored[one.key.alert], at: step.time) }
+        book.restore(look.alerts, &step)
+        messenger.follow(book, &step)
+        for delivery in look.deliveries { messenger.outbox.restore(delivery, &step) }
+    }
+
+    /// Does what is due by time alone.
+    private mutating func advance(_ step: inout Step) {
+        book.editIncidents { $0.form(in: &$1, $2, &step) }
+        release(&step)
+        messenger.releaseEnds(book, &step)
+        book.editIncidents { $0.advance(in: &$1, $2, &step) }
+        // Members that outlast their incident get their rows in the same write as its end.
+        release(&step)
+        if book.context.hasTargets, step.moment >= reviewAt { review(&step) }
+        // A person's reminder takes along the alarms that were looked at before it fell due.
+        var served: Set<String> = []
+        while exchange(&served, with: step.reminded) != step.reminded { review(&step) }
+    }
+
+    private mutating func release(_ step: inout Step) {
+        messenger.follow(book, &step)
+        for one in book.takeDue(step) {
+            book.release(one, &step)
+            messenger.follow(book, &step)
+        }
+    }
+
+    /// With many alarms, the next review comes later.
+    private mutating func review(_ step: inout Step) {
+        let pause = max(limits.reviewEvery, Int64(knownCount) * limits.reviewPerEntry)
+        reviewAt = step.moment.advanced(byMicroseconds: pause)
+        book.review(isRating: false, &step)
+        messenger.follow(book, &step)
+    }
 
     /// A new receiver hears of the active alarms with the next review, after a poll has shown what it has heard before.
-    private mutating func take(_ audience: Audience, _ step: inout Step) {
+    private mutating func take(_ audience: Audience, _ step: Step) {
         let isAdded = audience.targets.contains { new in !settings.targets.contains { $0.id == new.id } }
         settings.audience = audience
-        if isAdded { (lookAt, reviewAt) = (step.moment, step.moment.advanced(byMicroseconds: limits.reviewEvery)) }
+        guard isAdded else { return }
+        watch.hurry(at: step.moment)
+        reviewAt = step.moment.advanced(byMicroseconds: limits.reviewEvery)
     }
 
-    private mutating func send(_ isSender: Bool, _ step: inout Step) {
-        guard isSender != self.isSender else { return }
-        self.isSender = isSender
-        sendingSince = step.time
-        (lines, deviceLines) = ([:], [:])
-        entriesCount = 0
-        held = []
-        closing = []
-        fleets = Incidents()
-        (reportedLines, endings, newest, causes) = ([:], [:], [:], [])
-        taken = [:]
-        hasRestored = false
-        hasPolled = false
-        answersSince = nil
-        lookAt = step.moment
-        mutesAt = step.moment
-        outbox.send(since: isSender ? step.time : nil)
+    private mutating func send(_ isSender: Bool, _ step: Step) {
+        guard exchange(&self.isSender, with: isSender) != isSender else { return }
+        (book, messenger) = (AlarmBook(book.context), Messenger(messenger.outbox))
+        (book.context.sendingSince, book.context.causes) = (step.time, [])
+        watch.restart(at: step.moment)
+        messenger.outbox.send(since: isSender ? step.time : nil)
     }
-}
-
-/// The time and accumulated effects of one `handle` call.
-struct Step {
-    let moment: Moment
-    let time: Instant
-    var effects: [AlertCore.Effect] = []
-    /// The messages noted so far, without their targets.
-    var told: Set<AlertDelivery.Key> = []
-    /// See `DeliveryPlan.reminded`.
-    var reminded: Set<String> = []
 }

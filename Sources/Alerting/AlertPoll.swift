@@ -113,6 +113,8 @@ package struct AlertPoll: Hashable, Sendable {
         return open.sorted { $0.id < $1.id }.prefix(Request.unknownMax).map { Followed($0) }
     }
 
+    var deletions: [DeviceID: Instant] { Dictionary(deleted.map { ($0.device, $0.time) }, uniquingKeysWith: max) }
+
     /// The time before which an anomaly in `episodes` may have a truncated start.
     func cut(_ margin: Int64) -> Instant {
         max(request.from, cutAt ?? request.from).advanced(byMicroseconds: margin)

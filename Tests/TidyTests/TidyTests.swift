@@ -79,7 +79,6 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "AlertCore": 1_556,
             "Handlers": 2_959,
             "IngestCore": 1_397,
             "MembershipCore": 820,

@@ -1,33 +1,22 @@
 import Ports
 import Telemetry
 
-/// The lines of one device that may lead an incident or be part of one.
-struct DeviceLines: Hashable, Sendable {
-    var all: Set<AlertLine> = []
-    /// Those of them with an alarm that was sent.
-    var told: Set<AlertLine> = []
-}
-
-/// Sends one message for the alarms of a device that start close together (docs/develop/decisions/0052).
-extension AlertCore {
-    mutating func index(_ entry: AlertEntry) {
-        guard entry.alert.mayLead else { return }
-        let line = AlertLine(entry.episode)
-        deviceLines[line.series.device, default: DeviceLines()].all.insert(line)
-        if entry.fate == .told { deviceLines[line.series.device]?.told.insert(line) }
-    }
+/// Finds the one alarm that speaks for those of a device that start close together (docs/develop/decisions/0052).
+struct DeviceParts {
+    let lines: AlarmLines
+    let context: AlarmContext
 
     /// An alarm that leads this one. All who would get this one have heard of it, and not yet of its end.
     func leader(of entry: AlertEntry, _ step: Step) -> Alert? {
-        guard let told = deviceLines[entry.episode.series.device]?.told, entry.alert.mayBePart else { return nil }
-        return told.lazy.flatMap { lines[$0] ?? [] }.first { other in
+        guard let told = lines.devices[entry.episode.series.device]?.told, entry.alert.mayBePart else { return nil }
+        return told.lazy.flatMap { lines[$0] }.first { other in
             // Alarms that ended before the sender heard of them come together, and are told together.
             let isPresent =
                 !other.alert.isEndSure(at: step.time) || (entry.isOver && other.episode.meets(entry.episode))
             guard other.fate == .told, isPresent else { return false }
-            var leader = alarm(of: other.alert)
+            var leader = context.alarm(of: other.alert)
             // All parts of an incident rise in priority at about the same time.
-            leader.alert.priority = max(other.alert.priority, priority(of: other, at: step.time))
+            leader.alert.priority = max(other.alert.priority, context.priority(of: other, at: step.time))
             return leader.leads(entry.alert) && reaches(leader.alert, asFarAs: entry.alert)
         }?.alert
     }
@@ -35,20 +24,20 @@ extension AlertCore {
     /// A receiver of some metrics only must not miss one of them.
     private func reaches(_ leader: Alert, asFarAs part: Alert) -> Bool {
         let device = part.episode.series.device
-        return settings.rules.allSatisfy {
-            $0.admits(leader, of: device, names: names) || !$0.admits(part, of: device, names: names)
+        return context.settings.rules.allSatisfy {
+            $0.admits(leader, of: device, names: context.names) || !$0.admits(part, of: device, names: context.names)
         }
     }
 
     /// The metrics of the alarms that are not sent because of this one, those that have moved most first.
     /// - Parameter isEnd: The end also names the parts that came and went after the start, which another sender may have seen.
     func metrics(ledBy alert: Alert, isEnd: Bool) -> [Metric] {
-        guard alert.mayLead, let all = deviceLines[alert.episode.series.device]?.all, all.count > 1 else { return [] }
-        let leader = alarm(of: alert)
-        let parts = all.flatMap { lines[$0] ?? [] }.filter {
+        guard alert.mayLead, let all = lines.devices[alert.episode.series.device]?.all, all.count > 1 else { return [] }
+        let leader = context.alarm(of: alert)
+        let parts = all.flatMap { lines[$0] }.filter {
             let isUnsent =
                 isEnd
-                ? $0.fate == .unwanted && settings.filter.accepts($0.episode, names: names)
+                ? $0.fate == .unwanted && context.settings.filter.accepts($0.episode, names: context.names)
                 : $0.fate == .held || ($0.isPart && $0.fate != .told)
             return isUnsent && leader.leads($0.alert)
         }
@@ -58,28 +47,29 @@ extension AlertCore {
     }
 
     /// Whether the end of a sent alarm has yet to name this one.
-    func awaitsLeader(_ entry: AlertEntry) -> Bool {
+    func awaitsLeader(_ entry: AlertEntry, closing: Set<AlertLine>) -> Bool {
         entry.fate == .unwanted && entry.alert.mayBePart
-            && (deviceLines[entry.episode.series.device]?.told ?? []).contains { line in
-                (lines[line] ?? []).contains {
-                    $0.fate == .told && (!$0.isOver || closing.contains(line)) && alarm(of: $0.alert).leads(entry.alert)
+            && (lines.devices[entry.episode.series.device]?.told ?? []).contains { line in
+                lines[line].contains {
+                    $0.fate == .told && (!$0.isOver || closing.contains(line))
+                        && context.alarm(of: $0.alert).leads(entry.alert)
                 }
             }
     }
 
     /// Held episodes in the order in which to send them: of one device, the one that should lead comes first.
     func ranked(_ due: [HeldEpisode], _ step: Step) -> [HeldEpisode] {
-        guard due.count > 1 else { return due }
         var firsts: [DeviceID: Int] = [:]
         return due.enumerated().map { index, one in
-            let entry = lines[one.line]?.first { $0.fate == .held && $0.episode.start == one.start }
+            let entry = lines[one.line].first { $0.fate == .held && $0.episode.start == one.start }
             let first = firsts[one.line.series.device] ?? index
             firsts[one.line.series.device] = first
             guard let entry, entry.alert.mayBePart else { return ((first, 0, 0, 0, index), one) }
-            let priority = Int(priority(of: entry, at: step.time).rawValue)
+            let priority = Int(context.priority(of: entry, at: step.time).rawValue)
             return ((first, 1, -priority, -entry.episode.weight, index), one)
         }.sorted { (one: (rank: (Int, Int, Int, Double, Int), HeldEpisode), other) in one.rank < other.rank }.map(\.1)
     }
+
 }
 
 extension AnomalyEpisode {

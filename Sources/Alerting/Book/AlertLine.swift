@@ -108,6 +108,11 @@ struct AlertEntry: Hashable, Sendable {
         episode.end.map { max($0, alert.through).microseconds(since: now) > Alert.aheadMax } == true
     }
 
+    /// Whether the owner has just said that the fault lasts.
+    func stands(at now: Moment, _ limits: AlertLimits) -> Bool {
+        !isOver && standing.map { now.microseconds(since: $0.at) < limits.standsFor } == true
+    }
+
     /// Whether the owner has seen this broken limit later than `time`.
     func isSeen(after time: Instant) -> Bool { !isOver && episode.kind == .anomaly && standing?.start ?? time > time }
 
@@ -176,6 +181,8 @@ struct HeldEpisode: Hashable, Sendable {
 }
 
 extension AnomalyEpisode {
+    func isBefore(_ other: AnomalyEpisode) -> Bool { (start, id) < (other.start, other.id) }
+
     /// Whether a receiver that has heard one of two faults would be told of the other as worse.
     func differs(from other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
         model != other.model || isWorse(than: other.value, times: limits.worseTimes)

@@ -1,0 +1,298 @@
+import Core
+import Ports
+import Telemetry
+
+/// The life cycle of all alarms: it begins, joins, rates, holds back and ends them (docs/develop/decisions/0067).
+///
+/// It asks nobody and sends nothing. Sources tell it what is wrong, and it leaves what it has done in `Step.changes`.
+struct AlarmBook: Hashable, Sendable {
+    var context: AlarmContext
+    private(set) var lines = AlarmLines()
+    private(set) var incidents = IncidentBook()
+    /// The series of each alert id in the last poll. Ids written by release 0.1 may collide with new ones.
+    private var taken: [AlertID: Series] = [:]
+
+    init(_ context: AlarmContext) { self.context = context }
+
+    var limits: AlertLimits { context.limits }
+    var parts: DeviceParts { DeviceParts(lines: lines, context: context) }
+
+    // MARK: What sources report
+
+    mutating func hear(
+        _ episode: AnomalyEpisode, _ source: EpisodeSource, priority: AlarmPriority = .low, _ step: inout Step
+    ) {
+        guard episode.kind != .fleet else { return }
+        let line = AlertLine(episode)
+        takeLatePeak(of: episode, in: line, &step)
+        var entries = lines[line]
+        // The episode is already fully reported. If it appears open, the source is lagging. If it ends later, late
+        // readings merged it with the next one, which takes that end and keeps its own id.
+        let isKnown = entries.contains { $0.knowsAll(of: episode) }
+        if isKnown, episode.end == nil { return }
+        let same = entries.indices.filter { entries[$0].isSame(episode) }
+        let open = same.filter { !entries[$0].isOver }
+        if let last = same.last, open.isEmpty {
+            // A late reading ended the silence and the device is silent again: report it under a new id.
+            let isNews =
+                source == .live || entries[last].touched < step.moment.advanced(byMicroseconds: -2 * limits.lookEvery)
+            guard entries[last].isVoid, episode.end == nil, isNews else { return }
+            let again = episode.with(id: episode.id.with(episode.peak.microseconds), end: nil)
+            return begin(Alert(again, fate: .unwanted), source, &step)
+        }
+        var new = Alert(episode, fate: .unwanted)
+        new.priority = priority
+        guard !open.isEmpty else { return begin(new, source, &step) }
+        if let index = open.first(where: { entries[$0].becomesWorse(by: episode, limits) }),
+            let past = entries[index].splitOff()
+        {
+            lines[line, index] = entries[index]
+            step.store(past)
+            follow(entries[index], &step)
+            return begin(new, source, isApart: true, &step)
+        }
+        let mayRename = !isKnown && !entries.contains { $0.isOver && $0.episode.id == episode.id }
+        for index in open { grow(at: index, in: line, by: episode, mayRename: mayRename, &step) }
+    }
+
+    mutating func begin(_ new: Alert, _ source: EpisodeSource, isApart: Bool = false, _ step: inout Step) {
+        let (heard, line) = (new.episode, AlertLine(new.episode))
+        guard !context.names.expects(heard), !context.isDropped(line) else { return }
+        let isTaken = taken[heard.id].map { $0 != heard.series } == true
+        let episode = isTaken ? heard.with(id: heard.id.with("other"), end: heard.end) : heard
+        var entry = AlertEntry(new, .held, touched: step.moment)
+        (entry.episode, entry.isApart) = (episode, isApart)
+        lines.explain(&entry)
+        entry.alert.priority = max(new.priority, context.priority(of: entry, at: step.time))
+        if context.isPaused(entry.alert, at: step.time) {
+            entry.fate = .muted
+            lines.add(entry, limits, &step)
+            if !resume(from: episode.start, in: line, &step) { noteMuted(entry, &step) }
+            return
+        }
+        incidents.place(&entry, from: source, in: &lines, context, &step)
+        lines.add(entry, limits, &step)
+        step.changes.append(.begun(entry, line: lines[line]))
+    }
+
+    private mutating func grow(
+        at index: Int, in line: AlertLine, by episode: AnomalyEpisode, mayRename: Bool, _ step: inout Step
+    ) {
+        var entry = lines[line, index]
+        defer { lines[line, index] = entry }
+        (entry.touched, entry.missingSince) = (step.moment, nil)
+        guard !entry.isPast(episode) else { return }
+        let (old, priority) = (entry.episode, entry.alert.priority)
+        entry.grow(by: episode, mayRename: mayRename, limits, step)
+        lines.explain(&entry)
+        let new = entry.episode
+        if new.start < old.start { lines.moveHeld(in: line, from: old.start, to: new.start) }
+        if new.score > old.score { incidents.takePeak(of: entry, context, &step) }
+        rate(&entry, &step)
+        let isGraver = new.score > old.score || entry.alert.priority > priority
+        if isGraver || new.start < old.start || entry.isOver || new.limitSince != old.limitSince { step.store(entry) }
+        guard entry.isOver else { return }
+        entry.standing = nil
+        incidents.end(entry)
+    }
+
+    /// Adopts a worse reading that the live feed missed and the store shows in a finished part of an alarm.
+    mutating func takeLatePeak(of episode: AnomalyEpisode, in line: AlertLine, _ step: inout Step) {
+        // The readings of a clock that went back come to lie in alarms that they are no part of.
+        guard episode.kind == .anomaly, let end = episode.end, end.microseconds(since: step.time) <= ReadingAge.aheadMin
+        else { return }
+        for (index, var entry) in lines[line].enumerated() where episode.score > entry.episode.score {
+            guard entry.isSame(episode), end <= entry.episode.end ?? entry.alert.through else { continue }
+            if lines[line].contains(where: { $0.runsAcross(entry) }) { continue }
+            entry.episode = entry.episode.with(peakOf: episode, end: entry.episode.end)
+            if entry.isOver, !episode.isWatchedFault {
+                entry.alert.priority = max(entry.alert.priority, context.priority(of: entry, at: step.time))
+            } else {
+                rate(&entry, &step)
+            }
+            lines[line, index] = entry
+            step.store(entry)
+        }
+    }
+
+    /// Takes an owner's word that an alarm has a further fault, or ends without a recovery. Neither begins an alarm.
+    mutating func take(turn: AnomalyEpisode, _ step: inout Step) {
+        let line = AlertLine(turn)
+        if turn.ending != nil { lines.note(ending: turn, limits) }
+        for (index, var entry) in lines[line].enumerated() {
+            guard entry.explain(by: turn) || entry.take(further: turn, at: step.time) else { continue }
+            if turn.isFurther, incidents.hides(turn, of: entry, context, step) { entry.fate = .unwanted }
+            keep(entry, at: index, &step)
+        }
+    }
+
+    /// Stores a changed alarm, and tells the receivers what they are owed.
+    mutating func keep(_ changed: AlertEntry, at index: Int, isNews: Bool = false, _ step: inout Step) {
+        var entry = changed
+        rate(&entry, isNews: isNews, &step)
+        lines[AlertLine(entry.episode), index] = entry
+        step.store(entry)
+    }
+
+    /// Changes what no receiver is told of.
+    mutating func mark(at index: Int, in line: AlertLine, _ change: (inout AlertEntry) -> Void) {
+        change(&lines[line, index])
+    }
+
+    /// Ends an alarm that no reading ends.
+    /// - Parameter words: What released clients expect at the end of its reason.
+    mutating func end(
+        _ entry: AlertEntry, at time: Instant, because why: Ending, saying words: String = "", _ step: inout Step
+    ) {
+        var episode = entry.episode.with(end: entry.end(notBefore: time))
+            .with(reason: ReasonText.withoutEnding(entry.episode.reason) + words)
+        episode.ending = why == .recovered ? nil : why
+        hear(episode, .store, &step)
+    }
+
+    /// Takes up the stored alerts, which another sender may have written.
+    mutating func restore(_ alerts: [Alert], _ step: inout Step) {
+        taken = Dictionary(alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
+        for var alert in alerts.sorted(by: { $0.episode.isBefore($1.episode) }) {
+            if alert.cause == .system { context.causes = context.causes.filter { $0.id != alert.id } + [alert] }
+            let (line, entry) = (
+                AlertLine(alert.episode), AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
+            )
+            if line.kind == .fleet {
+                incidents.restore(alert, in: &lines, step)
+            } else if let known = lines[line].firstIndex(where: { $0.episode.id == alert.id }) {
+                let wasOver = lines[line, known].isOver
+                lines[line, known].take(stored: alert, &step)
+                alert = lines[line, known].alert
+                if alert.episode.end != nil, !wasOver { incidents.end(lines[line, known]) }
+            } else if let held = lines[line].firstIndex(where: { $0.fate == .held && $0.isSame(alert.episode) }) {
+                lines[line, held] = entry
+            } else {
+                lines.add(entry, limits, &step)
+            }
+            if alert.episode.end != nil { step.changes.append(.restored(alert)) }
+        }
+    }
+
+    mutating func editIncidents(_ change: (inout IncidentBook, inout AlarmLines, AlarmContext) -> Void) {
+        change(&incidents, &lines, context)
+    }
+
+    // MARK: What is sent
+
+    /// The episodes that have waited long enough for an incident. Pass each to `release`.
+    mutating func takeDue(_ step: Step) -> [HeldEpisode] {
+        let due = lines.takeHeld(dueAt: step.moment)
+        return due.count > 1 ? parts.ranked(due, step) : due
+    }
+
+    mutating func release(_ one: HeldEpisode, _ step: inout Step) {
+        guard !resume(from: one.start, in: one.line, &step),
+            let index = lines[one.line].firstIndex(where: { $0.fate == .held && $0.episode.start == one.start })
+        else { return }
+        var entry = lines[one.line, index]
+        defer { lines[one.line, index] = entry }
+        rate(&entry, &step)
+        let hold = hold(on: entry, step)
+        let fate = hold?.fate ?? .told
+        entry.fate = fate.entryFate
+        guard fate != .muted else { return noteMuted(entry, &step) }
+        step.store(entry.written(fate))
+        if case .leader = hold {
+            entry.isPart = true
+            step.effects.append(.note(.joined(entry.written(fate))))
+        }
+        follow(entry, isNews: true, &step)
+    }
+
+    private func noteMuted(_ entry: AlertEntry, _ step: inout Step) {
+        let alert = entry.written(.muted)
+        step.store(alert)
+        step.effects.append(.note(.muted(alert)))
+    }
+
+    /// Merges the unreported episode with this start into the alarm that it continues, if there is one.
+    private mutating func resume(from start: Instant, in line: AlertLine, _ step: inout Step) -> Bool {
+        let entries = lines[line]
+        let index = entries.firstIndex {
+            ($0.fate == .held || $0.fate == .muted) && $0.alert.times == 1 && $0.episode.start == start
+        }
+        guard limits.sameWithin > 0, let index else { return false }
+        let all = entries.indices.filter { $0 != index && entries[$0].mayTake(entries[index], context, step) }
+        guard let old = all.max(by: { entries[$0].alert.through < entries[$1].alert.through }) else { return false }
+        var entry = entries[old]
+        entry.take(entries[index], step)
+        lines.remove(at: index, in: line)
+        keep(entry, at: old < index ? old : old - 1, isNews: !entries[old].isSame(entries[index].episode), &step)
+        return true
+    }
+
+    /// Updates the priority, which never falls.
+    private mutating func rate(_ entry: inout AlertEntry, isNews: Bool = false, _ step: inout Step) {
+        let old = entry.alert.priority
+        entry.alert.priority = max(old, context.priority(of: entry, at: step.time))
+        let hasRisen = entry.alert.priority > old
+        if case .member(let id) = entry.fate, hasRisen { incidents.raise(id, to: entry.alert.priority, context, &step) }
+        let isAdmitted = admit(&entry, isNews: isNews && entry.isPart, &step)
+        follow(entry, isNews: isNews || isAdmitted || hasRisen, hasRisen: hasRisen, &step)
+    }
+
+    /// Lets an alarm go to the receivers once nothing holds it back.
+    /// - Parameter isNews: It may be sent although it is over.
+    /// - Returns: Whether its fate changed.
+    private func admit(_ entry: inout AlertEntry, isNews: Bool = false, _ step: inout Step) -> Bool {
+        // An alarm that ends is sent only if it has just lasted long enough.
+        let mayBeDue =
+            !entry.isOver || isNews
+            || (entry.fate == .unwanted && !entry.isPart && !context.settings.filter.after.isEmpty)
+            || (entry.fate == .muted && context.pauses.isBeforeItsMutes(entry.alert, at: step.time))
+        guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, hold(on: entry, step) == nil else {
+            return false
+        }
+        entry.fate = .told
+        step.store(entry.written(.told))
+        return true
+    }
+
+    /// A logger may send its present reading first. A fault from before a repair then joins an alarm that the repair holds.
+    mutating func admit(_ fault: AnomalyEpisode, _ step: inout Step) {
+        guard fault.kind == .anomaly, !context.isPaused(Alert(fault, fate: .unwanted), at: step.time) else { return }
+        let (line, priority) = (AlertLine(fault), AlarmLimit.priority(of: fault.model) ?? .low)
+        for (index, entry) in lines[line].enumerated() where entry.isSame(fault) && entry.fate.written != nil {
+            if entry.fate != .told, case .repair? = hold(on: entry, step) { lines[line, index].fate = .told }
+            step.changes.append(.unpaused(lines[line, index], priority, isNews: entry.fate != .told))
+        }
+    }
+
+    private func hold(on entry: AlertEntry, _ step: Step) -> Hold? {
+        context.holds(at: step.time).first(on: context.alarm(of: entry.written(entry.fate.written ?? .unwanted))) {
+            parts.leader(of: entry, step)
+        }
+    }
+
+    private func follow(_ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, _ step: inout Step) {
+        guard entry.fate == .told else { return }
+        step.changes.append(.alarm(entry, line: lines[AlertLine(entry.episode)], isNews: isNews, hasRisen: hasRisen))
+    }
+
+    /// Looks at all active alarms, because holds end and some priorities rise with time alone.
+    mutating func review(isRating: Bool, _ step: inout Step) {
+        for line in lines.active {
+            for (index, var entry) in lines[line].enumerated() where !entry.isOver {
+                if isRating, context.priority(of: entry, at: step.time) > entry.alert.priority {
+                    keep(entry, at: index, &step)
+                    continue
+                }
+                if admit(&entry, &step) { lines[line, index] = entry }
+                follow(entry, &step)
+            }
+        }
+        if !isRating { incidents.review(context, &step) }
+    }
+
+    /// Drops what ended too long ago for a poll to return it. The ends in the `closing` lines have yet to be told.
+    mutating func forgetOver(closing: Set<AlertLine>, _ step: Step) {
+        let old = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
+        lines.keep { [parts] in !$0.isOver || $0.touched >= old || parts.awaitsLeader($0, closing: closing) }
+    }
+}

@@ -1,0 +1,117 @@
+import Ports
+import Telemetry
+
+/// The entries of the book, with their indexes and the queue of those that are held back.
+struct AlarmLines: Hashable, Sendable {
+    /// The lines of one device that may lead an incident or be part of one.
+    struct OfDevice: Hashable, Sendable {
+        var all: Set<AlertLine> = []
+        /// Those of them with an alarm that was sent.
+        var told: Set<AlertLine> = []
+    }
+
+    private var lines: [AlertLine: [AlertEntry]] = [:]
+    private var reported: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
+    /// Each line's latest records of ends without a recovery. They may come before those ends.
+    private var endings: [AlertLine: [AnomalyEpisode]] = [:]
+    private(set) var devices: [DeviceID: OfDevice] = [:]
+    /// In the order in which they are due.
+    private(set) var held: [HeldEpisode] = []
+    private(set) var count = 0
+
+    var keys: some Collection<AlertLine> { lines.keys }
+    var all: some Sequence<AlertEntry> { lines.values.joined() }
+    /// The lines with an active alarm, in their order.
+    var active: [AlertLine] { lines.compactMap { $1.contains { !$0.isOver } ? $0 : nil }.sorted() }
+
+    subscript(line: AlertLine) -> [AlertEntry] { lines[line] ?? [] }
+
+    subscript(line: AlertLine, position: Int) -> AlertEntry {
+        get { self[line][position] }
+        set {
+            if newValue.fate == .told { index(newValue, in: line) }
+            lines[line]?[position] = newValue
+        }
+    }
+
+    /// For a strand that no reading shows.
+    func entries(of strand: AnomalyEpisode.Strand) -> [AlertEntry] {
+        reported[strand, default: []].flatMap { lines[$0] ?? [] }.sorted { $0.episode.id < $1.episode.id }
+    }
+
+    mutating func add(_ entry: AlertEntry, _ limits: AlertLimits, _ step: inout Step) {
+        let line = AlertLine(entry.episode)
+        lines[line, default: []].append(entry)
+        count += 1
+        if !line.strand.isInReadings { reported[line.strand, default: []].insert(line) }
+        index(entry, in: line)
+        if count > limits.entriesMax { evict(limits, &step) }
+    }
+
+    private mutating func index(_ entry: AlertEntry, in line: AlertLine) {
+        guard entry.alert.mayLead else { return }
+        devices[line.series.device, default: OfDevice()].all.insert(line)
+        if entry.fate == .told { devices[line.series.device]?.told.insert(line) }
+    }
+
+    /// Removes an entry that has become part of another in its line.
+    mutating func remove(at position: Int, in line: AlertLine) {
+        lines[line]?.remove(at: position)
+        count -= 1
+    }
+
+    /// Evicts a tenth of the entries at once to amortise the cost, ended ones first.
+    private mutating func evict(_ limits: AlertLimits, _ step: inout Step) {
+        let order = all.filter { $0.fate != .held }.sorted {
+            ($0.isOver ? 0 : 1, $0.touched, $0.episode.id) < ($1.isOver ? 0 : 1, $1.touched, $1.episode.id)
+        }
+        let gone = Set(order.prefix(max(1, limits.entriesMax / 10)).map(\.episode.id))
+        keep { !gone.contains($0.episode.id) }
+        step.changes.append(.evicted(gone))
+    }
+
+    mutating func keep(_ isKept: (AlertEntry) -> Bool) {
+        for (line, entries) in lines {
+            let kept = entries.filter(isKept)
+            guard kept.count < entries.count else { continue }
+            lines[line] = kept.isEmpty ? nil : kept
+            count -= entries.count - kept.count
+            guard kept.isEmpty else { continue }
+            reported[line.strand]?.remove(line)
+            let device = line.series.device
+            devices[device]?.all.remove(line)
+            devices[device]?.told.remove(line)
+            if devices[device]?.all.isEmpty == true { devices[device] = nil }
+        }
+        endings = endings.filter { lines[$0.key] != nil }
+    }
+
+    mutating func note(ending turn: AnomalyEpisode, _ limits: AlertLimits) {
+        let line = AlertLine(turn)
+        guard endings[line] != nil || endings.count < limits.entriesMax else { return }
+        endings[line] = (endings[line, default: []].filter { $0.id != turn.id } + [turn]).suffix(limits.endingsMax)
+    }
+
+    func explain(_ entry: inout AlertEntry) {
+        for turn in endings[AlertLine(entry.episode)] ?? [] { entry.explain(by: turn) }
+    }
+
+    // MARK: Held episodes
+
+    mutating func gather(_ line: AlertLine, from start: Instant, until: Moment) {
+        let place = held.lastIndex { $0.until <= until }.map { $0 + 1 } ?? 0
+        held.insert(HeldEpisode(line: line, start: start, until: until), at: place)
+    }
+
+    mutating func moveHeld(in line: AlertLine, from old: Instant, to new: Instant) {
+        for index in held.indices where held[index].line == line && held[index].start == old {
+            held[index] = HeldEpisode(line: line, start: new, until: held[index].until)
+        }
+    }
+
+    mutating func takeHeld(dueAt now: Moment) -> [HeldEpisode] {
+        let due = Array(held.prefix { $0.until <= now })
+        held.removeFirst(due.count)
+        return due
+    }
+}

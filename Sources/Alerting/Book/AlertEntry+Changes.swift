@@ -1,0 +1,198 @@
+import Core
+import Ports
+import Telemetry
+
+/// How an alarm takes up what is heard of it (docs/develop/decisions/0027).
+extension AlertEntry {
+    /// Whether `new` starts soon after this alarm and is not much worse, or arrived late and ended soon before it.
+    func isContinued(by new: AlertEntry, _ limits: AlertLimits) -> Bool {
+        guard !isVoid, !new.isApart, episode.ending != .deleted else { return false }
+        // Another sender has reported it in the meantime.
+        if isSame(new.episode) { return true }
+        if let end = episode.end, new.episode.start >= end {
+            return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
+                && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
+                && !episode.isOfOtherSetPoint(than: new.episode)
+        }
+        guard let end = new.episode.end, end <= episode.start else { return false }
+        return episode.start.microseconds(since: end) < limits.sameWithin && !episode.isOnOtherSide(of: new.episode)
+    }
+
+    /// Whether `new` is an alarm of its own that began after this one had ended, and is active.
+    /// - Parameter sendingSince: If `new` was active before this time, an earlier sender may have told of this one's end.
+    func isReplaced(by new: AlertEntry, sendingSince: Instant, _ limits: AlertLimits) -> Bool {
+        (!new.isOver || new.episode.start < sendingSince) && episode.end.map { $0 <= new.episode.start } == true
+            && !isContinued(by: new, limits)
+    }
+
+    /// Whether this fault began before an ended alarm and lasts by its owner's word, as after the clock went back.
+    func runsAcross(_ other: AlertEntry) -> Bool {
+        other.isOver && !isOver && standing != nil && alert.through < other.episode.start
+    }
+
+    /// Adds a recurrence to this alarm, unless it is already included.
+    mutating func take(_ new: AlertEntry, _ step: Step) {
+        touched = step.moment
+        missingSince = nil
+        standing = new.standing ?? standing
+        episode.limitSince = alert.limitSince(joining: new.alert)
+        if isSame(new.episode) {
+            // A sender that subscribed late sees a later start for the same episode.
+            if !isPast(new.episode), let end = new.episode.end {
+                episode = episode.with(end: max(end, episode.end ?? end))
+                episode.ending = new.episode.ending ?? episode.ending
+            }
+            return
+        }
+        let isLater = new.alert.through > alert.through
+        if isLater {
+            before = alert
+            episode.ending = new.episode.ending
+            if new.episode.namesState, new.episode.value != (present ?? episode).value {
+                alert.news = Alert.News(start: new.alert.through, heard: step.time)
+            }
+            if case let reason = ReasonText.withoutEnding(episode.reason), reason != episode.reason {
+                episode = episode.with(reason: reason)
+            }
+            present = new.episode.score > episode.score ? nil : new.episode
+            hasSeveralReadings = new.hasSeveralReadings
+            knownScore = knownScore ?? episode.score
+        }
+        let (times, overflow) = alert.times.addingReportingOverflow(new.alert.times)
+        alert.times = overflow ? .max : times
+        alert.through = max(alert.through, new.alert.through)
+        let isPeak = new.episode.namesState ? new.episode.outranks(episode) : new.episode.score > episode.score
+        episode = episode.with(
+            start: min(episode.start, new.episode.start), peakOf: isPeak ? new.episode : nil,
+            end: isLater ? new.episode.end : episode.end)
+    }
+
+    /// Whether a recurrence has become so much worse than the reported score that it is a separate alarm.
+    func becomesWorse(by other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
+        guard let end = before?.episode.end, let knownScore, other.start >= end, !isPast(other) else { return false }
+        return other.isMuchWorse(than: knownScore, by: limits.worseBy)
+    }
+
+    /// - Returns: the alarm without its latest recurrence, to be stored.
+    mutating func splitOff() -> Alert? {
+        guard let before, let end = before.episode.end, let fate = fate.written else { return nil }
+        var past = written(fate)
+        past.episode = past.episode.with(end: end)
+        alert = before
+        (self.before, present) = (nil, nil)
+        return past
+    }
+
+    /// Takes newer word of the latest occurrence.
+    mutating func grow(by new: AnomalyEpisode, mayRename: Bool, _ limits: AlertLimits, _ step: Step) {
+        let old = alert
+        if new.isWatchedFault, fate == .held, new.differs(from: old.episode, limits) {
+            hasVaried = true
+        }
+        if new.types.count > old.episode.types.count { episode.types = new.types }
+        hasSeveralReadings = hasSeveralReadings || new.hasSeveralReadings
+        // Until the episode is reported, prefer the store's id, which has the true start.
+        let isEarlier = mayRename && fate == .held && new.start < old.episode.start
+        // A fault in unscored readings has no end in the store, and becomes part of the alarm that follows it.
+        let isMissed =
+            mayRename && fate.written != nil && new.limitSince != nil && old.through <= step.time
+            && new.start < old.episode.start
+            && old.episode.start.microseconds(since: new.start) < limits.sameWithin
+        episode = episode.with(
+            id: isEarlier ? new.id : nil, start: isEarlier || isMissed ? new.start : nil,
+            peakOf: new.outranks(old.episode) ? new : nil, end: new.end)
+        episode.ending = new.ending
+        // A worse value may score lower, while the `for` of a more urgent limit starts anew.
+        let isWorse = new.isWatchedFault && new.isWorse(than: (present ?? old.episode).value, times: 1)
+        // After a clock went back, a new worst reading seems to be older than the alarm's return.
+        let since = max(old.through, old.news?.start ?? .distantPast)
+        let isPresent = new.peak >= since || (new.end == nil && new.score > old.episode.score)
+        if isPresent, isWorse || present.map({ new.score > $0.score }) == true {
+            present = new
+        }
+        if isEarlier { alert.through = new.start }
+    }
+
+    /// Joins the entry with its stored row, which another sender may have written.
+    mutating func take(stored row: Alert, _ step: inout Step) {
+        if fate == .held { fate = row.fate.entryFate }
+        // Another sender reported this member alone, so its own row must end too.
+        if incident != nil, row.episode.end == nil {
+            fate = row.fate.entryFate
+            if isOver { step.store(self) }
+        }
+        if fate.written != nil, row.fate == .told { fate = .told }
+        // The row may lag. Of equal scores, the sender has the newer words of a condition and the newer state.
+        let isNewer = !episode.strand.isInReadings || (episode.namesState && episode.outranks(row.episode))
+        alert = isNewer ? row.joined(with: alert) : alert.joined(with: row)
+    }
+
+    /// - Parameter turn: The owner's record of the last anomalous reading before an end.
+    /// - Returns: Whether it gives another reason for the end.
+    @discardableResult
+    mutating func explain(by turn: AnomalyEpisode) -> Bool {
+        guard let why = turn.ending, why > episode.ending ?? .recovered, let end = episode.end,
+            alert.through <= turn.start, turn.start < end
+        else { return false }
+        episode.ending = why
+        return true
+    }
+
+    /// - Returns: Whether the fault is news. A milder bound that is left when a graver one is kept again is none.
+    mutating func take(further fault: AnomalyEpisode, at time: Instant) -> Bool {
+        guard fault.isFurther, !isOver, isSame(fault), fault.start >= alert.through,
+            fault.start > alert.news?.start ?? .distantPast,
+            fault.namesState || alert.what != .limit || AlarmLimit.priority(of: fault.model) ?? .low >= alert.priority
+        else { return false }
+        alert.news = Alert.News(start: fault.start, heard: time)
+        episode = episode.with(peakOf: fault.outranks(episode) ? fault : nil, end: nil)
+        episode.limitSince = fault.limitSince ?? episode.limitSince
+        present = fault
+        return true
+    }
+
+    /// Whether the fault of `new` lasts on in this alarm, given what has held this one back.
+    func mayTake(_ new: AlertEntry, _ context: AlarmContext, _ step: Step) -> Bool {
+        switch fate {
+        case .told: break
+        // The old alarm was suppressed, but the new episode should be sent.
+        case .muted where !context.isPaused(new.alert, at: step.time): return false
+        case .unwanted where isPart || new.episode.isUnconfirmed: break
+        case .unwanted where context.isWanted(new.episode, at: step.time) && context.settings.filter.after.isEmpty:
+            return false
+        case .muted, .unwanted: break
+        case .held, .member: return false
+        }
+        guard !endsInFuture(step.time) || new.endsInFuture(step.time) || episode.id == new.episode.id else {
+            return false
+        }
+        guard isContinued(by: new, context.limits) else { return false }
+        // A lasting fault must not vanish in an ended alarm, unless another sender has seen the end of that very fault.
+        var joined = self
+        joined.take(new, step)
+        return !joined.isOver || new.isOver || (new.standing == nil && isSame(new.episode))
+    }
+
+}
+
+extension AlertEntry.Fate {
+    /// The stored fate; nil if the entry has no row of its own.
+    var written: Alert.Fate? {
+        switch self {
+        case .told: .told
+        case .muted: .muted
+        case .unwanted: .unwanted
+        case .held, .member: nil
+        }
+    }
+}
+
+extension Alert.Fate {
+    var entryFate: AlertEntry.Fate {
+        switch self {
+        case .told: .told
+        case .muted: .muted
+        case .unwanted: .unwanted
+        }
+    }
+}

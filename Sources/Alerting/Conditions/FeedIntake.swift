@@ -1,0 +1,96 @@
+import Core
+import Ports
+import Telemetry
+
+/// Tells the book what the owners say in the live feed of limits, silences and learned alarms.
+///
+/// The store orders readings by their times, which mislead after a clock went back. So the owner's word decides whether
+/// a fault of a watched series lasts now (docs/develop/decisions/0042).
+enum FeedIntake {
+    static func take(_ episode: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let line = AlertLine(episode)
+        let entries = book.lines[line]
+        let open = entries.last { !$0.isOver && !$0.episode.isOnOtherSide(of: episode) }
+        if let end = episode.end {
+            guard let open, open.standing?.start == episode.start, !open.isSame(episode) || open.isPast(episode) else {
+                return book.hear(episode, .live, &step)
+            }
+            let through = open.alert.through
+            let ended = episode.with(
+                id: open.episode.id, start: through, end: max(end, through.advanced(byMicroseconds: 1)))
+            return book.hear(ended, .live, &step)
+        }
+        // A device's silence, too, may seem to lie before the last one.
+        let isBehind =
+            episode.kind == .silence
+            && entries.contains { $0.isOver && (episode.start < $0.episode.start || $0.endsInFuture(step.time)) }
+        guard episode.isWatchedFault || isBehind || isWatched(device: episode, book) else {
+            return book.hear(episode, .live, &step)
+        }
+        endOtherSide(of: episode, among: entries, &book, &step)
+        let ended = entries.filter { $0.isOver && $0.isSame(episode) }
+        let past = ended.filter { !$0.endsInFuture(step.time) }
+        if let open, !ended.isEmpty {
+            book.hear(episode.with(id: open.episode.id, start: open.alert.through, end: nil), .live, &step)
+        } else if !ended.isEmpty {
+            guard past.allSatisfy({ step.moment.microseconds(since: $0.touched) > book.limits.feedLagMax }) else {
+                return
+            }
+            // The fault returns after the alarms that seem to cover it, and has a start of its own among the others.
+            // A store refuses an alarm that starts at the very time of its device's deletion.
+            var start = past.reduce(episode.start) {
+                max($0, $1.episode.end?.advanced(byMicroseconds: $1.episode.ending == .deleted ? 1 : 0) ?? $0)
+            }
+            while entries.contains(where: { $0.alert.through == start || $0.episode.start == start }) {
+                start = start.advanced(byMicroseconds: 1)
+            }
+            let isOwn = start == episode.start && !entries.contains { $0.episode.id == episode.id }
+            let id = isOwn ? episode.id : episode.id.with(start.microseconds)
+            book.begin(Alert(episode.with(id: id, start: start, end: nil), fate: .unwanted), .live, &step)
+        } else {
+            book.hear(episode, .live, &step)
+        }
+        for (index, entry) in book.lines[line].enumerated()
+        where !entry.isOver && !entry.episode.isOnOtherSide(of: episode) {
+            book.mark(at: index, in: line) { $0.standing = AlertEntry.Standing(start: episode.start, at: step.moment) }
+        }
+    }
+
+    private static func isWatched(device silence: AnomalyEpisode, _ book: AlarmBook) -> Bool {
+        silence.kind == .silence
+            && ([silence.series.metric] + silence.types).contains {
+                !book.context.valueLimits.limits(of: Series(device: silence.series.device, metric: $0)).isEmpty
+            }
+    }
+
+    /// Ends an older fault on the other side of the book.limits. The store shows no end if its readings are unscored.
+    private static func endOtherSide(
+        of episode: AnomalyEpisode, among entries: [AlertEntry], _ book: inout AlarmBook, _ step: inout Step
+    ) {
+        for entry in entries
+        where !entry.isOver && entry.episode.isOnOtherSide(of: episode) && !entry.stands(at: step.moment, book.limits) {
+            let through = entry.alert.through
+            guard step.time.microseconds(since: through) > book.limits.standsFor else { continue }
+            let end = max(episode.start, episode.peak, through.advanced(byMicroseconds: 1))
+            book.hear(entry.episode.with(start: through, end: end), .live, &step)
+        }
+    }
+
+    /// The ends of alarms that no owner confirms and a live row contradicts. The store does not show them if the reading is
+    /// unscored, or lies before the alarm because the clock went back.
+    static func ends(shownBy rows: [LiveReading], _ book: AlarmBook, now: Moment) -> [AnomalyEpisode] {
+        guard book.lines.count > 0 else { return [] }
+        return LiveReading.rows(rows, of: book.lines.keys.map(\.series)).flatMap { row in
+            AlertLine.ended(by: row).flatMap { book.lines[$0] }.compactMap { entry -> AnomalyEpisode? in
+                let (through, time) = (entry.alert.through, row.metric.time)
+                guard !entry.isOver, !entry.stands(at: now, book.limits),
+                    entry.episode.isWatchedFault || isWatched(device: entry.episode, book),
+                    time > through
+                        || (entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin)
+                else { return nil }
+                return entry.episode.with(start: through, end: entry.end(notBefore: time))
+            }
+        }
+    }
+
+}

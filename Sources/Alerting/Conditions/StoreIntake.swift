@@ -1,0 +1,187 @@
+import Core
+import Ports
+import Telemetry
+
+/// Tells the book what a poll shows of limits, silences and learned alarms. The live feed overrules it.
+struct StoreIntake {
+    let look: AlertPoll
+    let watch: StoreWatch
+
+    func take(_ book: inout AlarmBook, _ step: inout Step) {
+        for turn in look.episodes + look.faults where turn.ending != nil { book.take(turn: turn, &step) }
+        guard watch.hasRestored else { return }
+        guard look.request.isFull else { return takeFaults(&book, &step) }
+        // Do this first, so that incident members are not mistaken for separate episodes.
+        for (id, episodes) in look.followed.sorted(by: { $0.key < $1.key }) {
+            follow(id, episodes, &book, &step)
+        }
+        let cut = look.cut(book.limits.cutMargin)
+        for var episode in look.episodes.sorted(by: { $0.isBefore($1) })
+        where episode.start < look.request.to || episode.end == nil {
+            // While a fault stands, only a new record moves its `limitSince`. A clock that went back meets old ones.
+            if let since = episode.limitSince,
+                book.lines[AlertLine(episode)].contains(where: { $0.stood(before: since) })
+            {
+                episode.limitSince = nil
+            }
+            let isCut = episode.kind == .anomaly && episode.start < cut
+            hear(episode, isCut ? .storeCut : .store, &book, &step)
+        }
+        takeFaults(&book, &step)
+        book.editIncidents { $0.take(look, in: &$1, $2, &step) }
+        endRemoved(&book, &step)
+    }
+
+    private func hear(
+        _ episode: AnomalyEpisode, _ source: EpisodeSource = .store, _ book: inout AlarmBook, _ step: inout Step
+    ) {
+        guard episode.ending == nil else { return book.take(turn: episode, &step) }
+        let line = AlertLine(episode)
+        var episode = episode
+        // Readings from before the clock went back end no present fault, and repeat none before their time.
+        if episode.isWatchedFault {
+            let (soon, far) = (ReadingAge.aheadMin, Alert.aheadMax)
+            let start = episode.start.microseconds(since: step.time)
+            let end = (episode.end ?? episode.start).microseconds(since: step.time)
+            if start > soon ? start <= far : end > soon && end <= far,
+                !book.lines[line].contains(where: { $0.isSame(episode) })
+            {
+                return
+            }
+            if start <= soon, end > soon, !isDisowned(episode, book, step) {
+                episode = episode.with(end: nil)
+            }
+            doubtLastWords(about: episode, book, &step)
+        }
+        if let end = episode.end,
+            book.lines[line].contains(where: {
+                ($0.stands(at: step.moment, book.limits) || $0.isSeen(after: end)) && $0.isSame(episode)
+            })
+        {
+            book.takeLatePeak(of: episode, in: line, &step)
+            // A later fault of the owner's does not make an earlier one last.
+            if !book.lines[line].contains(where: { ($0.isOver || $0.isPast(episode)) && $0.isSame(episode) }) {
+                book.hear(episode.with(end: nil), source, &step)
+            }
+        } else {
+            book.hear(episode, source, &step)
+        }
+        guard let since = episode.limitSince else { return }
+        for (index, var entry) in book.lines[line].enumerated()
+        where entry.episode.limitSince ?? .distantPast < since && entry.isSame(episode) {
+            entry.episode.limitSince = since
+            book.mark(at: index, in: line) { $0 = entry }
+            step.store(entry)
+        }
+    }
+
+    /// Whether the episode's alarm has waited in vain for an owner to confirm it.
+    private func isDisowned(_ episode: AnomalyEpisode, _ book: AlarmBook, _ step: Step) -> Bool {
+        book.lines[AlertLine(episode)].contains {
+            !$0.isOver && $0.isSame(episode)
+                && step.moment.microseconds(since: $0.standing?.at ?? $0.knownSince) >= 2 * book.limits.standsFor
+        }
+    }
+
+    private func doubtLastWords(about episode: AnomalyEpisode, _ book: AlarmBook, _ step: inout Step) {
+        guard let end = episode.end, end < book.context.sendingSince else { return }
+        for entry in book.lines[AlertLine(episode)]
+        where entry.isSame(episode) && !entry.isPast(episode)
+            && book.context.sendingSince.microseconds(since: end) >= entry.alert.offDelay
+        {
+            step.changes.append(.doubted(entry.episode.id))
+        }
+    }
+
+    /// Hears the faults that no alarm has taken yet, and marks those that one has by now.
+    private func takeFaults(_ book: inout AlarmBook, _ step: inout Step) {
+        for fault in look.faults.sorted(by: { $0.isBefore($1) }) {
+            if fault.isTurn { book.take(turn: fault, &step) }
+            guard fault.ending == nil else {
+                step.changes.append(.taken(fault))
+                continue
+            }
+            hear(fault, .store, &book, &step)
+            book.admit(fault, &step)
+            // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
+            let alarms = book.lines[AlertLine(fault)].filter {
+                let later = $0.episode.start.microseconds(since: fault.start)
+                return $0.isSame(fault) && (fault.end != nil || later <= ($0.isOver ? 0 : book.limits.feedLagMax))
+            }
+            let isWritten = alarms.allSatisfy {
+                $0.fate != .held && $0.incident.flatMap { book.incidents.all[$0] }?.tellAt == nil
+            }
+            if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
+        }
+    }
+
+    /// Ends the alarms that no reading will end: of deleted and retired devices, and of series that nobody watches.
+    private func endRemoved(_ book: inout AlarmBook, _ step: inout Step) {
+        let deletions = look.deletions
+        for line in book.lines.active where line.kind.isOfDevice {
+            for entry in book.lines[line] where !entry.isOver {
+                if let time = deletions[line.series.device], entry.isOlder(than: time, step) {
+                    book.end(entry, at: time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
+                } else if let last = look.retired[line.series.device],
+                    entry.alert.through.microseconds(since: last) <= Alert.aheadMax
+                {
+                    book.end(entry, at: step.time, because: .unwatched, saying: ReasonText.retiredSuffix, &step)
+                } else if book.context.isDropped(line) {
+                    book.end(entry, at: step.time, because: .unwatched, &step)
+                } else if line.strand == .silenceOfSeries, book.context.valueLimits.limits(of: line.series).isEmpty,
+                    !entry.stands(at: step.moment, book.limits), entry.episode.finding.kind == .silence
+                {
+                    book.end(entry, at: step.time, because: .unwatched, saying: ReasonText.unwatchedSuffix, &step)
+                }
+            }
+        }
+    }
+
+    // MARK: Alerts older than the poll window
+
+    private func follow(
+        _ id: AlertID, _ episodes: [AnomalyEpisode], _ book: inout AlarmBook, _ step: inout Step
+    ) {
+        for episode in episodes.sorted(by: { $0.isBefore($1) }) { hear(episode, .store, &book, &step) }
+        if let fleet = book.incidents.all[id] {
+            book.editIncidents { incidents, _, _ in incidents.complete(id) }
+            guard !look.partial.contains(id) else { return }
+            let known = Set(episodes.map(AlertLine.init))
+            for member in fleet.open.sorted(by: { ($0.start, $0.line) < ($1.start, $1.line) })
+            where member.start < look.request.from && !known.contains(member.line) {
+                miss(in: member.line, &book, &step) { $0.episode.start == member.start }
+            }
+            return
+        }
+        guard episodes.isEmpty else { return }
+        for line in book.lines.keys where book.lines[line].contains(where: { $0.episode.id == id && !$0.isOver }) {
+            return miss(in: line, &book, &step) { $0.episode.id == id }
+        }
+    }
+
+    /// Handles an open episode missing from the store: its readings were deleted or are not stored yet.
+    private func miss(in line: AlertLine, _ book: inout AlarmBook, _ step: inout Step, where isIt: (AlertEntry) -> Bool)
+    {
+        guard let index = book.lines[line].firstIndex(where: { isIt($0) && !$0.isOver }) else { return }
+        let entry = book.lines[line, index]
+        let since = entry.missingSince ?? step.moment
+        book.mark(at: index, in: line) { $0.missingSince = since }
+        let silent = max(since, watch.answersSince ?? step.moment).advanced(byMicroseconds: book.limits.goneAfter)
+        guard silent <= step.moment else { return }
+        book.end(entry, at: step.time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
+    }
+
+}
+
+extension AlertEntry {
+    /// Whether the owner has seen the limit broken without a pause since before `time`.
+    fileprivate func stood(before time: Instant) -> Bool {
+        !isOver && episode.limitSince != nil && standing?.start ?? time < time
+    }
+
+    /// Whether the fault began before this time of the flock's clock. A device's clock may be ahead.
+    fileprivate func isOlder(than time: Instant, _ step: Step) -> Bool {
+        let moment = step.moment.advanced(byMicroseconds: time.microseconds(since: step.time))
+        return alert.through.microseconds(since: time) < (knownSince < moment ? Alert.aheadMax : 0)
+    }
+}

@@ -1,0 +1,79 @@
+import Core
+import Ports
+import Telemetry
+
+/// Decides when to poll the store, and for what.
+struct StoreWatch: Hashable, Sendable {
+    /// Whether a poll has succeeded or failed since this node became the sender. Nothing is reported before that.
+    var hasPolled = false
+    /// Whether a full poll has succeeded since this node became the sender.
+    private(set) var hasRestored = false
+    /// The start of the current run of successful polls; nil after a failure.
+    private(set) var answersSince: Moment?
+    private var isLooking = false
+    private var lookAt = Moment(microseconds: .min)
+    private var mutesAt = Moment(microseconds: .min)
+    private var followFrom = 0
+
+    mutating func restart(at now: Moment) {
+        (hasRestored, hasPolled, answersSince, lookAt, mutesAt) = (false, false, nil, now, now)
+    }
+
+    mutating func hurry(at now: Moment) { lookAt = now }
+
+    mutating func look(for book: AlarmBook, _ conversations: Conversations, _ step: inout Step) {
+        guard !isLooking else { return }
+        let isFull = step.moment >= lookAt
+        guard isFull || ((book.context.hasTargets || !book.context.valueLimits.isEmpty) && step.moment >= mutesAt)
+        else { return }
+        isLooking = true
+        let catchesUp = answersSince.map { step.moment < $0.advanced(byMicroseconds: book.limits.catchUpFor) } ?? true
+        let from = step.time.advanced(
+            byMicroseconds: -max(book.limits.lookBack, catchesUp ? book.limits.catchUpBack : 0))
+        // The sender before may have died during an off-delay, and left a receiver without the end.
+        let alertsFrom = from.advanced(
+            byMicroseconds: hasRestored ? -book.limits.sameWithin : -book.limits.givenUpAfter)
+        let to = step.time.advanced(byMicroseconds: book.limits.lookAhead)
+        var request = AlertPoll.Request(
+            isFull: isFull, from: from, to: to, alertsFrom: alertsFrom,
+            followed: isFull ? followed(outside: from..<max(from, to), book) : [], known: Set(book.incidents.all.keys))
+        if isFull { request.unsettled = conversations.unsettled }
+        if isFull, !book.lines.held.isEmpty { request.doubt(among: book.lines.all, atMost: book.limits.followedMax) }
+        step.effects.append(.look(request))
+    }
+
+    mutating func noteFailure(_ limits: AlertLimits, _ step: Step) {
+        (isLooking, answersSince, hasPolled) = (false, nil, true)
+        lookAt = max(lookAt, step.moment.advanced(byMicroseconds: limits.lookAgain))
+        mutesAt = step.moment.advanced(byMicroseconds: limits.mutesEvery)
+    }
+
+    mutating func noteAnswer(isFull: Bool, _ context: AlarmContext, _ step: Step) {
+        let limits = context.limits
+        (isLooking, mutesAt) = (false, step.moment.advanced(byMicroseconds: limits.mutesEvery))
+        guard isFull else { return }
+        // Poll again soon after the first poll or an outage: readings scored around then may be in neither the poll nor
+        // the live feed.
+        let usual = context.hasTargets ? limits.lookEvery : limits.lookEveryAlone
+        lookAt = step.moment.advanced(byMicroseconds: answersSince == nil ? limits.lookAgain : usual)
+        hasRestored = true
+        answersSince = answersSince ?? step.moment
+    }
+
+    /// The open alerts to query individually. Rotates through them if there are too many.
+    private mutating func followed(outside window: Range<Instant>, _ book: AlarmBook) -> [AlertPoll.Followed] {
+        let incidents = book.incidents.all.values.filter {
+            !$0.isOver && (!window.contains($0.alert.episode.start) || !$0.isWhole)
+        }
+        .map { AlertPoll.Followed($0.alert) }
+        let singles = book.lines.all.filter {
+            $0.fate.written != nil && !$0.isOver && $0.episode.strand.isInReadings && !window.contains($0.alert.through)
+        }.map { AlertPoll.Followed($0.alert, device: $0.episode.series.device) }
+        let all = (incidents + singles).sorted { $0.alert < $1.alert }
+        guard all.count > book.limits.followedMax else { return all }
+        if followFrom >= all.count { followFrom = 0 }
+        defer { followFrom += book.limits.followedMax }
+        return Array((all[followFrom...] + all[..<followFrom]).prefix(book.limits.followedMax))
+    }
+
+}
