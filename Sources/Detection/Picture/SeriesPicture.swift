@@ -62,6 +62,8 @@ struct SeriesPicture: Hashable, Sendable {
     static let newMax: Seconds = 2 * .week
     /// Margins are twice as wide at this age, and narrow from there: a young series has not shown all it does.
     private static let youthAge: Seconds = 2 * .day
+    /// A longer first pause is no interval. It comes from a clock that began in 1970, and was then set.
+    private static let firstPauseMax: Seconds = 400 * .day
     /// A pause of more usual intervals lacks readings. It is a gap if it also exceeds an hour.
     private static let intervalsMax = 4.0
     private static let gapMax: Seconds = 6 * .hour
@@ -101,7 +103,7 @@ struct SeriesPicture: Hashable, Sendable {
     mutating func follow(_ new: Double, at now: Instant, offset: Int64) -> Observation {
         if readings == 0 { (firstTime, time, value, previous, mean) = (now, now, new, new, new) }
         let pause = now.seconds(since: time)
-        let isMissing = interval > 0 && pause > Self.intervalsMax * interval
+        let isMissing = pause > (interval > 0 ? Self.intervalsMax * interval : Self.firstPauseMax)
         var seen = Observation(held: max(min(new, value), min(max(new, value), previous)))
         let isGap = isMissing && pause > .hour
         (seen.pause, seen.elapsed) = isGap ? (0, min(pause, Self.gapMax)) : (pause, pause)
@@ -122,7 +124,8 @@ struct SeriesPicture: Hashable, Sendable {
             seen.held = mean
         }
         seen.step = isMissing ? 0 : new - value
-        interval += interval <= 0 ? pause : Self.intervalGain * (min(pause, Self.intervalsMax * interval) - interval)
+        interval +=
+            interval <= 0 ? seen.pause : Self.intervalGain * (min(pause, Self.intervalsMax * interval) - interval)
         (time, previous, value, isAbove) = (now, value, new, new > mean)
         readings = min(readings, Self.newReadings) + 1
         hours.advance(to: now.advanced(byMicroseconds: offset))
