@@ -147,4 +147,17 @@ private struct Copies {
             #expect(throws: FormatError.self) { try AlarmParcel(Array(bytes[..<index])) }
         }
     }
+
+    @Test func aDeletedDevicesAlarmStaysUntilASenderHasEndedIt() {
+        var copy = AlarmCopy()
+        let start = AlertDelivery(
+            key: .init(alert: "a0", event: .start, target: "t"), body: [], created: .epoch, state: .delivered,
+            next: .epoch)
+        _ = copy.record(AlertChange(alerts: [Copies.alert(0), Copies.alert(1)], deliveries: [start]))
+        _ = copy.forget(deleted: ["a0", "a1"])
+        #expect(Array(copy.rows.keys) == ["a0"])
+        _ = copy.record(AlertChange(alerts: [Copies.alert(0, end: 5)]))
+        _ = copy.forget(deleted: ["a0"])
+        #expect(copy.rows.isEmpty)
+    }
 }

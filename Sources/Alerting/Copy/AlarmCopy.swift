@@ -129,6 +129,14 @@ package struct AlarmCopy: Sendable {
         }
     }
 
+    /// Forgets the alarms of deleted devices, except those whose end a receiver has yet to be sent.
+    /// - Returns: Whether it has forgotten any.
+    package mutating func forget(deleted ids: [AlertID]) -> Bool {
+        let done = ids.filter { rows[$0]?.alarm?.isOver != false || rows[$0]?.told.isEmpty != false }
+        forget(done)
+        return !done.isEmpty
+    }
+
     /// Forgets the ended alarms that the store has, once they are too old for the list or too many.
     package mutating func tidy(at time: Instant) {
         let ended = rows.values.compactMap { row in unchecked.contains(row.id) ? nil : row.end.map { ($0, row.id) } }

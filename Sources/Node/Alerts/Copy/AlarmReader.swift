@@ -17,7 +17,7 @@ struct AlarmReader: AlarmSource {
         let stored = try await store?.alerts(endedSince: time, limit: limit).map { Alarm($0) }
         var search = AlarmSearch(AlarmQuery(from: time, limit: limit))
         search.keepsActive = true
-        return try await complete(stored, search).map(\.alert)
+        return try await complete(stored, search, withDeleted: true).map(\.alert)
     }
 
     func handledAlarms(endedSince time: Instant, limit: Int) async throws(StoreError) -> [Alarm] {
@@ -42,29 +42,31 @@ struct AlarmReader: AlarmSource {
     }
 
     /// An alarm that only the copy selects may have ended in the store long ago, so its row is read too.
-    private func complete(_ stored: [Alarm]?, _ search: AlarmSearch) async throws(StoreError) -> [Alarm] {
-        let others = search.ids(in: home.copy.withLock { $0 }, besides: stored ?? [])
-        let rows = try await rows(others)
+    private func complete(_ stored: [Alarm]?, _ search: AlarmSearch, withDeleted: Bool = false) async throws(StoreError)
+        -> [Alarm]
+    {
+        var others = search.ids(in: home.copy.withLock { $0 }, besides: stored ?? [])
+        let (rows, deleted) = try await rows(others)
+        if !withDeleted { others.subtract(deleted) }
         return search.answer(from: home.copy.withLock { $0 }, stored: stored ?? [], others: others, rows)
     }
 
-    /// The store's own rows. The copy forgets those that the store lacks because their devices were deleted.
-    func rows(_ ids: Set<AlertID>) async throws(StoreError) -> [Alarm] {
-        guard let store, !ids.isEmpty else { return [] }
+    /// The store's own rows, and the alarms that it lacks because their devices were deleted. The copy forgets those, but
+    /// not before a sender has ended the ones that were told.
+    func rows(_ ids: Set<AlertID>) async throws(StoreError) -> (stored: [Alarm], deleted: Set<AlertID>) {
+        guard let store, !ids.isEmpty else { return ([], []) }
         var query = AlarmQuery(limit: ids.count)
         query.ids = ids
         let rows = try await store.alarms(query)
         let missing = home.copy.withLock { copy in
             ids.subtracting(rows.map(\.id)).compactMap { copy.rows[$0]?.alarm?.alert }.filter(\.episode.kind.isOfDevice)
         }
-        guard !missing.isEmpty else { return rows }
+        guard !missing.isEmpty else { return (rows, []) }
         let slots = Array(Set(missing.map { Slot(of: $0.episode.series.device) }))
         let tombstones = try await store.tombstones(in: slots, limit: AlarmCopy.rowsMax)
         let times = Dictionary(tombstones.map { ($0.device, $0.time) }, uniquingKeysWith: max)
         let deleted = missing.filter { $0.through <= times[$0.episode.series.device] ?? .distantPast }
-        guard !deleted.isEmpty else { return rows }
-        home.copy.withLock { $0.forget(deleted.map(\.id)) }
-        await home.save(anew: true)
-        return rows
+        if home.copy.withLock({ $0.forget(deleted: deleted.map(\.id)) }) { await home.save(anew: true) }
+        return (rows, Set(deleted.map(\.id)))
     }
 }

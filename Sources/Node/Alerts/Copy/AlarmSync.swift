@@ -69,9 +69,10 @@ struct AlarmSync: Sendable {
     func compare(_ ids: Set<AlertID>) async throws(StoreError) {
         home.copy.withLock { $0.unchecked.subtract(ids) }
         do {
-            let alarms = Dictionary(grouping: try await AlarmReader(home: home, store: store).rows(ids), by: \.id)
+            let (stored, deleted) = try await AlarmReader(home: home, store: store).rows(ids)
+            let alarms = Dictionary(grouping: stored, by: \.id)
             let told = Dictionary(grouping: try await messages(of: ids), by: \.key.alert)
-            let rows = ids.sorted().map { AlarmRow($0, alarms[$0]?.first, told: told[$0] ?? []) }
+            let rows = ids.subtracting(deleted).sorted().map { AlarmRow($0, alarms[$0]?.first, told: told[$0] ?? []) }
             let (change, acted) = home.copy.withLock { $0.compare(with: rows) }
             if change != AlertChange() { _ = try await store.record(change) }
             if !acted.isEmpty { try await store.keep(actsOf: acted) }
