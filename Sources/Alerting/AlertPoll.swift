@@ -77,8 +77,8 @@ package struct AlertPoll: Hashable, Sendable {
     package let request: Request
     package var mutes: [Mute] = []
     package var shelvings: [Shelving] = []
-    /// The shelvings of devices in shelved incidents. Only a full poll reads them.
-    package var incidentShelvings: [Shelving] = []
+    /// The shelvings of devices in shelved incidents, and of recent work. Only a full poll reads them.
+    package var furtherShelvings: [Shelving] = []
     package var alerts: [Alert] = []
     package var deliveries: [AlertDelivery] = []
     /// The deliveries of `alerts` and of the unsettled alerts, in any state.

@@ -48,6 +48,13 @@ package struct PlantState: Sendable {
         work.values.filter { $0.span.contains(time) }.sorted { $0.id < $1.id }.shelvings(at: time, names)
     }
 
+    /// What past work has held back. Its readings may still be on their way.
+    package func shelvings(endedIn span: ClosedRange<Instant>) -> [Shelving] {
+        work.values.filter { span.contains($0.span.upperBound) }.flatMap {
+            [$0].shelvings(at: $0.span.lowerBound, names)
+        }
+    }
+
     func successor(of key: FactKey, _ value: FactValue, atLeast version: Int64 = 0) -> Fact {
         Fact(key, value, after: facts[key], atLeast: version)
     }

@@ -13,7 +13,7 @@ struct AlarmContext: Hashable, Sendable {
     private(set) var pauses = Pauses()
     /// The alarms that operators have acknowledged or shelved.
     private(set) var handled: [AlertID: Alarm] = [:]
-    private var incidentShelvings: [Shelving] = []
+    private var furtherShelvings: [Shelving] = []
 
     init(_ settings: AlertSettings) { self.settings = settings }
 
@@ -21,8 +21,8 @@ struct AlarmContext: Hashable, Sendable {
     var hasTargets: Bool { !settings.targets.isEmpty }
 
     mutating func take(_ look: AlertPoll) {
-        if look.request.isFull { incidentShelvings = look.incidentShelvings }
-        pauses = Pauses(mutes: look.mutes, shelvings: look.shelvings + incidentShelvings)
+        if look.request.isFull { furtherShelvings = look.furtherShelvings }
+        pauses = Pauses(mutes: look.mutes, shelvings: look.shelvings + furtherShelvings)
         handled = Dictionary(look.handled.map { ($0.id, $0) }) { first, _ in first }
     }
 

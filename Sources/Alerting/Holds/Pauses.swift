@@ -20,6 +20,7 @@ package struct Pauses: Hashable, Sendable {
         if let mute = Mute.holding(alert.episode, among: mutes, at: time), !isBeforeItsMutes(alert, at: time) {
             return .mute(mute)
         }
+        if let hold = hold(spanning: alert) { return hold }
         // Work that follows other work takes over what that has held back.
         let own = shelvings[alert.episode.series.device, default: []].filter {
             alert.episode.kind.isOfDevice
@@ -29,6 +30,16 @@ package struct Pauses: Hashable, Sendable {
             return nil
         }
         return .repair(until: until)
+    }
+
+    /// A fault that began and ended within a pause stays held, even if its readings come after that.
+    private func hold(spanning alert: Alert) -> Hold? {
+        let episode = alert.episode
+        guard let end = episode.end, episode.kind == .anomaly else { return nil }
+        return Mute.holding(episode, among: mutes.filter { $0.since <= episode.start }, at: end).map(Hold.mute)
+            ?? shelvings[episode.series.device]?.first { $0.covers(alert) && end <= $0.until }.map {
+                .repair(until: $0.until)
+            }
     }
 
     /// Whether a limit of a muted series was broken before any of its mutes began, and is kept again.

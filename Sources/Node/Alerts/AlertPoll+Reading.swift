@@ -27,8 +27,10 @@ extension AlertPoll {
             // Deliveries that are expired or for other targets must not use up the row limit.
             deliveries = try await reader.pendingDeliveries(
                 to: targets, after: now.advanced(byMicroseconds: -givenUpAfter), limit: rows)
-            incidentShelvings = try await IncidentMembers(reader: reader, now: now).shelvings().filter(
+            furtherShelvings = try await IncidentMembers(reader: reader, now: now).shelvings().filter(
                 plant.names.holds)
+            furtherShelvings += plant.shelvings(
+                endedIn: now.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)...now)
             if let store = reader.store { try await readEpisodes(from: store, at: now, typed: typed) }
         }
         // People's actions come last, so that a poll which has hung takes none of them back.

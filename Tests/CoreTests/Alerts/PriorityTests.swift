@@ -74,6 +74,19 @@ import Testing
         #expect(Self.sent(&bench, [Self.episode(7_201, value: 9)]) == [])
     }
 
+    @Test(arguments: [false, true], [(100, 500, 0), (-100, 500, 2), (100, 700, 2)])
+    func aHoldThatIsOverCoversTheThawsWithinIt(isMute: Bool, thaw: (start: Int, end: Int, messages: Int)) {
+        var bench = AlertBench.sender()
+        let (device, since, until) = (DeviceID(unchecked: "d"), bench.time, Self.episode(600).start)
+        bench.wait(7_200)
+        bench.answerLook {
+            $0.mutes = isMute ? [Mute(scope: .init(device: device), since: since, until: until, reason: "")] : []
+            $0.furtherShelvings = isMute ? [] : [Shelving(device: device, since: since, until: until)]
+        }
+        #expect(
+            Self.sent(&bench, [Self.episode(Double(thaw.start), Double(thaw.end), value: 9)]).count == thaw.messages)
+    }
+
     @Test func aLateThawThatEndsDuringAMuteIsSent() {
         var bench = AlertBench.sender()
         bench.wait(7_200)
