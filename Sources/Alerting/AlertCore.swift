@@ -147,9 +147,12 @@ package struct AlertCore: Hashable, Sendable {
         return PeerSource.question(about: active.map(\.alert), round: round)
     }
 
-    /// Notes the newest values of the series with an alarm, for reminders.
-    package mutating func note(_ rows: [LiveReading]) {
-        if knownCount > 0 { messenger.note(LiveReading.rows(rows, of: book.lines.keys.map(\.series))) }
+    /// Notes the values of the series with an alarm. Call it before `heard` for the same readings.
+    package mutating func note(_ rows: [LiveReading], now: Moment) {
+        guard knownCount > 0 else { return }
+        let own = LiveReading.rows(rows, of: book.lines.keys.map(\.series)).filter { !$0.metric.isSilent }
+        messenger.note(own)
+        FeedIntake.checkRecoveries(in: own, &book, now: now)
     }
 
     package func ends(shownBy rows: [LiveReading], now: Moment) -> [AnomalyEpisode] {

@@ -83,7 +83,6 @@ import Testing
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Node": 2_137,
-            "OracleWorld": 848,
             "Scoring": 1_040,
             "SeriesState": 997,
             "SlotCore": 928,

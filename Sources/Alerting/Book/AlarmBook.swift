@@ -85,6 +85,7 @@ struct AlarmBook: Hashable, Sendable {
         let (old, priority) = (entry.episode, entry.alert.priority)
         entry.grow(by: episode, mayRename: mayRename, limits, step)
         lines.explain(&entry)
+        entry.checkEnd(at: step.moment)
         let new = entry.episode
         if new.start < old.start { lines.moveHeld(in: line, from: old.start, to: new.start) }
         if new.score > old.score { incidents.takePeak(of: entry, context, &step) }
@@ -134,7 +135,7 @@ struct AlarmBook: Hashable, Sendable {
         step.store(entry)
     }
 
-    /// Changes what no receiver is told of.
+    /// Notes evidence, which no receiver is told of.
     mutating func mark(at index: Int, in line: AlertLine, _ change: (inout AlertEntry) -> Void) {
         change(&lines[line, index])
     }

@@ -70,7 +70,8 @@ extension AlertEntry {
     /// Whether a recurrence has become so much worse than the reported score that it is a separate alarm.
     func becomesWorse(by other: AnomalyEpisode, _ limits: AlertLimits) -> Bool {
         guard let end = before?.episode.end, let knownScore, other.start >= end, !isPast(other) else { return false }
-        return other.isMuchWorse(than: knownScore, by: limits.worseBy)
+        // The score of a silence grows with its length alone.
+        return other.kind != .silence && other.isMuchWorse(than: knownScore, by: limits.worseBy)
     }
 
     /// - Returns: the alarm without its latest recurrence, to be stored.
@@ -111,6 +112,13 @@ extension AlertEntry {
             present = new
         }
         if isEarlier { alert.through = new.start }
+    }
+
+    /// Takes back a recovery that the readings contradict, or gives it its true reason.
+    mutating func checkEnd(at now: Moment) {
+        guard isOver else { return }
+        if episode.ending == nil, case .waiting(let until) = falseEnd, now < until { return episode.end = nil }
+        if falseEnd.take() == .unwatched { episode.ending = episode.ending ?? .unwatched }
     }
 
     /// Joins the entry with its stored row, which another sender may have written.

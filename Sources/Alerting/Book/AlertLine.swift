@@ -10,7 +10,7 @@ struct AlertLine: Hashable, Comparable, Sendable {
 
     init(_ episode: AnomalyEpisode) { self.init(episode.series, episode.kind, episode.strand) }
 
-    private init(_ series: Series, _ kind: AnomalyEpisode.Kind, _ strand: AnomalyEpisode.Strand = .main) {
+    init(_ series: Series, _ kind: AnomalyEpisode.Kind, _ strand: AnomalyEpisode.Strand = .main) {
         (self.series, self.kind, self.strand) = (series, kind, strand)
     }
 
@@ -62,6 +62,13 @@ struct AlertEntry: Hashable, Sendable {
         let at: Moment
     }
 
+    /// Why the newest reading is no recovery, although its verdict is normal.
+    enum FalseEnd: Hashable, Sendable {
+        /// It breaks a limit, whose `for` will have run out by then.
+        case waiting(until: Moment)
+        case unwatched
+    }
+
     /// The alert as it is stored, except for its fate.
     var alert: Alert
     var fate: Fate
@@ -84,6 +91,7 @@ struct AlertEntry: Hashable, Sendable {
     var hasVaried = false
     /// When the live feed last showed the fault of a watched series to last, and with which start.
     var standing: Standing?
+    var falseEnd: FalseEnd?
     /// Whether the latest occurrence has more than one anomalous reading.
     var hasSeveralReadings: Bool
 
@@ -114,7 +122,10 @@ struct AlertEntry: Hashable, Sendable {
     }
 
     /// Whether the owner has seen this broken limit later than `time`.
-    func isSeen(after time: Instant) -> Bool { !isOver && episode.kind == .anomaly && standing?.start ?? time > time }
+    func isSeen(after time: Instant, by now: Instant) -> Bool {
+        guard !isOver, episode.kind == .anomaly else { return false }
+        return standing?.start ?? time > time || episode.limitSince.map { time <= $0 && $0 <= now } == true
+    }
 
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.
     func isClosing(at time: Instant) -> Bool { episode.end.map { $0 <= time } == true && !alert.isEndSure(at: time) }

@@ -1,4 +1,5 @@
 import Core
+import Detection
 import Ports
 import Telemetry
 
@@ -76,6 +77,35 @@ enum FeedIntake {
         }
     }
 
+    /// Finds readings that would end the alarm of a limit although they are beyond it. Their owner may have lost its
+    /// state and begun the `for` anew, or may not have said that the limit is gone.
+    static func checkRecoveries(in rows: [LiveReading], _ book: inout AlarmBook, now: Moment) {
+        var mended: Set<AlertID> = []
+        for row in rows where row.metric.verdict.model != Detector.errorModel {
+            let (line, metric) = (AlertLine(row.series, .anomaly), row.metric)
+            let isAnomaly = metric.verdict.result == .anomaly
+            for (index, entry) in book.lines[line].enumerated()
+            where !entry.isOver && (!isAnomaly || entry.falseEnd != nil) && entry.episode.isWatchedFault
+                && !mended.contains(entry.episode.id)
+            {
+                let side = entry.episode.limitSide
+                let broken = book.context.valueLimits.limits(of: row.series).filter {
+                    !$0.holds(metric.value) && (side == nil || $0.isAbove(metric.value) == (side == .above))
+                }
+                var found: AlertEntry.FalseEnd?
+                if let patience = broken.map(\.patience).min() {
+                    guard !isAnomaly else { continue }
+                    found = .waiting(until: now.advanced(byMicroseconds: patience + book.limits.standsFor))
+                } else if (entry.present ?? entry.episode).isBroken(by: metric.value) {
+                    found = .unwatched
+                } else {
+                    mended.insert(entry.episode.id)
+                }
+                book.mark(at: index, in: line) { $0.falseEnd = found }
+            }
+        }
+    }
+
     /// The ends of alarms that no owner confirms and a live row contradicts. The store does not show them if the reading is
     /// unscored, or lies before the alarm because the clock went back.
     static func ends(shownBy rows: [LiveReading], _ book: AlarmBook, now: Moment) -> [AnomalyEpisode] {
@@ -93,4 +123,12 @@ enum FeedIntake {
         }
     }
 
+}
+
+extension AnomalyEpisode {
+    /// Whether a value is beyond the bound that this episode has broken.
+    fileprivate func isBroken(by value: Double) -> Bool {
+        guard let side = limitSide, let bound = finding.bound, !StateWord.isCode(value) else { return false }
+        return side == .above ? value > bound : value < bound
+    }
 }

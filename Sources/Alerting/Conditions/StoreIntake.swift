@@ -55,7 +55,7 @@ struct StoreIntake {
         }
         if let end = episode.end,
             book.lines[line].contains(where: {
-                ($0.stands(at: step.moment, book.limits) || $0.isSeen(after: end)) && $0.isSame(episode)
+                ($0.stands(at: step.moment, book.limits) || $0.isSeen(after: end, by: step.time)) && $0.isSame(episode)
             })
         {
             book.takeLatePeak(of: episode, in: line, &step)

@@ -14,7 +14,7 @@ struct Messenger: Hashable, Sendable {
 
     /// Notes the newest values of the series with an alarm, for reminders.
     mutating func note(_ rows: some Sequence<LiveReading>) {
-        for row in rows where !row.metric.isSilent { newest[row.series] = row.metric }
+        for row in rows { newest[row.series] = row.metric }
     }
 
     mutating func forget(allBut book: AlarmBook) {
@@ -100,7 +100,7 @@ struct Messenger: Hashable, Sendable {
         let isReplaced = others.contains {
             entry.isReplaced(by: $0, sendingSince: book.context.sendingSince, book.limits)
         }
-        let mayGoOn = others.contains { $0.fate == .held }
+        let mayGoOn = entry.isOver && book.lines[line].contains { $0.fate == .held }
         for (target, delay) in tellStarts(plan, of: entry.written(.told), book, &step) {
             if isReplaced || (entry.alert.hasBeenOver(for: delay, at: step.time) && (delay == 0 || !mayGoOn)) {
                 tellEnd(of: entry.written(.told), to: target, book, &step)

@@ -135,10 +135,13 @@ actor Alerts {
     private func composeAlways() async {
         var composedAt: [Bulletin: Moment] = [:]
         while (try? await Task.sleep(for: Self.askPeriod)) != nil {
-            let now = node.clock.moment
-            composedAt = composedAt.filter { core.isSender && now.microseconds(since: $1) < core.limits.composeEvery }
-            for one in Bulletin.due(core.settings, at: node.clock.instant) where core.isSender && composedAt[one] == nil
-            {
+            let (now, due) = (node.clock.moment, Bulletin.due(core.settings, at: node.clock.instant))
+            // After the clock went back, a bulletin falls due a second time.
+            let pending = Set(core.isSender ? due : [])
+            composedAt = composedAt.filter {
+                pending.contains($0) && now.microseconds(since: $1) < core.limits.composeEvery
+            }
+            for one in due where core.isSender && composedAt[one] == nil {
                 guard let deliveries = await node.compose(one, core.settings) else { continue }
                 composedAt[one] = now
                 step(.composed(deliveries))
@@ -149,12 +152,12 @@ actor Alerts {
     private func listen() async {
         for await batch in heard {
             if !batch.turns.isEmpty { step(.turned(batch.turns)) }
+            core.note(batch.readings, now: node.clock.moment)
             let episodes = batch.anomalies.filter { $0.kind != .fleet } + batch.lasting
             if !episodes.isEmpty {
                 let typed = try? await typing.wait(AlarmDesk.patience) { await self.typed(episodes) }
                 step(.heard(typed ?? episodes))
             }
-            core.note(batch.readings)
             let ends = core.ends(shownBy: batch.readings, now: node.clock.moment)
             if !ends.isEmpty { step(.heard(ends)) }
         }

@@ -12,6 +12,8 @@ struct TurnTests {
         var sender = AlertBench.sender { $0.rules = [AlertRule("repeat 30m")].compactMap(\.self) }
         /// Whether the turns reach the sender only through the store.
         var dropsTurns = false
+        /// Stands in for the owner's.
+        var verdict: Verdict?
         var alarm: Alarm?
         private var feed = LiveEpisodes()
 
@@ -23,15 +25,16 @@ struct TurnTests {
         /// - Returns: The messages of the seconds that follow the reading.
         @discardableResult mutating func hear(_ value: Double, for seconds: Int64 = 5) -> [BodyText] {
             let row = LatestMetric(
-                metric: Metric(unchecked: "t"), value: value, verdict: owner.hear(value) ?? .unscored,
+                metric: Metric(unchecked: "t"), value: value, verdict: verdict ?? owner.hear(value) ?? .unscored,
                 time: owner.time(), isSilent: false)
             let rows = [LiveReading(device: SlotBench.device, metric: row)]
             owner.wait(1)
             owner.now += seconds - 1
             let turns = exchange(&owner.faults, with: []).filter(\.isTurn)
             if !dropsTurns { sender.give(.turned(turns)) }
+            sender.core.note(rows, now: sender.now)
             sender.give(.heard(feed.take(rows, at: sender.time)))
-            sender.core.note(rows)
+            sender.give(.heard(sender.core.ends(shownBy: rows, now: sender.now)))
             return [1, 2, seconds - 4, 1].flatMap { pause in
                 sender.wait(Double(pause))
                 let handled = [alarm].compactMap(\.self)
@@ -109,6 +112,20 @@ struct TurnTests {
         owner.hear(isRemoved ? 9 : 4)
         owner.wait(1)
         #expect(owner.faults.compactMap(\.ending) == (isRemoved ? [.unwatched] : []))
+    }
+
+    @Test(arguments: [false, true]) func anOwnerWithoutItsStateCausesNoRecovery(isRemoved: Bool) {
+        var site = Site(Self.limit(high: 8))
+        site.hear(9)
+        site.see()
+        let slow = FaultBench(for: 300).models.limits
+        site.sender.core.valueLimits = isRemoved ? LimitIndex() : slow
+        site.verdict = Verdict(result: .normal, score: 0, model: .none, isLate: false)
+        #expect(site.hear(9, for: 200).count == (isRemoved ? 1 : 0))
+        #expect(site.alarm?.ending == (isRemoved ? .unwatched : nil))
+        guard !isRemoved else { return }
+        #expect(site.state == .acknowledged)
+        #expect(site.hear(4, for: 70).map { $0.has("ended_because", #""recovered""#) } == [true])
     }
 
     @Test func droppingASeriesEndsItsAlarm() {

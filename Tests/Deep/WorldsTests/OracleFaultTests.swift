@@ -11,7 +11,7 @@ import Testing
     private static let firstWideSeeds: [OracleFault: UInt64] = [
         .shelvingIgnored: 7, .shelvingNeverEnds: 12, .workIgnored: 11, .workHidesThePast: 2, .forecastUnheard: 10,
         .forecastNeverEnds: 10, .peersUnheard: 6, .peersNeverEnd: 11, .doubtIgnored: 7, .noDigest: 14,
-        .digestRepeats: 14,
+        .digestRepeats: 14, .everyEndRecovers: 1, .valuesUnread: 1,
     ]
 
     @Test(arguments: OracleFault.allCases) func plantedFaultsAreFound(fault: OracleFault) {

@@ -20,7 +20,14 @@ import Testing
     func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed, isWide: false).findings == []) }
 
     @Test(arguments: [920_110, 920_113, 920_298])
-    func aRiseFromBeforeWorkIsTold(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+    func aRiseFromBeforeWorkIsTold(seed: UInt64) { #expect(OracleWorld(seed: seed, hasVat: false).findings == []) }
+
+    /// The store has a normal verdict on a value beyond its limit, or a silence returns and lasts longer than before.
+    @Test(arguments: [6, 7, 42, 73])
+    func aLastingFaultHasNotRecovered(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+
+    @Test(arguments: [920_292, 920_496])
+    func aCorrectedClockLosesNoDigestAndTeachesNoLevel(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
 
     /// In these, three or four devices fall silent at about the same time.
     @Test(

@@ -15,6 +15,11 @@ struct OracleExtras {
     /// When a pump has odd values that no other metric confirms.
     private(set) var oddity: Range<Int>?
 
+    /// When the limit of a vat is removed while it is warm.
+    private(set) var removal: (probe: Int, at: Int)?
+    /// Whether the nodes' copies keep the alarms while the store is away. Otherwise only the sender's memory has them.
+    private(set) var hasCopies = false
+
     static let inverters = (0..<4).map {
         Series(device: DeviceID(unchecked: "inverter-\($0)"), metric: Metric(unchecked: "power"))
     }
@@ -26,7 +31,7 @@ struct OracleExtras {
 
     init() {}
 
-    init(seed: UInt64, _ plant: inout OraclePlant) {
+    init(seed: UInt64, hasVat: Bool, _ plant: inout OraclePlant) {
         var random = SeededGenerator(seed: seed)
         func span(from starts: Range<Int>, for lengths: Range<Int>) -> Range<Int> {
             let start = random.even(in: starts)
@@ -44,6 +49,10 @@ struct OracleExtras {
         if random.oneIn(3) { trend = (0, span(from: 100..<2_400, for: 200..<1_800)) }
         if random.oneIn(3) { departure = (plant.add(Self.inverters[0]), span(from: 400..<1_200, for: 600..<1_600)) }
         if random.oneIn(3) { oddity = span(from: 200..<2_400, for: 60..<300) }
+        hasCopies = true
+        guard hasVat, random.oneIn(4) else { return }
+        let warm = span(from: 200..<2_000, for: 900..<1_500)
+        removal = (plant.addVat(warmIn: warm), warm.lowerBound + random.even(in: 200..<700))
     }
 
     /// - Parameter truth: The faults of limits and silences.

@@ -50,6 +50,10 @@ package enum OracleFault: String, CaseIterable, Sendable {
     case noDigest
     /// A digest also has the alarms of the one before.
     case digestRepeats
+    /// An alarm whose limit is removed ends as if it had recovered.
+    case everyEndRecovers
+    /// The sender believes a new owner that calls a value beyond its limit normal.
+    case valuesUnread
 
     /// Plants the fault in what a sender reads from the store.
     func spoil(_ look: inout AlertPoll, from store: OracleStore) {

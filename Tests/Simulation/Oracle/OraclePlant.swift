@@ -67,6 +67,19 @@ struct OraclePlant {
         return probes.count - 1
     }
 
+    /// - Returns: The probe's index.
+    mutating func addVat(warmIn span: Range<Int>) -> Int {
+        let series = Series(device: DeviceID(unchecked: "vat"), metric: Metric(unchecked: "temperature"))
+        let samples = stride(from: 0, to: OracleWorld.end, by: 60).map {
+            Sample(at: $0, value: (span.contains($0) ? 8.1 : 7.8) + Double(random.draw(below: 20)) / 100, arrival: $0)
+        }
+        let limit = AlarmLimit(
+            id: "vat", metric: series.metric, devices: GlobPattern("vat"), low: nil, high: 8, hysteresis: 0,
+            patience: 0, priority: .high)
+        probes.append(Probe(series: series, interval: 60, route: .unstamped, samples: samples, limits: [limit]))
+        return probes.count - 1
+    }
+
     private mutating func addProbe(of name: String, _ route: Route) {
         let device = DeviceID(unchecked: name)
         let (metric, spelled) = random.pick([

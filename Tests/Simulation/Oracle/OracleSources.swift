@@ -82,7 +82,9 @@ struct OracleSources {
     private func compose(for sender: Int, in world: OracleWorld) {
         func isStored(_ key: AlertDelivery.Key) -> Bool { world.store.deliveries.contains { $0.key == key } }
         let (settings, names, wall) = (world.settings, NameCatalogue(), world.wall)
-        for bulletin in Bulletin.due(settings, at: wall) where world.fault != .noDigest {
+        let due = Bulletin.due(settings, at: wall)
+        world.senders[sender].composed.formIntersection(due)
+        for bulletin in due where world.fault != .noDigest {
             guard world.senders[sender].composed.insert(bulletin).inserted, !isStored(bulletin.key) else { continue }
             let untold = bulletin.untold(among: Array(world.store.alarms.values), settings, names: names, at: wall)
                 .filter { world.fault == .digestRepeats || !isStored(bulletin.mark(of: $0)) }.sorted { $0.id < $1.id }

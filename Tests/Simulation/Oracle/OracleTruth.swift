@@ -34,7 +34,7 @@ struct OracleTruth {
         /// The time of the reading that broke the limit, or of the last one before the silence, until its end.
         let span: Range<Int>
         /// From when the flock can know of the fault, until it learns of the end or loses track.
-        let known: Range<Int>
+        var known: Range<Int>
         /// Whether the fault has become much worse, and must be told again while it stays so.
         var isWorse = false
         /// Whether planned work must not hold it back.
@@ -64,6 +64,12 @@ struct OracleTruth {
                 }
             }
             if probe.interval > 0 { addSilences(of: probe, index, plant) }
+        }
+        if let (probe, at) = extras.removal {
+            duties.removeAll { $0.probe == probe && $0.known.lowerBound >= at }
+            for index in duties.indices where duties[index].probe == probe {
+                duties[index].known = duties[index].known.clamped(to: 0..<at)
+            }
         }
         duties += extras.duties(beside: self, plant, weather)
     }

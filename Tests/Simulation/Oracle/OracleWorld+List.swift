@@ -1,10 +1,9 @@
-import Alerting
 import Core
 import Detection
 import Ports
 import Telemetry
 
-/// Checks the alarm list, and what it says about each receiver.
+/// Checks the alarm list.
 extension OracleWorld {
     func expect(_ isSo: Bool, _ finding: StaticString, _ detail: @autoclosure () -> String) {
         if !isSo { findings.append("\(finding): at \(age) s, \(detail())") }
@@ -28,7 +27,7 @@ extension OracleWorld {
     func checkList(_ listed: [Alarm]) {
         guard weather.storeSettled(from: age - Self.idleTick, for: Self.idleTick) == age else { return }
         let settings = settings
-        for alarm in listed { checkStatuses(of: alarm, settings) }
+        for alarm in listed { OracleStatusJudge(world: self).check(alarm, settings) }
         guard age - wellSince >= Self.bound else { return }
         for (number, duty) in truth.duties.enumerated() where !duty.isWorse && age >= duty.known.lowerBound + Self.bound
         {
@@ -126,61 +125,5 @@ extension OracleWorld {
         let gaps = weather.spans(of: .feedDrops, .senderDown, .twoSenders, .ownerDown, .ownerCutOff, .handOver)
         let raisedAt = notes.turnedAt[alarm.id]?.at ?? 0
         return isHidden && (notes.restartedAt >= raisedAt || gaps.contains { $0.upperBound >= raisedAt })
-    }
-
-    /// Mirrors `Node.withDeliveries`.
-    private func statuses(of alarm: Alarm, _ settings: AlertSettings) -> [DeliveryStatus] {
-        let ids = [alarm.id] + alarm.twins
-        let messages = store.deliveries.filter { ids.contains($0.key.alert) }
-        let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues {
-            Conversation(ofTwins: $0, at: wall)
-        }
-        let plan = DeliveryPlan(
-            alarm, conversations: conversations, settings: settings, names: NameCatalogue(),
-            pauses: Pauses(mutes: store.mutes, shelvings: store.shelvings(at: wall)), at: wall)
-        return plan.statuses.map { status in
-            switch (fault, status.state) {
-            case (.failingShownAsSent, .failing), (.heldShownAsSent, .held), (.heldShownAsSent, .muted):
-                DeliveryStatus(status.receiver, .sent)
-            default: status
-            }
-        }
-    }
-
-    /// "Sent" must mean that the receiver knows the alarm's state, and any other reason must be the true one.
-    private func checkStatuses(of alarm: Alarm, _ settings: AlertSettings) {
-        let ids = [alarm.id] + alarm.twins
-        for status in statuses(of: alarm, settings) {
-            guard let receiver = receivers.first(where: { $0.role.rawValue == status.receiver }),
-                !notes.forgotten.contains(where: { $0.target == status.receiver && ids.contains($0.alert) })
-            else { continue }
-            let last = receiver.log.last { ids.contains($0.key.alert) }
-            let isTrue: Bool
-            switch status.state {
-            case .sent where !alarm.isOver:
-                let priority = alarm.alert.what == .far ? .low : alarm.alert.priority
-                isTrue = ids.contains {
-                    receiver.lastWords[$0].map { !$0.key.event.isEnd && $0.priority >= priority } == true
-                }
-            // Joined with an alarm from before the clock went back, one in its off-delay is listed as ended.
-            case .sent where !alarm.twins.isEmpty && alarm.alert.episode.end ?? wall > wall: isTrue = last != nil
-            // The store may be a step behind the sender.
-            case .sent:
-                isTrue =
-                    last.map { $0.key.event.isEnd || alarm.end(at: wall) == nil || $0.at >= age - Self.step } ?? false
-            case .failing: isTrue = age < receiver.validFrom || receiver.wellSince(age) != nil
-            case .held:
-                isTrue =
-                    alarm.isOver || receiver.role == .duty || receiver.role == .boss || alarm.alert.fate == .unwanted
-            case .muted:
-                isTrue =
-                    alarm.isOver || store.mutes.contains { $0.covers(alarm.alert.episode.series) }
-                    || !people.repairs(of: alarm.alert.episode.series.device, at: wall).isEmpty
-            case .waiting: isTrue = true
-            }
-            expect(
-                isTrue, "an alarm says what is not so",
-                "\(status.state) to \(receiver.role), \(words(alarm.alert.episode))")
-        }
     }
 }

@@ -31,7 +31,7 @@ extension OracleWorld {
             places: DeviceMap(plant.places))
     }
 
-    private func use(_ limits: LimitIndex) {
+    func use(_ limits: LimitIndex) {
         models.limits = limits
         owner?.limits = limits
         owner?.slot.checkLimitsAgain()
@@ -108,7 +108,7 @@ extension OracleWorld {
         for index in 0..<batch.count {
             let (reading, verdict) = (batch[index], scored?[index] ?? .unscored)
             var judged: String { "\(verdict.result) \(verdict.model)\(verdict.isLate ? " late" : "")" }
-            tell("\(reading.series) \(reading.value) of \(seconds(reading.time)): \(judged)")
+            tell("\(reading.series) \(reading.value) of \(seconds(reading.time)): \(judged) \(verdict.reason ?? "")")
             unstored.append(
                 (reading.series, OracleStore.Row(time: reading.time, value: reading.value, verdict: verdict), age))
             guard scored != nil, !verdict.isLate else { continue }

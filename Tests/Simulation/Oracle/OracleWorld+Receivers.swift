@@ -25,8 +25,6 @@ struct OracleNotes {
     var met: Set<Pair> = []
     /// When the store last saw each alarm begin, return or end.
     var turnedAt: [AlertID: (at: Int, through: Instant, isOver: Bool)] = [:]
-    /// When each message that was never posted was stored.
-    var unposted: [AlertDelivery.Key: Int] = [:]
 }
 
 /// Checks what the receivers hear.
@@ -159,26 +157,13 @@ extension OracleWorld {
             notes.turnedAt[alert.id] = (age, alert.through, isOver)
         }
         for delivery in change.deliveries where fresh.contains(delivery.key) && !delivery.body.isEmpty {
-            if !senders[sender].unrecorded.contains(delivery.key) { notes.unposted[delivery.key] = age }
+            if !senders[sender].unrecorded.contains(delivery.key) { order.note(stored: delivery.key, at: age) }
             guard delivery.occasion == "reminder", age - wellSince > Self.bound,
                 let seen = store.alarms[delivery.key.alert]?.acknowledgement(at: wall)
             else { continue }
             let isFresh = wall.microseconds(since: seen.at).magnitude <= Self.micro(Self.idleTick)
             expect(isFresh, "an acknowledged alarm is repeated", delivery.key.deliveryID)
         }
-    }
-
-    /// No message goes before the first one about an active high alarm, unless it is of a high alarm too.
-    func checkOrder(of delivery: AlertDelivery) {
-        let key = delivery.key
-        notes.unposted[key] = nil
-        guard age - wellSince > Self.bound, store.alarms[key.alert]?.alert.priority != .high else { return }
-        let passed = notes.unposted.filter { other, storedAt in
-            storedAt < age && other.target == key.target && other.event == .start
-                && store.alarms[other.alert]?.isOver == false
-                && store.deliveries.contains { $0.key == other && $0.priority == .high }
-        }
-        expect(passed.isEmpty, "a high alarm waits behind a lower one", key.deliveryID)
     }
 
     func checkMessage(to index: Int) {
@@ -189,14 +174,14 @@ extension OracleWorld {
             expect(receiver.role.repeats(message.priority) != nil, "an alarm is repeated without a rule", what)
         }
         // A sender that lacks readings may rightly take a pause in a stutter for its end.
-        guard wellSince == 0, message.key.event.isEnd, message.kind == nil,
+        guard wellSince == 0, message.isRecovery, message.kind == nil,
             let probe = plant.probes.indices.first(where: { message.isAbout(plant.probes[$0].series, isSilence: false) }
             ),
             models.model(for: plant.probes[probe].series.metric) == nil
         else { return }
         if case .agent = plant.probes[probe].route { return }
         let ends = receiver.log.count {
-            $0.key.event.isEnd && $0.kind == nil && $0.isAbout(plant.probes[probe].series, isSilence: false)
+            $0.isRecovery && $0.kind == nil && $0.isAbout(plant.probes[probe].series, isSilence: false)
         }
         expect(ends <= truth.recoveries(of: probe, by: age), "a stutter is more than one message", what)
     }

@@ -14,6 +14,8 @@ struct OracleSender {
     var tickAt = 0
     /// The messages that it has posted, and that the store has not recorded as delivered.
     var unrecorded: Set<AlertDelivery.Key> = []
+    /// Whether it has read all that the copies have from other senders.
+    var hasRecalled = false
     var composed: Set<Bulletin> = []
 }
 
@@ -35,7 +37,7 @@ extension OracleWorld {
             senders[index] = OracleSender(core: AlertCore(settings: settings, seed: random.next()))
             senders[index].core?.valueLimits = limits
         }
-        (senders[index].feed, senders[index].rows) = (LiveEpisodes(), [])
+        (senders[index].feed, senders[index].rows, senders[index].hasRecalled) = (LiveEpisodes(), [], false)
         give(.sending(true), to: index)
     }
 
@@ -81,6 +83,7 @@ extension OracleWorld {
         let rows = senders[index].rows.prefix { $0.at <= newest }.map(\.row)
         senders[index].rows.removeFirst(rows.count)
         if !senders[index].turns.isEmpty { give(.turned(exchange(&senders[index].turns, with: [])), to: index) }
+        if fault != .valuesUnread { senders[index].core?.note(rows, now: moment) }
         let news = senders[index].feed.take(rows, at: wall) + senders[index].feed.lasting
         let episodes = news.map { episode in
             !isStoreAway && episode.kind == .silence && senders[index].core?.isNew(episode) == true
@@ -114,7 +117,9 @@ extension OracleWorld {
         let delay = weather.has(.storeLags, at: age) ? Self.step : 0
         switch effect {
         case .look(let request):
-            guard !isStoreAway, !losesReply(), let settings = senders[index].core?.settings else {
+            guard let settings = senders[index].core?.settings else { return nil }
+            guard !isStoreAway, !losesReply() else {
+                if extras.hasCopies { recall(request, settings, index) }
                 return (.lookFailed(activeDevices: 3), delay)
             }
             var look = store.look(request, settings, at: wall)
@@ -122,18 +127,28 @@ extension OracleWorld {
             fault?.spoil(&look, from: store)
             return (.looked(look), delay)
         case .record(let number, let change):
-            guard !isStoreAway else { return (.recordFailed(number), delay) }
+            guard !isStoreAway || extras.hasCopies else { return (.recordFailed(number), delay) }
             let fresh = store.record(change)
             noteRecorded(change, fresh: fresh, by: index)
             guard !losesReply() else { return (.recordFailed(number), delay) }
-            store.markTaken(change.taken)
+            if !isStoreAway { store.markTaken(change.taken) }
+            senders[1 - index].hasRecalled = false
+            if fresh.count + change.known.count < change.deliveries.count { senders[index].hasRecalled = false }
             return (.recorded(number, fresh: fresh), delay)
         case .post(let delivery):
             let (answer, delay) = post(delivery, by: index)
             for other in delivery.others { _ = post(other, by: index) }
             return (.posted(delivery.key, answer), delay)
-        case .note: return nil
+        case .note(let note):
+            if case .told(let alert, let event) = note { ends.check(alert, event, in: self) }
+            return nil
         }
+    }
+
+    private func recall(_ asked: AlertPoll.Request, _ settings: AlertSettings, _ index: Int) {
+        var request = asked
+        request.isFull = !exchange(&senders[index].hasRecalled, with: true)
+        give(.recalled(store.look(request, settings, at: wall)), to: index)
     }
 
     private func post(_ delivery: AlertDelivery, by sender: Int) -> (PostAnswer, Int) {
@@ -143,7 +158,7 @@ extension OracleWorld {
         guard let index = receivers.firstIndex(where: { delivery.key.target.hasSuffix($0.role.rawValue) }) else {
             return (taken, 0)
         }
-        checkOrder(of: delivery)
+        order.check(posted: delivery.key, in: self)
         senders[sender].unrecorded.insert(delivery.key)
         let count = receivers[index].log.count
         let (answer, delay) = receivers[index].take(delivery, at: age)

@@ -33,7 +33,7 @@ package final class OracleWorld {
     let weather: OracleWeather
     let extras: OracleExtras
     let truth: OracleTruth
-    let limits: LimitIndex
+    private(set) var limits: LimitIndex
     private let isTelling: Bool
     var random: SeededGenerator
     /// True seconds since the start.
@@ -53,6 +53,8 @@ package final class OracleWorld {
     var people: OraclePeople
     var sources = OracleSources()
     var notes = OracleNotes()
+    var order = OracleOrderJudge()
+    var ends = OracleEndsJudge()
 
     var moment: Moment { Moment(microseconds: Self.micro(age)) }
 
@@ -60,13 +62,14 @@ package final class OracleWorld {
 
     /// Runs the simulation for `seed` to completion, or to its first finding.
     /// - Parameter isWide: Whether the run has `OracleExtras`.
-    package init(seed: UInt64, isWide: Bool = true, fault: Fault? = nil, isTelling: Bool = false) {
+    /// - Parameter hasVat: Whether they may add a vat, which changes what people do.
+    package init(seed: UInt64, isWide: Bool = true, hasVat: Bool = true, fault: Fault? = nil, isTelling: Bool = false) {
         (self.fault, self.isTelling) = (fault, isTelling)
         var random = SeededGenerator(seed: seed)
         weather = OracleWeather(seed: random.next())
         var (plant, store) = (OraclePlant(seed: random.next(), weather), OracleStore())
         self.random = SeededGenerator(seed: random.next())
-        extras = isWide ? OracleExtras(seed: random.next(), &plant) : OracleExtras()
+        extras = isWide ? OracleExtras(seed: random.next(), hasVat: hasVat, &plant) : OracleExtras()
         people = OraclePeople(extras, weather, &store)
         (self.plant, self.store) = (plant, store)
         truth = OracleTruth(plant, weather, extras)
@@ -107,6 +110,11 @@ package final class OracleWorld {
             if period.span.upperBound == age { end(period.trouble) }
         }
         if age > 0, receivers.contains(where: { $0.validFrom == age }) { restartSenders() }
+        if age == extras.removal?.at {
+            limits = LimitIndex(Array(plant.limits.dropLast()), places: DeviceMap(plant.places))
+            use(limits)
+            for index in senders.indices { senders[index].core?.valueLimits = limits }
+        }
         receiveReadings()
         storeReadings()
         tickOwner()

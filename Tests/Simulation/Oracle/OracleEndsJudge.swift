@@ -1,0 +1,31 @@
+import Ports
+import Telemetry
+
+/// Checks that "over" means recovered: no end says so while the fault that was told has gone on without a pause.
+struct OracleEndsJudge {
+    /// When a sender last said of each alarm that it is active, in true seconds.
+    private var toldAt: [AlertID: Int] = [:]
+
+    mutating func check(_ alert: Alert, _ event: AlertDelivery.Event, in world: OracleWorld) {
+        let episode = alert.episode
+        guard event.isEnd else { return toldAt[alert.id] = episode.end == nil ? world.age : nil }
+        guard Alarm(alert).ending == .recovered || world.fault == .everyEndRecovers, let told = toldAt[alert.id],
+            let probe = world.plant.probes.firstIndex(where: { $0.series == episode.series })
+        else { return }
+        // The sender may have been behind when it told of the alarm, and have meant an earlier fault.
+        let since = told - 2 * OracleWeather.lag
+        var lasts = false
+        if alert.what == .limit {
+            let own = world.truth.breaches.filter { $0.probe == probe && ($0.kind == .below) == (episode.value < 0) }
+            lasts =
+                own.contains { $0.samples.first?.arrival ?? 0 <= told && $0.span.contains(world.age) }
+                && !own.contains { (since...told).contains($0.overAt) }
+        } else if episode.kind == .silence {
+            let heard = world.plant.probes.filter {
+                episode.isSilenceOfSeries ? $0.series == episode.series : $0.series.device == episode.series.device
+            }
+            lasts = !heard.contains { $0.samples.contains { (since...world.age).contains($0.arrival) } }
+        }
+        world.expect(!lasts, "a fault lasts, and its end says that it has recovered", world.words(episode))
+    }
+}
