@@ -25,7 +25,7 @@ package final class NamesakeWatch: Source {
     package func run(on host: SourceHost) async {
         // `consult` asks this node too, which must know its own calls.
         let caller = JSONTree.text("\(UInt64.random(in: 0...UInt64.max))")
-        host.node.answer(for: name) { question in
+        host.node.sources.answer(for: name) { question in
             if let tree = JSONTree(json: question), tree["caller"] != caller { self.compare(tree["claims"] ?? .null) }
             return nil
         }
@@ -41,13 +41,13 @@ package final class NamesakeWatch: Source {
 
     private func tell(_ node: any SourceNode, as caller: JSONTree) async {
         let (claims, warnings) = book.withLock { ($0.takeClaims(), $0.takeWarnings()) }
-        if !warnings.isEmpty { node.noteRejected(warnings, from: "") }
+        if !warnings.isEmpty { node.intake.noteRejected(warnings, from: "") }
         for start in stride(from: 0, to: claims.count, by: Self.toldMax) where !Task.isCancelled {
             let part = claims[start...].prefix(Self.toldMax).map { claim -> JSONTree in
                 ["device": .text(claim.device.text), "origin": .text(claim.origin), "key": .number(Double(claim.key))]
             }
             let question: JSONTree = ["caller": caller, "claims": .array(part)]
-            _ = await node.consult(name, question.json, within: Self.patience)
+            _ = await node.sources.consult(name, question.json, within: Self.patience)
         }
     }
 

@@ -41,12 +41,12 @@ final class SeriesBook: Sendable {
 
     func write(to node: any NodeService) async throws(StoreError) {
         while let change = state.withLock({ $0.announcements.change }) {
-            if try await node.rename(change) == .full {
+            if try await node.catalogue.rename(change) == .full {
                 let reason = "are not kept, because the store holds \(change.entriesMax) texts: delete unused devices"
                 let warnings = change.values.keys.map {
                     Rejection(.warning, of: $0, field: "names and states", reason: reason)
                 }
-                node.noteRejected(warnings, from: "")
+                node.intake.noteRejected(warnings, from: "")
             }
             state.withLock { $0.announcements.noteWritten(change) }
         }

@@ -6,13 +6,13 @@ import Telemetry
 /// limit.
 package struct SeriesRosterSync: Service, CustomStringConvertible {
     let control: AdmissionControl
-    let node: any NodeService
+    let fleet: any FleetService
 
     package var description: String { "series roster sync" }
 
-    package init(control: AdmissionControl, node: any NodeService) {
+    package init(control: AdmissionControl, fleet: any FleetService) {
         self.control = control
-        self.node = node
+        self.fleet = fleet
     }
 
     private static let devicesPage = 5_000
@@ -60,7 +60,7 @@ package struct SeriesRosterSync: Service, CustomStringConvertible {
         var (keys, retired) = (KeySet(), KeySet())
         var last: DeviceID?
         repeat {
-            let page = try await node.devices(after: last, limit: Self.devicesPage)
+            let page = try await fleet.devices(after: last, limit: Self.devicesPage)
             for row in page {
                 for metric in row.metrics {
                     let key = Series(device: row.device, metric: metric).key

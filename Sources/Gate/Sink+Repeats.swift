@@ -32,7 +32,7 @@ extension Sink {
         query.all = true
         let devices = Set(repeats.flatMap { [$0.sample.series.device, $0.sample.former?.device].compactMap(\.self) })
         if devices.count == 1 { query.device = devices.first }
-        let answer = await node.latest(query)
+        let answer = await node.readings.latest(query)
         guard answer.missing.isEmpty else { return nil }
         var latest: [Series: LatestMetric] = [:]
         for row in answer.devices where devices.contains(row.device) {

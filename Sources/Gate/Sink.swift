@@ -51,7 +51,7 @@ package final class Sink: Service, CustomStringConvertible {
     package init(node: any NodeService, admission: AdmissionControl) {
         self.node = node
         self.admission = admission
-        book = SeriesBook { node.valueLimits }
+        book = SeriesBook { node.catalogue.valueLimits }
     }
 
     package func run() async throws {
@@ -78,12 +78,12 @@ package final class Sink: Service, CustomStringConvertible {
         mark: (ReadingBatch) -> ReadingBatch = { $0 }, execute: @escaping Executor,
         done: @escaping @Sendable (Outcome) -> Void
     ) {
-        if gate.hasFutureTimes, node.isToBlameForFutureTimes() { return done(.clockBehind) }
+        if gate.hasFutureTimes, node.care.isToBlameForFutureTimes() { return done(.clockBehind) }
         report(offline: parsed.offline, at: parsed.batch.receivedAt)
         let (batch, unstored) = Self.applying(gate.names.roles, to: parsed)
         if !batch.isEmpty, let (rejection, seconds) = gate.rate(batch) {
-            node.countRejected(batch.count)
-            node.noteRejected([rejection], from: sender())
+            node.intake.countRejected(batch.count)
+            node.intake.noteRejected([rejection], from: sender())
             return done(.tooFast(rejection, retryAfterSeconds: seconds))
         }
         let delivery = Delivery(
@@ -109,13 +109,13 @@ package final class Sink: Service, CustomStringConvertible {
     {
         let (batch, start) = (delivery.batch, delivery.done)
         guard start < batch.count else {
-            if delivery.rejected > 0 { node.countRejected(delivery.rejected) }
-            if !delivery.notes.isEmpty { node.noteRejected(delivery.notes, from: delivery.sender()) }
+            if delivery.rejected > 0 { node.intake.countRejected(delivery.rejected) }
+            if !delivery.notes.isEmpty { node.intake.noteRejected(delivery.notes, from: delivery.sender()) }
             return done(.accepted(readings: batch.count))
         }
         let end = batch.count <= ReadingBatch.offeredMax ? batch.count : min(batch.count, start + Self.partReadingsMax)
         let part = batch.slice(start..<end)
-        node.offer(part) { refusal in
+        node.intake.offer(part) { refusal in
             execute {
                 if let refusal { return done(.refused(refusal, rest: delivery)) }
                 delivery.gate.admit(part.series)
@@ -162,7 +162,8 @@ package final class Sink: Service, CustomStringConvertible {
             return
         }
         Task {
-            _ = await node.report(devices.map { OfflineReport(device: $0, cause: .offline, time: time, after: nil) })
+            _ = await node.intake.report(
+                devices.map { OfflineReport(device: $0, cause: .offline, time: time, after: nil) })
             reporting.subtract(1, ordering: .relaxed)
         }
     }

@@ -34,14 +34,14 @@ package struct SourceHost: Sendable {
     fileprivate let board: SourceService.Board
 
     /// Whether this node may fetch what only it can reach.
-    package var isAtWork: Bool { !Task.isShuttingDownGracefully && node.unreadiness == nil }
+    package var isAtWork: Bool { !Task.isShuttingDownGracefully && node.status.unreadiness == nil }
 
     /// Whether this node should fetch now; ask at least once a second. For a moment, two nodes may think so.
     /// - Parameter part: One of the source's connections, if each has a holder of its own.
     package func holds(_ part: String? = nil, reach: Reach) -> Bool {
         // A node that can take no readings, as with a full disk, lends the duty too.
         let reach = isAtWork ? reach : Reach(isFailing: true) { false }
-        return node.holds(part.map { "\(name)/\($0)" } ?? name, reach) && isAtWork
+        return node.sources.holds(part.map { "\(name)/\($0)" } ?? name, reach) && isAtWork
     }
 
     /// Sets the source's system alarm, or ends it with nil.
@@ -97,8 +97,10 @@ package struct SourceService: Service, TroubleSource {
 
     /// At a graceful shutdown, returns once all sources have.
     package func run() async throws {
-        while node.knownFlock == nil, !Task.isShuttingDownGracefully { try await Task.sleep(for: Self.flockPeriod) }
-        guard let flock = node.knownFlock else { return }
+        while node.sources.knownFlock == nil, !Task.isShuttingDownGracefully {
+            try await Task.sleep(for: Self.flockPeriod)
+        }
+        guard let flock = node.sources.knownFlock else { return }
         await withDiscardingTaskGroup { group in
             for source in sources {
                 let host = SourceHost(

@@ -9,7 +9,7 @@ package import Ports
 package struct HTTPAPI: Sendable {
     private let settings: HTTPSettings
     private let frontDoor: FrontDoor
-    private let node: any NodeService
+    private let fleet: any FleetService
     /// The door of this node. Another protocol that accepts readings must share it, and someone must run it.
     package let sink: Sink
 
@@ -28,7 +28,7 @@ package struct HTTPAPI: Sendable {
         logger: Logger
     ) {
         self.settings = settings
-        self.node = node
+        fleet = node.fleet
         let admission = AdmissionControl(
             deviceRate: settings.deviceRate, keyRate: settings.keyRate, seriesMax: settings.seriesMax)
         sink = Sink(node: node, admission: admission)
@@ -41,7 +41,7 @@ package struct HTTPAPI: Sendable {
             authenticator: authenticator, logger: logger)
         frontDoor = FrontDoor(
             router: RouteTable.router, endpoints: RoutedHandlers(handlers: handlers), authenticator: authenticator,
-            intake: Intake(node: node, sink: sink, tagRules: settings.tagRules),
+            intake: Intake(node: node.intake, sink: sink, tagRules: settings.tagRules),
             origins: Origins(settings.origins, refusesForeignHosts: settings.refusesForeignHosts),
             connections: ConnectionCount(max: settings.connectionsMax, idle: settings.idle),
             metrics: HTTPMetrics(of: RouteTable.router, factory: metrics), logger: logger)
@@ -61,5 +61,5 @@ package struct HTTPAPI: Sendable {
     }
 
     /// Creates the background service that reloads the known series from the store.
-    package func makeSeriesRosterSync() -> SeriesRosterSync { SeriesRosterSync(control: sink.admission, node: node) }
+    package func makeSeriesRosterSync() -> SeriesRosterSync { SeriesRosterSync(control: sink.admission, fleet: fleet) }
 }

@@ -65,7 +65,7 @@ private struct MQTTSource: Source {
                 continue
             }
             await Reader(number, settings, on: host).run { broker.settings?.entry == settings.entry }
-            host.node.withdraw(reader: number)
+            host.node.sources.withdraw(reader: number)
             host.report(nil)
         }
     }

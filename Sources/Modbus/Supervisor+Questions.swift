@@ -29,7 +29,7 @@ extension Supervisor {
     }
 
     private func ask(_ question: JSONTree, within patience: Duration) async -> [JSONTree] {
-        await host.node.consult(Self.name, question.json, within: patience).compactMap(JSONTree.init(json:))
+        await host.node.sources.consult(Self.name, question.json, within: patience).compactMap(JSONTree.init(json:))
     }
 
     // MARK: States

@@ -39,7 +39,7 @@ actor Supervisor {
     init(fixed: [Link], node: String, on host: SourceHost) { (self.fixed, self.node, self.host) = (fixed, node, host) }
 
     func run() async {
-        host.node.answer(for: Self.name) { await self.answer($0) }
+        host.node.sources.answer(for: Self.name) { await self.answer($0) }
         await cancelWhenGracefulShutdown {
             await withDiscardingTaskGroup { group in
                 group.addTask { await self.every(Self.period) { await self.steer() } }
@@ -129,7 +129,7 @@ actor Supervisor {
 
     private func reportSilences() async {
         let reports = configured.flatMap { $0.thread?.health.earlySilences(at: clock.instant) ?? [] }
-        if !reports.isEmpty { _ = await host.node.report(reports) }
+        if !reports.isEmpty { _ = await host.node.intake.report(reports) }
     }
 }
 

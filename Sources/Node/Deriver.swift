@@ -59,11 +59,26 @@ struct Deriver: Sendable {
         return rows
     }
 
-    static func run(on node: Node) async {
+    /// What deriving needs of its node.
+    struct Surroundings {
+        let settings: Node.Settings
+        let ingest: Ingest
+        let scoring: Scoring
+        let peers: Peers
+        let plantKeeper: PlantKeeper
+        let intake: any IntakeService
+        let archive: any ArchiveService
+        let records: any JournalService
+        let eraser: Eraser
+        let localCopy: LocalCopy?
+        let clock = SystemClock()
+    }
+
+    static func run(on node: Surroundings) async {
         let deriver = Deriver(
-            accept: { try await node.ingest.accept($0, verdicts: $1) }, receipt: { node.receipts.next() },
+            accept: { try await node.ingest.accept($0, verdicts: $1) }, receipt: { node.intake.receiptTime() },
             pause: { (try? await Task.sleep(for: retryPause)) != nil },
-            reject: { node.noteRejected($0, from: node.settings.name) })
+            reject: { node.intake.noteRejected($0, from: node.settings.name) })
         let (scoring, join) = (node.scoring, LateJoin(deriver, on: node))
         guard let orders = await scoring.whenLocal({ $0.deriving.orders.stream }) else { return }
         await scoring.whenLocal { $0.deriving.page = join.page }

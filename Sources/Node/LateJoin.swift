@@ -227,21 +227,21 @@ struct LateJoin: Sendable {
 
 extension LateJoin {
     /// The log of a past day gets its line first, so that no crash leaves a change without one.
-    private static func erase(_ choice: ReadingChoice, on node: Node) async throws {
-        let now = node.receiptTime()
+    private static func erase(_ choice: ReadingChoice, on node: Deriver.Surroundings) async throws {
+        let now = node.intake.receiptTime()
         if choice.range.lowerBound < CalendarUnit.day.period(around: now, on: node.settings.wallClock).lowerBound {
             var entry = JournalEntry(.deletion, Alarm.Remark(by: "Starling", at: now, note: replaced))
             (entry.device, entry.metric, entry.span) = (choice.series.device, choice.series.metric, choice.range)
             entry.readings = choice.keys?.reduce(into: JournalEntry.Readings()) { $0.add($1.value) }
-            guard try await node.add(entry) != nil else { throw StoreError(.refused, "the journal is full") }
+            guard try await node.records.add(entry) != nil else { throw StoreError(.refused, "the journal is full") }
         }
-        _ = try await Eraser(node.store, node.storeGuard).delete(choice, at: now)
+        _ = try await node.eraser.delete(choice, at: now)
     }
 
-    init(_ deriver: Deriver, on node: Node) {
+    init(_ deriver: Deriver, on node: Deriver.Surroundings) {
         self.init(
-            deriver: deriver, names: { node.names },
-            read: { try await node.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
+            deriver: deriver, names: { node.plantKeeper.names },
+            read: { try await node.archive.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
             erase: { try await Self.erase($0, on: node) },
             mark: {
                 // The deriver logs or reports each reading within its own limits.
@@ -253,7 +253,7 @@ extension LateJoin {
                 return { asksPeers in
                     let age = node.clock.moment.microseconds(since: begin)
                     guard await node.ingest.backlog() <= age else { return false }
-                    let answers = await peers.ask(asksPeers ? peers.owners : [], within: Node.peerTimeout) {
+                    let answers = await peers.ask(asksPeers ? peers.owners : [], within: Peers.timeout) {
                         try await peers.overview(of: $0).status().backlog
                     }
                     return answers.missing.isEmpty && answers.given.allSatisfy { $0.answer <= age }

@@ -1,22 +1,18 @@
 package import Core
-import CoreMetrics
-import Detection
 import Distributed
 package import Logging
 package import Pipeline
+import Plant
 import Platform
 package import Ports
+import Reports
 import ServiceLifecycle
 import Synchronization
 package import Telemetry
 package import Transport
 
-/// One node: composes the roles and serves clients.
-///
-/// Startup prepares the store (continuing if it is unreachable), joins the cluster, warms up the slots and replays the
-/// log. Shutdown notifies the cluster, hands over the slots, stores accepted readings if the store answers in time, and
-/// closes the log.
-package final class Node: Service {
+/// Wires and runs the roles of one node. No role knows the node (docs/develop/architecture.md).
+package final class Node: Service, SourceNode {
     package struct Settings: Sendable {
         package var name: String
         package var httpAddress: String
@@ -74,84 +70,36 @@ package final class Node: Service {
         }
     }
 
-    /// Retry interval for preparing a store that was unreachable at startup.
-    package static let preparePeriod = Duration.seconds(1)
-    /// How often `latest` is flushed to the store.
-    package static let flushPeriod = Duration.seconds(2)
-    /// How often new faults are stored.
-    package static let faultsPeriod = Duration.milliseconds(250)
-    /// How often slot deadlines are checked. This plus `SlotCore.warmUpTimeout` must fit in a call's deadline.
-    package static let scoringTickPeriod = Duration.milliseconds(100)
-    /// How often failed model registrations are retried and the store is polled for other nodes' models.
-    package static let trainPeriod = Duration.seconds(1)
-    /// How long shutdown waits for the store. Unstored readings stay in the log.
-    package static let drainTimeout = Duration.seconds(3)
-    /// How long a leaver waits for its slots to be taken over once everything is stored.
-    package static let handOverTimeout = Duration.milliseconds(1_500)
-    /// How long a joining node with no saved cluster id waits for the store or a peer to supply one.
-    package static let flockPatience = Duration.seconds(10)
-
-    /// The number of anomalous readings that `/anomalies` reads per requested episode.
-    package static let anomalyRowsPerEpisode = 50
-    package static let anomalyRowsMax = 50_000
-    /// How long `DELETE` removes readings before it leaves the rest to flushes, in microseconds.
-    static let sweepOnDelete: Int64 = 30_000_000
-
-    let settings: Settings
-    let store: any Store
-    let scheduling: Scheduling?
-    let telling: AlertSending
-    let schedulers: SchedulerHolder
-    let log: IngestLog
-    let clock: SystemClock
-    let receipts: ReceiptClock
-    let logger: Logger
-    let owner: Owner
-    let startedAt: Instant
-    let ingest: Ingest
-    let keeper: Keeper
-    package let storeGuard: StoreGuard?
-    let scoring: Scoring
-    let overview: Overview
-    let peers: Peers
-    let flock: Flock?
-    let neighbourhood: Networking?
-    let live = LiveHub()
-    /// Fleet incidents to publish in the next live batch.
-    let incidentNews = Mutex<[AnomalyEpisode]>([])
-    let fills: StoreFallback
-    let latestCache = Mutex(LatestCache())
+    package let intake: any IntakeService
+    package let readings: any LatestService
+    package let feed: any FeedService
+    package let archive: any ArchiveService
+    package let records: any JournalService
+    package let fleet: any FleetService
+    package let pruning: any PruningService
+    package let alarmList: any AlarmListService
+    package let actions: any ActionService
+    package let deliveries: any DeliveryService
+    package let catalogue: any NameService
+    package let status: any StatusService
+    package let care: any CareService
+    package let models: any ModelService
+    package let brokers: any BrokerService
+    package let sources: any SourceDesk
     package let plantKeeper: PlantKeeper
-    package let audience: NodeAudience
-    /// The key that signs the links in messages.
-    let linkKey = Mutex<String?>(nil)
-    let desk: AlarmDesk
-    let localCopy: LocalCopy?
-    let rejected: Rejected
-    let sourceBoard = SourceBoard()
-    let duties: SourceDuties
-    let errands: Errands
-    let care: CareBoard
-    let farewells: LeaveNotices
-    let state = Mutex(State.starting("starting"))
-    /// The ring that the roles last adopted.
-    let ring: Mutex<Ring>
-    /// Each peer's last reported status.
-    let statuses = Mutex<[Owner: NodeStatus]>([:])
-    let registrar: Registrar
-    /// The pruner job's state, as last read from the store.
-    let lastJob = Mutex<JobRow?>(nil)
-    /// The cluster id, once known.
-    let flockID = Mutex<FlockID?>(nil)
-    /// Delivers the cluster id once, from disk or from the store.
-    let flockIDs: AsyncStream<FlockID>
-    let flockIDsInput: AsyncStream<FlockID>.Continuation
-
-    enum State {
-        case starting(String)
-        case ready
-        case draining
-    }
+    package let drivers: Drivers
+    private let settings: Settings
+    private let store: any Store
+    private let log: IngestLog
+    private let neighbourhood: Networking?
+    private let heartbeat: Heartbeat?
+    private let logger: Logger
+    private let publisher: Publisher
+    private let flockStatus: FlockStatus
+    private let caretaker: Caretaker
+    private let copies: Copies
+    private let pruningRole: PruningRole
+    private let deliveryRole: Deliveries
 
     /// - Parameter incarnation: larger at every start of the process.
     package init(
@@ -159,113 +107,126 @@ package final class Node: Service {
         neighbourhood: Networking? = nil, scheduling: Scheduling? = nil, telling: AlertSending = AlertSending(),
         logger: Logger
     ) {
-        let clock = SystemClock()
-        let system =
-            neighbourhood?.system ?? ClusterActorSystem(node: settings.name, incarnation: incarnation)
-        let flock = neighbourhood.map { neighbourhood in
-            Flock(
-                settings: Flock.Settings(
-                    me: MemberID(name: settings.name, address: neighbourhood.address, incarnation: incarnation),
-                    metadata: MemberMetadata(httpAddress: settings.httpAddress, version: settings.version),
-                    seeds: neighbourhood.seeds),
-                transport: neighbourhood.transport, system: system, clock: clock, logger: logger)
-        }
-        let peers = Peers(system: system, flock: flock)
-        let scoring = system.start(Peers.Role.scoring) {
-            Scoring(
-                store: store, clock: clock, wallClock: settings.wallClock, acceptAfter: settings.acceptAfter,
-                inactiveAfter: settings.inactiveAfter,
-                listens: settings.listens, logger: logger, actorSystem: system)
-        }
-        storeGuard = settings.storeGuard(store, log, logger)
-        let ingest = Ingest(
-            log: log, store: store, node: settings.name, limits: settings.limits, clock: clock, logger: logger,
-            reserveFile: settings.reserveFile, copying: Ingest.Copying(settings.copies, among: peers),
-            storeGuard: storeGuard, scoring: peers.scoring)
-        (self.settings, self.store, self.scheduling, self.telling) = (settings, store, scheduling, telling)
-        (self.log, self.clock, self.logger) = (log, clock, logger)
-        (self.peers, self.flock, self.neighbourhood) = (peers, flock, neighbourhood)
-        (self.scoring, self.ingest) = (scoring, ingest)
-        keeper = Keeper(settings: (settings.name, settings.site, settings.copies, settings.limits), beside: ingest)
-        localCopy = settings.dataDirectory.map { LocalCopy(folder: $0, logger: logger) }
-        desk = AlarmDesk(store: store, folder: settings.dataDirectory, peers: peers, logger: logger)
-        plantKeeper = PlantKeeper(
-            settings, store: store.plant, roles: (ingest, scoring), peers: peers, neighbourhood, logger: logger)
-        (audience, fills) = (NodeAudience(telling, plant: plantKeeper), StoreFallback(store))
-        registrar = Registrar(store: store, now: { clock.instant }, logger: logger)
-        owner = Owner(name: settings.name, incarnation: incarnation)
-        duties = SourceDuties(on: owner, among: peers, logger: logger)
-        errands = Errands(telling, on: owner, among: peers, board: sourceBoard, logger: logger)
-        receipts = ReceiptClock(clock: clock)
-        ring = Mutex(Ring([]))
-        startedAt = clock.instant
-        (flockIDs, flockIDsInput) = AsyncStream.makeStream(bufferingPolicy: .bufferingOldest(1))
-        let rejected = Rejected(clock: clock)
-        self.rejected = rejected
-        let (schedulers, farewells) = (SchedulerHolder(), LeaveNotices())
-        (self.schedulers, self.farewells) = (schedulers, farewells)
-        care = CareBoard(node: settings.name)
-        overview = system.start(Peers.Role.overview) { [sourceBoard, care, keeper, storeGuard, plantKeeper, desk] in
-            Overview(
-                actorSystem: system, rejected: rejected, sources: sourceBoard, care: care, keeper: keeper,
-                storeGuard: storeGuard, give: { await plantKeeper.courier.answer($0) },
-                trade: { try await desk.courier.answer($0) }
-            ) {
-                var ledger = await ingest.ledger
-                ledger.rejected = rejected.count
-                return NodeStatus(
-                    log: await ingest.logID, ledger: ledger,
-                    devices: await scoring.whenLocal { $0.devicesCount } ?? 0, backlog: await ingest.backlog(),
-                    refuses: await ingest.refuses(within: Self.refusalsKept), token: schedulers.token)
-            } settle: {
-                await scoring.whenLocal { await $0.settle() } ?? false
-            } hear: {
-                farewells.hear($0)
-            }
-        }
+        (self.settings, self.store, self.log, self.logger) = (settings, store, log, logger)
+        drivers = Drivers(
+            settings, log: log, store: store, incarnation: incarnation, neighbourhood: neighbourhood, telling: telling,
+            logger: logger)
+        (self.neighbourhood, heartbeat, plantKeeper) = (neighbourhood, telling.heartbeat, drivers.plantKeeper)
+        let (standing, ingest, scoring) = (drivers.standing, drivers.ingest, drivers.scoring)
+        let (peers, desk) = (drivers.peers, drivers.desk)
+        let eraser = Eraser(store, drivers.storeGuard)
+        let reception = Reception(
+            ingest: ingest, rejected: drivers.rejected, scoring: scoring, peers: peers, logger: logger)
+        readings = LatestReader(
+            standing: standing, scoring: scoring, peers: peers, fills: drivers.fills,
+            inactiveAfter: settings.inactiveAfter)
+        publisher = Publisher(owner: standing.owner, store: store, scoring: scoring, peers: peers)
+        archive = Archive(store: store, desk: desk, plantKeeper: plantKeeper, localClock: settings.wallClock)
+        records = JournalKeeper(
+            store: store, eraser: eraser, scoring: scoring, peers: peers, plantKeeper: plantKeeper, archive: archive,
+            intake: reception)
+        deliveryRole = Deliveries(
+            standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, telling: telling,
+            audience: drivers.audience, errands: drivers.errands, localCopy: drivers.localCopy)
+        alarmList = AlarmList(
+            store: store, desk: desk, plantKeeper: plantKeeper, deliveries: deliveryRole, localClock: settings.wallClock
+        )
+        actions = AlarmActions(store: store, desk: desk, plantKeeper: plantKeeper, scoring: scoring, peers: peers)
+        copies = Copies(
+            settings: settings, standing: standing, ingest: ingest, keeper: drivers.keeper, peers: peers,
+            farewells: drivers.farewells, board: drivers.board, neighbourhood: neighbourhood)
+        flockStatus = FlockStatus(
+            settings: settings, standing: standing, store: store, storeGuard: drivers.storeGuard, log: log,
+            ingest: ingest, scoring: scoring, peers: peers, keeper: drivers.keeper, copies: copies,
+            farewells: drivers.farewells, rejected: drivers.rejected, schedulers: drivers.schedulers,
+            neighbourhood: neighbourhood)
+        caretaker = Caretaker(
+            settings: settings, standing: standing, board: drivers.board, store: store, storeGuard: drivers.storeGuard,
+            log: log, ingest: ingest, peers: peers, plantKeeper: plantKeeper, flockStatus: flockStatus,
+            localCopy: drivers.localCopy, scheduling: scheduling, logger: logger)
+        let registrar = Registrar(store: store, now: { SystemClock().instant }, logger: logger)
+        let modelDesk = ModelDesk(store: store, registrar: registrar, scoring: scoring, logger: logger)
+        pruningRole = PruningRole(
+            settings: settings, standing: standing, scheduling: scheduling, schedulers: drivers.schedulers,
+            store: store, ingest: ingest, scoring: scoring, peers: peers, flockStatus: flockStatus, models: modelDesk,
+            logger: logger)
+        fleet = DeviceDesk(
+            store: store, eraser: eraser, scoring: scoring, peers: peers, plantKeeper: plantKeeper, readings: readings,
+            reception: reception, pruned: pruningRole)
+        let sourceRole = SourceRole(
+            standing: standing, duties: drivers.duties, sourceBoard: drivers.sourceBoard, peers: peers)
+        (intake, feed, deliveries, status, care) = (reception, publisher, deliveryRole, flockStatus, caretaker)
+        (models, pruning, catalogue, brokers, sources) = (modelDesk, pruningRole, plantKeeper, sourceRole, sourceRole)
     }
 
     /// Runs the roles until the group that it belongs to shuts down. Returns when the log is closed.
     package func run() async throws {
-        await peers.system.register(Scoring.self, as: Peers.Role.scoring)
-        await peers.system.register(Overview.self, as: Peers.Role.overview)
-        await withTaskGroup { group in
-            group.addTask { await self.begin() }
-            group.addTask { await self.runFlock() }
-            group.addTask { await self.followRings() }
-            group.addTask { await self.runScoring() }
-            group.addTask { await self.publishLive() }
-            group.addTask { await self.runScheduler() }
-            group.addTask { await self.runAlerts() }
-            group.addTask { await self.desk.run(self.storeGuard) }
-            group.addTask { await self.runCare() }
-            group.addTask { await self.duties.run(on: self.sourceBoard) }
-            group.addTask { await self.watchIncidents() }
-            group.addTask { await self.plantKeeper.run() }
-            group.addTask { await self.fills.run() }
-            group.addTask { await self.storeLeaveNotices() }
-            group.addTask { await self.runCopies() }
-            group.addTask {
-                if await self.mustStop() { await self.stop() }
-            }
-            await ingest.run()
+        await drivers.peers.system.register(Scoring.self, as: Peers.Role.scoring)
+        await drivers.peers.system.register(Overview.self, as: Peers.Role.overview)
+        await withDiscardingTaskGroup { group in
+            startRoles(in: &group)
+            await drivers.ingest.run()
             group.cancelAll()
         }
-        await errands.close()
+        await drivers.errands.close()
         await neighbourhood?.system.shutdown()
         await neighbourhood?.transport.close()
         await log.close()
         await store.close()
-        if let reason = flock?.failure.withLock({ $0 }) { throw MembershipConflict(description: reason) }
+        if let reason = drivers.peers.flock?.failure.withLock({ $0 }) { throw MembershipConflict(description: reason) }
     }
 
-    /// Waits for a shutdown, or for a `MembershipConflict`. Returns false if it is cancelled first.
-    private func mustStop() async -> Bool {
-        await withTaskGroup { group in
-            group.addTask { (try? await gracefulShutdown()) != nil }
-            if let flock { group.addTask { await flock.failures.contains { _ in true } } }
-            defer { group.cancelAll() }
-            return await group.next() ?? false
+    /// Also wires the roles that serve no client.
+    private func startRoles(in group: inout DiscardingTaskGroup) {
+        let drivers = drivers
+        let (standing, ingest, scoring) = (drivers.standing, drivers.ingest, drivers.scoring)
+        let (peers, desk) = (drivers.peers, drivers.desk)
+        let leaveCourier = LeaveCourier(store: store, ingest: ingest, peers: peers, farewells: drivers.farewells)
+        let lifecycle = Lifecycle(
+            settings: settings, standing: standing, store: store, ingest: ingest, scoring: scoring,
+            keeper: drivers.keeper, flock: peers.flock, neighbourhood: neighbourhood, plantKeeper: plantKeeper,
+            localCopy: drivers.localCopy, schedulers: drivers.schedulers, board: drivers.board, caretaker: caretaker,
+            copies: copies, leaveCourier: leaveCourier, deliveries: deliveryRole, logger: logger)
+        let chores = ScoringChores(scoring: scoring, ingest: ingest, peers: peers, localCopy: drivers.localCopy)
+        let deriving = Deriver.Surroundings(
+            settings: settings, ingest: ingest, scoring: scoring, peers: peers, plantKeeper: plantKeeper,
+            intake: intake, archive: archive, records: records, eraser: Eraser(store, drivers.storeGuard),
+            localCopy: drivers.localCopy)
+        let fitter = Fitter(
+            standing: standing, store: store, plantKeeper: plantKeeper, fleet: fleet, actions: actions,
+            errands: FittingErrands(self))
+        let comparisons = Comparisons(standing: standing, scoring: scoring, peers: peers, board: drivers.board)
+        let bulletins = BulletinWriter(
+            store: store, plantKeeper: plantKeeper, alarmList: alarmList, records: records,
+            writer: ReportWriter(self, plant: plantKeeper))
+        let alerts = AlertRole(
+            standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
+            errands: drivers.errands, board: drivers.board, care: care, feed: feed, flockStatus: flockStatus,
+            comparisons: comparisons, bulletins: bulletins, deliveries: deliveryRole, logger: logger)
+        let protection = ProtectionWatch(
+            standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, audience: drivers.audience,
+            scoring: scoring, peers: peers, readings: readings)
+        group.addTask { await lifecycle.run() }
+        group.addTask { await chores.run() }
+        group.addTask { await comparisons.run() }
+        group.addTask { await Deriver.run(on: deriving) }
+        group.addTask { await fitter.run() }
+        group.addTask { await self.publisher.publishLive() }
+        group.addTask { await self.publisher.watchIncidents() }
+        group.addTask { await self.pruningRole.run() }
+        group.addTask { await alerts.run() }
+        group.addTask { await desk.run(drivers.storeGuard) }
+        group.addTask { await drivers.duties.run(on: drivers.sourceBoard) }
+        group.addTask { await drivers.plantKeeper.run() }
+        group.addTask { await drivers.fills.run() }
+        group.addTask { await leaveCourier.storeLeaveNotices() }
+        group.addTask { await self.copies.run() }
+        // A process that only drains a log has no troubles to tell.
+        guard settings.listens else { return }
+        group.addTask { await self.caretaker.run() }
+        group.addTask { await protection.run(on: drivers.board) }
+        group.addTask {
+            await self.heartbeat?.run(standing, board: drivers.board, readings: self.readings, errands: drivers.errands)
         }
     }
 }

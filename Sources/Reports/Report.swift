@@ -30,16 +30,28 @@ package struct Report: Sendable {
     package var monthText: String { String(clock.date(of: month.lowerBound).dropLast(3)) }
 }
 
-extension NodeService {
+package struct ReportWriter: Sendable {
+    private let intake: any IntakeService
+    private let catalogue: any NameService
+    private let fleet: any FleetService
+    private let archive: any ArchiveService
+    private let alarmList: any AlarmListService
+    private let records: any JournalService
+    private let plant: any PlantService
+
+    package init(_ node: any NodeService, plant: any PlantService) {
+        (intake, catalogue, fleet, archive) = (node.intake, node.catalogue, node.fleet, node.archive)
+        (alarmList, records, self.plant) = (node.alarmList, node.records, plant)
+    }
+
     /// - Parameter time: Any time in the month.
-    package func report(of place: String?, around time: Instant, on clock: LocalClock, plant: any PlantService)
-        async throws(StoreError)
+    package func report(of place: String?, around time: Instant, on clock: LocalClock) async throws(StoreError)
         -> Report
     {
         let state = try await plant.freshPlant()
-        let (names, area) = (names, Place(place ?? ""))
+        let (names, area) = (catalogue.names, Place(place ?? ""))
         let month = CalendarUnit.month.period(around: time, on: clock)
-        var report = Report(place: place, month: month, clock: clock, made: receiptTime(), names: names)
+        var report = Report(place: place, month: month, clock: clock, made: intake.receiptTime(), names: names)
         report.borrowings = state.borrowings(from: area).filter { $0.span.overlaps(month) }
         let rows = try await devices(in: area)
         // A series without readings is a finding only if it should have had some.
@@ -61,7 +73,7 @@ extension NodeService {
         if place != nil {
             query.among = SeriesSelection(devices: Set(rows.map(\.device).flatMap(names.fittings.ancestry)))
         }
-        report.alarms = rows.isEmpty ? [] : try await alarms(query, in: Set(Alarm.State.allCases))
+        report.alarms = rows.isEmpty ? [] : try await alarmList.alarms(query, in: Set(Alarm.State.allCases))
         let alarmsCount = report.alarms.count
         report.alarms.removeAll { alarm in
             let episode = alarm.alert.episode
@@ -74,23 +86,23 @@ extension NodeService {
         (asked.from, asked.withWithdrawn) = (
             min(month.lowerBound, report.alarms.first?.alert.episode.start ?? time), true
         )
-        let (entries, listed) = (try await journal(asked), Set(report.alarms.map(\.id.address)))
+        let (entries, listed) = (try await records.journal(asked), Set(report.alarms.map(\.id.address)))
         report.entries = entries.reversed().filter {
             ($0.span.upperBound >= month.lowerBound && $0.concerns(area, names)) || listed.contains($0.link ?? "")
         }
         let changes = try await LimitChanges(since: month.lowerBound, limit: Report.rowsMax, from: plant)
         report.limitChanges = changes.rows(
-            of: report.series.map(\.series), audit: try await audit(limit: Report.rowsMax))
+            of: report.series.map(\.series), audit: try await fleet.audit(limit: Report.rowsMax))
         report.isCut =
             all.count > Report.seriesMax || max(alarmsCount, entries.count, changes.count) >= Report.rowsMax
         return report
     }
 
     private func devices(in area: Place) async throws(StoreError) -> [DeviceRow] {
-        let (names, fittings) = (names, names.fittings)
+        let (names, fittings) = (catalogue.names, catalogue.names.fittings)
         var (rows, page) = ([DeviceRow](), [DeviceRow]())
         repeat {
-            page = try await devices(after: page.last?.device, limit: Report.rowsMax)
+            page = try await fleet.devices(after: page.last?.device, limit: Report.rowsMax)
             rows += page.filter {
                 area.contains(names[fittings.onward(from: fittings.exit(of: $0.device)).last?.new ?? $0.device].place)
             }
@@ -101,7 +113,7 @@ extension NodeService {
     private func logs(of all: ArraySlice<Series>, for report: Report) async throws(StoreError) -> [(
         series: Series, log: DayLog
     )] {
-        let limits = valueLimits
+        let limits = catalogue.valueLimits
         let first = CalendarUnit.day.period(around: report.month.lowerBound, on: report.clock)
         let days = Array(
             sequence(first: first) { CalendarUnit.day.period(around: $0.upperBound, on: report.clock) }
@@ -126,11 +138,11 @@ extension NodeService {
         -> Result<DayLog, StoreError>
     {
         do {
-            let codes = try await usual(of: series, from: report.made, to: report.made).errorCodes
+            let codes = try await archive.usual(of: series, from: report.made, to: report.made).errorCodes
             let sieve = ErrorSieve(valid: report.names.roles.validRange(of: series), codes: codes)
             let empty = DayLog(
                 days: days, limits: limits, sieve: sieve, hasStates: !report.names.states(of: series).isEmpty)
-            var log = try await fill(empty, from: series)
+            var log = try await archive.fill(empty, from: series)
             log.finish(at: report.made)
             return .success(log)
         } catch {

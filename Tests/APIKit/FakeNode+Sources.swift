@@ -1,7 +1,8 @@
 import Ports
 import Telemetry
 
-extension FakeNode: SourceNode {
+extension FakeNode: SourceNode, SourceDesk {
+    var sources: any SourceDesk { self }
     var knownFlock: FlockID? { FlockID(high: 1, low: 2) }
     func holds(_ duty: String, _: Reach) -> Bool { duty == "meter/1" }
     func show(_: MQTTReaderStatus) {}

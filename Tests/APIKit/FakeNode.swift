@@ -1,10 +1,11 @@
 import Dispatch
+import HTTPAPI
 import Ports
 import Synchronization
 import Telemetry
 
 /// An in-memory node that records its inputs and returns canned responses.
-final class FakeNode: NodeService {
+final class FakeNode: NodeStandIn {
     struct State: Sendable {
         var batches: [ReadingBatch] = []
         var rejected = 0

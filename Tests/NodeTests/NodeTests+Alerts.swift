@@ -49,16 +49,16 @@ extension NodeTests {
         var limits = AlertLimits()
         limits.sameWithin = 0
         try await withNode(store: store, telling: AlertSending(limits: limits, poster: receiver)) { node in
-            try await node.accept(Self.series(readings: 1_000))
-            try await until { await node.cluster().ledger.pending == 0 }
+            try await node.intake.accept(Self.series(readings: 1_000))
+            try await until { await node.status.cluster().ledger.pending == 0 }
             // The sender subscribes to the feed shortly after the node is ready.
             var second: Int64 = 2_000
             // Each spike must be larger, because a young series does not flag a value that it has already seen.
             var value = 1e6
             while receiver.taken.isEmpty {
-                try await node.accept(Self.spike(value, at: second))
+                try await node.intake.accept(Self.spike(value, at: second))
                 value *= 10
-                try await node.accept(Self.spike(20.5, at: second + 1))
+                try await node.intake.accept(Self.spike(20.5, at: second + 1))
                 second += 2
                 let next = clock.moment.advanced(byMicroseconds: 500_000)
                 try await until { clock.moment >= next }
@@ -70,7 +70,7 @@ extension NodeTests {
             let known = receiver.taken.count
             store.content.withLock { $0.isAway = true }
             receiver.answers.withLock { $0 = [.answered(status: 500, retryAfter: nil)] }
-            try await node.accept(Self.spike(value, at: second))
+            try await node.intake.accept(Self.spike(value, at: second))
             try await until { receiver.taken.count == known + 2 }
             let sent = receiver.taken.suffix(2)
             #expect(Set(sent.map(\.body)).count == 1)
@@ -84,7 +84,7 @@ extension NodeTests {
                         && content.alerting.deliveries.values.allSatisfy { $0.state == .delivered }
                 }
             }
-            try await node.accept(Self.spike(20.5, at: second + 1))
+            try await node.intake.accept(Self.spike(20.5, at: second + 1))
             try await until { receiver.taken.last?.key == AlertDelivery.Key(alert: id, event: .end, target: "t") }
             try await until { store.content.withLock { $0.alerting.alerts[id]?.episode.end != nil } }
         }
@@ -101,7 +101,7 @@ extension NodeTests {
             end: nil,
             score: 0.9, value: 1, reason: "many", model: .none)
         try await withNode(store: store) { node in
-            node.subscribe(ear)
+            node.feed.subscribe(ear)
             let alert = Alert(incident, cause: .anomaly, through: time, devices: 7, fate: .unwanted)
             // The first poll publishes nothing, so keep changing the incident until a later poll sees a change.
             try await until {
@@ -111,13 +111,13 @@ extension NodeTests {
                 return ear.heard.contains { $0.id == incident.id }
             }
             let query = AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)
-            #expect(try await node.anomalies(query).map(\.id) == [incident.id])
+            #expect(try await node.archive.anomalies(query).map(\.id) == [incident.id])
             let now = node.receiptTime()
             let mute = Mute(
                 scope: .init(device: DeviceID("d")), since: now, until: now.advanced(byMicroseconds: 60_000_000),
                 reason: "r")
             try await node.plantKeeper.edit { $0.put(mute) }
-            #expect(try await node.mutes() == [mute])
+            #expect(try await node.catalogue.mutes() == [mute])
             #expect(try await node.plantKeeper.edit { $0.remove(mute.key) })
         }
     }

@@ -9,17 +9,17 @@ extension NodeTests {
     @Test func aWarmSeriesSaysWhereItsNextReadingIsExpected() async throws {
         try await withNode(store: MemoryStore()) { node in
             let listener = Listener()
-            node.subscribe(listener)
-            try await node.accept(Self.series(readings: 400))
-            try await until { await node.cluster().ledger.pending == 0 }
+            node.feed.subscribe(listener)
+            try await node.intake.accept(Self.series(readings: 400))
+            try await until { await node.status.cluster().ledger.pending == 0 }
             // The readings were received in 1970, so the series is silent.
-            #expect(await node.latest(Self.all).devices.first?.metrics.first?.expected == nil)
+            #expect(await node.readings.latest(Self.all).devices.first?.metrics.first?.expected == nil)
 
             // Send a few current readings in the usual range of 20 to 21.
             for offset in 0..<4 { try await Self.say(20.5 + Double(offset) / 10, to: node) }
             var expected: ClosedRange<Double>?
             try await until {
-                expected = await node.latest(Self.all).devices.first?.metrics.first?.expected
+                expected = await node.readings.latest(Self.all).devices.first?.metrics.first?.expected
                 return expected != nil
             }
             let range = try #require(expected)
@@ -36,7 +36,7 @@ extension NodeTests {
     private static func say(_ value: Double, to node: Node) async throws {
         let series = Series(device: DeviceID(unchecked: "device-0"), metric: Metric(unchecked: "temperature"))
         let now = node.receiptTime()
-        try await node.accept(
+        try await node.intake.accept(
             ReadingBatch(receivedAt: now, readings: [Reading(series: series, time: now, value: value)]))
     }
 

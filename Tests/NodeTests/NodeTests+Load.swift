@@ -17,13 +17,15 @@ extension NodeTests {
         let now = Instant(microseconds: 2 * ReadingBatch.historyAge)
         let live = Series(device: DeviceID(unchecked: "freezer"), metric: old.series[0].metric)
         try await withNode(store: store) { node in
-            try await node.accept(ReadingBatch(receivedAt: now, readings: (0..<300).map { old[$0] }).markedAsHistory())
-            try await until { await node.latest(Self.all).devices.count == 1 }
-            try await node.accept(ReadingBatch(receivedAt: now, readings: [Reading(series: live, time: now, value: 1)]))
-            try await until { await node.latest(Self.all).devices.count == 2 }
-            #expect(await node.latest(Self.all).devices.first?.time == old.times[255])
+            try await node.intake.accept(
+                ReadingBatch(receivedAt: now, readings: (0..<300).map { old[$0] }).markedAsHistory())
+            try await until { await node.readings.latest(Self.all).devices.count == 1 }
+            try await node.intake.accept(
+                ReadingBatch(receivedAt: now, readings: [Reading(series: live, time: now, value: 1)]))
+            try await until { await node.readings.latest(Self.all).devices.count == 2 }
+            #expect(await node.readings.latest(Self.all).devices.first?.time == old.times[255])
             store.content.withLock { $0.modelsHang = false }
-            try await until { await node.cluster().ledger.pending == 0 }
+            try await until { await node.status.cluster().ledger.pending == 0 }
         }
         let verdicts = store.content.withLock { $0.readings }
         #expect((256..<300).allSatisfy { verdicts[old[$0]]?.model == ModelID(name: "temperature", version: 1) })
@@ -44,7 +46,7 @@ extension NodeTests {
 
     private static func deriveSum(on node: Node) async throws {
         let sum = try #require(Formula(.sum, of: [tank("a").metric, tank("b").metric]))
-        _ = try await node.rename(
+        _ = try await node.catalogue.rename(
             NameChange(by: .person("anna"), [tank("a").device: [.formula(tank("sum").metric): sum.text]]))
     }
 
@@ -58,8 +60,8 @@ extension NodeTests {
             try await Self.deriveSum(on: node)
             let limit = AlarmLimit(id: "l", metric: Self.tank(metric).metric, low: nil, high: 8, patience: 0)
             _ = try await node.plantKeeper.put(limit, by: "anna")
-            try await node.accept(Self.rows(before: now))
-            try await node.accept(ReadingBatch(receivedAt: now, readings: live))
+            try await node.intake.accept(Self.rows(before: now))
+            try await node.intake.accept(ReadingBatch(receivedAt: now, readings: live))
             try await until { receiver.taken.contains { $0.key.alert == .anomaly(of: Self.tank(metric), from: now) } }
             #expect(store.content.withLock { $0.readings.isEmpty })
             store.content.withLock { $0.modelsHang = false }
@@ -82,7 +84,7 @@ extension NodeTests {
         }
         try await withNode(store: store, folder: folders[0], telling: telling, network: networks[0]) { first in
             try await withNode(store: store, folder: folders[1], telling: telling, name: "n1", network: networks[1]) {
-                for node in [first, $0] { try await until { await node.cluster().ring.members.count == 2 } }
+                for node in [first, $0] { try await until { await node.status.cluster().ring.members.count == 2 } }
                 try await body(["n0": first, "n1": $0])
             }
         }
@@ -99,8 +101,8 @@ extension NodeTests {
             let ring = Ring(nodes.keys.sorted().map { Owner(name: $0, incarnation: 1) })
             let owner = try #require(ring.owner(of: Slot(of: series.device)))
             let origin = try #require(nodes[owner.name == "n0" ? "n1" : "n0"])
-            try await origin.accept(Self.rows(before: now))
-            try await origin.accept(
+            try await origin.intake.accept(Self.rows(before: now))
+            try await origin.intake.accept(
                 ReadingBatch(receivedAt: now, readings: [Reading(series: series, time: now, value: 9)]))
             try await until { receiver.taken.contains { $0.key.alert == .anomaly(of: series, from: now) } }
             #expect(store.content.withLock { $0.readings.isEmpty })
@@ -126,12 +128,12 @@ extension NodeTests {
             }
             try await withNode(store: store) { node in
                 try await Self.deriveSum(on: node)
-                if isLive { try await node.accept(ReadingBatch(receivedAt: now, readings: live)) }
+                if isLive { try await node.intake.accept(ReadingBatch(receivedAt: now, readings: live)) }
                 try await wait(for: 0)
                 store.content.withLock { $0.modelsHang = isSlow }
-                for part in [0..<541, 541..<600] { try await node.accept(rows.slice(part)) }
+                for part in [0..<541, 541..<600] { try await node.intake.accept(rows.slice(part)) }
                 if !isSlow { try await wait(for: 900) }
-                try await node.accept(ReadingBatch(receivedAt: now, readings: measured).markedAsHistory())
+                try await node.intake.accept(ReadingBatch(receivedAt: now, readings: measured).markedAsHistory())
                 store.content.withLock { $0.modelsHang = false }
                 try await wait(for: 1_200)
             }
@@ -154,11 +156,11 @@ extension NodeTests {
             try await withNode(store: store) { node in
                 try await Self.deriveSum(on: node)
                 for readings in requests {
-                    try await node.accept(ReadingBatch(receivedAt: now, readings: readings).markedAsHistory())
-                    if !isSlow { try await until { await node.cluster().ledger.pending == 0 } }
+                    try await node.intake.accept(ReadingBatch(receivedAt: now, readings: readings).markedAsHistory())
+                    if !isSlow { try await until { await node.status.cluster().ledger.pending == 0 } }
                 }
                 store.content.withLock { $0.modelsHang = false }
-                try await until { await node.cluster().ledger.pending == 0 }
+                try await until { await node.status.cluster().ledger.pending == 0 }
             }
             outcomes.append(store.content.withLock { $0.readings })
         }
@@ -173,8 +175,8 @@ extension NodeTests {
         try await withNode(store: store) { node in
             try await Self.deriveSum(on: node)
             store.content.withLock { $0.isAway = true }
-            for part in [0..<5, 5..<10] { try await node.accept(rows.slice(part)) }
-            try await until { await node.cluster().ledger.accepted == 15 }
+            for part in [0..<5, 5..<10] { try await node.intake.accept(rows.slice(part)) }
+            try await until { await node.status.cluster().ledger.accepted == 15 }
             store.content.withLock { $0.isAway = false }
         }
     }
@@ -187,7 +189,7 @@ extension NodeTests {
             try await withNode(store: store, folder: folder) { node in
                 try await Self.deriveSum(on: node)
                 let readings = metrics.map { Reading(series: Self.tank($0), time: time, value: 1) }
-                try await node.accept(ReadingBatch(receivedAt: time, readings: readings))
+                try await node.intake.accept(ReadingBatch(receivedAt: time, readings: readings))
             }
         }
         let sums = store.content.withLock { $0.readings.keys.filter { $0.series == Self.tank("sum") } }

@@ -13,7 +13,7 @@ extension NodeTests {
         try await knowDevices([0], store, folder, secondsAgo: 0)
         try await withNode(store: store, folder: folder) { node in
             let listener = Listener()
-            node.subscribe(listener)
+            node.feed.subscribe(listener)
             for value in 0..<5 { try await Self.say(["humidity", "temperature"], Double(value), to: node) }
             let last = try #require(await Self.metric("temperature", at: node)).time
             try await seldom { !listener.heard.episodes.isEmpty }
@@ -21,22 +21,22 @@ extension NodeTests {
             #expect(begun.id == "device-0/humidity/silence/\(last.microseconds)", "one, of the first of its metrics")
             #expect(begun.kind == .silence && begun.start == last && begun.end == nil && begun.value == 4)
             #expect(listener.heard.silent.map(\.metric.metric.text) == ["humidity", "temperature"])
-            let device = try #require(await node.latest(Self.all).devices.first)
+            let device = try #require(await node.readings.latest(Self.all).devices.first)
             #expect(device.isSilent && device.metrics.allSatisfy(\.isSilent))
 
-            try await seldom { try await !node.anomalies(Self.always).isEmpty }
-            let stored = try await node.anomalies(Self.always)
+            try await seldom { try await !node.archive.anomalies(Self.always).isEmpty }
+            let stored = try await node.archive.anomalies(Self.always)
             #expect(stored.map(\.id) == [begun.id] && stored.map(\.end) == [nil])
             var other = Self.always
             other.metric = Metric(unchecked: "temperature")
-            #expect(try await node.anomalies(other).isEmpty)
+            #expect(try await node.archive.anomalies(other).isEmpty)
 
             try await Self.say(["temperature"], 40, to: node)
             let again = try #require(await Self.metric("temperature", at: node)).time
             try await seldom { listener.heard.episodes.contains { $0.end != nil } }
             #expect(listener.heard.episodes.map(\.id) == [begun.id, begun.id])
             #expect(listener.heard.episodes.last?.end == again)
-            try await seldom { try await node.anomalies(Self.always).first?.end == again }
+            try await seldom { try await node.archive.anomalies(Self.always).first?.end == again }
             #expect(await Self.metric("temperature", at: node)?.isSilent == false)
         }
         #expect(store.content.withLock { $0.silences.values.map(\.count) } == [1])
@@ -47,7 +47,7 @@ extension NodeTests {
         let folder = try TemporaryFolder()
         try await knowDevices([0, 1], store, folder, secondsAgo: 300)
         try await withNode(store: store, folder: folder) { node in
-            let known = await node.latest(Self.all).devices
+            let known = await node.readings.latest(Self.all).devices
             #expect(known.count == 2 && known.allSatisfy { $0.isSilent && $0.metrics.count == 2 })
             try await seldom {
                 try await Self.say(["humidity"], 1, to: node)
@@ -93,7 +93,7 @@ extension NodeTests {
     private static func metric(
         _ name: String, at node: Node, of device: DeviceID = DeviceID(unchecked: "device-0")
     ) async -> LatestMetric? {
-        await node.latest(all).devices.first { $0.device == device }?.metrics.first { $0.metric.text == name }
+        await node.readings.latest(all).devices.first { $0.device == device }?.metrics.first { $0.metric.text == name }
     }
 
     /// Sends readings with the current time and waits until `latest` shows them.
@@ -102,7 +102,7 @@ extension NodeTests {
     ) async throws {
         let now = node.receiptTime()
         let device = DeviceID(unchecked: "device-\(device)")
-        try await node.accept(
+        try await node.intake.accept(
             ReadingBatch(
                 receivedAt: now,
                 readings: metrics.map { metric in

@@ -14,12 +14,12 @@ struct NodeTests {
     @Test func whatIsAcceptedIsScoredAndStored() async throws {
         let store = MemoryStore()
         try await withNode(store: store) { node in
-            for index in 0..<20 { try await node.accept(Self.batch(index, count: 50)) }
-            try await until { await node.cluster().ledger.pending == 0 }
-            let ledger = await node.cluster().ledger
+            for index in 0..<20 { try await node.intake.accept(Self.batch(index, count: 50)) }
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            let ledger = await node.status.cluster().ledger
             #expect(ledger.accepted == 1_000)
             #expect(ledger.stored == 1_000)
-            let latest = await node.latest(Self.all)
+            let latest = await node.readings.latest(Self.all)
             #expect(latest.devices.count == 50)
         }
         #expect(store.content.withLock { $0.readings.count } == 1_000)
@@ -34,9 +34,9 @@ struct NodeTests {
     @Test func theSameBatchTwiceIsStoredOnce() async throws {
         let store = MemoryStore()
         try await withNode(store: store) { node in
-            for _ in 0..<2 { try await node.accept(Self.batch(1, count: 10)) }
-            try await until { await node.cluster().ledger.pending == 0 }
-            let ledger = await node.cluster().ledger
+            for _ in 0..<2 { try await node.intake.accept(Self.batch(1, count: 10)) }
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            let ledger = await node.status.cluster().ledger
             #expect(ledger.stored == 10)
             #expect(ledger.duplicates == 10)
         }
@@ -46,15 +46,15 @@ struct NodeTests {
         let store = MemoryStore()
         store.content.withLock { $0.isAway = true }
         try await withNode(store: store) { node in
-            try await node.accept(Self.batch(1, count: 10))
-            try await until { await node.latest(Self.all).devices.count == 10 }
-            #expect(await node.cluster().ledger.pending == 10)
-            #expect(!(await node.cluster()).isStoreReachable)
-            #expect(await node.latest(Self.all).missing == ["n0"], "what else the store knows is not shown")
+            try await node.intake.accept(Self.batch(1, count: 10))
+            try await until { await node.readings.latest(Self.all).devices.count == 10 }
+            #expect(await node.status.cluster().ledger.pending == 10)
+            #expect(!(await node.status.cluster()).isStoreReachable)
+            #expect(await node.readings.latest(Self.all).missing == ["n0"], "what else the store knows is not shown")
             store.content.withLock { $0.isAway = false }
-            try await until { await node.latest(Self.all).missing.isEmpty }
-            try await until { await node.cluster().ledger.pending == 0 }
-            #expect(await node.cluster().ledger.stored == 10)
+            try await until { await node.readings.latest(Self.all).missing.isEmpty }
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            #expect(await node.status.cluster().ledger.stored == 10)
         }
     }
 
@@ -62,11 +62,11 @@ struct NodeTests {
         let store = MemoryStore()
         store.content.withLock { $0.answersLost = 2 }
         try await withNode(store: store) { node in
-            try await node.accept(Self.batch(1, count: 10))
-            try await until { await node.cluster().ledger.pending == 0 }
-            try await node.accept(Self.batch(2, count: 10))
-            try await until { await node.cluster().ledger.pending == 0 }
-            let ledger = await node.cluster().ledger
+            try await node.intake.accept(Self.batch(1, count: 10))
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            try await node.intake.accept(Self.batch(2, count: 10))
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            let ledger = await node.status.cluster().ledger
             #expect(ledger.stored == 20)
             #expect(ledger.duplicates == 0)
         }
@@ -76,8 +76,8 @@ struct NodeTests {
     @Test func theReadingAfterTheTrainingSetIsJudgedHoweverQuicklyItComes() async throws {
         let store = MemoryStore()
         try await withNode(store: store) { node in
-            try await node.accept(Self.series(readings: 3_000))
-            try await until { await node.cluster().ledger.pending == 0 }
+            try await node.intake.accept(Self.series(readings: 3_000))
+            try await until { await node.status.cluster().ledger.pending == 0 }
         }
         let results = store.content.withLock { content in
             content.readings.sorted { $0.key.time < $1.key.time }.map(\.value)
@@ -91,10 +91,12 @@ struct NodeTests {
         let store = MemoryStore()
         store.content.withLock { $0.isAway = true }
         try await withNode(store: store) { node in
-            try await node.accept(Self.series(readings: 300))
-            try await until { await node.latest(Self.all).devices.first?.time == Instant(microseconds: 300_000_000) }
+            try await node.intake.accept(Self.series(readings: 300))
+            try await until {
+                await node.readings.latest(Self.all).devices.first?.time == Instant(microseconds: 300_000_000)
+            }
             store.content.withLock { $0.isAway = false }
-            try await until { await node.cluster().ledger.pending == 0 }
+            try await until { await node.status.cluster().ledger.pending == 0 }
         }
         let results = store.content.withLock { $0.readings.values.map(\.result) }
         #expect(results == Array(repeating: .learning, count: 300))
@@ -104,15 +106,15 @@ struct NodeTests {
         let store = MemoryStore()
         let folder = try TemporaryFolder()
         try await withNode(store: store, folder: folder) { node in
-            try await node.accept(Self.batch(1, count: 10))
+            try await node.intake.accept(Self.batch(1, count: 10))
         }
         #expect(store.content.withLock { $0.readings.count } == 10)
         #expect(store.content.withLock { $0.latest.count } == 10)
         try await withNode(store: store, folder: folder) { node in
-            #expect(await node.latest(Self.all).devices.count == 10)
-            #expect(await node.cluster().ledger.accepted == 10)
-            try await node.accept(Self.batch(2, count: 10))
-            try await until { await node.cluster().ledger.stored == 20 }
+            #expect(await node.readings.latest(Self.all).devices.count == 10)
+            #expect(await node.status.cluster().ledger.accepted == 10)
+            try await node.intake.accept(Self.batch(2, count: 10))
+            try await until { await node.status.cluster().ledger.stored == 20 }
         }
     }
 
@@ -121,12 +123,12 @@ struct NodeTests {
         let folder = try TemporaryFolder()
         store.content.withLock { $0.isAway = true }
         try await withNode(store: store, folder: folder) { node in
-            for index in 0..<5 { try await node.accept(Self.batch(index, count: 10)) }
+            for index in 0..<5 { try await node.intake.accept(Self.batch(index, count: 10)) }
         }
         #expect(store.content.withLock { $0.readings.isEmpty })
         store.content.withLock { $0.isAway = false }
         try await withNode(store: store, folder: folder) { node in
-            try await until { await node.cluster().ledger.stored == 50 }
+            try await until { await node.status.cluster().ledger.stored == 50 }
         }
     }
 
@@ -134,17 +136,17 @@ struct NodeTests {
         let store = MemoryStore()
         let folder = try TemporaryFolder()
         try await withNode(store: store, folder: folder) { node in
-            try await node.accept(Self.batch(1, count: 10))
+            try await node.intake.accept(Self.batch(1, count: 10))
         }
         store.content.withLock { $0.latestHangs = true }
         try await withNode(store: store, folder: folder) { node in
-            try await node.accept(Self.batch(2, count: 1))
-            try await until { await node.cluster().ledger.pending == 0 }
-            #expect(await node.latest(Self.all).devices.count == 1)
+            try await node.intake.accept(Self.batch(2, count: 1))
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            #expect(await node.readings.latest(Self.all).devices.count == 1)
             // The store's rows are merged when they arrive, unless the node's own state is newer.
             store.letLatestBeAnswered()
-            try await until { await node.latest(Self.all).devices.count == 10 }
-            #expect(await node.latest(Self.all).devices.first?.time == Instant(microseconds: 3_000_000))
+            try await until { await node.readings.latest(Self.all).devices.count == 10 }
+            #expect(await node.readings.latest(Self.all).devices.first?.time == Instant(microseconds: 3_000_000))
         }
         #expect(store.content.withLock { $0.readings.count } == 11)
     }
@@ -154,15 +156,15 @@ struct NodeTests {
         let folder = try TemporaryFolder()
         let copy = try TemporaryFolder()
         store.content.withLock { $0.isAway = true }
-        try await withNode(store: store, folder: folder) { try await $0.accept(Self.batch(1, count: 10)) }
+        try await withNode(store: store, folder: folder) { try await $0.intake.accept(Self.batch(1, count: 10)) }
         try FileManager.default.copyItem(atPath: folder.path + "/log", toPath: copy.path + "/log")
         store.content.withLock { $0.isAway = false }
         try await withNode(store: store, folder: folder) { first in
             try await withNode(store: store, folder: copy) { second in
                 for index in 0..<20 {
-                    try await (index % 2 == 0 ? first : second).accept(Self.batch(2 + index, count: 10))
+                    try await (index % 2 == 0 ? first : second).intake.accept(Self.batch(2 + index, count: 10))
                 }
-                for node in [first, second] { try await until { await node.cluster().ledger.pending == 0 } }
+                for node in [first, second] { try await until { await node.status.cluster().ledger.pending == 0 } }
             }
         }
         let (readings, rows) = store.content.withLock { ($0.readings.count, $0.rows) }
@@ -177,11 +179,11 @@ struct NodeTests {
         let store = MemoryStore()
         try await withNode(store: store) { node in
             store.content.withLock { $0.answersLost = 1 }
-            try await node.accept(Self.batch(1, count: 1))
-            try await until { await node.latest(Self.all).devices.count == 1 }
-            #expect(try await node.delete(DeviceID(unchecked: "device-0")))
-            try await until { await node.cluster().ledger.pending == 0 }
-            #expect(await node.latest(Self.all).devices.isEmpty)
+            try await node.intake.accept(Self.batch(1, count: 1))
+            try await until { await node.readings.latest(Self.all).devices.count == 1 }
+            #expect(try await node.fleet.delete(DeviceID(unchecked: "device-0")))
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            #expect(await node.readings.latest(Self.all).devices.isEmpty)
         }
         #expect(store.content.withLock { $0.readings.isEmpty })
     }
@@ -189,11 +191,11 @@ struct NodeTests {
     @Test func aDeletedDeviceIsGoneFromMemoryToo() async throws {
         let store = MemoryStore()
         try await withNode(store: store) { node in
-            try await node.accept(Self.batch(1, count: 3))
-            try await until { await node.cluster().ledger.pending == 0 }
-            #expect(try await node.delete(DeviceID(unchecked: "device-1")))
-            #expect(await node.latest(Self.all).devices.map(\.device.text) == ["device-0", "device-2"])
-            #expect(try await !node.delete(DeviceID(unchecked: "nobody")))
+            try await node.intake.accept(Self.batch(1, count: 3))
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            #expect(try await node.fleet.delete(DeviceID(unchecked: "device-1")))
+            #expect(await node.readings.latest(Self.all).devices.map(\.device.text) == ["device-0", "device-2"])
+            #expect(try await !node.fleet.delete(DeviceID(unchecked: "nobody")))
         }
     }
 
@@ -201,10 +203,12 @@ struct NodeTests {
     @Test func anUnannouncedDeletionIsLearned() async throws {
         let store = MemoryStore()
         try await withNode(store: store) { node in
-            try await node.accept(Self.batch(1, count: 3))
-            try await until { await node.cluster().ledger.pending == 0 }
+            try await node.intake.accept(Self.batch(1, count: 3))
+            try await until { await node.status.cluster().ledger.pending == 0 }
             #expect(try await store.delete(DeviceID(unchecked: "device-1")) != nil)
-            try await until { await node.latest(Self.all).devices.map(\.device.text) == ["device-0", "device-2"] }
+            try await until {
+                await node.readings.latest(Self.all).devices.map(\.device.text) == ["device-0", "device-2"]
+            }
         }
     }
 
@@ -214,20 +218,20 @@ struct NodeTests {
         let sync = calls.sync
         calls.sync = { isBroken.load(ordering: .relaxed) ? EIO : sync($0) }
         try await withNode(store: MemoryStore(), calls: calls) { node in
-            try await node.accept(Self.batch(1, count: 10))
+            try await node.intake.accept(Self.batch(1, count: 10))
             isBroken.store(true, ordering: .relaxed)
             for index in 2..<4 {
                 let error = await #expect(throws: AcceptError.self) {
-                    try await node.accept(Self.batch(index, count: 10))
+                    try await node.intake.accept(Self.batch(index, count: 10))
                 }
                 guard case .logFailed? = error else {
                     Issue.record("\(String(describing: error))")
                     return
                 }
             }
-            #expect(node.unreadiness?.contains("sync") == true)
+            #expect(node.status.unreadiness?.contains("sync") == true)
             isBroken.store(false, ordering: .relaxed)
-            await #expect(throws: AcceptError.self) { try await node.accept(Self.batch(5, count: 10)) }
+            await #expect(throws: AcceptError.self) { try await node.intake.accept(Self.batch(5, count: 10)) }
         }
     }
 
@@ -287,7 +291,7 @@ struct NodeTests {
         let group = ServiceGroup(services: [node], logger: logger)
         try await withThrowingTaskGroup { tasks in
             tasks.addTask { try await group.run() }
-            try await until { node.unreadiness == nil }
+            try await until { node.status.unreadiness == nil }
             try await body(node)
             await group.triggerGracefulShutdown()
             try await tasks.waitForAll()

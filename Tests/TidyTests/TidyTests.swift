@@ -79,10 +79,9 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "Handlers": 2_959,
+            "Handlers": 2_921,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Node": 2_137,
             "Scoring": 1_040,
             "SeriesState": 997,
             "SlotCore": 928,

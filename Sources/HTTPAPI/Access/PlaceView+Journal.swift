@@ -9,22 +9,22 @@ extension PlaceView {
 
     /// Work on a place around theirs holds back their alarms too.
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
-        try await node.journal(query).filter { entry in
+        try await node.records.journal(query).filter { entry in
             owns(entry) || (entry.kind == .work && places.contains { entry.concerns($0, node.names) })
         }
     }
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         guard owns(entry) else { throw Self.refused }
-        return try await node.add(entry)
+        return try await node.records.add(entry)
     }
 
     func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
         guard owns(entry) else { throw Self.refused }
-        try await node.withdraw(entry, by: name)
+        try await node.records.withdraw(entry, by: name)
     }
 
     func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
-        try await node.fill(log, from: known(series))
+        try await node.archive.fill(log, from: known(series))
     }
 }

@@ -6,14 +6,14 @@ import Telemetry
 extension PlaceView {
     static let refused = StoreError(.refused, "this is not for a person of some places")
 
-    var localClock: LocalClock { node.localClock }
-    var unreadiness: String? { node.unreadiness }
+    var localClock: LocalClock { node.archive.localClock }
+    var unreadiness: String? { node.status.unreadiness }
     func receiptTime() -> Instant { node.receiptTime() }
-    func vitals() async -> NodeVitals { await node.vitals() }
-    func ledgerOfFlock() async -> FlockLedger { await node.ledgerOfFlock() }
+    func vitals() async -> NodeVitals { await node.status.vitals() }
+    func ledgerOfFlock() async -> FlockLedger { await node.status.ledgerOfFlock() }
 
     func cluster() async -> ClusterView {
-        let all = await node.cluster()
+        let all = await node.status.cluster()
         // The pruner's last result may name devices.
         let pruner = ClusterView.Pruner(
             leader: all.pruner.leader, fencingToken: all.pruner.fencingToken, lastRun: all.pruner.lastRun,
@@ -27,7 +27,7 @@ extension PlaceView {
 
     func rename(_ change: NameChange) async throws(StoreError) -> NameChange.Outcome {
         guard owns(change) else { throw Self.refused }
-        return try await node.rename(change)
+        return try await node.catalogue.rename(change)
     }
 
     // MARK: Refused

@@ -7,7 +7,7 @@ import Telemetry
 ///
 /// It stands in for the node in that person's requests, so no handler can forget the restriction. `Route.forPlaces` lists
 /// the routes that reach it at all.
-final class PlaceView: NodeService {
+final class PlaceView: NodeStandIn {
     let node: any NodeService
     let places: [Place]
     /// The visible names, and the digest of all names that they were taken from.
@@ -52,12 +52,12 @@ final class PlaceView: NodeService {
     func latest(_ query: LatestQuery) async -> LatestAnswer {
         var unlimited = query
         unlimited.limit = nil
-        let answer = await node.latest(unlimited)
+        let answer = await node.readings.latest(unlimited)
         let devices = answer.devices.filter { has($0.device) }.prefix(query.limit ?? .max)
         return LatestAnswer(devices: Array(devices), missing: answer.missing)
     }
 
-    func subscribe(_ sink: any LiveSink) { node.subscribe(Sieve(view: self, sink: sink)) }
+    func subscribe(_ sink: any LiveSink) { node.feed.subscribe(Sieve(view: self, sink: sink)) }
 
     private final class Sieve: LiveSink {
         let (view, sink): (PlaceView, any LiveSink)
@@ -75,26 +75,26 @@ final class PlaceView: NodeService {
     func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
         async throws(StoreError) -> [HistoryPoint]
     {
-        try await node.history(of: known(series), from: from, to: to, after: after, limit: limit)
+        try await node.archive.history(of: known(series), from: from, to: to, after: after, limit: limit)
     }
 
     func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
-        try await node.summarise(known(series), with: summariser)
+        try await node.archive.summarise(known(series), with: summariser)
     }
 
     func outline(of series: Series, from: Instant, to: Instant, points: Int) async throws(StoreError) -> [HistoryPoint]?
     {
-        try await node.outline(of: known(series), from: from, to: to, points: points)
+        try await node.archive.outline(of: known(series), from: from, to: to, points: points)
     }
 
     func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
-        try await node.usual(of: known(series), from: from, to: to)
+        try await node.archive.usual(of: known(series), from: from, to: to)
     }
 
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] {
         var (rows, after): ([DeviceRow], DeviceID?) = ([], after)
         while rows.count < limit {
-            let page = try await node.devices(after: after, limit: Self.devicesPage)
+            let page = try await node.fleet.devices(after: after, limit: Self.devicesPage)
             rows += page.filter { has($0.device) }
             guard page.count == Self.devicesPage else { break }
             after = page.last?.device
@@ -103,21 +103,21 @@ final class PlaceView: NodeService {
     }
 
     func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? {
-        has(device) ? try await node.device(device) : nil
+        has(device) ? try await node.fleet.device(device) : nil
     }
 
     func rejectedDevices(_ device: DeviceID?, limit: Int) async -> RejectedDevices {
-        var all = await node.rejectedDevices(device, limit: limit)
+        var all = await node.intake.rejectedDevices(device, limit: limit)
         all.devices.removeAll { row in !(row.device.map { has($0) } ?? false) }
         return all
     }
 
     func relearn(_ device: DeviceID, _ metric: Metric?, by name: String) async throws(StoreError) -> Bool {
-        has(device) ? try await node.relearn(device, metric, by: name) : false
+        has(device) ? try await node.actions.relearn(device, metric, by: name) : false
     }
 
     func audit(limit: Int) async throws(StoreError) -> [AuditRow] {
-        try await node.audit(limit: limit).filter { row in row.device.map { has($0, at: row.time) } ?? false }
+        try await node.fleet.audit(limit: limit).filter { row in row.device.map { has($0, at: row.time) } ?? false }
     }
 
     // MARK: Alarms
@@ -125,10 +125,10 @@ final class PlaceView: NodeService {
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
         var query = query
         query.among = query.among ?? selection
-        return query.among?.isEmpty == true ? [] : try await node.anomalies(query).filter { has($0) }
+        return query.among?.isEmpty == true ? [] : try await node.archive.anomalies(query).filter { has($0) }
     }
 
-    func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] { await node.linked(episodes) }
+    func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] { await node.archive.linked(episodes) }
 
     /// System alarms are left out, because their words may name any device.
     func alarms(_ query: AlarmQuery, in states: Set<Alarm.State>) async throws(StoreError) -> [Alarm] {
@@ -138,13 +138,13 @@ final class PlaceView: NodeService {
                 SeriesSelection(devices: $0.devices.filter { has($0) }, series: $0.series.filter { has($0.device) })
             } ?? selection
         guard own.among?.isEmpty == false else { return [] }
-        return try await node.alarms(own, in: states).compactMap { alarm in
+        return try await node.alarmList.alarms(own, in: states).compactMap { alarm in
             alarm.alert.episode.kind == .fleet ? part(of: alarm) : has(alarm.alert.episode) ? alarm : nil
         }
     }
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] {
-        await node.detailed(alarms).map { alarm in
+        await node.alarmList.detailed(alarms).map { alarm in
             var alarm = alarm
             // A receiver's rules and answers may name any device.
             alarm.deliveries = alarm.deliveries.map { DeliveryStatus($0.receiver, $0.state, at: $0.at) }
@@ -165,13 +165,15 @@ final class PlaceView: NodeService {
     func act(_ kind: AlarmAct.Kind, on id: AlertID, by name: String, note: String, rev: Int64?) async throws(StoreError)
         -> AlarmAnswer
     {
-        guard let alarm = try await node.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
+        guard
+            let alarm = try await node.alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases))
+                .first
         else {
             return .unknown
         }
         if alarm.alert.episode.kind == .fleet {
             var members = alarm.alert.concerned(by: node.names)
-            if !alarm.alert.listsAllMembers { members += await node.detailed([alarm]).first?.members ?? [] }
+            if !alarm.alert.listsAllMembers { members += await node.alarmList.detailed([alarm]).first?.members ?? [] }
             guard members.contains(where: { has($0) }) else { return .unknown }
             guard members.allSatisfy({ has($0) }) else {
                 return .refused("this alarm concerns other places too: leave it to somebody who has all")
@@ -179,15 +181,15 @@ final class PlaceView: NodeService {
         } else if !has(alarm.alert.episode) {
             return .unknown
         }
-        return try await node.act(kind, on: id, by: name, note: note, rev: rev)
+        return try await node.actions.act(kind, on: id, by: name, note: note, rev: rev)
     }
 
     func mutes() async throws(StoreError) -> [Mute] {
-        try await node.mutes().filter { $0.scope.device.map { has($0) } ?? true }
+        try await node.catalogue.mutes().filter { $0.scope.device.map { has($0) } ?? true }
     }
 
     func receivers() async throws(StoreError) -> [ReceiverStatus] {
-        try await node.receivers().map { one in
+        try await node.deliveries.receivers().map { one in
             let trouble = one.queue.trouble.map { _ in "an administrator sees why" }
             return ReceiverStatus(
                 one.target, queue: ReceiverQueue(waiting: one.queue.waiting, trouble: trouble), rules: [])
@@ -196,11 +198,11 @@ final class PlaceView: NodeService {
 
     // MARK: Limits and names
 
-    var valueLimits: LimitIndex { node.valueLimits }
+    var valueLimits: LimitIndex { node.catalogue.valueLimits }
 
     func limits() async throws(StoreError) -> [AlarmLimit] {
         let (own, fittings) = (names.places, node.names.fittings)
-        let all = try await node.limits()
+        let all = try await node.catalogue.limits()
         var (index, reaching) = (SelectorIndex<String>(), Set<String>())
         for limit in all {
             index.add(limit.id, for: Selector(devices: [limit.devices], places: limit.place.map { [Place($0)] }))

@@ -54,7 +54,7 @@ extension Handlers {
         let author = try call.author(request.by)
         let answer: AlarmAnswer
         do {
-            answer = try await node.act(
+            answer = try await node.actions.act(
                 kind, on: id, by: author, note: request.note, rev: request.rev)
         } catch {
             throw problem(of: error)
@@ -62,7 +62,7 @@ extension Handlers {
         switch answer {
         case .done(let alarm):
             var json = JSONWriter()
-            json.write(await node.detailed([alarm]).first ?? alarm, at: node.receiptTime(), names: node.names)
+            json.write(await node.alarmList.detailed([alarm]).first ?? alarm, at: node.receiptTime(), names: node.names)
             return Answer(json: json, headers: [.cacheControl: "no-store"])
         case .unknown:
             throw Self.unknownAlarm

@@ -88,7 +88,7 @@ extension Handlers {
         let from = now.advanced(byMicroseconds: -Int64(AlarmLoad.days) * AlarmLoad.day)
         let alarms: [Alarm]
         do {
-            alarms = try await node.alarms(
+            alarms = try await node.alarmList.alarms(
                 AlarmQuery(from: from, to: .distantFuture, limit: HTTPLimits.alarmsMax), in: Set(Alarm.State.allCases))
         } catch {
             throw problem(of: error)

@@ -19,18 +19,15 @@ extension Handlers {
         let limit = try parameters.integer("limit", in: 1...HTTPLimits.alarmsMax)
         let (names, wantsCSV) = (node.names, try call.wantsCSV())
         query.among = try await selection(parameters, names: names)
-        var alarms: [Alarm]
-        do {
-            alarms = try await node.alarms(query, in: states)
-        } catch {
-            throw problem(of: error)
+        var alarms = try await asking { () async throws(StoreError) in
+            try await node.alarmList.alarms(query, in: states)
         }
         if let cause { alarms.removeAll { $0.alert.causeName != cause.rawValue } }
         let now = node.receiptTime()
         if try !parameters.flag("apart"), !wantsCSV { alarms = Alarm.folded(alarms, at: now) }
         if let limit { alarms = Self.cut(alarms, to: limit, keepingNewest: states.contains(.ended)) }
         if wantsCSV { return Answer(csvOf: alarms, names: names, at: now) }
-        alarms = await node.detailed(alarms)
+        alarms = await node.alarmList.detailed(alarms)
         var json = JSONWriter(capacity: 64 + alarms.count * 400)
         json.array(alarms) { $0.write($1, at: now, names: names) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])

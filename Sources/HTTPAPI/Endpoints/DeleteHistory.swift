@@ -15,7 +15,7 @@ extension Handlers {
         let range = try range(of: query)
         do {
             let choice = ReadingChoice(range.series, in: range.from..<range.to)
-            return Self.answer(deleted: try await node.delete(choice, by: call.caller.name))
+            return Self.answer(deleted: try await node.records.delete(choice, by: call.caller.name))
         } catch {
             throw problem(of: error)
         }
@@ -26,7 +26,8 @@ extension Handlers {
         let series = try range(of: call.query()).series
         let keys = try Self.keys(in: try await body(call, of: ["text/csv"], bytesMax: HTTPLimits.removalBytesMax))
         do {
-            return Self.answer(deleted: try await node.delete(ReadingChoice(series, keys: keys), by: call.caller.name))
+            return Self.answer(
+                deleted: try await node.records.delete(ReadingChoice(series, keys: keys), by: call.caller.name))
         } catch {
             guard error.code == .unknownSeries else { throw problem(of: error) }
             return Self.answer(deleted: 0)

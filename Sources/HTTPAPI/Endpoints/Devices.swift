@@ -51,7 +51,7 @@ extension Handlers {
 
     func page(after: DeviceID?, limit: Int) async throws(Problem) -> [DeviceRow] {
         do {
-            return try await node.devices(after: after, limit: min(limit, HTTPLimits.devicesPageMax))
+            return try await node.fleet.devices(after: after, limit: min(limit, HTTPLimits.devicesPageMax))
         } catch {
             throw problem(of: error)
         }
@@ -59,13 +59,8 @@ extension Handlers {
 
     func getDevice(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)
-        async let asked = node.rejectedDevices(device, limit: 1)
-        let row: DeviceRow?
-        do {
-            row = try await node.device(device)
-        } catch {
-            throw problem(of: error)
-        }
+        async let asked = node.intake.rejectedDevices(device, limit: 1)
+        let row = try await asking { () async throws(StoreError) in try await node.fleet.device(device) }
         let rejected = await asked.devices.first
         guard let row else { throw rejected.map(Self.neverAccepted) ?? Self.unknownDevice }
         var json = JSONWriter()
@@ -82,12 +77,7 @@ extension Handlers {
 
     func deleteDevice(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)
-        let existed: Bool
-        do {
-            existed = try await node.delete(device)
-        } catch {
-            throw problem(of: error)
-        }
+        let existed = try await asking { () async throws(StoreError) in try await node.fleet.delete(device) }
         guard existed else { throw Self.unknownDevice }
         return Answer(.noContent)
     }
@@ -95,12 +85,7 @@ extension Handlers {
     /// `POST /devices/{id}/restore`: makes a hidden or retired device visible again.
     func postRestore(_ call: Call) async throws -> Answer {
         let device = try Self.device(of: call)
-        let existed: Bool
-        do {
-            existed = try await node.restore(device)
-        } catch {
-            throw problem(of: error)
-        }
+        let existed = try await asking { () async throws(StoreError) in try await node.fleet.restore(device) }
         guard existed else { throw Self.unknownDevice }
         return try await getDevice(call)
     }
@@ -110,8 +95,8 @@ extension Handlers {
         let device = try Self.device(of: call)
         let (row, isRetired): (DeviceRow?, Bool)
         do {
-            row = try await node.device(device)
-            isRetired = row?.isRetired == false ? try await node.retire(device, by: call.caller.name) : true
+            row = try await node.fleet.device(device)
+            isRetired = row?.isRetired == false ? try await node.fleet.retire(device, by: call.caller.name) : true
         } catch {
             throw problem(of: error)
         }
@@ -132,11 +117,8 @@ extension Handlers {
             metric = try body.metric("type")
             author = try call.author(body.text("by"))
         }
-        let isKnown: Bool
-        do {
-            isKnown = try await node.relearn(device, metric, by: author)
-        } catch {
-            throw problem(of: error)
+        let isKnown = try await asking { () async throws(StoreError) in
+            try await node.actions.relearn(device, metric, by: author)
         }
         guard isKnown else { throw Self.unknownDevice }
         return Answer(.noContent)

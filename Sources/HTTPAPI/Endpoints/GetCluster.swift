@@ -12,8 +12,8 @@ extension Handlers {
             throw Problem.badParameter("scope", "must be node or all")
         }
         let showsOwners = try query.flag("ring")
-        let view = await node.cluster()
-        let flock = scope == "all" ? await node.ledgerOfFlock() : nil
+        let view = await node.status.cluster()
+        let flock = scope == "all" ? await node.status.ledgerOfFlock() : nil
         var json = JSONWriter(capacity: 2_048 + (showsOwners ? view.ring.owners.count * 3 : 0))
         json.write(view, flock, showsOwners: showsOwners)
         return Answer(json: json, headers: [.cacheControl: "no-store"])

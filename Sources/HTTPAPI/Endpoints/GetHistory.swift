@@ -65,7 +65,7 @@ extension Handlers {
         -> [HistoryPoint]
     {
         do {
-            return try await node.history(
+            return try await node.archive.history(
                 of: range.series, from: range.from, to: range.to, after: after, limit: limit)
         } catch {
             throw problem(of: error)
@@ -89,7 +89,7 @@ extension Handlers {
 
     private func outline(of range: Range, points: Int) async throws(Problem) -> [HistoryPoint]? {
         do {
-            return try await node.outline(of: range.series, from: range.from, to: range.to, points: points)
+            return try await node.archive.outline(of: range.series, from: range.from, to: range.to, points: points)
         } catch {
             throw problem(of: error)
         }
@@ -126,7 +126,7 @@ extension Handlers {
 
     private func errors(among points: [HistoryPoint], of range: Range) async -> [Bool] {
         let hasCodes = points.contains { ErrorCode.all.contains($0.value) }
-        let usual = hasCodes ? try? await node.usual(of: range.series, from: range.to, to: range.to) : nil
+        let usual = hasCodes ? try? await node.archive.usual(of: range.series, from: range.to, to: range.to) : nil
         var sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual?.errorCodes ?? [])
         return points.map { sieve.isError($0.value) }
     }

@@ -19,7 +19,7 @@ extension Handlers {
         let filter = try NameFilter(parameters, names: names)
         if filter == nil { query.limit = limit }
 
-        let answer = await node.latest(query)
+        let answer = await node.readings.latest(query)
         let tag = entityTag(of: answer, names: names, for: call.queryText)
         var headers: HTTPFields = [.eTag: tag, .cacheControl: "no-cache"]
         if !answer.missing.isEmpty { headers[.partial] = Self.headerList(answer.missing) }

@@ -6,7 +6,7 @@ import Telemetry
 /// `GET /mqtt`: the connections to the broker, and the topics that arrived but gave no readings.
 extension Handlers {
     func getMQTT(_: Call) async -> Answer {
-        let overview = await node.mqtt()
+        let overview = await node.brokers.mqtt()
         let readers = overview.readers
         var json = JSONWriter(capacity: 4_096)
         json.object { json in

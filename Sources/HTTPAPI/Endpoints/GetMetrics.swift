@@ -6,7 +6,7 @@ import Telemetry
 /// `GET /metrics`: the process's metrics, and the node's ledger and status.
 extension Handlers {
     func getMetrics(_: Call) async -> Answer {
-        let view = await node.cluster()
+        let view = await node.status.cluster()
         var text = PrometheusText()
         registry.render(into: &text)
         text.write(view.ledger)
@@ -20,11 +20,12 @@ extension Handlers {
             ]), 1)
         text.write(view.storeTroubles)
         text.single(
-            "starling_node_ready", .gauge, help: "1 if the node is ready to serve.", node.unreadiness == nil ? 1 : 0)
+            "starling_node_ready", .gauge, help: "1 if the node is ready to serve.",
+            node.status.unreadiness == nil ? 1 : 0)
         text.write(view.members)
         text.writeOwn(view)
         text.write(view.pruner)
-        text.write(await node.vitals())
+        text.write(await node.status.vitals())
         return Answer(
             headers: [.contentType: MediaType.prometheus, .cacheControl: "no-store"], body: .buffer(text.buffer))
     }

@@ -15,7 +15,7 @@ extension Handlers {
         var selector = try SeriesSelector(parameters, names: names)
         var query = LatestQuery()
         query.all = true
-        let answer = await node.latest(query)
+        let answer = await node.readings.latest(query)
         var (shown, room, omitted) = ([LatestDevice](), limit, 0)
         for var device in answer.devices {
             let chosen = Set(selector.select(device.device, device.metrics.map(\.metric)))

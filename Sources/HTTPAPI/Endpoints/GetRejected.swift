@@ -9,7 +9,7 @@ extension Handlers {
     func getRejected(_ call: Call) async throws -> Answer {
         let query = try call.query()
         let limit = try query.integer("limit", in: 1...HTTPLimits.rejectedMax) ?? HTTPLimits.rejectedDefault
-        let rejected = await node.rejectedDevices(try query.device(), limit: limit)
+        let rejected = await node.intake.rejectedDevices(try query.device(), limit: limit)
         let withDropped = try query.flag("dropped")
         let rows = rejected.devices.filter { withDropped || !$0.isOnlyDropped }
         var json = JSONWriter(capacity: 64 + rows.count * 256)

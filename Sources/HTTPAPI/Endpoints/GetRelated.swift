@@ -12,15 +12,14 @@ extension Handlers {
 
     func getRelated(_ call: Call) async throws -> Answer {
         let limit = try call.query().integer("limit", in: 1...HTTPLimits.relatedSeriesMax) ?? HTTPLimits.relatedDefault
-        let query = AlarmQuery(id: try Self.alarmID(of: call), limit: 1)
-        let listed = try await asking { () async throws(StoreError) in
-            try await node.alarms(query, in: Set(Alarm.State.allCases))
-        }
-        guard let alarm = listed.first else { throw Self.unknownAlarm }
+        let id = try Self.alarmID(of: call)
+        let alarm = try await asking { () async throws(StoreError) in try await listed(id) }
+        guard let alarm else { throw Self.unknownAlarm }
         let episode = alarm.alert.episode
         let moment = episode.limitBrokenSince ?? episode.start
         let devices =
-            episode.kind.isOfDevice ? [episode.series.device] : await node.detailed([alarm]).first?.members ?? []
+            episode.kind.isOfDevice
+            ? [episode.series.device] : await node.alarmList.detailed([alarm]).first?.members ?? []
         let (span, split) = Movement.window(around: moment, interval: try await interval(of: episode, until: moment))
         let (candidates, isCut) = try await neighbours(of: devices, metric: episode.series.metric, during: span)
         var moved: [(series: Series, movement: Movement)] = []
@@ -73,7 +72,7 @@ extension Handlers {
         let peers = Set(labels.isEmpty ? [] : names.peers.filter { labels.contains($0.value) }.map(\.key))
         let query = AlarmQuery(from: span.lowerBound, to: span.upperBound, kind: .anomaly, limit: most)
         let alarms = try await asking { () async throws(StoreError) in
-            try await node.alarms(query, in: Set(Alarm.State.allCases))
+            try await node.alarmList.alarms(query, in: Set(Alarm.State.allCases))
         }
         let alarmed = Set(alarms.map(\.alert.episode.series))
         let alarmedDevices = Set(alarmed.map(\.device))
@@ -84,7 +83,7 @@ extension Handlers {
             var found: [Series] = []
             let order = group.intersection(alarmedDevices).sorted() + group.subtracting(alarmedDevices).sorted()
             for device in order.prefix(most) where found.count <= most {
-                let row = try await asking { () async throws(StoreError) in try await node.device(device) }
+                let row = try await asking { () async throws(StoreError) in try await node.fleet.device(device) }
                 found += (row?.metrics ?? []).filter { isWhole || $0 == metric }.map {
                     Series(device: device, metric: $0)
                 }

@@ -48,7 +48,7 @@ extension Handlers {
         events.greet()
         try await stream.write(events.take())
         // Subscribe before the resync, so that a change in between is sent twice rather than lost.
-        node.subscribe(feed)
+        node.feed.subscribe(feed)
         if let lastEventID {
             try await resync(Resync(lastEventID: lastEventID, now: node.receiptTime()), filter, &events, &stream)
         }
@@ -75,7 +75,7 @@ extension Handlers {
     @concurrent private func resync(
         _ resync: Resync, _ filter: LiveFilter, _ events: inout EventWriter, _ stream: inout AnswerStream
     ) async throws {
-        let answer = await node.latest(filter.latest(since: resync.since))
+        let answer = await node.readings.latest(filter.latest(since: resync.since))
         events.resync(resync, answer)
         for device in answer.devices {
             for metric in device.metrics {

@@ -14,20 +14,20 @@ extension Handlers {
         guard let unit = query.text("every").flatMap(CalendarUnit.init) else {
             throw Problem.badParameter("every", "must be 1h, 1d or 1mo")
         }
-        let (asked, clock) = (try range(of: query), node.localClock)
+        let (asked, clock) = (try range(of: query), node.archive.localClock)
         let early = asked.to.advanced(byMicroseconds: -Self.periodsDefault * unit.length)
         let from = query.text("from") == nil ? unit.period(around: early, on: clock).lowerBound : asked.from
         let range = Range(series: asked.series, from: from, to: asked.to)
         let before = try await lastPoint(before: range)
         var summariser: Summariser
         do {
-            let usual = try await node.usual(of: range.series, from: range.to, to: range.to)
+            let usual = try await node.archive.usual(of: range.series, from: range.to, to: range.to)
             let sieve = ErrorSieve(valid: node.names.roles.validRange(of: range.series), codes: usual.errorCodes)
             summariser = Summariser(
                 range.from..<range.to, by: unit, on: clock, sieve: sieve, isCounter: usual.isCounter,
                 periodsMax: HTTPLimits.pointsMax)
             if let before { summariser.add(before.value, at: before.time) }
-            summariser = try await node.summarise(range.series, with: summariser)
+            summariser = try await node.archive.summarise(range.series, with: summariser)
         } catch {
             throw problem(of: error)
         }

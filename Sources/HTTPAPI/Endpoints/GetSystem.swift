@@ -6,7 +6,7 @@ import Telemetry
 /// `GET /system`: each node's disks, last backup and troubles. It needs no store.
 extension Handlers {
     func getSystem(_ call: Call) async throws -> Answer {
-        let health = await node.health()
+        let health = await node.care.health()
         var json = JSONWriter()
         json.object { json in
             json.key("nodes")

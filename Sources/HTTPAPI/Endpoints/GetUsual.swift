@@ -9,7 +9,7 @@ extension Handlers {
         let range = try range(of: call.query())
         let times = (range.from..<max(range.from, range.to)).clamped(to: recordableTimes)
         let usual = try await asking { () async throws(StoreError) in
-            try await node.usual(of: range.series, from: times.lowerBound, to: times.upperBound)
+            try await node.archive.usual(of: range.series, from: times.lowerBound, to: times.upperBound)
         }
         var json = JSONWriter(capacity: 64 + usual.spans.count * 128)
         json.object { json in

@@ -32,7 +32,7 @@ package struct Handlers: Sendable {
     func getLiveness(_: Call) -> Answer { status("alive") }
 
     func getReadiness(_: Call) throws(Problem) -> Answer {
-        if let reason = node.unreadiness {
+        if let reason = node.status.unreadiness {
             throw .retryLater(.notReady, reason, seconds: HTTPLimits.retryAfterSeconds)
         }
         return status("ready")

@@ -9,12 +9,7 @@ import Telemetry
 extension Handlers {
     func getLimits(_ call: Call) async throws -> Answer {
         if let device = try call.query().device() { return try await LimitReach(handlers: self).limits(of: device) }
-        let limits: [AlarmLimit]
-        do {
-            limits = try await node.limits()
-        } catch {
-            throw problem(of: error)
-        }
+        let limits = try await asking { () async throws(StoreError) in try await node.catalogue.limits() }
         var json = JSONWriter(capacity: 64 + limits.count * 200)
         let state = plant.plant
         let covers = await covers(of: limits, in: state)
@@ -49,7 +44,7 @@ extension Handlers {
 
     /// The number of known series that each limit covers, by its id.
     func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
-        let answers = await SeriesListing.answers(for: plant.devices(under: limits), from: node)
+        let answers = await SeriesListing.answers(for: plant.devices(under: limits), from: node.readings)
         let index = plant.limitIndex
         var counts: [String: Int] = [:]
         for device in answers.flatMap(\.devices) where !plant.isTakenOut(device.device, lastHeard: device.time) {

@@ -10,9 +10,9 @@ extension Handlers {
     /// Lists each metric's active and shadow versions and the newest other one. `/models/{type}` lists all versions.
     func getModels(_ call: Call) async throws -> Answer {
         let versions = try await asking { () async throws(StoreError) in
-            try await node.modelVersions(of: nil, limit: HTTPLimits.modelVersionsMax)
+            try await node.models.modelVersions(of: nil, limit: HTTPLimits.modelVersionsMax)
         }
-        let targets = try await asking { () async throws(StoreError) in try await node.rollbackTargets() }
+        let targets = try await asking { () async throws(StoreError) in try await node.models.rollbackTargets() }
         var seen: Set<Metric> = []
         let shown = versions.filter { $0.role != .none || seen.insert($0.metric).inserted }
         var json = JSONWriter(capacity: 64 + shown.count * 200)
@@ -25,10 +25,10 @@ extension Handlers {
         let metric = try Self.metric(of: call)
         let version = try call.query().integer("version", in: 1...Int(UInt32.max)).map { UInt32($0) }
         let versions = try await asking { () async throws(StoreError) in
-            try await node.modelVersions(of: metric, limit: HTTPLimits.modelVersionsMax)
+            try await node.models.modelVersions(of: metric, limit: HTTPLimits.modelVersionsMax)
         }
         let row = try await asking { () async throws(StoreError) in
-            try await node.model(of: metric, version: version)
+            try await node.models.model(of: metric, version: version)
         }
         guard let row else {
             throw Problem.notFound("this type has no such model: /models lists the existing ones")
@@ -50,7 +50,7 @@ extension Handlers {
         let isToServe = try call.query().flag("activate")
         let body = try await document(call)
         let report = try await registering { () async throws(ModelRefusal) in
-            try await node.register(body, for: metric, isToServe: isToServe)
+            try await node.models.register(body, for: metric, isToServe: isToServe)
         }
         var json = JSONWriter()
         json.write(report)
@@ -63,7 +63,7 @@ extension Handlers {
         let query = try call.query()
         let isToServe = query.text("activate") == nil ? true : try query.flag("activate")
         let report = try await registering { () async throws(ModelRefusal) in
-            try await node.train(metric, isToServe: isToServe)
+            try await node.models.train(metric, isToServe: isToServe)
         }
         var json = JSONWriter()
         json.write(report)
@@ -76,7 +76,7 @@ extension Handlers {
         let body = try VersionBody(try await smallBody(call))
         guard let version = body.version else { throw VersionBody.missing }
         return try await changed { () async throws(ModelRefusal) in
-            try await node.give(.active, to: version, of: metric)
+            try await node.models.give(.active, to: version, of: metric)
         }
     }
 
@@ -85,17 +85,17 @@ extension Handlers {
         let metric = try Self.metric(of: call)
         if let version = try VersionBody(try await smallBody(call)).version {
             return try await changed { () async throws(ModelRefusal) in
-                try await node.give(.shadow, to: version, of: metric)
+                try await node.models.give(.shadow, to: version, of: metric)
             }
         }
         let versions = try await asking { () async throws(StoreError) in
-            try await node.modelVersions(of: metric, limit: HTTPLimits.modelVersionsMax)
+            try await node.models.modelVersions(of: metric, limit: HTTPLimits.modelVersionsMax)
         }
         guard let shadow = versions.first(where: { $0.role == .shadow }) else {
             throw Problem.notFound("this type has no shadow model")
         }
         return try await changed { () async throws(ModelRefusal) in
-            try await node.give(.none, to: shadow.model.version, of: metric)
+            try await node.models.give(.none, to: shadow.model.version, of: metric)
         }
     }
 
@@ -105,7 +105,7 @@ extension Handlers {
         let limit =
             try call.query().integer("limit", in: 1...HTTPLimits.shadowScoresMax) ?? HTTPLimits.shadowScoresDefault
         let scores = try await asking { () async throws(StoreError) in
-            try await node.shadowScores(of: metric, limit: limit)
+            try await node.models.shadowScores(of: metric, limit: limit)
         }
         guard let scores else { throw Problem.notFound("this type has no shadow model") }
         var json = JSONWriter(capacity: 64 + scores.count * 160)
@@ -115,7 +115,7 @@ extension Handlers {
 
     func postRollback(_ call: Call) async throws -> Answer {
         let metric = try Self.metric(of: call)
-        return try await changed { () async throws(ModelRefusal) in try await node.rollBack(metric) }
+        return try await changed { () async throws(ModelRefusal) in try await node.models.rollBack(metric) }
     }
 
     private func changed(_ change: () async throws(ModelRefusal) -> ModelVersion) async throws -> Answer {

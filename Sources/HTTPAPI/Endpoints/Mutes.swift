@@ -47,7 +47,7 @@ extension Handlers {
     func getMutes(_ call: Call) async throws -> Answer {
         let mutes: [Mute]
         do {
-            mutes = try await node.mutes()
+            mutes = try await node.catalogue.mutes()
         } catch {
             throw problem(of: error)
         }

@@ -7,7 +7,7 @@ import Telemetry
 extension Handlers {
     func postListen(_ call: Call) async throws -> Answer {
         let seconds = try call.query().integer("seconds", in: 1...TopicSurvey.secondsMax) ?? TopicSurvey.secondsMax
-        guard let listener = node.brokerListener else {
+        guard let listener = node.brokers.brokerListener else {
             throw Problem(
                 kind: .conflict,
                 detail: "this node has no MQTT broker: connect one on the Set-up page, or start it with --mqtt")

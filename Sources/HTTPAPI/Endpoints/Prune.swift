@@ -8,12 +8,7 @@ extension Handlers {
     func getAudit(_ call: Call) async throws -> Answer {
         let limit =
             try call.query().integer("limit", in: 1...HTTPLimits.auditLimitMax) ?? HTTPLimits.auditLimitDefault
-        let rows: [AuditRow]
-        do {
-            rows = try await node.audit(limit: limit)
-        } catch {
-            throw problem(of: error)
-        }
+        let rows = try await asking { () async throws(StoreError) in try await node.fleet.audit(limit: limit) }
         var json = JSONWriter(capacity: 256 + rows.count * 200)
         json.array(rows) { $0.write($1) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
@@ -22,12 +17,7 @@ extension Handlers {
     func getPrune(_ call: Call) async throws -> Answer {
         let limit =
             try call.query().integer("limit", in: 1...HTTPLimits.pruneLimitMax) ?? HTTPLimits.pruneLimitDefault
-        let plan: PrunePlan
-        do {
-            plan = try await node.prunePlan(limit: limit)
-        } catch {
-            throw problem(of: error)
-        }
+        let plan = try await asking { () async throws(StoreError) in try await node.pruning.prunePlan(limit: limit) }
         var json = JSONWriter(capacity: 512 + (plan.hide.count + plan.delete.count) * 160)
         json.write(plan, keptFrom: keptFrom)
         return Answer(json: json, headers: [.cacheControl: "no-store"])
@@ -44,7 +34,7 @@ extension Handlers {
         let devices = try body?.devices("devices", countMax: HTTPLimits.pruneLimitMax)
         let author = try call.author(body?.text("by"))
         let changed = try await asking { () async throws(StoreError) in
-            try await node.setKept(call.method == .post, devices, by: author)
+            try await node.pruning.setKept(call.method == .post, devices, by: author)
         }
         var json = JSONWriter(capacity: 64 + changed.count * 32)
         json.object { json in
@@ -58,12 +48,7 @@ extension Handlers {
     /// reason differs from the one that the client read.
     func postApprove(_ call: Call) async throws -> Answer {
         let reason = try call.query().text("reason")
-        let approved: Waiting?
-        do {
-            approved = try await node.approvePruning(reason)
-        } catch {
-            throw problem(of: error)
-        }
+        let approved = try await asking { () async throws(StoreError) in try await node.pruning.approvePruning(reason) }
         if let approved, let reason, approved.reason != reason {
             throw Problem(
                 kind: .conflict,

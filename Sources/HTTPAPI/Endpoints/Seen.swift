@@ -36,7 +36,9 @@ extension Handlers {
             return say("The alarm has become more urgent. Use the link in its newest message.")
         }
         let author = "\(link.receiver) (link)"
-        if case .done = try await node.act(.acknowledge, on: alarm.id, by: author, note: "", rev: nil) { return nil }
+        if case .done = try await node.actions.act(.acknowledge, on: alarm.id, by: author, note: "", rev: nil) {
+            return nil
+        }
         return say("The alarm has just changed. Try again.")
     }
 
@@ -51,7 +53,7 @@ extension Handlers {
             var failure: StoreError?
             for token in tokens.split(separator: "~").prefix(Self.seenTokensMax) {
                 do throws(StoreError) {
-                    guard let link = try await node.link(String(token)) else { continue }
+                    guard let link = try await node.deliveries.link(String(token)) else { continue }
                     if let alarm = try await listed(link.alarm) { found.append((link, alarm)) }
                 } catch { failure = error }
             }
@@ -76,8 +78,8 @@ extension Handlers {
         return seenPage(.notFound, [], in: say, detail)
     }
 
-    private func listed(_ id: AlertID) async throws(StoreError) -> Alarm? {
-        try await node.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
+    func listed(_ id: AlertID) async throws(StoreError) -> Alarm? {
+        try await node.alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
     }
 
     /// - Parameter outcome: Trusted text. Without it, the page offers the button.

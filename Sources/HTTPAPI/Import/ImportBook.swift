@@ -33,7 +33,7 @@ struct ImportBook {
     func ledger(waited: Int64) async throws(Problem) -> FlockLedger {
         let calm: Int64
         do { calm = try await handlers.settings.witness?.calmFor() ?? .max } catch { throw handlers.problem(of: error) }
-        let ledger = await handlers.node.ledgerOfFlock()
+        let ledger = await handlers.node.status.ledgerOfFlock()
         guard let reason = Self.reasonToWait(ledger, waited: min(waited, calm)) else { return ledger }
         throw .retryLater(.storeUnavailable, reason, seconds: HTTPLimits.retryAfterSeconds)
     }
@@ -65,7 +65,8 @@ struct ImportBook {
                 let added = Self.added(of: one, known)
                 done.kept += one.keys.count - added.count
                 guard !added.isEmpty else { continue }
-                done.deleted += try await handlers.node.delete(ReadingChoice(one.series, keys: added), by: caller.name)
+                done.deleted += try await handlers.node.records.delete(
+                    ReadingChoice(one.series, keys: added), by: caller.name)
             }
             switch known {
             case .unknown: done.isNoted = false

@@ -11,9 +11,9 @@ extension Handlers {
         let (shown, names) = (entries.prefix(HTTPLimits.previewSeriesMax), node.names)
         var known: [DeviceID: [Metric]] = [:]
         for device in Set(shown.map(\.series.device)) {
-            do { known[device] = try await node.device(device)?.metrics } catch { throw problem(of: error) }
+            do { known[device] = try await node.fleet.device(device)?.metrics } catch { throw problem(of: error) }
         }
-        let stopped = ImportBook.warning(await node.ledgerOfFlock())
+        let stopped = ImportBook.warning(await node.status.ledgerOfFlock())
         let tooOld = entries.map(\.extent.first).min().flatMap {
             ImportClashes.warning(ofFirst: $0, keptFrom: keptFrom)
         }

@@ -101,7 +101,7 @@ struct ImportRun {
         }
         // The charts show only what has reached the store.
         var (pauses, end) = (0, node.receiptTime())
-        while case let pending = await node.vitals().pendingFor, pending > 0,
+        while case let pending = await node.status.vitals().pendingFor, pending > 0,
             pending >= node.receiptTime().microseconds(since: end)
         {
             try await wait(&pauses, because: "the readings are safe on the node, and wait for the store")

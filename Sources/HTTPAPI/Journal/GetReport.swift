@@ -21,7 +21,8 @@ extension Handlers {
         else {
             throw Problem.badParameter("month", "must be like 2026-11, and at most a year ahead")
         }
-        guard let clock = query.text("time_zone").map({ FileZone($0)?.clock(around: time) }) ?? node.localClock else {
+        guard let clock = query.text("time_zone").map({ FileZone($0)?.clock(around: time) }) ?? node.archive.localClock
+        else {
             throw Problem.badParameter("time_zone", "must be like Europe/Berlin or UTC+1")
         }
         let formats = ["json": MediaType.json, "html": "text/html", "csv": "text/csv"]
@@ -37,7 +38,7 @@ extension Handlers {
             throw Problem.notFound("no device is in this place: /names lists the places")
         }
         var report = try await asking { () async throws(StoreError) in
-            try await node.report(of: place, around: time, on: clock, plant: plant)
+            try await ReportWriter(node, plant: plant).report(of: place, around: time, on: clock)
         }
         report.borrowings = report.borrowings.filter(isVisible)
         var answer =

@@ -20,9 +20,7 @@ extension Handlers {
         var entry = try entry(.note, text: "text", in: body, call)
         if let address = try body.text("alarm") {
             guard let id = AlertID(address: address),
-                let episode = try await asking({ () async throws(StoreError) in
-                    try await node.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases))
-                }).first?.alert.episode
+                let episode = try await asking({ () async throws(StoreError) in try await listed(id) })?.alert.episode
             else { throw Self.unknownAlarm }
             (entry.link, entry.span) = (id.address, episode.start..<episode.start)
             if episode.kind.isOfDevice { (entry.device, entry.metric) = (episode.series.device, episode.series.metric) }
@@ -63,14 +61,18 @@ extension Handlers {
             throw JSONObject.bad("query", "must be the query of the page's address")
         }
         entry.link = query
-        let views = try await asking { () async throws(StoreError) in try await node.journal(JournalQuery(.view)) }
+        let views = try await asking { () async throws(StoreError) in
+            try await node.records.journal(JournalQuery(.view))
+        }
         let same = views.filter { $0.remark.note == entry.remark.note }
         guard views.count - same.count < HTTPLimits.viewsMax else {
             throw Problem(kind: .conflict, detail: "there are \(HTTPLimits.viewsMax) views already: remove some")
         }
         let answer = try await added(entry)
         for old in same {
-            try await asking { () async throws(StoreError) in try await node.withdraw(old, by: entry.remark.by) }
+            try await asking { () async throws(StoreError) in
+                try await node.records.withdraw(old, by: entry.remark.by)
+            }
         }
         return answer
     }
@@ -126,7 +128,7 @@ extension Handlers {
         }
         try await permit { $0.owns(entry) }
         if let device = entry.device, node.names[device].isEmpty,
-            try await asking({ () async throws(StoreError) in try await node.device(device) }) == nil
+            try await asking({ () async throws(StoreError) in try await node.fleet.device(device) }) == nil
         {
             throw Problem.notFound("there is no such device: /devices lists the known ones")
         }
@@ -142,7 +144,7 @@ extension Handlers {
     /// Work holds alarms back, so it is a setting of the plant.
     private func add(_ entry: JournalEntry) async throws -> JournalEntry? {
         guard entry.kind == .work else {
-            return try await asking { () async throws(StoreError) in try await node.add(entry) }
+            return try await asking { () async throws(StoreError) in try await node.records.add(entry) }
         }
         guard plant.plant.facts.count(of: Work.kind).present < JournalEntry.countMax else { return nil }
         var (work, random) = (Work(entry), SystemRandomNumberGenerator())
@@ -163,7 +165,7 @@ extension Handlers {
         let alarm = query.text("alarm").map { AlertID(address: $0)?.address ?? $0 }
         let limit = try query.integer("limit", in: 1...JournalEntry.answerMax) ?? JournalEntry.answerMax
         if kind != .work, devices?.count == 1 { asked.device = devices?.first }
-        let all = try await asking { () async throws(StoreError) in try await node.journal(asked) }
+        let all = try await asking { () async throws(StoreError) in try await node.records.journal(asked) }
         let chosen = all.filter { entry in
             subjects?.contains(where: entry.selector.covers) ?? true && place.map { entry.concerns($0, names) } ?? true
                 && (alarm == nil || entry.link == alarm) && entry.remark.at >= since ?? .distantPast
@@ -178,7 +180,8 @@ extension Handlers {
     func withdraw(_ kind: JournalEntry.Kind, _ call: Call) async throws -> Answer {
         var query = JournalQuery(kind)
         query.id = String(call.parameter)
-        guard let entry = try await asking({ () async throws(StoreError) in try await node.journal(query) }).first
+        guard
+            let entry = try await asking({ () async throws(StoreError) in try await node.records.journal(query) }).first
         else {
             throw Problem.notFound("there is no such \(kind.rawValue), or it was taken back already")
         }
@@ -187,7 +190,7 @@ extension Handlers {
         if kind == .work {
             try await plant.change(by: author) { $0.withdraw(work: entry.id) }
         } else {
-            try await asking { () async throws(StoreError) in try await node.withdraw(entry, by: author) }
+            try await asking { () async throws(StoreError) in try await node.records.withdraw(entry, by: author) }
         }
         return Answer(.noContent)
     }

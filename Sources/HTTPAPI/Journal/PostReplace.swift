@@ -17,7 +17,7 @@ struct PostReplace {
         let body = try await handlers.journalBody(call, ["note", "at", "metrics"], #"{"by":"28ff641e"}"#)
         var request = try request(for: old, body)
         let remark = try handlers.remark("note", isNeeded: false, by: nil, in: body, call)
-        let (errands, known) = (FittingErrands(node), try await handlers.node.device(old))
+        let (errands, known) = (FittingErrands(node), try await handlers.node.fleet.device(old))
         let time = request.at ?? node.names.fittings.exit(of: old)?.at ?? node.receiptTime()
         let spare = try await errands.newSensor(request.new, fittedAt: time)
         guard known != nil || view?.has(old) != false && !node.names.fittings.lineage(of: old).isEmpty else {
@@ -34,7 +34,7 @@ struct PostReplace {
             draft.isVouchedFor = true
         }
         if !draft.isDryRun, let fitting, let record = draft.plant.record(of: fitting.key) {
-            for device in draft.movedSensors { _ = try await node.relearn(device, nil, by: remark.by) }
+            for device in draft.movedSensors { _ = try await node.actions.relearn(device, nil, by: remark.by) }
             try await errands.log(
                 record, Alarm.Remark(by: remark.by, at: max(draft.time, fitting.entered), note: remark.note))
         }
@@ -90,8 +90,8 @@ struct PostReplace {
         var times: [Instant] = []
         for metric in row.metrics.prefix(Replacement.metricsMax) {
             let series = Series(device: row.device, metric: metric)
-            times += try await node.history(of: series, from: from, to: .distantFuture, after: nil, limit: 1).map(
-                \.time)
+            times += try await node.archive.history(of: series, from: from, to: .distantFuture, after: nil, limit: 1)
+                .map(\.time)
         }
         return times.min()
     }

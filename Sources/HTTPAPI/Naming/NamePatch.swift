@@ -40,7 +40,8 @@ struct NamePatch {
         change.values[device, default: [:]].merge(values) { $1 }
         guard let formula else { return [] }
         let sent =
-            try await handlers.asking { () async throws(StoreError) in try await node.device(device) }?.metrics ?? []
+            try await handlers.asking { () async throws(StoreError) in try await node.fleet.device(device) }?.metrics
+            ?? []
         guard node.names.formulas[device]?[metric] != nil || !sent.contains(metric) else {
             throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
         }

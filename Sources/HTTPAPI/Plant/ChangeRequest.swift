@@ -62,7 +62,7 @@ final class ChangeRequest: Sendable {
         guard isDryRun else { return try await handler(handlers)(call) }
         var query = LatestQuery()
         query.device = device
-        let (row, heard) = (try await node.device(device), await node.latest(query).devices)
+        let (row, heard) = (try await node.fleet.device(device), await node.readings.latest(query).devices)
         guard row != nil || (effect == .deletion && !(heard.isEmpty && node.names[device].isEmpty)) else {
             throw Handlers.unknownDevice
         }

@@ -15,8 +15,8 @@ struct LimitReach {
         for own in plant.names.fittings.ancestry(of: device) where isVisible(device) {
             var query = LatestQuery()
             (query.all, query.device) = (true, own)
-            let sent = await handlers.node.latest(query).devices.flatMap { $0.metrics.map(\.metric) }
-            let stored = (try? await handlers.node.device(own))?.metrics ?? []
+            let sent = await handlers.node.readings.latest(query).devices.flatMap { $0.metrics.map(\.metric) }
+            let stored = (try? await handlers.node.fleet.device(own))?.metrics ?? []
             metrics.formUnion(sent + stored + plant.names[own].metrics.keys)
         }
         var covered: [String: [Metric]] = [:]
@@ -48,7 +48,7 @@ struct LimitReach {
         var active = LatestQuery()
         active.device = try query.device()
         active.all = active.device != nil
-        let devices = await handlers.node.latest(active).devices
+        let devices = await handlers.node.readings.latest(active).devices
         let count = devices.count { one in
             one.metrics.contains {
                 index.limits(of: Series(device: one.device, metric: $0.metric)).contains { $0.id.isEmpty }

@@ -34,7 +34,7 @@ struct LossReport: Sendable {
     /// - Parameter devices: nil for all.
     static func inventory(of devices: Set<DeviceID>?, _ handlers: Handlers) async -> Inventory {
         let node = (handlers.node as? PlaceView)?.node ?? handlers.node
-        return Inventory(await SeriesListing.answers(for: devices, from: node))
+        return Inventory(await SeriesListing.answers(for: devices, from: node.readings))
     }
 
     /// Adds the members to a body that is a JSON object.

@@ -14,7 +14,7 @@ struct FallbackRoutes {
         let name = try body.required("receiver")
         // Another node may have added the receiver a moment ago.
         _ = try await handlers.plant.freshPlant()
-        guard try await handlers.node.receivers().contains(where: { $0.target.name == name }) else {
+        guard try await handlers.node.deliveries.receivers().contains(where: { $0.target.name == name }) else {
             throw Problem.notFound("no receiver has this name: /receivers lists all")
         }
         let draft = try await handlers.plant.change(by: call.caller.name) { draft in

@@ -65,7 +65,8 @@ extension Handlers {
                 AlertTarget(id: "", label: "", name: name, form: "unknown"), queue: .init(trouble: reason), rules: [])
         }
         do {
-            return try await node.receivers().filter { troubles[$0.target.name] == nil || isFixed($0) } + troubled
+            return try await node.deliveries.receivers().filter { troubles[$0.target.name] == nil || isFixed($0) }
+                + troubled
         } catch { throw problem(of: error) }
     }
 

@@ -8,14 +8,14 @@ import Telemetry
 /// The path of every body of readings, whatever its `WriteFormat`. Checks run in this order: media type,
 /// size, syntax, items, limits.
 package final class Intake: Sendable {
-    let node: any NodeService
+    let node: any IntakeService
     private let sink: Sink
     private let tagRules: TagRules
     private let merges = MergeWatch()
     private let rates = SumRates()
     private let parser = ReadingParser()
 
-    package init(node: any NodeService, sink: Sink, tagRules: TagRules) {
+    package init(node: any IntakeService, sink: Sink, tagRules: TagRules) {
         self.node = node
         self.sink = sink
         self.tagRules = tagRules

@@ -113,7 +113,7 @@ extension Reader {
         await every(Self.sparkplugPeriod) {
             guard sparkplugTurn.since != nil, session.pauseReason == nil else { return }
             let corrections = interpreter.sparkplug.corrections(clock.moment)
-            let count = try await SparkplugJournal.write(corrections, to: host.node, at: clock.instant)
+            let count = try await SparkplugJournal.write(corrections, to: host.node.records, at: clock.instant)
             // A node whose turn has ended meanwhile must not write over the next reader's state.
             if sparkplugTurn.since != nil { interpreter.sparkplug.settle(corrections.prefix(count)) }
             isJournalFull = count < corrections.count
@@ -127,7 +127,7 @@ extension Reader {
             guard session.pauseReason == nil else { return }
             let reports = presence.due(at: clock.instant, clock.moment)
             guard !reports.isEmpty else { return }
-            let taken = await host.node.report(reports)
+            let taken = await host.node.intake.report(reports)
             presence.settle(taken)
         }
     }
@@ -141,10 +141,11 @@ extension Reader {
             }
             if clock.moment.microseconds(since: readAt) > Self.problemsKept { handle(.publish(problems.goOffline())) }
             let node = host.node
-            var devices = try await node.devices(after: nil, limit: ProblemSensors.quietDevicesMax + 1)
+            var devices = try await node.fleet.devices(after: nil, limit: ProblemSensors.quietDevicesMax + 1)
             if devices.count <= ProblemSensors.quietDevicesMax { devices.removeAll(where: \.isRetired) }
-            var alarms = try await node.alarms(AlarmQuery(limit: ProblemSensors.alarmsMax), in: [.open, .acknowledged])
-            let incidents = await node.detailed(alarms.filter { $0.alert.episode.kind == .fleet })
+            var alarms = try await node.alarmList.alarms(
+                AlarmQuery(limit: ProblemSensors.alarmsMax), in: [.open, .acknowledged])
+            let incidents = await node.alarmList.detailed(alarms.filter { $0.alert.episode.kind == .fleet })
             alarms = alarms.map { alarm in incidents.first { $0.id == alarm.id } ?? alarm }
             readAt = clock.moment
             // The broker has dropped the messages that it refused.

@@ -26,7 +26,7 @@ extension Reader {
             logger.warning("MQTT: \(trouble)")
         }
         metrics.export(status)
-        host.node.show(status)
+        host.node.sources.show(status)
         host.report(all: status.outage.map { [$0] } ?? (status.state == .standby ? [] : sparkplugTroubles))
     }
 

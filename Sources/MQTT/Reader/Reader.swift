@@ -72,7 +72,7 @@ actor Reader {
     /// - Parameter isWanted: Whether the settings still hold.
     func run(while isWanted: @escaping @Sendable () -> Bool) async {
         subscribe()
-        if number == 0 { host.node.offer { await self.listen(seconds: $0) } }
+        if number == 0 { host.node.sources.offer { await self.listen(seconds: $0) } }
         await withTaskGroup { group in
             group.addTask { await self.tick(while: isWanted) }
             group.addTask { await self.followEvents() }

@@ -63,6 +63,6 @@ extension AlertPoll {
 extension AlarmSource {
     /// Those of single alarms, and of planned work.
     func shelvings(at now: Instant, in plant: PlantState) async throws(StoreError) -> [Shelving] {
-        try await shelvings(at: now, limit: Node.shelvingsMax).filter(plant.names.holds) + plant.shelvings(at: now)
+        try await shelvings(at: now, limit: AlarmDesk.shelvingsMax).filter(plant.names.holds) + plant.shelvings(at: now)
     }
 }

@@ -7,26 +7,31 @@ import Telemetry
 
 /// Composes bulletins from the store.
 struct BulletinWriter {
-    let node: Node
+    let store: any Store
+    let plantKeeper: PlantKeeper
+    let alarmList: any AlarmListService
+    let records: any JournalService
+    let writer: ReportWriter
 
     /// - Returns: Nothing if the bulletin was sent before, or has nothing to tell.
     func compose(_ bulletin: Bulletin, _ settings: AlertSettings) async throws(StoreError) -> [AlertDelivery] {
         guard try await stored([bulletin.key]).isEmpty else { return [] }
-        let (names, now) = (node.names, node.clock.instant)
+        let (names, now) = (plantKeeper.names, SystemClock().instant)
         switch bulletin.kind {
         case .digest:
-            let alarms = try await node.store.alarms(bulletin.digestQuery)
+            let alarms = try await store.alarms(bulletin.digestQuery)
             let untold = bulletin.untold(among: alarms, settings, names: names, at: now)
             let marks = try await stored(untold.map(bulletin.mark))
             return bulletin.digest(
                 of: untold.filter { !marks.contains(bulletin.mark(of: $0)) }, settings, names: names, at: now)
         case .handOver:
             let since = bulletin.since(settings)
-            let current = try await node.alarms(
+            let current = try await alarmList.alarms(
                 AlarmQuery(limit: Self.handedOverMax), in: [.open, .acknowledged, .shelved])
-            let over = try await node.alarms(AlarmQuery(from: since, limit: Self.handedOverMax), in: [.unseen, .ended])
-            let notes = try await node.journal(JournalQuery(.note)).filter { $0.remark.at >= since }
-            let work = try await node.journal(
+            let over = try await alarmList.alarms(
+                AlarmQuery(from: since, limit: Self.handedOverMax), in: [.unseen, .ended])
+            let notes = try await records.journal(JournalQuery(.note)).filter { $0.remark.at >= since }
+            let work = try await records.journal(
                 JournalQuery(.work, in: now..<now.advanced(byMicroseconds: CalendarUnit.day.length)))
             return [bulletin.handOver(alarms: current + over, entries: notes + work, settings, names: names, at: now)]
         case .report:
@@ -37,8 +42,7 @@ struct BulletinWriter {
             }
             var reports: [Report] = []
             for place in places.isEmpty ? [nil] : places as [String?] {
-                reports.append(
-                    try await node.report(of: place, around: month, on: settings.clock, plant: node.plantKeeper))
+                reports.append(try await writer.report(of: place, around: month, on: settings.clock))
             }
             return [
                 bulletin.message(
@@ -62,6 +66,6 @@ struct BulletinWriter {
     }
 
     private func stored(_ keys: [AlertDelivery.Key]) async throws(StoreError) -> Set<AlertDelivery.Key> {
-        Set(try await node.store.deliveries(of: keys.map(\.alert)).map(\.key)).intersection(keys)
+        Set(try await store.deliveries(of: keys.map(\.alert)).map(\.key)).intersection(keys)
     }
 }

@@ -2,16 +2,27 @@ import Alerting
 package import Plant
 import Ports
 import Synchronization
+import Telemetry
 
 /// Joins what a node's flags and the plant say about who gets which alarm.
 package final class NodeAudience: Sendable {
+    private let settings: Node.Settings
     private let telling: AlertSending
     private let plant: any PlantService
     /// Following moved places costs as much as there are places, and the sender asks several times a second.
     private let followed = Mutex<(digest: Int64, flags: Audience)?>(nil)
     private let foretold = Mutex<(digest: Int64, inUse: Set<String>, hearing: RuleHearing)?>(nil)
 
-    init(_ telling: AlertSending, plant: any PlantService) { (self.telling, self.plant) = (telling, plant) }
+    init(_ telling: AlertSending, on settings: Node.Settings, plant: any PlantService) {
+        (self.telling, self.settings, self.plant) = (telling, settings, plant)
+    }
+
+    var alertSettings: AlertSettings {
+        var alerting = AlertSettings(targets: [], node: settings.name)
+        (alerting.limits, alerting.audience, alerting.publicURL) = (telling.limits, present, telling.publicURL)
+        (alerting.clock, alerting.language) = (settings.wallClock, telling.language)
+        return alerting
+    }
 
     var present: Audience {
         var all = flags(in: plant.plant)

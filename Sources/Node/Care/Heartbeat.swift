@@ -74,23 +74,23 @@ package final class Heartbeat: TroubleSource {
     }
 
     /// The sender calls while no trouble halts the work, some receiver takes messages, and some device reports.
-    func run(on node: Node) async {
-        let clock = node.clock
-        node.watch(self)
+    func run(_ standing: Standing, board: CareBoard, readings: any LatestService, errands: Errands) async {
+        let clock = SystemClock()
+        board.watch(self)
         var query = LatestQuery()
         query.limit = 1
         var dueAt = clock.moment
         while (try? await Task.sleep(for: min(Self.beatLook, every / 4))) != nil {
             let now = clock.moment
-            guard node.owns(Node.alertSlot) else {
+            guard standing.isSender else {
                 failure.withLock { $0 = nil }
                 continue
             }
-            guard dueAt <= now, let workedAt = node.care.state.withLock({ $0.workedAt }),
+            guard dueAt <= now, let workedAt = board.state.withLock({ $0.workedAt }),
                 now.microseconds(since: workedAt) < Self.workedKept
             else { continue }
             let isTaken =
-                await !node.latest(query).devices.isEmpty ? note(await node.errands.beat(at: clock.instant)) : false
+                await !readings.latest(query).devices.isEmpty ? note(await errands.beat(at: clock.instant)) : false
             dueAt = now.advanced(byMicroseconds: min(every.microseconds, isTaken ? .max : Self.beatRetry))
         }
         await client.close()

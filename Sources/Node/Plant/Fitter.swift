@@ -14,42 +14,48 @@ struct Fitter {
     /// For so many microseconds, the request that entered a fitting may still write its line into the log.
     private static let lineWait: Int64 = 10_000_000
 
-    let node: Node
+    let standing: Standing
+    let store: any Store
+    let plantKeeper: PlantKeeper
+    let fleet: any FleetService
+    let actions: any ActionService
+    let errands: FittingErrands
+    private let clock = SystemClock()
 
     func run() async {
         var (urgent, others, copied) = ([FactKey](), [FactKey](), LimitIndex?.none)
         while (try? await Task.sleep(for: Self.period)) != nil {
-            guard node.owns(Node.alertSlot), node.store.isReachable else { continue }
-            let all = node.plantKeeper.plant.fittingRecords.values.joined()
+            guard standing.isSender, store.isReachable else { continue }
+            let all = plantKeeper.plant.fittingRecords.values.joined()
             if urgent.isEmpty { urgent = all.filter(isUrgent).map(\.key) }
             if others.isEmpty { others = all.filter { $0.withdrawal == nil }.map(\.key) }
             for key in Set(urgent.suffix(Self.urgentMax) + others.suffix(Self.othersMax)) { try? await look(at: key) }
             (urgent, others) = (urgent.dropLast(Self.urgentMax), others.dropLast(Self.othersMax))
-            let limits = node.valueLimits
+            let limits = plantKeeper.valueLimits
             if limits != copied, (try? await change(ReleasedFittings.copyLimits)) != nil { copied = limits }
         }
     }
 
     private func isUrgent(_ record: FittingRecord) -> Bool {
         guard record.withdrawal == nil else { return !record.isTidied }
-        let (fitting, now) = (record.fitting, node.clock.instant)
+        let (fitting, now) = (record.fitting, clock.instant)
         guard let time = fitting.takenOver else { return fitting.at <= now }
         return now.microseconds(since: time) < Self.metricsWait && !fitting.matches.all.allSatisfy(\.isLive)
     }
 
     private func look(at key: FactKey) async throws {
-        guard let fitting = node.plantKeeper.plant.record(of: key)?.fitting else { return }
-        let (errands, old) = (FittingErrands(node), try await node.store.device(fitting.old))
+        guard let fitting = plantKeeper.plant.record(of: key)?.fitting else { return }
+        let old = try await store.device(fitting.old)
         let new =
             try await fitting.takenOver == nil
-            ? errands.newSensor(fitting.new, fittedAt: fitting.at) : node.store.device(fitting.new)
+            ? errands.newSensor(fitting.new, fittedAt: fitting.at) : store.device(fitting.new)
         try await change { draft in
             var course = draft.plant.record(of: key).map(FittingCourse.init)
             course?.advance(in: &draft, seeing: [old, new].compactMap(\.self))
         }
-        guard var record = node.plantKeeper.plant.record(of: key) else { return }
+        guard var record = plantKeeper.plant.record(of: key) else { return }
         // A restored store has the fitting from the nodes' copies, but not its line.
-        if old != nil, node.clock.instant.microseconds(since: fitting.entered) > Self.lineWait {
+        if old != nil, clock.instant.microseconds(since: fitting.entered) > Self.lineWait {
             try await errands.log(record)
         }
         guard !record.isTidied, try await tidy(record, old) else { return }
@@ -60,10 +66,10 @@ struct Fitter {
 
     /// A fault in the new place may continue an alarm that was shelved in the former one.
     private func unshelve(spareOf fitting: Fitting) async throws {
-        let query = AlarmQuery(device: fitting.new, currentAt: node.clock.instant, limit: Node.shelvingsMax)
-        for alarm in try await node.store.alarms(query) where alarm.isShelved(at: node.clock.instant) {
+        let query = AlarmQuery(device: fitting.new, currentAt: clock.instant, limit: AlarmDesk.shelvingsMax)
+        for alarm in try await store.alarms(query) where alarm.isShelved(at: clock.instant) {
             guard let remark = alarm.shelved, remark.at < fitting.at else { continue }
-            _ = try await node.act(.unshelve, on: alarm.id, by: "its fitting", note: "", rev: nil)
+            _ = try await actions.act(.unshelve, on: alarm.id, by: "its fitting", note: "", rev: nil)
         }
     }
 
@@ -77,29 +83,31 @@ struct Fitter {
             if let old, !old.isRetired, fitting.reused == nil {
                 // Its owner may take long to call it silent, and its alarms would ring until then.
                 let isGone = old.isHidden && old.lastHeard < takenOver
-                guard try await isGone ? node.store.retire(old.device, by: author) : node.retire(old.device, by: author)
+                guard try await isGone ? store.retire(old.device, by: author) : fleet.retire(old.device, by: author)
                 else { return false }
             }
-            _ = try await node.store.setKept(true, [fitting.old], by: author)
+            _ = try await store.setKept(true, [fitting.old], by: author)
             return true
         }
         var query = JournalQuery(.replacement)
         query.device = fitting.old
-        for entry in try await node.store.journal(query).map(node.plantKeeper.plant.today) {
-            if let remark = entry.withdrawal { try await node.store.withdraw(entry.id, remark) }
+        for entry in try await store.journal(query).map(plantKeeper.plant.today) {
+            if let remark = entry.withdrawal { try await store.withdraw(entry.id, remark) }
         }
-        guard fitting.takenOver != nil, node.names.fittings.exit(of: fitting.old)?.takenOver == nil else { return true }
-        if old?.isHidden == true { _ = try await node.restore(fitting.old) }
-        _ = try await node.store.setKept(false, [fitting.old], by: withdrawal.by)
+        guard fitting.takenOver != nil, plantKeeper.names.fittings.exit(of: fitting.old)?.takenOver == nil else {
+            return true
+        }
+        if old?.isHidden == true { _ = try await fleet.restore(fitting.old) }
+        _ = try await store.setKept(false, [fitting.old], by: withdrawal.by)
         return true
     }
 
     /// Asks the store only if there is something to change.
     private func change(_ edit: (inout PlantDraft) -> Void) async throws {
-        var trial = PlantDraft(of: node.plantKeeper.plant, by: nil, at: node.clock.instant)
+        var trial = PlantDraft(of: plantKeeper.plant, by: nil, at: clock.instant)
         edit(&trial)
         guard !trial.edits.isEmpty else { return }
-        let draft = try await node.plantKeeper.change(by: nil, edit)
-        for device in draft.movedSensors { _ = try await node.relearn(device, nil, by: "its fitting") }
+        let draft = try await plantKeeper.change(by: nil, edit)
+        for device in draft.movedSensors { _ = try await actions.relearn(device, nil, by: "its fitting") }
     }
 }

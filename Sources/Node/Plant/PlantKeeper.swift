@@ -42,7 +42,7 @@ package final class PlantKeeper: PlantService {
     }
 
     package var plant: PlantState { home.present.withLock { $0 } }
-    var names: NameCatalogue { home.present.withLock { $0.names } }
+    package var names: NameCatalogue { home.present.withLock { $0.names } }
     var hasOlderNodes: Bool { home.hasOlderNodes }
 
     package func freshPlant() async throws(StoreError) -> PlantState {
@@ -107,5 +107,21 @@ extension PlantKeeper: TroubleSource {
         let words =
             "Node \(node) has got its limits neither from the store nor from a peer, so it watches none. Start the store"
         return [Trouble(.store, of: "plant", .high, after: Self.unknownPatience, haltsWork: true, words)]
+    }
+}
+
+extension PlantKeeper: NameService {
+    package var valueLimits: LimitIndex { plant.limitIndex }
+
+    package func limits() async throws(StoreError) -> [AlarmLimit] { try await freshPlant().limits }
+
+    package func mutes() async throws(StoreError) -> [Mute] {
+        try await freshPlant().mutes(at: SystemClock().instant)
+    }
+
+    package func rename(_ change: NameChange) async throws(StoreError) -> NameChange.Outcome {
+        do { return try await apply(change) } catch {
+            throw error as? StoreError ?? StoreError(.unavailable, "\(error)")
+        }
     }
 }

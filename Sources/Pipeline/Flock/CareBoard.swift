@@ -45,4 +45,18 @@ package final class CareBoard: Sendable {
         }
         return report
     }
+
+    /// Adds a part of the program whose troubles are this node's.
+    package func watch(_ source: any TroubleSource) { state.withLock { $0.sources.append(source) } }
+
+    /// Raises an alarm for data that is gone.
+    package func noteLoss(in part: Trouble.Part, _ words: String) {
+        let loss = Trouble(part, of: Trouble.loss, .high, words + ". Mark this alarm as seen to end it")
+        state.withLock { $0.losses = $0.losses.filter { $0.trouble.key != loss.key } + [(loss, clock.moment)] }
+    }
+
+    /// Says that this node makes backups, and when its newest one was made.
+    package func note(lastBackup: Instant?) {
+        state.withLock { ($0.makesBackups, $0.lastBackup) = (true, lastBackup) }
+    }
 }

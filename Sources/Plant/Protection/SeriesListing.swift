@@ -7,7 +7,7 @@ package enum SeriesListing {
     private static let askedSinglyMax = 32
 
     /// - Parameter devices: nil for all.
-    package static func answers(for devices: Set<DeviceID>?, from node: any NodeService) async -> [LatestAnswer] {
+    package static func answers(for devices: Set<DeviceID>?, from node: any LatestService) async -> [LatestAnswer] {
         var query = LatestQuery()
         query.all = true
         guard let devices else { return [await node.latest(query)] }

@@ -67,7 +67,7 @@ package struct Alarm: Hashable, Sendable {
     package var shelvings: [Shelving]?
     /// The revision. Increases when an operator changes the state, and when the priority or device count rises.
     package var rev: Int64
-    /// The usual range for the hour of the peak, and the devices of an incident. `OperatorService.detailed` adds them.
+    /// The usual range for the hour of the peak, and the devices of an incident. `AlarmListService.detailed` adds them.
     package var usualAtPeak: ClosedRange<Double>?
     package var members: [DeviceID]?
     package var deliveries: [DeliveryStatus] = []

@@ -30,7 +30,7 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package var ending: Ending?
     /// Whether this fault began while its series had another.
     package var isFurther = false
-    /// The alarm that covers this episode. `OperatorService.linked` adds it.
+    /// The alarm that covers this episode. `ArchiveService.linked` adds it.
     package var alarm: AlertID?
 
     package init(

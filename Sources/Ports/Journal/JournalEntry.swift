@@ -132,8 +132,9 @@ package protocol JournalService: Sendable {
 
     func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError)
 
-    /// Gives the log the readings of a series in its window.
-    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog
+    /// Deletes readings of one series, and notes that in the audit.
+    /// - Returns: their number.
+    func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int
 }
 
 extension [JournalEntry] {

@@ -1,132 +1,28 @@
 package import Telemetry
 
-/// The operations that a node offers to clients. `HTTPAPI` uses the node only through this protocol.
-package protocol NodeService: ModelService, OperatorService, NameService, CareService, JournalService {
-    /// Appends to the ingest log and returns when the batch is synced to as many disks as `--copies` asks for.
-    func accept(_ batch: ReadingBatch) async throws(AcceptError)
+/// The roles that a node offers to clients. `HTTPAPI` uses the node only through them.
+package protocol NodeService: Sendable {
+    var intake: any IntakeService { get }
+    var readings: any LatestService { get }
+    var feed: any FeedService { get }
+    var archive: any ArchiveService { get }
+    var records: any JournalService { get }
+    var fleet: any FleetService { get }
+    var pruning: any PruningService { get }
+    var alarmList: any AlarmListService { get }
+    var actions: any ActionService { get }
+    var deliveries: any DeliveryService { get }
+    var catalogue: any NameService { get }
+    var status: any StatusService { get }
+    var care: any CareService { get }
+    var models: any ModelService { get }
+    var brokers: any BrokerService { get }
+}
 
-    /// The callback form of `accept`. `answer` is called once, on any thread, with the error if the batch was refused.
-    func offer(_ batch: ReadingBatch, answer: @escaping @Sendable (AcceptError?) -> Void)
-
-    /// A quick check of why a batch would be refused now; nil if it may be accepted. Lets the server refuse a request
-    /// without reading it.
-    /// - Parameter waited: how long the request may already have been queued, in microseconds.
-    func refusal(waited: Int64) -> AcceptError?
-
-    /// Notes that the server itself refuses readings because it is behind.
-    /// - Returns: The error for the client.
-    func refuseForOverload() -> AcceptError
-
-    /// Adds readings that were rejected before they reached the log to the ledger.
-    func countRejected(_ readings: Int)
-
-    /// Records the devices of rejected readings, for `rejectedDevices`.
-    /// - Parameter sender: the client's address.
-    func noteRejected(_ rejections: [Rejection], from sender: String)
-
-    /// The devices whose readings any node rejected recently, most recent first.
-    /// - Parameter device: selects one device; nil selects all.
-    func rejectedDevices(_ device: DeviceID?, limit: Int) async -> RejectedDevices
-
-    /// A receipt timestamp, also used for readings that have no time of their own. It increases strictly, unless the
-    /// clock is set back.
-    func receiptTime() -> Instant
-
-    /// Passes reports to the devices' owners.
-    /// - Returns: the reports that took effect or are obsolete. The caller repeats the others.
-    func report(_ reports: [OfflineReport]) async -> Set<OfflineReport>
-
-    /// The whole fleet's latest readings, sorted bytewise by device id.
-    func latest(_ query: LatestQuery) async -> LatestAnswer
-
-    /// A series' history includes that of the devices which its own has replaced, and lacks the readings that are struck out.
-    func history(
-        of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int
-    ) async throws(StoreError) -> [HistoryPoint]
-
-    /// See `ReadingStore.summarise`.
-    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser
-
-    /// See `ReadingStore.outline`.
-    func outline(
-        of series: Series, from: Instant, to: Instant, points: Int
-    ) async throws(StoreError) -> [HistoryPoint]?
-
-    /// Deletes readings of one series, and notes that in the audit.
-    /// - Returns: their number.
-    func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int
-
-    /// The plant's time zone.
-    var localClock: LocalClock { get }
-
-    /// Episodes that overlap the range, newest first.
-    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode]
-
-    func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow]
-    func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow?
-
-    /// - Returns: false if the device is unknown.
-    func delete(_ device: DeviceID) async throws(StoreError) -> Bool
-
-    /// Unhides a device: it appears in `latest` and counts as active, as if it had just reported.
-    /// - Returns: false if there is no such device.
-    func restore(_ device: DeviceID) async throws(StoreError) -> Bool
-
-    /// The decisions of the pruner and of operators, newest first.
-    func audit(limit: Int) async throws(StoreError) -> [AuditRow]
-
-    /// What blocks the pruner, if anything, and up to `limit` devices for each action it would take.
-    func prunePlan(limit: Int) async throws(StoreError) -> PrunePlan
-
-    /// Approves the blocked pruning, effective from the next run.
-    /// - Parameter reason: the reason shown to the operator; nil matches any reason.
-    /// - Returns: what blocks the pruner, or nil. Nothing was approved if its reason differs from `reason`.
-    func approvePruning(_ reason: String?) async throws(StoreError) -> Waiting?
-
-    /// Matching alarms, most urgent first.
-    /// - Parameter states: the states to include.
-    func alarms(_ query: AlarmQuery, in states: Set<Alarm.State>) async throws(StoreError) -> [Alarm]
-
-    /// Applies an operator's action to an alarm, timestamped by this node.
-    func act(
-        _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
-    ) async throws(StoreError) -> AlarmAnswer
-
-    /// The limits that operators have set, ordered by id.
-    func limits() async throws(StoreError) -> [AlarmLimit]
-
-    /// This node's copy of the limits, which needs no store.
-    var valueLimits: LimitIndex { get }
-
-    /// Discards the baseline of a device, or of one of its metrics, after it was replaced, repaired or moved.
-    /// - Returns: false if no node knows the device.
-    func relearn(_ device: DeviceID, _ metric: Metric?, by name: String) async throws(StoreError) -> Bool
-
-    /// The mutes in force, ordered by end time with open-ended mutes last.
-    func mutes() async throws(StoreError) -> [Mute]
-
-    func cluster() async -> ClusterView
-
-    /// The state of the MQTT readers on all nodes.
-    func mqtt() async -> MQTTOverview
-
-    /// Nil if this node has no broker.
-    var brokerListener: BrokerListener? { get }
-
-    func vitals() async -> NodeVitals
-
-    /// Fetches and sums the ledgers of all live nodes.
-    func ledgerOfFlock() async -> FlockLedger
-
-    /// Sends every batch of the cluster's live feed to `sink` until its `take` returns false.
-    ///
-    /// While there are subscribers, the node batches the changes from all owners about four times a second. An
-    /// unresponsive owner does not delay a batch. Earlier changes are not replayed: to miss nothing, subscribe first
-    /// and then call `latest`.
-    func subscribe(_ sink: any LiveSink)
-
-    /// Why the node is not ready; nil when it is. Never depends on the store or Redis.
-    var unreadiness: String? { get }
+/// What nearly every client needs.
+extension NodeService {
+    package var names: NameCatalogue { catalogue.names }
+    package func receiptTime() -> Instant { intake.receiptTime() }
 }
 
 /// Why a batch was not accepted. Any part of it that reached the disk is never acknowledged.

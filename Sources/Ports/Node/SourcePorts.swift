@@ -2,16 +2,20 @@ package import Telemetry
 
 /// What a source needs of its node, beyond what HTTP needs.
 package protocol SourceNode: NodeService {
+    var sources: any SourceDesk { get }
+}
+
+package protocol SourceDesk: Sendable {
     /// The flock's id, once known.
     var knownFlock: FlockID? { get }
 
     /// Whether this node should keep the connection of that name. Only a node that keeps asking can stand in for another.
     func holds(_ duty: String, _ reach: Reach) -> Bool
 
-    /// Sets what `NodeService.mqtt` says of one reader on this node.
+    /// Sets what `BrokerService.mqtt` says of one reader on this node.
     func show(_ status: MQTTReaderStatus)
 
-    /// Sets `NodeService.brokerListener`.
+    /// Sets `BrokerService.brokerListener`.
     func offer(_ listener: @escaping BrokerListener)
 
     /// Takes back what a reader has shown and offered.

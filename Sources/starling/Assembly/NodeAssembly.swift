@@ -49,23 +49,24 @@ enum NodeAssembly {
             settings: nodeSettings(settings, at: neighbourhood, version: version), log: log, store: store,
             incarnation: incarnation, neighbourhood: neighbourhood, scheduling: scheduling, telling: telling,
             logger: logger)
+        let drivers = node.drivers
         let setup = SetupAssembly.book(settings, plant: node.plantKeeper, receivers: receivers, broker: inputs.broker)
         var door = try HTTPAssembly.door(
-            settings, setup: setup, modbus: inputs.modbus, store: store, witness: node.storeGuard?.witness,
+            settings, setup: setup, modbus: inputs.modbus, store: store, witness: drivers.storeGuard?.witness,
             logger: logger)
-        door.settings.hearing = node.audience.hearing
+        door.settings.hearing = drivers.audience.hearing
         let http = try HTTPAPI(
             node: node, plant: node.plantKeeper, settings: door.settings, metrics: metrics, logger: logger)
-        let care = StoreCare(settings, store: store, node: node, logger: logger)
+        let care = StoreCare(settings, store: store, standing: drivers.standing, board: drivers.board, logger: logger)
         let fetching = SourceService(
             inputs.sources + [http.sink.namesakes], node: node, store: store, sink: http.sink, setup: setup,
             logger: logger)
         let parts: [(any TroubleSource)?] = [
             http.sink.admission, door.settings.certificates, care, fetching, setup, node.plantKeeper,
         ]
-        for part in parts.compactMap(\.self) { node.watch(part) }
+        for part in parts.compactMap(\.self) { drivers.board.watch(part) }
         if isDamaged {
-            node.noteLoss(
+            drivers.board.noteLoss(
                 in: .disk,
                 "The ingest log of node \(settings.name) is damaged, so readings that were not stored yet are lost. "
                     + "The System page counts them. Check the disk of \(settings.dataDirectory)")
@@ -73,7 +74,7 @@ enum NodeAssembly {
         let roster = http.makeSeriesRosterSync()
         await roster.prepare()
         let services: [any Service] =
-            [node, MemoryTrim(), care, setup, http.sink] + embeddedServices(settings, store, node, logger)
+            [node, MemoryTrim(), care, setup, http.sink] + embeddedServices(settings, store, drivers, logger)
             + door.watches
             + [fetching, roster, http.makeService(), ShutdownDeadline(limit: stopMax, logger: logger)]
         var configuration = ServiceGroupConfiguration(
@@ -83,13 +84,13 @@ enum NodeAssembly {
     }
 
     private static func embeddedServices(
-        _ settings: NodeSettings, _ store: any Store, _ node: Node, _ logger: Logger
+        _ settings: NodeSettings, _ store: any Store, _ drivers: Drivers, _ logger: Logger
     ) -> [any Service] {
         guard let store = store as? SQLiteStore else { return [] }
-        let conversion = StoreConversion(store: store, node: node, logger: logger)
+        let conversion = StoreConversion(store: store, standing: drivers.standing, logger: logger)
         guard let limit = settings.diskLimitBytes else { return [conversion] }
         let watch = DiskLimitWatch(store, limit: limit, pruneEvery: settings.pruneEvery)
-        node.watch(watch)
+        drivers.board.watch(watch)
         return [conversion, watch]
     }
 

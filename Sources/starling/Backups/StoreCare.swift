@@ -1,6 +1,7 @@
 import Dispatch
 import Logging
 import Node
+import Pipeline
 import Platform
 import Ports
 import ServiceLifecycle
@@ -12,7 +13,8 @@ import Telemetry
 final class StoreCare: Service, TroubleSource, CustomStringConvertible {
     private let settings: NodeSettings
     private let store: any Store
-    private let node: Node
+    private let standing: Standing
+    private let board: CareBoard
     private let logger: Logger
     private let clock = SystemClock()
     /// Why the last attempt at a backup failed.
@@ -31,9 +33,9 @@ final class StoreCare: Service, TroubleSource, CustomStringConvertible {
 
     var description: String { "store care" }
 
-    init(_ settings: NodeSettings, store: any Store, node: Node, logger: Logger) {
-        (self.settings, self.store, self.node, self.logger) = (settings, store, node, logger)
-        if settings.backupDirectory != nil { node.note(lastBackup: nil) }
+    init(_ settings: NodeSettings, store: any Store, standing: Standing, board: CareBoard, logger: Logger) {
+        (self.settings, self.store, self.standing, self.board, self.logger) = (settings, store, standing, board, logger)
+        if settings.backupDirectory != nil { board.note(lastBackup: nil) }
     }
 
     func troubles(at time: Instant) -> [Trouble] {
@@ -54,11 +56,11 @@ final class StoreCare: Service, TroubleSource, CustomStringConvertible {
         var (checkAt, backUpAt) = (clock.moment, clock.moment)
         let zone = LocalClock(settings.timeZone)
         while (try? await Task.sleep(for: Self.period)) != nil {
-            if let file = store as? SQLiteStore, checkAt <= clock.moment, node.owns(Self.checkSlot) {
+            if let file = store as? SQLiteStore, checkAt <= clock.moment, standing.owns(Self.checkSlot) {
                 await aside { file.check() }
                 checkAt = clock.moment.advanced(byMicroseconds: Self.checkEvery)
             }
-            guard let path = settings.backupDirectory, let flock = node.knownFlock else { continue }
+            guard let path = settings.backupDirectory, let flock = standing.knownFlock else { continue }
             let (folder, start) = (
                 BackupFolder(path, flock: flock, dataDirectory: settings.dataDirectory), clock.moment
             )
@@ -67,7 +69,7 @@ final class StoreCare: Service, TroubleSource, CustomStringConvertible {
             await aside {
                 let day = zone.date(of: self.clock.instant)
                 if isDue { self.backUp(to: folder, day: day) }
-                self.node.note(lastBackup: folder.last(through: day))
+                self.board.note(lastBackup: folder.last(through: day))
             }
             guard isDue, failure.withLock({ $0 }) != nil else { continue }
             let pause = min(clock.moment.microseconds(since: start) * Self.retryTimes, Self.retryMax)

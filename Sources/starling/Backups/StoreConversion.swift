@@ -9,7 +9,7 @@ import Telemetry
 /// Converts the readings of an embedded store in the background, once 0.1 and 0.2 have left it.
 struct StoreConversion: Service, CustomStringConvertible {
     let store: SQLiteStore
-    let node: Node
+    let standing: Standing
     let logger: Logger
 
     private static let period = Duration.seconds(2)
@@ -36,8 +36,8 @@ struct StoreConversion: Service, CustomStringConvertible {
     }
 
     private func convert() async throws(StoreError) {
-        guard node.owns(Self.slot), store.isReachable else { return }
-        if try await store.beginBlocksIfDue(members: node.memberNames, now: SystemClock().moment) {
+        guard standing.owns(Self.slot), store.isReachable else { return }
+        if try await store.beginBlocksIfDue(members: standing.memberNames, now: SystemClock().moment) {
             logger.notice("the store now packs readings; 'starling convert-store --to rows' opens it to 0.1 and 0.2")
         }
         var (count, start) = (0, ContinuousClock.now)

@@ -59,13 +59,13 @@ struct DrainCommand: AsyncParsableCommand {
             ], gracefulShutdownSignals: [.sigterm, .sigint], logger: logger)
         configuration.maximumGracefulShutdownDuration = .seconds(10)
         try await ServiceGroup(configuration: configuration).run()
-        let ledger = await node.cluster().ledger
-        let copied = await node.pendingInCopies()
+        let ledger = await node.status.cluster().ledger
+        let copied = await node.drivers.keeper.pending()
         guard ledger.pending == 0, copied == nil else {
             let left = copied == nil ? "\(ledger.pending)" : "some"
             throw Failure("stopped with \(left) readings left in \(dataDirectory); run it again")
         }
-        if case let unopened = await node.unopenedCopies(), !unopened.isEmpty {
+        if case let unopened = await node.drivers.keeper.unopened, !unopened.isEmpty {
             throw Failure(
                 "the node's own log is stored, but its copies of other logs in \(unopened.joined(separator: ", ")) cannot be "
                     + "opened; check the disk and the folders' permissions, and run it again")
@@ -124,8 +124,8 @@ private struct Drain: Service {
             var pending = UInt64.max
             var movedAt = clock.now
             while true {
-                let (isReady, copied) = (node.unreadiness == nil, await node.pendingInCopies())
-                let left = await node.cluster().ledger.pending + (copied ?? 0)
+                let (isReady, copied) = (node.status.unreadiness == nil, await node.drivers.keeper.pending())
+                let left = await node.status.cluster().ledger.pending + (copied ?? 0)
                 if left == 0, copied == nil, isReady { return }
                 if left != pending { (pending, movedAt) = (left, clock.now) }
                 guard movedAt.duration(to: clock.now) < Self.patience else { return }

@@ -78,7 +78,7 @@ struct OracleSources {
         world.publish(LiveReading(device: series.device, metric: metric))
     }
 
-    /// Mirrors `Node.compose`.
+    /// Mirrors `BulletinWriter.compose`.
     private func compose(for sender: Int, in world: OracleWorld) {
         func isStored(_ key: AlertDelivery.Key) -> Bool { world.store.deliveries.contains { $0.key == key } }
         let (settings, names, wall) = (world.settings, NameCatalogue(), world.wall)

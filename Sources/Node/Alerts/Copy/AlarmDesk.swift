@@ -1,6 +1,7 @@
 import Alerting
 import Logging
 import Pipeline
+import Plant
 import Ports
 import Synchronization
 import Telemetry
@@ -11,6 +12,9 @@ final class AlarmDesk: Sendable {
     /// How long a call waits for the store, and how long if the copy has never had the store's alarms.
     static let patience = Duration.seconds(2)
     private static let patienceWithoutCopy = Duration.seconds(10)
+    static let shelvingsMax = 10_000
+    /// Maximum number of rows searched for the parts of incidents.
+    private static let partsMax = 10_000
 
     let courier: AlarmCourier
     private let home: AlarmHome
@@ -70,6 +74,25 @@ final class AlarmDesk: Sendable {
             if found.isEmpty, isDoubtful { throw StoreError(.unavailable, "the copy lacks this alarm") }
             return found
         }
+    }
+
+    /// Those of single alarms, and of planned work. The node's plant is fresh afterwards.
+    func shelvings(at now: Instant, in plantKeeper: PlantKeeper) async throws(StoreError) -> [Shelving] {
+        try await read {
+            try await $0.shelvings(at: now, in: $0.store == nil ? plantKeeper.plant : plantKeeper.freshPlant())
+        }
+    }
+
+    /// The alarms of the same devices and times, with their parts.
+    func incidents(around alarms: [Alarm], at now: Instant) async throws(StoreError) -> [Alarm] {
+        guard let from = alarms.map(\.alert.episode.start).min(), let to = alarms.map(\.alert.through).max() else {
+            return []
+        }
+        var query = AlarmQuery(
+            from: from.advanced(byMicroseconds: -Alert.partsWithin),
+            to: to.advanced(byMicroseconds: Alert.partsWithin + 1), kind: .anomaly, limit: Self.partsMax)
+        query.among = SeriesSelection(devices: Set(alarms.map(\.alert.episode.series.device)))
+        return Alarm.folded(Alarm.listed(try await self.alarms(query), []), at: now)
     }
 
     /// Like `AlertStore.record`. It also marks the faults as taken.

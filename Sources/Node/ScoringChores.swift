@@ -1,14 +1,28 @@
+import Core
 import Detection
 import Distributed
-import Logging
 import Pipeline
 import Ports
 import Telemetry
 
-/// The node's background tasks.
-extension Node {
-    /// Runs the scoring role's background work in independent tasks.
-    func runScoring() async {
+/// The scoring role's background work, in independent tasks.
+struct ScoringChores {
+    let scoring: Scoring
+    let ingest: Ingest
+    let peers: Peers
+    let localCopy: LocalCopy?
+
+    /// How often `latest` is flushed to the store.
+    private static let flushPeriod = Duration.seconds(2)
+    /// How often new faults are stored.
+    private static let faultsPeriod = Duration.milliseconds(250)
+    /// How often slot deadlines are checked. This plus `SlotCore.warmUpTimeout` must fit in a call's deadline.
+    private static let scoringTickPeriod = Duration.milliseconds(100)
+    /// How often failed model registrations are retried and the store is polled for other nodes' models.
+    private static let trainPeriod = Duration.seconds(1)
+    private static let keepFaultsEvery = Duration.seconds(1)
+
+    func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.tickScoring() }
             group.addTask { await self.warmSlots() }
@@ -17,9 +31,6 @@ extension Node {
             group.addTask { await self.trainModels() }
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepFaults() }
-            group.addTask { await self.comparePeers() }
-            group.addTask { await Deriver.run(on: self) }
-            group.addTask { await Fitter(node: self).run() }
         }
     }
 
@@ -68,7 +79,7 @@ extension Node {
                 while (try? await Task.sleep(for: Self.trainPeriod)) != nil {
                     await self.scoring.whenLocal { _ = $0.trainingWakes.yield() }
                     // Another node may have trained a metric still learning here, or activated another version.
-                    await self.takeModels()
+                    await self.scoring.whenLocal { await $0.takeModels() }
                     await self.ingest.note(modelsRevision: self.scoring.whenLocal { $0.modelsRevision } ?? nil)
                 }
             }
@@ -77,7 +88,12 @@ extension Node {
         }
     }
 
-    func loadModels(_ rows: [ModelRow]) async {
-        await scoring.whenLocal { $0.load(rows, serving: rows.map(\.version)) }
+    /// Keeps unstored faults through a crash while the store is away.
+    private func keepFaults() async {
+        var isRunning = localCopy != nil
+        while isRunning {
+            isRunning = (try? await Task.sleep(for: Self.keepFaultsEvery)) != nil
+            if let waiting = await scoring.whenLocal({ $0.faults.faults }) { await localCopy?.keep(faults: waiting) }
+        }
     }
 }

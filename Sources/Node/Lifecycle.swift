@@ -1,3 +1,4 @@
+import Core
 import Detection
 import Distributed
 import Logging
@@ -5,40 +6,84 @@ import Pipeline
 import Plant
 import Platform
 import Ports
-import Synchronization
+import ServiceLifecycle
 import Telemetry
+import Transport
 
-/// Startup and shutdown.
-extension Node {
-    func begin() async {
+/// Startup prepares the store (continuing if it is unreachable), joins the cluster, warms up the slots and replays the
+/// log. Shutdown notifies the cluster, hands over the slots, and stores accepted readings if the store answers in time.
+struct Lifecycle {
+    let settings: Node.Settings
+    let standing: Standing
+    let store: any Store
+    let ingest: Ingest
+    let scoring: Scoring
+    let keeper: Keeper
+    let flock: Flock?
+    let neighbourhood: Node.Networking?
+    let plantKeeper: PlantKeeper
+    let localCopy: LocalCopy?
+    let schedulers: SchedulerHolder
+    let board: CareBoard
+    let caretaker: Caretaker
+    let copies: Copies
+    let leaveCourier: LeaveCourier
+    let deliveries: Deliveries
+    let logger: Logger
+    private let clock = SystemClock()
+    /// Delivers the cluster id once, from disk or from the store.
+    private let flockIDs = AsyncStream<FlockID>.makeStream(bufferingPolicy: .bufferingOldest(1))
+
+    /// Retry interval for preparing a store that was unreachable at startup.
+    private static let preparePeriod = Duration.seconds(1)
+    /// How long shutdown waits for the store. Unstored readings stay in the log.
+    private static let drainTimeout = Duration.seconds(3)
+    /// How long a leaver waits for its slots to be taken over once everything is stored.
+    private static let handOverTimeout = Duration.milliseconds(1_500)
+    /// How long a joining node with no saved cluster id waits for the store or a peer to supply one.
+    private static let flockPatience = Duration.seconds(10)
+
+    func run() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await begin() }
+            group.addTask { await runFlock() }
+            group.addTask { await followRings() }
+            if await mustStop() { await stop() }
+        }
+    }
+
+    private func begin() async {
         await plantKeeper.begin()
-        await takeLocalCopy()
-        await openCopies()
-        setState(.starting("asking the store"))
+        await deliveries.readLinkKey()
+        if let faults = await localCopy?.readFaults() { await scoring.whenLocal { $0.faults.note(faults) } }
+        await copies.open()
+        standing.note(stage: "asking the store")
         var flock = await prepareStore()
         let isPrepared = flock != nil
         flock = flock ?? neighbourhood?.file.flock
         // A store that has opened will most likely give the plant at a later try.
-        let isWorthWaiting = isPrepared ? !names.isKnown : neighbourhood?.seeds.isEmpty == false
+        let isWorthWaiting = isPrepared ? !plantKeeper.names.isKnown : neighbourhood?.seeds.isEmpty == false
         if isWorthWaiting { flock = await waitForPlant(of: flock) }
         if let flock {
             await belong(to: flock)
-            setState(.starting("joining the flock"))
+            standing.note(stage: "joining the flock")
         }
-        if neighbourhood == nil || flock == nil, await adopt(Ring([owner])) { await open() }
+        if neighbourhood == nil || flock == nil, await adopt(Ring([standing.owner])) { await open() }
         if !isPrepared { await prepareStoreLater() }
     }
 
     /// Waits for the plant and for the cluster id, which joining requires. If no peer has them, a lone node is better than none.
     private func waitForPlant(of known: FlockID?) async -> FlockID? {
-        setState(.starting("waiting for the store or a peer to give this node its limits and its flock"))
+        standing.note(stage: "waiting for the store or a peer to give this node its limits and its flock")
         let end = clock.moment.advanced(byMicroseconds: Self.flockPatience.microseconds)
         var flock = known
         repeat {
             let outcome = await plantKeeper.askPeers()
             if case .taken(let theirs) = outcome { flock = flock ?? theirs }
-            if flock == nil || !names.isKnown { flock = await prepareStore() ?? flock }
-            if (flock != nil && names.isKnown) || (outcome == .nobodyHasOne && clock.moment >= end) { break }
+            if flock == nil || !plantKeeper.names.isKnown { flock = await prepareStore() ?? flock }
+            if (flock != nil && plantKeeper.names.isKnown) || (outcome == .nobodyHasOne && clock.moment >= end) {
+                break
+            }
         } while (try? await Task.sleep(for: Self.preparePeriod)) != nil
         return flock
     }
@@ -47,7 +92,7 @@ extension Node {
     private func prepareStoreLater() async {
         while (try? await Task.sleep(for: Self.preparePeriod)) != nil {
             guard let flock = await prepareStore() else {
-                if flockID.withLock({ $0 }) == nil, let theirs = await plantKeeper.courier.flock {
+                if standing.knownFlock == nil, let theirs = await plantKeeper.courier.flock {
                     await belong(to: theirs)
                 }
                 continue
@@ -60,12 +105,8 @@ extension Node {
     private func belong(to flock: FlockID) async {
         remember(flock)
         await plantKeeper.courier.belong(to: flock)
-        flockID.withLock { $0 = flock }
-        flockIDsInput.yield(flock)
-    }
-
-    private func setState(_ next: State) {
-        state.withLock { if case .starting = $0 { $0 = next } }
+        standing.belong(to: flock)
+        flockIDs.continuation.yield(flock)
     }
 
     /// - Returns: the cluster id; nil if the store was unavailable.
@@ -73,10 +114,11 @@ extension Node {
         do {
             let flock = try await store.prepare()
             try? await plantKeeper.book.sync()
-            await loadModels(try await store.models())
+            let models = try await store.models()
+            await scoring.whenLocal { $0.load(models, serving: models.map(\.version)) }
             noteIfReplaced(by: flock)
-            try await takeLinkKey()
-            await askStore()
+            try await deliveries.takeLinkKey()
+            await caretaker.askStore()
             remember(flock)
             return flock
         } catch {
@@ -89,7 +131,7 @@ extension Node {
         logger.warning(
             "the store has changed: this node will join the new store's flock at its next start",
             metadata: ["before": "\(old)", "now": "\(flock)"])
-        noteLoss(
+        board.noteLoss(
             in: .store,
             "The store of node \(settings.name) is empty or another one than before, so the earlier history is missing. "
                 + "Unless you meant this, stop the nodes and run 'starling restore' with a backup")
@@ -107,20 +149,20 @@ extension Node {
     // MARK: The flock
 
     /// Starts gossip once the cluster id is known.
-    func runFlock() async {
+    private func runFlock() async {
         guard let flock else { return }
-        for await id in flockIDs {
+        for await id in flockIDs.stream {
             await flock.run(as: id)
             return
         }
     }
 
-    func followRings() async {
+    private func followRings() async {
         guard let flock else { return }
         await withDiscardingTaskGroup { group in
             for await next in flock.rings {
                 // A leaving node with no peers keeps all slots until it exits.
-                let isFirst = await adopt(next.owners.isEmpty ? Ring([owner]) : next)
+                let isFirst = await adopt(next.owners.isEmpty ? Ring([standing.owner]) : next)
                 if isFirst { group.addTask { await self.open() } }
             }
         }
@@ -129,47 +171,46 @@ extension Node {
     /// Passes a ring to scoring and then to ingest, so that this node's own calls find their slots.
     /// - Returns: true for the first ring, after which the caller must call `open`.
     private func adopt(_ next: Ring) async -> Bool {
-        let isFirst = ring.withLock { ring in
-            defer { ring = next }
-            return ring.owners.isEmpty
-        }
-        await scoring.whenLocal { [owner] in $0.adopt(next, as: owner) }
+        let isFirst = standing.adopt(next)
+        await scoring.whenLocal { $0.adopt(next, as: standing.owner) }
         if !isFirst { await adoptInIngest() }
         return isFirst
     }
 
     /// Passes the newest ring to ingest, regardless of the order of concurrent calls.
     private func adoptInIngest() async {
-        await ingest.adopt { self.ring.withLock { $0 } }
-        await steerCopies()
+        await ingest.adopt { self.standing.ring }
+        await copies.steer()
     }
 
     /// Warms up the slots and recovers the log, then reports the node as ready.
     private func open() async {
-        setState(.starting("warming up the devices' states"))
+        standing.note(stage: "warming up the devices' states")
         await scoring.whenLocal { await $0.waitUntilOpen() }
         await adoptInIngest()
-        await becomeReady()
-    }
-
-    private func becomeReady() async {
-        setState(.starting("reading the ingest log"))
+        standing.note(stage: "reading the ingest log")
         await ingest.waitUntilRunning()
-        let isReady = state.withLock { state in
-            guard case .starting = state else { return false }
-            state = .ready
-            return true
-        }
-        if isReady {
+        standing.becomeReady()
+        if standing.isReady {
             logger.notice("ready", metadata: ["node": "\(settings.name)", "http": "\(settings.httpAddress)"])
         }
     }
 
     // MARK: Shutdown
 
-    /// Stops accepting, leaves the flock, stores what was accepted if the store answers in time, and ends `run`.
-    package func stop() async {
-        state.withLock { $0 = .draining }
+    /// Waits for a shutdown, or for a `MembershipConflict`. Returns false if it is cancelled first.
+    private func mustStop() async -> Bool {
+        await withTaskGroup { group in
+            group.addTask { (try? await gracefulShutdown()) != nil }
+            if let flock { group.addTask { await flock.failures.contains { _ in true } } }
+            defer { group.cancelAll() }
+            return await group.next() ?? false
+        }
+    }
+
+    /// Stops accepting, leaves the flock, stores what was accepted if the store answers in time, and ends `Node.run`.
+    private func stop() async {
+        standing.leave()
         await keeper.leave()
         await withTaskGroup { group in
             group.addTask { await self.leaveAndDrain() }
@@ -177,7 +218,7 @@ extension Node {
                 try? await Task.sleep(for: Self.drainTimeout)
                 await self.ingest.stopWaiting()
             }
-            group.addTask { await self.sendLeaveNotices() }
+            group.addTask { await leaveCourier.sendLeaveNotices() }
             await group.next()
             group.cancelAll()
         }
@@ -200,7 +241,7 @@ extension Node {
         async let released: Void = schedulers.scheduler?.leave() ?? ()
         await ingest.drain()
         _ = await (left, released)
-        await waitForTakeovers()
+        await copies.waitForTakeovers()
         await waitForHandOver()
         await ingest.drain()  // The slots have derived readings until they left.
     }

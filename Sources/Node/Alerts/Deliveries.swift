@@ -1,36 +1,51 @@
 import Alerting
+import Core
 import Plant
 import Platform
-package import Ports
-import Synchronization
+import Ports
 import Telemetry
 
 /// Shows where alarms stand with the receivers, and signs the links in messages. Any node does so.
-extension Node {
+struct Deliveries: DeliveryService {
+    let standing: Standing
+    let store: any Store
+    let desk: AlarmDesk
+    let plantKeeper: PlantKeeper
+    let telling: AlertSending
+    let audience: NodeAudience
+    let errands: Errands
+    let localCopy: LocalCopy?
+    private let clock = SystemClock()
+    /// The key that signs the links in messages.
+    private let linkKey = Shared<String?>(nil)
+
+    private static let linkKeyBytes = 32
     /// Maximum number of system alarms that are searched for the causes of silences.
     private static let causesMax = 100
 
-    package func receivers() async throws(StoreError) -> [ReceiverStatus] {
-        let alerting = alertSettings
+    func receivers() async throws(StoreError) -> [ReceiverStatus] {
+        let alerting = audience.alertSettings
         let oldest = clock.instant.advanced(byMicroseconds: -alerting.limits.givenUpAfter)
-        let standIns = await errands.standIns(of: ringOwner(of: Self.alertSlot))
+        let standIns = await errands.standIns(of: standing.ringOwner(of: Standing.alertSlot))
         var found: [ReceiverStatus] = []
         for target in alerting.targets {
             let queue = try await store.queue(of: target.id, after: oldest)
-            var status = alerting.status(of: target, queue: queue, names: names)
+            var status = alerting.status(of: target, queue: queue, names: plantKeeper.names)
             status.via = standIns[target.id]
             found.append(status)
         }
         return found
     }
 
-    func withDeliveries(_ alarms: [Alarm]) async throws(StoreError) -> [Alarm] {
-        let alerting = alertSettings
+    func added(to alarms: [Alarm]) async throws(StoreError) -> [Alarm] {
+        let alerting = audience.alertSettings
         guard !alerting.targets.isEmpty, !alarms.isEmpty else { return alarms }
         let ids = alarms.flatMap { [$0.id] + $0.twins }
         let told = Dictionary(grouping: try await desk.read { try await $0.deliveries(of: ids) }, by: \.key.alert)
-        let (names, now, listed) = (names, clock.instant, alarms.compactMap(\.shelvings))
-        let shelvings = listed.count == alarms.count ? Array(Set(listed.joined())) : try await shelvings(at: now)
+        let (names, now, listed) = (plantKeeper.names, clock.instant, alarms.compactMap(\.shelvings))
+        let shelvings =
+            listed.count == alarms.count
+            ? Array(Set(listed.joined())) : try await desk.shelvings(at: now, in: plantKeeper)
         let pauses = Pauses(mutes: plantKeeper.plant.mutes(at: .distantPast), shelvings: shelvings)
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
         let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
@@ -54,7 +69,28 @@ extension Node {
         }
     }
 
+    /// The sent alarms that speak for those of these that were not sent.
+    private func leaders(of alarms: [Alarm], at now: Instant) async throws(StoreError) -> [AlertID: Alert] {
+        let unsent = alarms.filter { $0.alert.fate == .unwanted && $0.alert.mayBePart }
+        let pairs = try await desk.incidents(around: unsent, at: now).filter { $0.alert.fate == .told }
+            .flatMap { leader in leader.parts.map { ($0.id, leader.alert) } }
+        return Dictionary(pairs) { first, _ in first }
+    }
+
     // MARK: Links
+
+    func readLinkKey() async {
+        let key = await localCopy?.readLinkKey()
+        linkKey.withLock { $0 = key }
+    }
+
+    /// Proposes the key from the data folder, so that sent links outlast a store that was emptied.
+    func takeLinkKey() async throws(StoreError) {
+        let new = HexText.text(of: (0..<Self.linkKeyBytes).map { _ in UInt8.random(in: .min ... .max) })
+        let key = try await store.linkKey(proposing: linkKey.withLock { $0 } ?? new)
+        linkKey.withLock { $0 = key }
+        await localCopy?.keep(linkKey: key)
+    }
 
     func link(for delivery: AlertDelivery) -> String? {
         guard !delivery.key.event.isEnd, let base = telling.publicURL, let priority = delivery.priority,
@@ -63,16 +99,17 @@ extension Node {
         return base + "/seen/" + LinkToken(delivery.key, priority).text(signedWith: key)
     }
 
-    package func link(_ token: String) async throws(StoreError) -> SeenLink? {
+    func link(_ token: String) async throws(StoreError) -> SeenLink? {
         guard let key = linkKey.withLock({ $0 }) else {
             throw StoreError(.unavailable, "the key for links is not read yet")
         }
         guard let token = LinkToken(token, signedWith: key),
             let target = telling.poster.targets.first(where: { $0.id.hasPrefix(token.target) })
         else { return nil }
+        let names = plantKeeper.names
         var link = SeenLink(alarm: token.alarm, priority: token.priority, receiver: target.name)
         if let alert = try await desk.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
-            let own = alertSettings.part(of: alert, for: target, names: names)
+            let own = audience.alertSettings.part(of: alert, for: target, names: names)
             link.concernsOthers = !Set(own).isSuperset(of: alert.concerned(by: names))
         }
         return link

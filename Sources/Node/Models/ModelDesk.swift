@@ -2,17 +2,22 @@ import Distributed
 import Logging
 import Pipeline
 import Platform
-package import Ports
-import Synchronization
-package import Telemetry
+import Ports
+import Telemetry
 
 /// Model registry operations. Other nodes see changes when they next poll the registry's revision.
-extension Node: ModelService {
-    package func modelVersions(of metric: Metric?, limit: Int) async throws(StoreError) -> [ModelVersion] {
+struct ModelDesk: ModelService {
+    let store: any Store
+    let registrar: Registrar
+    let scoring: Scoring
+    let logger: Logger
+    private let clock = SystemClock()
+
+    func modelVersions(of metric: Metric?, limit: Int) async throws(StoreError) -> [ModelVersion] {
         try await store.modelVersions(of: metric, limit: limit)
     }
 
-    package func model(of metric: Metric, version: UInt32?) async throws(StoreError) -> ModelRow? {
+    func model(of metric: Metric, version: UInt32?) async throws(StoreError) -> ModelRow? {
         if let version { return try await store.model(of: metric, version: version) }
         let active = try await store.servingVersions().first { $0.metric == metric && $0.role == .active }
         // Fall back to the newest version if none has been activated.
@@ -24,13 +29,13 @@ extension Node: ModelService {
         return try await store.model(of: metric, version: shown.model.version)
     }
 
-    package func shadowScores(of metric: Metric, limit: Int) async throws(StoreError) -> [ShadowScore]? {
+    func shadowScores(of metric: Metric, limit: Int) async throws(StoreError) -> [ShadowScore]? {
         let shadow = try await store.servingVersions().first { $0.metric == metric && $0.role == .shadow }
         guard let shadow else { return nil }
         return try await store.shadowScores(of: metric, version: shadow.model.version, limit: limit)
     }
 
-    package func register(
+    func register(
         _ document: [UInt8], for metric: Metric, isToServe: Bool
     ) async throws(ModelRefusal) -> TrainingReport {
         let report = try await registrar.register(document, for: metric, isToServe: isToServe)
@@ -38,13 +43,13 @@ extension Node: ModelService {
         return report
     }
 
-    package func train(_ metric: Metric, isToServe: Bool) async throws(ModelRefusal) -> TrainingReport {
+    func train(_ metric: Metric, isToServe: Bool) async throws(ModelRefusal) -> TrainingReport {
         let report = try await registrar.train(metric, isToServe: isToServe)
         await takeModels()
         return report
     }
 
-    package func give(
+    func give(
         _ role: ModelRole, to version: UInt32, of metric: Metric
     ) async throws(ModelRefusal) -> ModelVersion {
         let row = try await registrar.give(role, to: version, of: metric)
@@ -52,20 +57,19 @@ extension Node: ModelService {
         return row
     }
 
-    package func rollbackTargets() async throws(StoreError) -> [Metric: UInt32] { try await store.rollbackTargets() }
+    func rollbackTargets() async throws(StoreError) -> [Metric: UInt32] { try await store.rollbackTargets() }
 
-    package func rollBack(_ metric: Metric) async throws(ModelRefusal) -> ModelVersion {
+    func rollBack(_ metric: Metric) async throws(ModelRefusal) -> ModelVersion {
         let row = try await registrar.rollBack(metric)
         await takeModels()
         return row
     }
 
     /// Loads the store's serving models if the registry has changed since the last poll.
-    func takeModels() async { await scoring.whenLocal { await $0.takeModels() } }
+    private func takeModels() async { await scoring.whenLocal { await $0.takeModels() } }
 
     /// Runs scheduled training. The leader calls this after each pruner run.
-    func trainWhatIsDue() async {
-        guard let age = scheduling?.trainEvery else { return }
+    func trainOldest(olderThan age: Int64) async {
         do throws(ModelRefusal) {
             guard try await registrar.trainOldest(olderThan: age, at: clock.instant) != nil else { return }
             await takeModels()

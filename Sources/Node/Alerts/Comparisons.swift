@@ -8,14 +8,21 @@ import Telemetry
 import Upkeep
 
 /// Brings together what single owners cannot judge or tell: the samples of peers, their alarms, and forecasts.
-extension Node {
+struct Comparisons {
+    let standing: Standing
+    let scoring: Scoring
+    let peers: Peers
+    let board: CareBoard
+
     private static let comparePeriod = Duration.seconds(1)
     private static let comparePatience = Duration.seconds(2)
 
     /// Samples wait this many rounds for a node that does not answer. By then the ring names another.
     private static let compareTriesMax = 30
 
-    func comparePeers() async {
+    private var owner: Owner { standing.owner }
+
+    func run() async {
         var (unsent, triesCount) = ([Slot: [PeerSample]](), 0)
         while (try? await Task.sleep(for: Self.comparePeriod)) != nil {
             let (isBehind, samples) =
@@ -23,9 +30,10 @@ extension Node {
             unsent.merge(samples, uniquingKeysWith: +)
             unsent = await send(unsent).mapValues { Array($0.suffix(CompareCall.samplesMax)) }
             triesCount = unsent.isEmpty ? 0 : triesCount + 1
-            let deaf = ring.withLock { ring in unsent.keys.compactMap { ring.owner(of: $0)?.name } }
-            let troubles = NodeCondition.troubles(ofComparingOn: settings.name, deaf: Set(deaf), isBehind: isBehind)
-            care.state.withLock { $0.comparisons = troubles }
+            let deaf = unsent.keys.compactMap { [ring = standing.ring] in ring.owner(of: $0)?.name }
+            let troubles = NodeCondition.troubles(
+                ofComparingOn: standing.owner.name, deaf: Set(deaf), isBehind: isBehind)
+            board.state.withLock { $0.comparisons = troubles }
             // One sample of each group stays, so that its node's silence shows without a pause.
             if triesCount == Self.compareTriesMax {
                 (unsent, triesCount) = (unsent.mapValues { Array($0.suffix(1)) }, 0)
@@ -36,7 +44,7 @@ extension Node {
     /// - Returns: The samples whose node did not answer.
     private func send(_ samples: [Slot: [PeerSample]]) async -> [Slot: [PeerSample]] {
         guard !samples.isEmpty else { return [:] }
-        let ring = ring.withLock { $0 }
+        let ring = standing.ring
         let parts = Dictionary(samples.map { (ring.owner(of: $0.key) ?? owner, $0.value) }, uniquingKeysWith: +)
         let answers = await peers.ask(Array(parts.keys), within: Self.comparePatience) { other in
             var rest = (parts[other] ?? [])[...]

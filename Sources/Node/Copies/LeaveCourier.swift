@@ -6,7 +6,12 @@ import Telemetry
 
 /// A leaving node reports its unstored readings to its peers, and one of them updates the checkpoint. For a dead node,
 /// they do the same with its last news.
-extension Node {
+struct LeaveCourier {
+    let store: any Store
+    let ingest: Ingest
+    let peers: Peers
+    let farewells: LeaveNotices
+
     /// How often pending notices are written to the store.
     static let farewellPeriod = Duration.seconds(2)
 
@@ -18,7 +23,6 @@ extension Node {
     func sendLeaveNotices() async {
         while (try? await Task.sleep(for: Self.farewellPause)) != nil {
             guard let word = await ingest.farewell else { continue }
-            let peers = peers
             let owners = peers.owners
             _ = await peers.ask(owners, within: Self.farewellPatience) { owner in
                 try await peers.overview(of: owner).remember(word)

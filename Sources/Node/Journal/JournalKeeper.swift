@@ -4,22 +4,31 @@ import Distributed
 import Pipeline
 import Plant
 import Platform
-package import Ports
+import Ports
 import Telemetry
 
 /// Keeps the journal, and acts on its entries. Any node does so through the store.
-extension Node {
+struct JournalKeeper: JournalService {
+    let store: any Store
+    let eraser: Eraser
+    let scoring: Scoring
+    let peers: Peers
+    let plantKeeper: PlantKeeper
+    let archive: any ArchiveService
+    let intake: any IntakeService
+    private let clock = SystemClock()
+
     private static let restudyPage = 5_000
     private static let adoptPatience = Duration.seconds(3)
 
-    package func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
+    func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry] {
         let plant = plantKeeper.plant
         return try await store.journal(query).followingPlaces(in: plant).map(plant.today).filter {
             query.withWithdrawn || $0.withdrawal == nil
         }
     }
 
-    package func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
+    func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         var entry = entry
         var random = SystemRandomNumberGenerator()
         entry.id = JournalEntry.id(using: &random)
@@ -28,7 +37,7 @@ extension Node {
         return entry
     }
 
-    package func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
+    func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
         try await store.withdraw(entry.id, Alarm.Remark(by: name, at: clock.instant, note: ""))
         try await restudy(after: entry)
     }
@@ -42,8 +51,10 @@ extension Node {
         else { return }
         let series = Series(device: device, metric: metric)
         var from = max(
-            now.advanced(byMicroseconds: -Restudy.span), names.fittings.lineage(of: device).first?.at ?? .distantPast)
-        var page = try await history(of: series, from: from, to: .distantFuture, after: nil, limit: Self.restudyPage)
+            now.advanced(byMicroseconds: -Restudy.span),
+            plantKeeper.names.fittings.lineage(of: device).first?.at ?? .distantPast)
+        var page = try await archive.history(
+            of: series, from: from, to: .distantFuture, after: nil, limit: Self.restudyPage)
         if page.count == Self.restudyPage, let first = page.first, let last = page.last {
             let reach = last.time.microseconds(since: first.time) * (Restudy.readingsMax / Int64(page.count))
             from = max(from, now.advanced(byMicroseconds: -reach))
@@ -51,12 +62,28 @@ extension Node {
         var study = Restudy(series, models)
         page = []
         repeat {
-            page = try await history(
+            page = try await archive.history(
                 of: series, from: from, to: .distantFuture, after: page.last, limit: Self.restudyPage)
             study.take(page)
         } while page.count == Self.restudyPage
-        let (call, peers) = (DetectorCall(series, study.detector), peers)
+        let call = DetectorCall(series, study.detector)
         _ = try? await scoring.adopt(call)
         _ = await peers.ask(peers.owners, within: Self.adoptPatience) { try await peers.scoring(of: $0).adopt(call) }
+    }
+
+    /// The audit comes first, so that it also tells of a deletion that a crash cut short.
+    func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int {
+        let (series, from, to) = (choice.series, choice.range.lowerBound, choice.range.upperBound)
+        guard try await !store.history(of: series, from: from, to: to, after: nil, limit: 1).isEmpty else { return 0 }
+        let which = choice.keys.map { "\($0.count) listed" } ?? "all"
+        try await store.note(
+            .drop, of: series.device,
+            reason: "\(name): deletes \(which) readings of \(series.metric) from \(from) to \(to)")
+        var entry = JournalEntry(.deletion, Alarm.Remark(by: name, at: clock.instant, note: ""))
+        (entry.device, entry.metric, entry.span) = (series.device, series.metric, choice.range)
+        _ = try await add(entry)
+        let count = try await eraser.delete(choice, at: intake.receiptTime())
+        await store.sweep(for: DeviceDesk.sweepOnDelete)
+        return count
     }
 }

@@ -1,6 +1,8 @@
+import Core
 import Plant
-package import Ports
-package import Telemetry
+import Platform
+import Ports
+import Telemetry
 
 extension SeriesCourse.Stretch {
     fileprivate func shown(_ point: HistoryPoint) -> HistoryPoint {
@@ -30,12 +32,24 @@ extension SeriesCourse.Stretch {
 }
 
 /// A series' history as people mean it: with the devices that its own has replaced, and without what is struck out.
-extension Node {
+struct Archive: ArchiveService {
+    let store: any Store
+    let desk: AlarmDesk
+    let plantKeeper: PlantKeeper
+    let localClock: LocalClock
+    private let clock = SystemClock()
+
+    /// The number of anomalous readings that `/anomalies` reads per requested episode.
+    private static let anomalyRowsPerEpisode = 50
+    private static let anomalyRowsMax = 50_000
+    /// Maximum number of alarms searched for the episodes of one answer.
+    private static let linkedAlarmsMax = 10_000
+
     private typealias Part = SeriesCourse.Stretch
 
     private static let pageMax = 5_000
 
-    package func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
+    func history(of series: Series, from: Instant, to: Instant, after: HistoryPoint?, limit: Int)
         async throws(StoreError) -> [HistoryPoint]
     {
         var points: [HistoryPoint] = []
@@ -46,7 +60,7 @@ extension Node {
         return points
     }
 
-    package func outline(of series: Series, from: Instant, to: Instant, points: Int) async throws(StoreError)
+    func outline(of series: Series, from: Instant, to: Instant, points: Int) async throws(StoreError)
         -> [HistoryPoint]?
     {
         var reducer = HistoryReducer(pointsMax: points)
@@ -66,7 +80,7 @@ extension Node {
         return reducer.finish()
     }
 
-    package func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
+    func summarise(_ series: Series, with summariser: Summariser) async throws(StoreError) -> Summariser {
         var (summariser, meter) = (summariser, Series?.none)
         try await forEachPart(of: series, in: summariser.range) { part async throws(StoreError) in
             let (own, range) = (part.series, part.range)
@@ -77,7 +91,7 @@ extension Node {
         return summariser
     }
 
-    package func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
+    func fill(_ log: DayLog, from series: Series) async throws(StoreError) -> DayLog {
         var log = log
         try await forEachPart(of: series, in: log.window) { part async throws(StoreError) in
             let (own, range) = (part.series, part.range)
@@ -87,11 +101,11 @@ extension Node {
         return log
     }
 
-    func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] {
+    private func unstruck(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] {
         var asked = JournalQuery(.strike, in: query.from..<max(query.from, query.to))
         asked.device = query.device
         let strikes = Dictionary(grouping: try await store.journal(asked), by: \.device)
-        let fittings = names.fittings
+        let fittings = plantKeeper.names.fittings
         return try await store.anomalies(query).filter { row in
             fittings.heir(of: row.series.device, at: row.time) != nil
                 && strikes[row.series.device]?.contains { $0.strikes(row.series.metric, at: row.time) } != true
@@ -103,7 +117,7 @@ extension Node {
         of series: Series, in range: Range<Instant>, until isDone: () -> Bool = { false },
         _ read: (Part) async throws(StoreError) -> Void
     ) async throws(StoreError) {
-        let chain = try await SeriesCourse.stretches(of: series, names.fittings, first: firstReading)
+        let chain = try await SeriesCourse.stretches(of: series, plantKeeper.names.fittings, first: firstReading)
         for (stretch, spans) in try await parts(of: chain, in: range) {
             do {
                 try await spans.forEachPart(in: store, until: isDone) { (_, range) async throws(StoreError) in
@@ -140,5 +154,50 @@ extension Node {
             guard error.code == .unknownSeries else { throw error }
             return nil
         }
+    }
+
+    func usual(of series: Series, from: Instant, to: Instant) async throws(StoreError) -> Usual {
+        let baseline = try await store.baselines(of: [series], on: localClock)[series]
+        let isWatched = plantKeeper.names.roles.role(of: series) == .watched
+        var usual = Usual(
+            spans: baseline?.spans(from: from, to: to) ?? [], learnsUntil: isWatched ? baseline?.learnsUntil : nil)
+        usual.errorCodes = baseline?.errorCodes ?? []
+        usual.isCounter = baseline?.isCounter == true
+        return usual
+    }
+
+    func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyEpisode] {
+        var rows = query
+        rows.limit = min(
+            query.limit.multipliedReportingOverflow(by: Self.anomalyRowsPerEpisode).partialValue, Self.anomalyRowsMax)
+        let episodes = AnomalyEpisode.joined(AnomalyEpisode.episodes(of: try await unstruck(rows)))
+        let silences = try await store.silences(query)
+        let incidents = try await IncidentMembers(reader: desk.both, now: clock.instant).incidents(query).map(\.episode)
+        // Most faults are also in the readings, and are listed once.
+        var others = Dictionary(grouping: episodes, by: \.series)
+        var faults: [AnomalyEpisode] = []
+        for fault in try await store.faults(query).reversed()
+        where fault.ending == nil && others[fault.series]?.contains(where: fault.overlaps) != true {
+            others[fault.series, default: []].append(fault)
+            faults.append(fault)
+        }
+        return await store.typed(
+            AnomalyEpisode.newest(of: episodes + faults + incidents, silences, limit: query.limit, at: clock.instant))
+    }
+
+    func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {
+        guard let from = episodes.map(\.start).min(), let to = episodes.map({ $0.end ?? .distantFuture }).max() else {
+            return episodes
+        }
+        var queries = [AlarmQuery(from: from, to: to, limit: Self.linkedAlarmsMax)]
+        let devices = Set(episodes.map(\.series.device))
+        if devices.count == 1 {
+            queries[0].device = devices.first
+            queries.append(AlarmQuery(from: from, to: to, kind: .fleet, limit: Self.linkedAlarmsMax))
+            queries[1].members = devices
+        }
+        var rows: [Alarm] = []
+        for query in queries { rows += (try? await store.alarms(query)) ?? [] }
+        return AnomalyEpisode.linked(episodes, to: Alarm.listed(rows, []))
     }
 }

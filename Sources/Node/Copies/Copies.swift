@@ -3,54 +3,56 @@ import Distributed
 import Pipeline
 import Platform
 import Ports
-import Synchronization
 import Telemetry
 import Transport
 
 /// Connects the keeper and the node's own log to the flock (docs/develop/decisions/0057).
-extension Node {
+struct Copies {
+    let settings: Node.Settings
+    let standing: Standing
+    let ingest: Ingest
+    let keeper: Keeper
+    let peers: Peers
+    let farewells: LeaveNotices
+    let board: CareBoard
+    let neighbourhood: Node.Networking?
+
     /// How often the node looks at its members, and how often a small flock exchanges news.
     private static let copiesPeriod = Duration.milliseconds(250)
     /// A large flock exchanges news less often: a node sends at most one call in this time, on average.
     private static let newsCallPeriod = Duration.milliseconds(30)
     private static let newsPatience = Duration.seconds(1)
 
-    /// The readings in copies of peers' logs that are being stored; nil once no copy holds any.
-    package func pendingInCopies() async -> UInt64? { await keeper.pending() }
-
-    /// The folders of the copies that this node could not read at its start.
-    package func unopenedCopies() async -> [String] { await keeper.unopened }
-
-    func runCopies() async {
+    func run() async {
         // A process that only drains a folder waits for no peer.
         if !settings.listens { await keeper.leave() }
         await withDiscardingTaskGroup { group in
             group.addTask { await self.keeper.run() }
             group.addTask { await self.spreadNews() }
-            repeat { await steerCopies() } while (try? await Task.sleep(for: Self.copiesPeriod)) != nil
+            repeat { await steer() } while (try? await Task.sleep(for: Self.copiesPeriod)) != nil
         }
     }
 
     /// Finds what earlier runs have left on disk. Call it before joining the flock.
-    func openCopies() async {
+    func open() async {
         for notice in await keeper.open() { farewells.hear(LeaveNotice(notice)) }
-        if let folder = await unopenedCopies().first {
-            noteLoss(
+        if let folder = await keeper.unopened.first {
+            board.noteLoss(
                 in: .copies,
                 "Node \(settings.name) cannot open its copy of a peer's readings in \(folder). Check the disk, and remove "
                     + "that folder if the System page shows no orphaned readings")
         }
-        await steerCopies()
+        await steer()
     }
 
-    func steerCopies() async {
+    func steer() async {
         guard await keeper.memory != nil else { return }
-        let ring = ring.withLock { $0 }
-        let choice = await keeper.steer(among: flock?.view.sightings ?? [], ring)
+        let ring = standing.ring
+        let choice = await keeper.steer(among: peers.flock?.view.sightings ?? [], ring)
         // Until it has joined, a node cannot know that it has no peer on another machine.
         if !ring.owners.isEmpty || !choice.isWanted && !mayFindOtherMachines { await ingest.step(.keepers(choice)) }
         for origin in await keeper.takeDamaged() {
-            noteLoss(
+            board.noteLoss(
                 in: .copies,
                 "The copy of the readings of node \(origin) is damaged on node \(settings.name), so some are lost unless that "
                     + "node returns with its data folder. The System page counts them")
@@ -74,14 +76,13 @@ extension Node {
     }
 
     func ownNews() async -> CopyNews {
-        var news = await keeper.news(from: owner)
+        var news = await keeper.news(from: standing.owner)
         if let notice = await ingest.notice { news.logs.insert(notice, at: 0) }
         news.singleCopy = await ingest.ledger.singleCopy
         return news
     }
 
     private func spreadNews() async {
-        let peers = peers
         var told: [Owner: CopyNews] = [:]
         while (try? await Task.sleep(for: max(Self.copiesPeriod, Self.newsCallPeriod * told.count))) != nil {
             let audience = Set(await keeper.neighbours.audience)
@@ -98,9 +99,9 @@ extension Node {
     /// Returns when the copies that no staying member has are stored, or when the task is cancelled.
     func waitForTakeovers() async {
         repeat {
-            await steerCopies()
+            await steer()
             guard await keeper.core.isTakingOver else { return }
-        } while (try? await Task.sleep(for: Self.handOverLook)) != nil
+        } while (try? await Task.sleep(for: Lifecycle.handOverLook)) != nil
     }
 }
 

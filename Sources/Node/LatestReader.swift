@@ -2,25 +2,38 @@ import Core
 import Distributed
 import Pipeline
 import Platform
-package import Ports
+import Ports
 import Synchronization
 import Telemetry
 
 /// `GET /latest`, put together from the owners' memory.
-extension Node {
+final class LatestReader: LatestService {
+    private let standing: Standing
+    private let scoring: Scoring
+    private let peers: Peers
+    private let fills: StoreFallback
+    private let inactiveAfter: Duration
+    private let clock = SystemClock()
+    private let latestCache = Mutex(LatestCache())
+
+    init(standing: Standing, scoring: Scoring, peers: Peers, fills: StoreFallback, inactiveAfter: Duration) {
+        (self.standing, self.scoring, self.peers) = (standing, scoring, peers)
+        (self.fills, self.inactiveAfter) = (fills, inactiveAfter)
+    }
+
     /// Timeout for reading from the store in place of an unresponsive peer.
     static let fillPatience = Duration.milliseconds(300)
-    /// A busy peer needs longer than `peerTimeout` for a large part of the fleet: this much for each device, up to a limit.
+    /// A busy peer needs longer than `Peers.timeout` for a large part of the fleet: this much for each device, up to a limit.
     private static let patiencePerDevice = Duration.microseconds(500)
     private static let patienceMax = Duration.seconds(2)
 
     /// Queries all owners concurrently. Slots that none covers fall back to the store's `latest` rows.
-    package func latest(_ query: LatestQuery) async -> LatestAnswer {
+    func latest(_ query: LatestQuery) async -> LatestAnswer {
         let now = clock.moment
         let (known, partSize) = latestCache.withLock { ($0.entry(for: query, now: now), $0.partSize) }
         let needed = Self.patiencePerDevice * (query.device == nil ? min(partSize, query.limit ?? .max) : 1)
-        let patience = max(Self.peerTimeout, min(needed, Self.patienceMax))
-        let peers = peers
+        let patience = max(Peers.timeout, min(needed, Self.patienceMax))
+        let (peers, owner) = (peers, standing.owner)
         async let others = peers.ask(peers.owners, within: patience) { owner in
             try await peers.scoring(of: owner).wholeLatest(query, known: known.parts[owner]?.reply)
         }
@@ -64,8 +77,8 @@ extension Node {
             parts.append(filled)
             return (LatestAnswer(gathering: parts, missing: [], limit: query.limit), false)
         }
-        let ring = ring.withLock { $0 }
-        let owners = Set(cold.map { ring.owner(of: $0)?.name ?? settings.name })
+        let ring = standing.ring
+        let owners = Set(cold.map { ring.owner(of: $0)?.name ?? standing.owner.name })
         return (
             LatestAnswer(gathering: parts, missing: Array(owners.union(missing.map(\.name))), limit: query.limit), false
         )
@@ -76,7 +89,7 @@ extension Node {
         guard let rows = await fills.rows(in: slots, within: Self.fillPatience) else { return nil }
         let states = SeriesStates(rows.lazy.map { (key: $0.series, value: SeriesState($0)) })
         let builder = LatestBuilder(
-            query: query, now: clock.instant, inactiveAfter: settings.inactiveAfter.microseconds)
+            query: query, now: clock.instant, inactiveAfter: inactiveAfter.microseconds)
         return builder.rows(from: [states]).devices
     }
 }

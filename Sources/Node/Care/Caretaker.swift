@@ -3,14 +3,30 @@ import Distributed
 import Logging
 import Pipeline
 import Platform
-package import Ports
+import Ports
 import Synchronization
-package import Telemetry
+import Telemetry
 import Upkeep
 
 /// A node looks after itself: it observes its troubles, and the sender collects those of all nodes
 /// (docs/develop/decisions/0044).
-extension Node {
+struct Caretaker: CareService {
+    let settings: Node.Settings
+    let standing: Standing
+    let board: CareBoard
+    let store: any Store
+    let storeGuard: StoreGuard?
+    let log: IngestLog
+    let ingest: Ingest
+    let peers: Peers
+    let plantKeeper: PlantKeeper
+    let flockStatus: FlockStatus
+    let localCopy: LocalCopy?
+    let scheduling: Scheduling?
+    let logger: Logger
+    private let clock = SystemClock()
+
+    private static let lossLookPeriod = Duration.seconds(5)
     private static let lookPeriod = Duration.seconds(1)
     private static let storeLookPeriod = Duration.seconds(5)
     /// Looks between two saves of the disks' samples.
@@ -23,57 +39,38 @@ extension Node {
     private static let warnedDevicesMax = 1_000
     private static let warningsEveryMax: Int64 = 60_000_000
 
-    /// Adds a part of the program whose troubles are this node's.
-    package func watch(_ source: any TroubleSource) { care.state.withLock { $0.sources.append(source) } }
-
-    /// Raises an alarm for data that is gone.
-    package func noteLoss(in part: Trouble.Part, _ words: String) {
-        let loss = Trouble(part, of: Trouble.loss, .high, words + ". Mark this alarm as seen to end it")
-        care.state.withLock { $0.losses = $0.losses.filter { $0.trouble.key != loss.key } + [(loss, clock.moment)] }
-    }
-
-    /// Says that this node makes backups, and when its newest one was made.
-    package func note(lastBackup: Instant?) {
-        care.state.withLock { ($0.makesBackups, $0.lastBackup) = (true, lastBackup) }
-    }
-
-    package func isToBlameForFutureTimes() -> Bool {
+    func isToBlameForFutureTimes() -> Bool {
         let isSynchronised = clock.isSynchronised
-        return care.state.withLock {
+        return board.state.withLock {
             $0.clock.isToBlame(isSynchronised: isSynchronised, now: clock.continuousMoment, at: clock.instant)
         }
     }
 
-    package func health() async -> FlockHealth {
-        let peers = peers
-        let answers = await peers.ask(peers.owners, within: Self.reportPatience) { owner in
+    func health() async -> FlockHealth {
+        let answers = await peers.ask(peers.owners, within: Peers.reportPatience) { owner in
             try await peers.overview(of: owner).report().report
         }
-        let (reports, members) = (answers.given.map(\.answer), flock?.view.all ?? [])
-        care.state.withLock { state in
+        let (reports, members) = (answers.given.map(\.answer), peers.flock?.view.all ?? [])
+        board.state.withLock { state in
             for one in reports {
                 state.clock.compare(with: "node \(one.node)", one.time, now: clock.continuousMoment, at: clock.instant)
             }
         }
         let left = Set(members.filter { $0.status == .left }.map(\.name))
         return FlockHealth(
-            [care.report] + reports,
+            [board.report] + reports,
             missing: Set(members.map(\.name)).subtracting(left).subtracting(reports.map(\.node)),
             left: left)
     }
 
-    func runCare() async {
-        // A process that only drains a log has no troubles to tell.
-        guard settings.listens else { return }
+    func run() async {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.lookAlways() }
             group.addTask { await self.askStoreAlways() }
             group.addTask { await self.warnOfDeletions() }
             group.addTask { await self.judgeUnlogged() }
             group.addTask { await self.watchLosses() }
-            group.addTask { await ProtectionWatch().run(on: self) }
             group.addTask { await self.storeGuard?.run(among: self.peers) }
-            group.addTask { await self.telling.heartbeat?.run(on: self) }
         }
     }
 
@@ -96,13 +93,14 @@ extension Node {
         if room.hasRoomForLog { ingest.noteRoom() }
         condition.isDiskRefusing = refusing.store
         condition.storeTroubles = store.troubles
-        condition.deadMembers = flock?.view.all.filter { $0.status == .dead }.map(\.name) ?? []
+        condition.deadMembers = peers.flock?.view.all.filter { $0.status == .dead }.map(\.name) ?? []
         let (now, time, isSynchronised) = (clock.moment, clock.instant, clock.isSynchronised)
-        if let seed = flock?.strangeSeed.withLock({ $0 }), now.microseconds(since: seed.at) < Self.strangeSeedKept {
+        if let seed = peers.flock?.strangeSeed.withLock({ $0 }), now.microseconds(since: seed.at) < Self.strangeSeedKept
+        {
             condition.strangeSeed = "\(seed.address)"
         }
-        let others = care.state.withLock(\.sources).flatMap { $0.troubles(at: time) }
-        let (begun, over) = care.state.withLock { state in
+        let others = board.state.withLock(\.sources).flatMap { $0.troubles(at: time) }
+        let (begun, over) = board.state.withLock { state in
             condition.storeFailure = condition.storeFailure ?? state.storeFailure
             state.disks = room.disks
             state.losses.removeAll { now.microseconds(since: $0.at) > Self.lossReportedFor }
@@ -126,12 +124,12 @@ extension Node {
     func askStore() async {
         do throws(StoreError) {
             let clocks = try await store.clocks()
-            care.state.withLock {
+            board.state.withLock {
                 $0.clock.take(clocks, now: clock.continuousMoment, at: clock.instant)
                 $0.storeFailure = nil
             }
         } catch {
-            care.state.withLock { $0.storeFailure = error }
+            board.state.withLock { $0.storeFailure = error }
         }
     }
 
@@ -139,8 +137,8 @@ extension Node {
         guard let rules = scheduling?.rules, rules.deleteAfter != nil else { return }
         var dueAt = clock.moment
         while (try? await Task.sleep(for: Self.lookPeriod)) != nil {
-            guard owns(Self.alertSlot) else {
-                care.state.withLock { $0.deletions = [] }
+            guard standing.isSender else {
+                board.state.withLock { $0.deletions = [] }
                 continue
             }
             guard dueAt <= clock.moment else { continue }
@@ -148,8 +146,9 @@ extension Node {
             guard let devices = try? await PrunePlan.deleteSoon(rules, store, limit: Self.warnedDevicesMax) else {
                 continue
             }
-            let warnings = NodeCondition.warnings(ofDeleting: devices, names: names, clock: settings.wallClock)
-            care.state.withLock { $0.deletions = warnings }
+            let warnings = NodeCondition.warnings(
+                ofDeleting: devices, names: plantKeeper.names, clock: settings.wallClock)
+            board.state.withLock { $0.deletions = warnings }
         }
     }
 
@@ -158,9 +157,25 @@ extension Node {
         var random = SystemRandomNumberGenerator()
         var unlogged = UnloggedCalls(origin: LogID(using: &random))
         for await batch in ingest.unlogged {
-            for (owner, call) in unlogged.calls(for: batch, ring.withLock { $0 }) {
+            for (owner, call) in unlogged.calls(for: batch, standing.ring) {
                 _ = try? await peers.scoring(of: owner).score(call)
             }
+        }
+    }
+
+    /// Tells lost readings until they are stored after all, or an operator has given them up.
+    private func watchLosses() async {
+        while (try? await Task.sleep(for: Self.lossLookPeriod)) != nil {
+            guard standing.isSender else {
+                board.state.withLock { $0.lostReadings = 0 }
+                continue
+            }
+            await flockStatus.askStatuses()
+            let (gone, isFresh) = await flockStatus.ledgerOfDepartedNodes()
+            let job = gone.lost > 0 ? await flockStatus.knownJob() : nil
+            let lost = job?.givenUp.contains(FleetReport.entry(forOrphaned: gone.pending)) == true ? 0 : gone.lost
+            // Without the store, a loss can show, but nothing proves that it is over.
+            board.state.withLock { $0.lostReadings = isFresh ? lost : max(lost, $0.lostReadings) }
         }
     }
 }

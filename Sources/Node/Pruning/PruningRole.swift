@@ -1,18 +1,27 @@
 import Core
 import Distributed
+import Logging
 import Pipeline
 import Platform
-package import Ports
-import Synchronization
-package import Telemetry
-package import Upkeep
+import Ports
+import Telemetry
+import Upkeep
 
 /// This node's part in pruning.
-extension Node {
-    /// How often a starting node checks whether it is ready to compete for the lease.
-    static let readyLook = Duration.milliseconds(100)
-    /// Timeout for a member's status report.
-    static let reportPatience = Duration.seconds(1)
+struct PruningRole: PruningService {
+    let settings: Node.Settings
+    let standing: Standing
+    let scheduling: Scheduling?
+    let schedulers: SchedulerHolder
+    let store: any Store
+    let ingest: Ingest
+    let scoring: Scoring
+    let peers: Peers
+    let flockStatus: FlockStatus
+    let models: ModelDesk
+    let logger: Logger
+    private let clock = SystemClock()
+
     /// How long a refusal may explain a device's silence while it retries, in microseconds.
     static let refusalsKept: Int64 = 60_000_000
     /// Timeout for a member to flush its device activity to the store.
@@ -21,47 +30,28 @@ extension Node {
     static let keptAtOnceMax = 100_000
 
     /// Competes for the lease once the node is ready and knows its cluster id.
-    func runScheduler() async {
+    func run() async {
         guard let scheduling else { return }
-        while (try? await Task.sleep(for: Self.readyLook)) != nil {
-            guard case .ready = state.withLock({ $0 }), let flock = flockID.withLock({ $0 }) else { continue }
+        while (try? await Task.sleep(for: Standing.readyLook)) != nil {
+            guard standing.isReady, let flock = standing.knownFlock else { continue }
             var random = SystemRandomNumberGenerator()
             let scheduler = Scheduler(
                 settings: Scheduler.Settings(
                     holder: settings.name, rules: scheduling.rules, limits: scheduling.limits),
                 keeper: scheduling.makeKeeper(flock), store: store, flock: self, life: WriterID(random.next()),
                 seed: random.next(), now: { [clock] in clock.continuousMoment }, logger: logger,
-                afterRun: { await self.trainWhatIsDue() })
+                afterRun: { if let age = scheduling.trainEvery { await models.trainOldest(olderThan: age) } })
             schedulers.put(scheduler)
             await scheduler.run()
             return
         }
     }
 
-    package func restore(_ device: DeviceID) async throws(StoreError) -> Bool {
-        guard try await store.restore(device) != nil else { return false }
-        try? await scoring.show(device)
-        let peers = peers
-        await tellPeers { owner in try await peers.scoring(of: owner).show(device) }
-        return true
-    }
-
-    package func retire(_ device: DeviceID, by name: String) async throws(StoreError) -> Bool {
-        // The owner knows of a device's return before the store does.
-        var query = LatestQuery()
-        query.device = device
-        guard await latest(query).devices.allSatisfy(\.isSilent) else { return false }
-        return try await store.retire(device, by: name)
-    }
-
-    package func audit(limit: Int) async throws(StoreError) -> [AuditRow] { try await store.audit(limit: limit) }
-
-    package func approvePruning(_ reason: String?) async throws(StoreError) -> Waiting? {
+    func approvePruning(_ reason: String?) async throws(StoreError) -> Waiting? {
         try await store.approve(reason)
     }
 
-    package func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID]
-    {
+    func setKept(_ isKept: Bool, _ devices: [DeviceID]?, by name: String) async throws(StoreError) -> [DeviceID] {
         if let devices { return try await store.setKept(isKept, devices, by: name) }
         guard isKept else {
             return try await store.setKept(false, store.keptDevices(limit: Self.keptAtOnceMax), by: name)
@@ -76,29 +66,28 @@ extension Node {
         return try await PrunePlan(scheduling?.rules ?? idle, store, limit: limit)
     }
 
-    package func prunePlan(limit: Int) async throws(StoreError) -> PrunePlan {
+    func prunePlan(limit: Int) async throws(StoreError) -> PrunePlan {
         var plan = try await storedPlan(limit: limit)
         plan.kept = try await store.keptDevices(limit: limit)
-        await askStatuses()
-        plan.leader = leader?.name
+        await flockStatus.askStatuses()
+        plan.leader = flockStatus.leader?.name
         plan.keeperTrouble = schedulers.keeperTrouble
         return plan
     }
 }
 
-extension Node: PrunedFlock {
-    package func report() async -> FleetReport {
+extension PruningRole: PrunedFlock {
+    func report() async -> FleetReport {
         var members = [
             FleetReport.Member(
-                name: settings.name, incarnation: owner.incarnation,
+                name: settings.name, incarnation: standing.owner.incarnation,
                 state: Self.state(
                     backlog: await ingest.backlog(), refuses: await ingest.refuses(within: Self.refusalsKept)))
         ]
-        let peers = peers
-        let answers = await peers.ask(aliveOwners, within: Self.reportPatience) { owner in
+        let answers = await peers.ask(aliveOwners, within: Peers.reportPatience) { owner in
             try await peers.overview(of: owner).status()
         }
-        keep(answers.given)
+        flockStatus.keep(answers.given)
         members += answers.given.map {
             FleetReport.Member(
                 name: $0.owner.name, incarnation: $0.owner.incarnation,
@@ -107,14 +96,14 @@ extension Node: PrunedFlock {
         members += answers.missing.map {
             FleetReport.Member(name: $0.name, incarnation: $0.incarnation, state: .unanswering)
         }
-        for member in flock?.view.all ?? [] where member.status == .dead || member.status == .suspect {
+        for member in peers.flock?.view.all ?? [] where member.status == .dead || member.status == .suspect {
             members.append(
                 FleetReport.Member(
                     name: member.name, incarnation: member.id.incarnation,
                     state: member.status == .dead ? .dead : .suspect))
         }
         // Readings in a copy also hide from the store which devices have reported.
-        let gone = await ledgerOfDepartedNodes()
+        let gone = await flockStatus.ledgerOfDepartedNodes()
         return FleetReport(members: members, orphaned: gone.isFresh ? gone.ledger.pending : nil)
     }
 
@@ -123,13 +112,12 @@ extension Node: PrunedFlock {
     }
 
     private var aliveOwners: [Owner] {
-        let alive = flock?.view.present.filter { $0.status == .alive } ?? []
+        let alive = peers.flock?.view.present.filter { $0.status == .alive } ?? []
         return alive.map { Owner(name: $0.name, incarnation: $0.id.incarnation) }
     }
 
     /// Asks every live member in the report to flush. Returns those that failed, including any gone since.
-    package func settle(_ report: FleetReport) async -> [String] {
-        let peers = peers
+    func settle(_ report: FleetReport) async -> [String] {
         let owners = report.members.filter { $0.isAlive && $0.name != settings.name }
             .map { Owner(name: $0.name, incarnation: $0.incarnation) }
         async let others = peers.ask(owners, within: Self.settlePatience) { owner in
@@ -142,10 +130,9 @@ extension Node: PrunedFlock {
     }
 
     /// Sends the tombstones to all peers concurrently, one call at a time per peer.
-    package func forget(_ tombstones: [Tombstone]) async {
+    func forget(_ tombstones: [Tombstone]) async {
         for tombstone in tombstones { try? await scoring.forget(tombstone.device, at: tombstone.time) }
-        let peers = peers
-        await tellPeers { owner in
+        await peers.tellAll { owner in
             let scoring = try peers.scoring(of: owner)
             for tombstone in tombstones { try await scoring.forget(tombstone.device, at: tombstone.time) }
         }

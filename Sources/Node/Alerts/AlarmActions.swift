@@ -2,50 +2,24 @@ import Distributed
 import Pipeline
 import Plant
 import Platform
-package import Ports
-package import Telemetry
+import Ports
+import Telemetry
 
-/// Alarm queries and operator actions. Any node serves them.
-extension Node {
-    static let shelvingsMax = 10_000
+/// Applies people's actions to alarms and baselines. Any node does so.
+struct AlarmActions: ActionService {
+    let store: any Store
+    let desk: AlarmDesk
+    let plantKeeper: PlantKeeper
+    let scoring: Scoring
+    let peers: Peers
+    private let clock = SystemClock()
+
     /// Maximum number of a device's rows searched for duplicates of an alarm.
     private static let twinsMax = 1_000
-    /// Maximum number of rows searched for the parts of incidents.
-    private static let partsMax = 10_000
     /// Timeout for sending feedback to an owner, which writes to the store before it replies.
     private static let lessonPatience = Duration.seconds(3)
 
-    package func alarms(
-        _ query: AlarmQuery, in states: Set<Alarm.State>
-    ) async throws(StoreError) -> [Alarm] {
-        let now = clock.instant
-        var query = query
-        if !states.contains(.ended) { query.currentAt = now }
-        // The copy lacks older alarms, and a history with gaps would be untrue.
-        let isHistory = query.currentAt == nil && query.id == nil
-        var found = try await isHistory ? desk.both.alarms(query) : desk.alarms(query)
-        let members = isHistory ? IncidentMembers(reader: desk.both, now: now) : desk.members(at: now)
-        if query.device != nil || query.among != nil, query.kind ?? .fleet == .fleet {
-            found += try await members.incidents(query)
-        }
-        if query.device != nil || query.among != nil { found.removeAll { names.fittings.isOfShelf($0.alert.episode) } }
-        if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
-        let own = try await shelvings(at: now)
-        let shelvings = try await own + members.shelvings().filter(names.holds)
-        let byDevice = Dictionary(grouping: own, by: \.device)
-        for index in found.indices { found[index].shelvings = byDevice[found[index].alert.episode.series.device] ?? [] }
-        let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
-        return Alarm.inOrder(alarms, at: now)
-    }
-
-    /// Those of single alarms, and of planned work. The node's plant is fresh afterwards.
-    func shelvings(at now: Instant) async throws(StoreError) -> [Shelving] {
-        try await desk.read { [plantKeeper] in
-            try await $0.shelvings(at: now, in: $0.store == nil ? plantKeeper.plant : plantKeeper.freshPlant())
-        }
-    }
-
-    package func act(
+    func act(
         _ kind: AlarmAct.Kind, on alarm: AlertID, by name: String, note: String, rev: Int64?
     ) async throws(StoreError) -> AlarmAnswer {
         let parts = kind.includesParts ? try await parts(of: alarm) : []
@@ -61,29 +35,9 @@ extension Node {
     private func parts(of id: AlertID) async throws(StoreError) -> [Alarm] {
         guard let alarm = try await desk.alarms(AlarmQuery(id: id, limit: 1)).first else { return [] }
         guard alarm.alert.mayLead else {
-            return try await desk.members(at: clock.instant).forerunners(of: alarm.alert, names: names)
+            return try await desk.members(at: clock.instant).forerunners(of: alarm.alert, names: plantKeeper.names)
         }
-        return try await incidents(around: [alarm], at: clock.instant).first { $0.id == id }?.parts ?? []
-    }
-
-    /// The sent alarms that speak for those of these that were not sent.
-    func leaders(of alarms: [Alarm], at now: Instant) async throws(StoreError) -> [AlertID: Alert] {
-        let unsent = alarms.filter { $0.alert.fate == .unwanted && $0.alert.mayBePart }
-        let pairs = try await incidents(around: unsent, at: now).filter { $0.alert.fate == .told }
-            .flatMap { leader in leader.parts.map { ($0.id, leader.alert) } }
-        return Dictionary(pairs) { first, _ in first }
-    }
-
-    /// The alarms of the same devices and times, with their parts.
-    private func incidents(around alarms: [Alarm], at now: Instant) async throws(StoreError) -> [Alarm] {
-        guard let from = alarms.map(\.alert.episode.start).min(), let to = alarms.map(\.alert.through).max() else {
-            return []
-        }
-        var query = AlarmQuery(
-            from: from.advanced(byMicroseconds: -Alert.partsWithin),
-            to: to.advanced(byMicroseconds: Alert.partsWithin + 1), kind: .anomaly, limit: Self.partsMax)
-        query.among = SeriesSelection(devices: Set(alarms.map(\.alert.episode.series.device)))
-        return Alarm.folded(Alarm.listed(try await desk.alarms(query), []), at: now)
+        return try await desk.incidents(around: [alarm], at: clock.instant).first { $0.id == id }?.parts ?? []
     }
 
     private func actAlone(
@@ -137,7 +91,7 @@ extension Node {
         return shown.alert
     }
 
-    package func relearn(
+    func relearn(
         _ device: DeviceID, _ metric: Metric?, by name: String
     ) async throws(StoreError) -> Bool {
         guard try await teach(.relearn, of: device, metric) == .done else { return false }
@@ -168,7 +122,6 @@ extension Node {
     ) async throws(StoreError) -> OperatorFeedback.Outcome {
         let call = FeedbackCall(lesson, device: device, metric: metric)
         let own = (try? await scoring.learn(call))?.outcome
-        let peers = peers
         let answers = await peers.ask(peers.owners, within: Self.lessonPatience) { owner in
             try await peers.scoring(of: owner).learn(call)
         }

@@ -1,0 +1,85 @@
+import Core
+import Plant
+import Platform
+import Ports
+import Telemetry
+
+/// Lists and explains alarms. Any node does so.
+struct AlarmList: AlarmListService {
+    let store: any Store
+    let desk: AlarmDesk
+    let plantKeeper: PlantKeeper
+    let deliveries: Deliveries
+    let localClock: LocalClock
+    private let clock = SystemClock()
+
+    /// Maximum number of alarms in one answer that get the range of their hour.
+    private static let detailedAlarmsMax = 200
+
+    func alarms(
+        _ query: AlarmQuery, in states: Set<Alarm.State>
+    ) async throws(StoreError) -> [Alarm] {
+        let now = clock.instant
+        var query = query
+        if !states.contains(.ended) { query.currentAt = now }
+        // The copy lacks older alarms, and a history with gaps would be untrue.
+        let isHistory = query.currentAt == nil && query.id == nil
+        var found = try await isHistory ? desk.both.alarms(query) : desk.alarms(query)
+        let members = isHistory ? IncidentMembers(reader: desk.both, now: now) : desk.members(at: now)
+        if query.device != nil || query.among != nil, query.kind ?? .fleet == .fleet {
+            found += try await members.incidents(query)
+        }
+        if query.device != nil || query.among != nil {
+            found.removeAll { plantKeeper.names.fittings.isOfShelf($0.alert.episode) }
+        }
+        if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
+        let own = try await desk.shelvings(at: now, in: plantKeeper)
+        let shelvings = try await own + members.shelvings().filter(plantKeeper.names.holds)
+        let byDevice = Dictionary(grouping: own, by: \.device)
+        for index in found.indices { found[index].shelvings = byDevice[found[index].alert.episode.series.device] ?? [] }
+        let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
+        return Alarm.inOrder(alarms, at: now)
+    }
+
+    func detailed(_ alarms: [Alarm]) async -> [Alarm] {
+        let detailed = await desk.members(at: clock.instant).added(to: desk.hasStore ? withRanges(alarms) : alarms)
+        return (try? await deliveries.added(to: detailed)) ?? detailed
+    }
+
+    private func withRanges(_ alarms: [Alarm]) async -> [Alarm] {
+        var detailed = alarms
+        let ranged = Array(alarms.indices.lazy.filter { alarms[$0].hasOwnBaseline }.prefix(Self.detailedAlarmsMax))
+        guard let known = try? await store.baselines(of: ranged.map { alarms[$0].alert.episode.series }, on: localClock)
+        else {
+            return alarms
+        }
+        for index in ranged {
+            let episode = alarms[index].alert.episode
+            detailed[index].usualAtPeak = known[episode.series]?.range(atPeakOf: episode)
+        }
+        return detailed
+    }
+
+    /// The accepted alarms that `reopen` can undo. A series remembers only its last acceptance, until it is relearned.
+    /// - Parameter alarms: latest start first.
+    private func reopenable(_ alarms: [Alarm], at now: Instant) async throws(StoreError) -> [Alarm] {
+        var known = try await store.baselines(of: alarms.map(\.alert.episode.series), on: localClock)
+        return alarms.filter { alarm in
+            let episode = alarm.alert.episode
+            let isRemembered = known.removeValue(forKey: episode.series)?.canReopen(at: now) == true
+            return alarm.isAccepted && (isRemembered || episode.kind == .fleet)
+        }
+    }
+}
+
+extension Alarm {
+    /// Whether the alarm is measured against the baseline of one series, and no acceptance has moved that since.
+    fileprivate var hasOwnBaseline: Bool { !isAccepted && alert.what != .together && !alert.episode.usual.isEmpty }
+}
+
+extension ReadingStore {
+    /// They come from the states that owners save, so they are a few seconds old.
+    func baselines(of series: [Series], on clock: LocalClock) async throws(StoreError) -> [Series: Baseline] {
+        try await states(of: series).mapValues { Baseline(state: $0, clock: clock) }
+    }
+}
