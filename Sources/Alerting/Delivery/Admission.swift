@@ -35,9 +35,10 @@ struct Admission {
     }
 
     func rulesInForce(for target: AlertTarget, at time: Instant? = nil) -> [AlertRule] {
-        guard !settings.rules.isEmpty else { return [] }
+        let rules = settings.rules(of: target)
+        guard rules.contains(where: { $0.hours != .always }) else { return rules }
         let minute = WeekHours.minute(of: time ?? self.time, on: settings.clock)
-        return settings.rules(of: target).filter { $0.hours.contains(minute) }
+        return rules.filter { $0.hours.contains(minute) }
     }
 
     /// The rule that makes this a receiver of some devices, if the alarm is Starling's own and one of the whole plant hears it.

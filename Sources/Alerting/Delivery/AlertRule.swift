@@ -81,7 +81,7 @@ package struct AlertRule: Hashable, Sendable, CustomStringConvertible {
         case .priorities(let priorities): return priorities.contains(alert.priority)
         case .only(let selector):
             if let device, selector.places == nil || names.isKnown,
-                !selector.covers(names.subject(ofAlarm: device))
+                !selector.covers(selector.devices == nil ? names.subject(device) : names.subject(ofAlarm: device))
             {
                 return false
             }

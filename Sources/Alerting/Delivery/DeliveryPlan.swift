@@ -204,6 +204,7 @@ package struct DeliveryPlan {
 
     /// The first time within a week at which the rules admit the alarm as it is.
     private func release(for target: AlertTarget) -> Instant? {
+        guard settings.rules(of: target).contains(where: { $0.isWait || $0.hours != .always }) else { return nil }
         let minute = WeekHours.minute(of: time, on: settings.clock)
         let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))
         var times: Set<Instant> = []

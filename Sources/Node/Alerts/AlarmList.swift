@@ -30,7 +30,8 @@ struct AlarmList: AlarmListService {
             found += try await members.incidents(query)
         }
         if query.device != nil || query.among != nil {
-            found.removeAll { plantKeeper.names.fittings.isOfShelf($0.alert.episode) }
+            let fittings = plantKeeper.names.fittings
+            found.removeAll { fittings.isOfShelf($0.alert.episode) }
         }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
         let own = try await desk.shelvings(at: now, in: plantKeeper)
