@@ -26,7 +26,7 @@ package struct PlantState: Sendable {
     package subscript(key: FactKey) -> FactValue { facts[key]?.value ?? .removed }
 
     /// With the removed ones and without the record of watches, in no order.
-    var factsBesideNames: [Fact] { kindsBesideNames.filter { $0 != WatchPage.kind }.flatMap(facts.all(of:)) }
+    var factsBesideNames: [Fact] { kindsBesideNames.subtracting(FactKey.recordKinds).flatMap(facts.all(of:)) }
 
     /// Ordered by key.
     package func all<Setting: PlantSetting>(_: Setting.Type) -> [Setting] {

@@ -176,4 +176,38 @@ import Testing
         #expect(shop.wait().count == 1)
         #expect(shop.pagesCount - count <= 2)
     }
+
+    @Test(arguments: 0..<6) func otherFlagsEndAWatchThatIsOnNoRecord(index: Int) throws {
+        var shop = ProtectedShop()
+        shop.flags.targets = [AlertTarget(id: "1", label: "", name: "sun")]
+        shop.write { [old = shop.flags.asFlags] in $0.set(old) }
+        switch index {
+        case 0: shop.flags.targets.append(AlertTarget(id: "2", label: "", name: "more"))
+        case 1: shop.flags.targets = []
+        case 2: shop.flags.rules = [try #require(AlertRule("sun: only low", receivers: ["sun"]))]
+        case 3: shop.flags.filter.types = [GlobPattern("door")]
+        case 4: shop.flags.filter.devices = [GlobPattern("box*")]
+        default: shop.flags.filter.places = [Place("Yard")]
+        }
+        #expect(Audience(shop.flags.asFlags).asFlags == shop.flags.asFlags)
+        shop.reviewLate()
+        let troubles = shop.wait()
+        #expect(troubles.count == min(index, 1))
+        shop.wait(seen: troubles)
+        shop.reviewLate()
+        #expect(shop.wait() == [])
+    }
+
+    @Test(arguments: acts.indices) func aWriteOfAnEarlierReleaseRingsWhateverTheWatchsAge(index: Int) {
+        let counts = [0, 12].map { age in
+            var shop = ProtectedShop()
+            shop.wait(age)
+            let edits = shop.write(Self.acts[index].edit).edits
+            if age == 0, let former = OverwrittenValues(by: edits, sequence: 70) { shop.write { $0.set(former) } }
+            shop.reviewLate()
+            #expect(FormerSettings(in: shop.plant, own: nil).isEmpty)
+            return shop.wait().count
+        }
+        #expect(counts[0] == counts[1] && (counts[0] == 1 || Self.acts[index].isPurpose))
+    }
 }

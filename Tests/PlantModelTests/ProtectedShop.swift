@@ -42,6 +42,14 @@ struct ProtectedShop {
         return draft
     }
 
+    mutating func reviewLate() {
+        let former = FormerSettings(in: plant, own: flags.asFlags)
+        let losses = former.losses(in: inventory) { plant, old in
+            RuleHearing((old.map { Audience($0) } ?? flags).following(plant).adding(receiversOf: plant))
+        }
+        write { former.settle(losses, in: &$0) }
+    }
+
     /// - Returns: What the request is told.
     @discardableResult
     mutating func request(accepting: Bool = false, _ edit: (inout PlantDraft) throws -> Void) rethrows -> [String] {

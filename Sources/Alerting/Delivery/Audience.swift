@@ -18,6 +18,24 @@ package struct Audience: Hashable, Sendable {
         (self.targets, self.rules, self.filter) = (targets, rules, filter)
     }
 
+    /// Its targets have no addresses, and so serve only to foretell.
+    package init(_ flags: AlertFlags) {
+        let (value, names) = (flags.factValue, flags.factValue.list("receiver"))
+        targets = names.map { AlertTarget(id: "", label: "", name: $0) }
+        rules = value.list("rule").compactMap { AlertRule($0, receivers: Set(names)) }
+        filter = AlertFilter(
+            types: value.list("type").map { GlobPattern($0) }, devices: value.list("device").map { GlobPattern($0) })
+        filter.places = value.list("place").map(Place.init)
+    }
+
+    package var asFlags: AlertFlags {
+        let lists: KeyValuePairs<String, [String]> = [
+            "receiver": targets.map(\.name), "rule": rules.map(\.description), "type": filter.types.map(\.text),
+            "device": filter.devices.map(\.text), "place": filter.places.map(\.text),
+        ]
+        return AlertFlags(FactValue(lists.flatMap { name, texts in texts.sorted().map { (name, $0) } }))
+    }
+
     /// What a node's flags mean in a plant: their places have today's paths, and the plant names the fallback.
     package func following(_ plant: PlantState) -> Audience {
         var new = self

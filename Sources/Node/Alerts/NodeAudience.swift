@@ -37,18 +37,31 @@ package final class NodeAudience: Sendable {
     package func hearing(in state: PlantState) -> any Hearing {
         let (digest, inUse) = (state.facts.digest, Set(telling.poster.targets.map(\.name)))
         if let known = foretold.withLock({ $0 }), known.digest == digest, known.inUse == inUse { return known.hearing }
-        let facts = plant.plant.facts
-        let hearing = RuleHearing(
-            flags(in: state).adding(receiversOf: state) { inUse.contains($0.key.subject) || facts[$0.key] != $0 })
+        let hearing = hearing(in: state, beside: flags(in: state), inUse: inUse)
         foretold.withLock { $0 = (digest, inUse, hearing) }
         return hearing
     }
 
+    /// - Parameter former: Nil for this node's own flags.
+    func hearing(in state: PlantState, under former: AlertFlags?) -> any Hearing {
+        guard let former else { return hearing(in: state) }
+        return hearing(in: state, beside: Audience(former).following(state), inUse: Set(present.targets.map(\.name)))
+    }
+
+    private func hearing(in state: PlantState, beside flags: Audience, inUse: Set<String>) -> RuleHearing {
+        let facts = plant.plant.facts
+        return RuleHearing(flags.adding(receiversOf: state) { inUse.contains($0.key.subject) || facts[$0.key] != $0 })
+    }
+
+    var ofFlags: Audience {
+        var own = telling.receivers?.ofFlags ?? Audience(targets: telling.poster.targets)
+        own.filter = telling.filter
+        return own
+    }
+
     private func flags(in state: PlantState) -> Audience {
         if let known = followed.withLock({ $0 }), known.digest == state.facts.digest { return known.flags }
-        var flags = telling.receivers?.ofFlags ?? Audience(targets: telling.poster.targets)
-        flags.filter = telling.filter
-        flags = flags.following(state)
+        let flags = ofFlags.following(state)
         followed.withLock { $0 = (state.facts.digest, flags) }
         return flags
     }

@@ -35,7 +35,7 @@ package enum PlantReview {
         inventory: @escaping @Sendable (Set<DeviceID>?) async -> Inventory
     ) -> Step {
         { draft in
-            guard draft.keys.contains(where: { $0.kind != WatchPage.kind }) else { return }
+            guard draft.keys.contains(where: { !FactKey.recordKinds.contains($0.kind) }) else { return }
             var search = DraftLosses(draft, hearing: hearing)
             let listed = await inventory(search.devices)
             draft.settle(search.find(in: listed), areAccepted: false)

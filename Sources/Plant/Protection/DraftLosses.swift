@@ -33,7 +33,8 @@ package struct DraftLosses: Sendable {
         case NameEntry.kind:
             guard let field = NameField(metric: key.metric, field: key.field) else { return [] }
             if case .roleRule = field { return nil }
-            return canEndWatches(field, key) ? [DeviceID(unchecked: key.subject)] : []
+            return field.canEndWatches(from: before.plant[key], to: after.plant[key])
+                ? [DeviceID(unchecked: key.subject)] : []
         case AlarmLimit.kind:
             guard let old = before.plant.limit(key.subject) else { return [] }
             return before.plant.devices(under: [old]).map(Array.init)
@@ -43,16 +44,6 @@ package struct DraftLosses: Sendable {
         case FittingRecord.kind: return [DeviceID(unchecked: key.subject)]
         case Work.kind, MovedPlace.kind, Fallback.kind, FactKey.sweep.kind: return []
         default: return SetupKind(rawValue: key.kind) == nil ? nil : []
-        }
-    }
-
-    /// What new senders announce can mostly only add watches, and then costs no list of their series.
-    private func canEndWatches(_ field: NameField, _ key: FactKey) -> Bool {
-        guard before.plant[key].isRemoved else { return true }
-        return switch field {
-        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias: false
-        case .role, .presetRole: after.plant[key]["text"] == SeriesRole.dropped.rawValue
-        case .valid, .roleRule, .formula, .predecessor, .successor: true
         }
     }
 
@@ -119,5 +110,17 @@ package struct DraftLosses: Sendable {
             edited.contains(FactKey(AlarmLimit.kind, limit)) && (!isFromFile || after.plant.limit(limit) == nil)
         }
         return loss.cover.filter { isMeant($0.limit) || isEdited($0.hearer) }
+    }
+}
+
+extension NameField {
+    /// What new senders announce can mostly only add watches, and then costs no list of their series.
+    func canEndWatches(from old: FactValue, to new: FactValue) -> Bool {
+        guard old.isRemoved else { return true }
+        return switch self {
+        case .name, .place, .label, .metricName, .unit, .sentUnit, .state, .source, .alias: false
+        case .role, .presetRole: new["text"] == SeriesRole.dropped.rawValue
+        case .valid, .roleRule, .formula, .predecessor, .successor: true
+        }
     }
 }

@@ -19,20 +19,24 @@ struct ReleasedWrites<Connection: SQLConnection> {
         ) { ($0.factKey, $0.bool(4)) }
         let isFirst = Dictionary(noted) { $0 || $1 }
         let found = try found(Array(isFirst.keys))
-        let old = try rows.facts(found.map(\.key))
+        var old = try rows.facts(found.map(\.key))
         let clock = min(rows.head.clock, .max - 1)
         var change = PlantChange(clock + 1, at: try connection.time(), by: "an earlier release")
-        var parcel = PlantParcel()
+        var (parcel, edits) = (PlantParcel(), [PlantChange.Edit]())
         for fact in found
         where fact.value != old[fact.key]?.value ?? .removed || (old[fact.key] == nil && fact.version > 0) {
             let key = fact.key
             let edit = PlantChange.Edit(
                 key, from: old[key]?.value.withoutSecret ?? .removed, to: fact.value.withoutSecret)
-            let isOfPerson = Self.isOfPerson(edit)
-            if isOfPerson, isFirst[key] ?? isFirst[.origin] == false { change.edits.append(edit) }
-            let version = max(fact.version, isOfPerson ? change.id : 0)
+            if isFirst[key] ?? isFirst[.origin] == false { edits.append(edit) }
+            let version = max(fact.version, Self.isOfPerson(edit) ? change.id : 0)
             parcel.facts.append(Fact(key, fact.value, after: old[key], atLeast: version))
         }
+        if let former = OverwrittenValues(by: edits, sequence: rows.head.sequence) {
+            old.merge(try rows.facts([former.key]).all)
+            parcel.facts.append(Fact(former.key, former.factValue, after: old[former.key]))
+        }
+        for edit in edits where Self.isOfPerson(edit) { change.edits.append(edit) }
         if !change.edits.isEmpty { parcel.changes = [change] }
         try rows.write(parcel, over: old)
     }

@@ -54,7 +54,7 @@ enum NodeAssembly {
         var door = try HTTPAssembly.door(
             settings, setup: setup, modbus: inputs.modbus, store: store, witness: drivers.storeGuard?.witness,
             logger: logger)
-        door.settings.hearing = drivers.audience.hearing
+        door.settings.hearing = drivers.audience.hearing(in:)
         let http = try HTTPAPI(
             node: node, plant: node.plantKeeper, settings: door.settings, metrics: metrics, logger: logger)
         let care = StoreCare(settings, store: store, standing: drivers.standing, board: drivers.board, logger: logger)
