@@ -34,11 +34,17 @@ struct ProtectionWatch: TroubleSource {
             with: PlantReview.unattended(
                 hearing: { audience.hearing(in: $0) },
                 inventory: { Inventory(await SeriesListing.answers(for: $0, from: readings)) }))
+        // A sender of 0.3 does not look, but tells the troubles of others.
+        let isInCharge: @Sendable () -> Bool? = {
+            standing.isSender ? true : standing.unreadiness == nil ? plantKeeper.hasOlderNodes : nil
+        }
+        let late = LateReview(keeper: plantKeeper, audience: audience, queue: queue, isInCharge: isInCharge) {
+            Inventory(await SeriesListing.answers(for: nil, from: readings))
+        }
+        async let _: Void = late.run()
         var (watch, idleCount) = (LossWatch(), 0)
         while (try? await Task.sleep(for: Self.period)) != nil {
-            // A sender of 0.3 does not look, but tells the troubles of others.
-            let isInCharge = standing.isSender || (standing.unreadiness == nil && plantKeeper.hasOlderNodes)
-            if isInCharge, plantKeeper.plant.isKnown {
+            if isInCharge() == true, plantKeeper.plant.isKnown {
                 await look(&watch)
                 idleCount = 0
             } else {
