@@ -42,7 +42,8 @@ extension SQLStore {
                 conditions += " AND id IN (\(connection.dialect.rows(values.add(.rows(ids.map { [$0.text] })), 1)))"
             }
             if let time = query.shelvedAt {
-                let shelved = "shelved_until > \(values.add(.time(time))) AND \(AlertTable.isOfDevice)"
+                let shelved = "shelved_until > \(values.add(.time(time)))"
+                if query.kind == nil { conditions += " AND " + AlertTable.isOfDevice }
                 conditions += " AND " + connection.dialect.any(of: [("alerts_shelved", shelved)], in: "alerts")
             }
             if let since = query.acceptedSince {
@@ -56,7 +57,6 @@ extension SQLStore {
                 }
             }
             if let own = query.members { conditions += " AND " + MemberTable.mayHave(own, &values, connection.dialect) }
-            if query.needsShelving { conditions += " AND shelved_until IS NOT NULL" }
             if let now = query.currentAt {
                 conditions += " AND " + AlarmTable.current(at: now, &values, connection.dialect)
             }

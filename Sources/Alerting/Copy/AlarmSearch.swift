@@ -10,7 +10,7 @@ package struct AlarmSearch: Sendable {
 
     /// - Parameter isOfHandled: Selects only alarms that are acknowledged or shelved.
     package init(_ query: AlarmQuery, isOfHandled: Bool = false) {
-        (self.query, self.isOfHandled) = (query, isOfHandled || query.shelvedAt != nil || query.needsShelving)
+        (self.query, self.isOfHandled) = (query, isOfHandled || query.shelvedAt != nil)
     }
 
     /// The ids of the matching alarms that are not among `stored`.
@@ -54,7 +54,9 @@ package struct AlarmSearch: Sendable {
         if let own = query.members, alarm.alert.listsAllMembers, own.isDisjoint(with: alarm.alert.members.keys) {
             return false
         }
-        if let time = query.shelvedAt, alarm.device == nil || !alarm.isShelved(at: time) { return false }
+        if let time = query.shelvedAt, (query.kind == nil && alarm.device == nil) || !alarm.isShelved(at: time) {
+            return false
+        }
         if let since = query.acceptedSince {
             guard let seen = alarm.acknowledgement, seen.acceptedThrough != nil, seen.at >= since else { return false }
         }

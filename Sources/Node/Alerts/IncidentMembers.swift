@@ -91,8 +91,8 @@ struct IncidentMembers {
 
     /// Expands each shelved incident into a shelving for each of its devices.
     func shelvings() async throws(StoreError) -> [Shelving] {
-        var query = AlarmQuery(kind: .fleet, currentAt: now, limit: Self.incidentsMax)
-        query.needsShelving = true
+        var query = AlarmQuery(kind: .fleet, limit: Self.incidentsMax)
+        query.shelvedAt = now
         var found: [Shelving] = []
         for incident in try await reader.alarms(query) {
             guard incident.alert.episode.kind == .fleet, let until = incident.shelvedUntil, until > now else {

@@ -159,14 +159,12 @@ package struct AlarmQuery: Hashable, Sendable {
     package var among: SeriesSelection?
     /// Lets a store leave out the incidents that list all their members, and none of these.
     package var members: Set<DeviceID>?
-    /// Lets a store leave out the alarms that nobody has shelved.
-    package var needsShelving = false
     package var kind: AnomalyEpisode.Kind?
     /// Selects only the alarm with this id.
     package var id: AlertID?
     /// Selects only the alarms with these ids.
     package var ids: Set<AlertID>?
-    /// Selects only the alarms of devices that are themselves shelved at this time.
+    /// Selects only the alarms that are themselves shelved at this time. Without a `kind`, only those of devices.
     package var shelvedAt: Instant?
     /// Selects only alarms whose state may differ from `ended` at this time; nil selects all.
     package var currentAt: Instant?
