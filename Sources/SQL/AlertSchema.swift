@@ -46,4 +46,13 @@ extension SQLDialect {
             """
         return ("faults", "further", script)
     }
+
+    /// The addition for a message's receipt, and for the number of devices that it tells of.
+    package var receiptColumns: (table: String, column: String, script: String) {
+        let script = """
+            ALTER TABLE deliveries ADD COLUMN devices bigint NOT NULL DEFAULT 0;
+            ALTER TABLE deliveries ADD COLUMN receipt text;
+            """
+        return ("deliveries", "receipt", script)
+    }
 }

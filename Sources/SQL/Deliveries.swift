@@ -24,7 +24,7 @@ extension SQLStore {
                 SELECT \(DeliveryTable.columns), body FROM deliveries \(connection.dialect.indexed(by: "deliveries_pending"))
                 WHERE state = 0 AND created > $1 AND target IN (\(places)) ORDER BY created, alert, event, target LIMIT $2
                 """
-            return try connection.select(sql, values) { DeliveryTable.row($0, body: $0.bytes(12)) }
+            return try connection.select(sql, values) { DeliveryTable.row($0, body: $0.bytes(14)) }
         }
     }
 
@@ -57,7 +57,7 @@ extension SQLStore {
 
 package enum DeliveryTable {
     static let columns =
-        "alert, event, target, created, state, attempts, next, priority, value, tried, trouble, of_limit"
+        "alert, event, target, created, state, attempts, next, priority, value, tried, trouble, of_limit, devices, receipt"
 
     /// Decodes a row that begins with `alert, event, target`.
     package static func key(_ row: some SQLRow) -> AlertDelivery.Key? {
@@ -73,6 +73,7 @@ package enum DeliveryTable {
         delivery.priority = row.isNull(7) ? nil : row.enumeration(7)
         (delivery.value, delivery.tried, delivery.trouble) = (row.doubleIfAny(8), row.timeIfAny(9), row.text(10))
         delivery.isOfLimit = row.int64(11) != 0
+        (delivery.devices, delivery.receipt) = (Int(clamping: row.int64(12)), row.textIfAny(13))
         return delivery
     }
 }

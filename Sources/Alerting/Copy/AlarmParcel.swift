@@ -139,6 +139,8 @@ extension AlertDelivery: Packed {
         out.put(value)
         out.put(trouble)
         out.put(flag: isOfLimit)
+        out.put(counts: devices)
+        out.put(receipt ?? "")
     }
 
     fileprivate init(_ from: inout ByteReader) throws(FormatError) {
@@ -149,6 +151,8 @@ extension AlertDelivery: Packed {
             state: need(from.choice()), attempts: from.amount(), next: need(from.time()))
         (tried, priority, value) = try (from.time(), from.choice(), from.number())
         (trouble, isOfLimit) = try (from.text(), from.flag())
+        if !from.isAtEnd { (devices, receipt) = try (from.amount(), from.text()) }
+        if receipt == "" { receipt = nil }
     }
 }
 

@@ -68,6 +68,7 @@ extension Alarm {
 extension AlertDelivery {
     /// A finished message stays finished.
     func isAhead(of known: AlertDelivery) -> Bool {
-        known.state == .pending && (state != .pending || attempts > known.attempts)
+        let hasOutcome = attempts == known.attempts && receipt == nil && known.receipt != nil
+        return known.state == .pending && (state != .pending || attempts > known.attempts || hasOutcome)
     }
 }

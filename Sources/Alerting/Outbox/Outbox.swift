@@ -240,7 +240,7 @@ struct Outbox: Hashable, Sendable {
     {
         guard var outgoing = pending[key] else { return }
         let later = conversations[key]?.messages.filter { $0.state == .pending && $0.key != key } ?? []
-        let wasWithheld = outgoing.isWithheld
+        let (wasWithheld, wasAwaited) = (outgoing.isWithheld, outgoing.receipt != nil)
         let outcome = outgoing.take(answer, before: later, limits, step) { random.drawUnit() }
         pending[key] = outgoing
         switch outcome {
@@ -257,7 +257,7 @@ struct Outbox: Hashable, Sendable {
             step.effects.append(.note(.failed(key, reason: outgoing.delivery.trouble)))
         case .givenUp(let reason): giveUp(outgoing.delivery, reason, &step)
         case .replaced: withdraw(outgoing.delivery, step)
-        case .awaited: break
+        case .awaited: if !wasAwaited { writes.add(outgoing.delivery, isKnown: outgoing.isRecorded, limits) }
         }
     }
 

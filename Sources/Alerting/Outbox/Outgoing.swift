@@ -25,15 +25,16 @@ struct Outgoing: Hashable, Sendable {
     /// Nil if another sender queued it.
     private let queuedAt: Moment?
     private var answer: PostAnswer?
-    private var triedAt = Moment(microseconds: 0)
+    private var triedAt: Moment
 
     init(_ delivery: AlertDelivery, due: Moment, isRecorded: Bool) {
         (self.delivery, self.due, self.isRecorded, queuedAt) = (delivery, due, isRecorded, isRecorded ? nil : due)
+        triedAt = due
         isReminder = delivery.priority != nil && !delivery.key.event.isEnd && AlertBody.isReminder(delivery.body)
     }
 
     var priority: AlarmPriority { delivery.priority ?? .low }
-    var receipt: String? { if case .queued(let receipt) = answer { receipt } else { nil } }
+    var receipt: String? { delivery.receipt }
     var isWithheld: Bool { if case .withheld = answer { true } else { false } }
     /// Whether the last attempt is known to have reached nobody.
     var isUnheard: Bool { if case .undelivered = answer { true } else { isWithheld } }
@@ -72,6 +73,7 @@ struct Outgoing: Hashable, Sendable {
             (delivery.attempts, delivery.tried, triedAt) = (delivery.attempts + 1, step.time, step.moment)
         }
         (isInFlight, others, answer) = (false, [], new)
+        delivery.receipt = if case .queued(let receipt) = new { receipt } else { nil }
         guard case .again(let reason, _) = PostVerdict(new) else {
             let waited = step.moment.microseconds(since: triedAt)
             if receipt != nil, later.isEmpty || waited < limits.inquiryPauses.upperBound {

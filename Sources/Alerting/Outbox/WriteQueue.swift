@@ -42,10 +42,12 @@ struct WriteQueue: Hashable, Sendable {
 
     mutating func add(taken fault: AnomalyEpisode) { taken[fault.id] = fault }
 
-    /// Only a message that awaits its first attempt is written at once.
+    /// Only a message that awaits its first attempt or a report is written at once.
     mutating func start(_ limits: AlertLimits, _ step: inout Step) {
         guard inFlight == nil, !(alerts.isEmpty && deliveries.isEmpty && taken.isEmpty), step.moment >= retryAt,
-            step.moment >= upkeepAt || deliveries.values.contains(where: { $0.state == .pending && $0.attempts == 0 })
+            step.moment >= upkeepAt
+                || deliveries.values.contains(where: { $0.state == .pending && ($0.attempts == 0 || $0.receipt != nil) }
+                )
         else { return }
         let change = take(atMost: limits.recordMax)
         (inFlight, writesCount) = (change, writesCount + 1)

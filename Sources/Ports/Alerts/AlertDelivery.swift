@@ -90,6 +90,10 @@ package struct AlertDelivery: Hashable, Sendable {
     package var priority: AlarmPriority?
     package var value: Double?
     package var isOfLimit = false
+    /// The number of the alarm's devices; 0 in a row of an earlier release.
+    package var devices = 0
+    /// The service's id for the last attempt, while its outcome is open.
+    package var receipt: String?
     /// When the last attempt ended, and why it failed. `trouble` is empty unless it did.
     package var tried: Instant?
     package var trouble = ""

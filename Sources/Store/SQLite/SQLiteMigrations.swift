@@ -292,6 +292,6 @@ enum SQLiteMigrations {
         LimitTable.states, ReadingTables.addition, SetupTable.addition, JournalTable.addition(.sqlite),
         MemberTable.addition(.sqlite),
         StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
-        SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite),
+        SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite), SQLDialect.sqlite.receiptColumns,
     ]
 }

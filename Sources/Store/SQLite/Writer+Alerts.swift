@@ -53,11 +53,11 @@ extension Writer {
 enum SQLiteDeliveries {
     static let insert = """
         INSERT OR IGNORE INTO deliveries (state, attempts, next, alert, event, target, tried, trouble, body, created,
-            priority, value, of_limit)
-        VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
+            priority, value, of_limit, devices, receipt)
+        VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, nullif(?, ''))
         """
     static let update = """
-        UPDATE deliveries SET state = ?1, attempts = ?2, next = ?3, tried = ?7, trouble = ?8
+        UPDATE deliveries SET state = ?1, attempts = ?2, next = ?3, tried = ?7, trouble = ?8, receipt = nullif(?15, '')
         WHERE alert = ?4 AND event = ?5 AND target = ?6 AND state = 0 AND attempts <= ?2
         """
     static let forget = """
@@ -87,6 +87,7 @@ enum SQLiteDeliveries {
         try insert.bind(delivery.created.microseconds, 10)
         try insert.bind(orNull: delivery.priority.map { Int64($0.rawValue) }, 11)
         try insert.bind(Int64(delivery.isOfLimit ? 1 : 0), 13)
+        try insert.bind(Int64(delivery.devices), 14)
         if let value = delivery.value { try insert.bind(value, 12) } else { try insert.bind(orNull: Int64?.none, 12) }
     }
 
@@ -99,5 +100,6 @@ enum SQLiteDeliveries {
         try update.bind(delivery.key.target, 6)
         try update.bind(orNull: delivery.tried?.microseconds, 7)
         try update.bind(delivery.trouble, 8)
+        try update.bind(delivery.receipt ?? "", 15)
     }
 }

@@ -120,6 +120,21 @@ struct SpendingTests {
         #expect(world.run(600) == ["a first", "ask"] && world.bench.core.pendingCount == 0)
     }
 
+    @Test(arguments: [true, false]) func theNextSenderAsksAboutAnSMSBeforeItPaysAgain(hasArrived: Bool) throws {
+        var (world, next) = (World(), World())
+        world.hear("a")
+        world.bench.answerLook { _ in }
+        world.bench.wait(10)
+        world.bench.answerLook { _ in }
+        world.bench.recordAll()
+        world.bench.give(.posted(try #require(world.bench.posts.first).key, .queued(receipt: "r")))
+        let stored = world.bench.records.flatMap { $0.1.deliveries }
+        next.service = { $0 == "ask" && !hasArrived ? .undelivered(reason: "blocked") : Self.taken }
+        next.bench.wait(60)
+        next.bench.answerLook { $0.deliveries = stored }
+        #expect(next.run(300).filter { !$0.hasPrefix("system") } == (hasArrived ? ["ask"] : ["ask", "a first"]))
+    }
+
     @Test func aCarrierThatNeverConfirmsGetsEachSMSOnceAndDelaysNone() {
         var world = World()
         world.service = { $0 == "last" ? Self.taken : .queued(receipt: "r") }

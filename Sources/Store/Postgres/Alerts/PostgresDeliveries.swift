@@ -3,7 +3,7 @@ import Telemetry
 
 /// The table `deliveries`.
 enum PostgresDeliveries {
-    private static let givenColumns = "alert, event, target, state, attempts, next, was_tried, tried, trouble"
+    private static let givenColumns = "alert, event, target, state, attempts, next, was_tried, tried, trouble, receipt"
 
     private static func keys(of deliveries: [AlertDelivery]) -> [Parameter] {
         [
@@ -17,6 +17,7 @@ enum PostgresDeliveries {
             .int16s(deliveries.map { Int16($0.state.rawValue) }), .int64s(deliveries.map { Int64($0.attempts) }),
             .times(deliveries.map(\.next)), .bools(deliveries.map { $0.tried != nil }),
             .times(deliveries.map { $0.tried ?? .epoch }), .texts(deliveries.map(\.trouble)),
+            .texts(deliveries.map { $0.receipt ?? "" }),
         ]
     }
 
@@ -25,17 +26,18 @@ enum PostgresDeliveries {
         .init(
             """
             INSERT INTO deliveries (alert, event, target, state, attempts, next, tried, trouble, body, created,
-                priority, value, of_limit)
+                priority, value, of_limit, devices, receipt)
             SELECT alert, event, target, state, attempts, next, CASE WHEN was_tried THEN tried END, trouble, body,
-                created, nullif(priority, -1), nullif(value, 'NaN'), of_limit
-            FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14) AS given (
-                \(givenColumns), body, created, priority, value, of_limit)
+                created, nullif(priority, -1), nullif(value, 'NaN'), of_limit, devices, nullif(receipt, '')
+            FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16) AS given (
+                \(givenColumns), body, created, priority, value, of_limit, devices)
             ON CONFLICT DO NOTHING RETURNING alert, event, target
             """,
             keys(of: deliveries) + changes(of: deliveries) + [
                 .byteStrings(deliveries.map(\.body)), .times(deliveries.map(\.created)),
                 .int16s(deliveries.map { $0.priority.map { Int16($0.rawValue) } ?? -1 }),
                 .doubles(deliveries.map { $0.value ?? .nan }), .int16s(deliveries.map { $0.isOfLimit ? 1 : 0 }),
+                .int64s(deliveries.map { Int64($0.devices) }),
             ])
     }
 
@@ -59,11 +61,12 @@ enum PostgresDeliveries {
         .init(
             """
             UPDATE deliveries SET state = given.state, attempts = given.attempts, next = given.next,
-                tried = CASE WHEN given.was_tried THEN given.tried END, trouble = given.trouble
+                tried = CASE WHEN given.was_tried THEN given.tried END, trouble = given.trouble,
+                receipt = nullif(given.receipt, '')
             FROM (
                 SELECT deliveries.alert, deliveries.event, deliveries.target, given.state, given.attempts, given.next,
-                    given.was_tried, given.tried, given.trouble
-                FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9) AS given (\(givenColumns))
+                    given.was_tried, given.tried, given.trouble, given.receipt
+                FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10) AS given (\(givenColumns))
                 JOIN deliveries ON deliveries.alert = given.alert AND deliveries.event = given.event
                     AND deliveries.target = given.target
                 WHERE deliveries.state = 0 AND deliveries.attempts <= given.attempts

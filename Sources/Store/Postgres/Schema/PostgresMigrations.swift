@@ -284,6 +284,6 @@ enum PostgresMigrations {
         MemberTable.addition(.postgres),
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
         ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
-        ActTable.addition(.postgres),
+        ActTable.addition(.postgres), SQLDialect.postgres.receiptColumns,
     ]
 }
