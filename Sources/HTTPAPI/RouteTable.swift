@@ -92,7 +92,9 @@ enum RouteTable {
             .edit(.plant, .delete, .admin, Handlers.deleteMute)),
         Row("/mutes", .on(.get, .read, Handlers.getMutes)),
         Row("/receivers", .on(.get, .read, Handlers.getReceivers)),
-        Row("/seen/{token}", as: .link, .on(.get, nil, Handlers.getSeen), .on(.post, nil, Handlers.postSeen)),
+        Row(
+            "/seen/{token}", as: .link, .on(.get, nil) { SeenRoutes(handlers: $0).get },
+            .on(.post, nil) { SeenRoutes(handlers: $0).post }),
     ]
 
     private static let ofJournal: [Row] = [

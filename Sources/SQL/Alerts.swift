@@ -75,6 +75,12 @@ package enum AlertTable {
             """
         }.joined()
 
+    /// The assignment of an upsert that follows `Alarm.rev`.
+    package static let rev = """
+        rev = alerts.rev + CASE WHEN excluded.priority > alerts.priority OR excluded.devices > alerts.devices
+            OR coalesce(excluded.news_start > alerts.news_start, excluded.news_start IS NOT NULL) THEN 1 ELSE 0 END
+        """
+
     static func ending(_ row: some SQLRow, _ column: Int32) -> Ending? {
         row.int64(column) == Ending.recovered.rawValue ? nil : row.enumeration(column)
     }

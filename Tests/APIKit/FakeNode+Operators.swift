@@ -31,7 +31,7 @@ extension FakeNode {
     func link(_ token: String) async throws(StoreError) -> SeenLink? {
         if let error = now.storeError { throw error }
         guard token == "signed", let alarm = now.alarms.first else { return nil }
-        return SeenLink(alarm: alarm.id, priority: .low, receiver: "phone")
+        return SeenLink(alarm: alarm.id, priority: .low, receiver: "phone", told: .init(at: .epoch, devices: 1))
     }
 
     func linked(_ episodes: [AnomalyEpisode]) async -> [AnomalyEpisode] {

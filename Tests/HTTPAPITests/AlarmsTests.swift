@@ -46,6 +46,23 @@ import Testing
 
     // MARK: Operator actions
 
+    @Test(arguments: ["nothing", "fault", "device", "priority"])
+    func aLinkAcknowledgesOnlyWhatItsReaderWasShown(gained: String) async throws {
+        let node = FakeNode()
+        var alarm = FakeRows.alarm("d", 1, priority: gained == "priority" ? .high : .low)
+        alarm.alert.news = Alert.News(start: .epoch, heard: gained == "fault" ? FakeNode.start : .epoch)
+        (alarm.alert.devices, alarm.rev) = (gained == "device" ? 2 : 1, 3)
+        node.change { [alarm] in $0.alarms = [alarm] }
+        for query in ["", "?rev=2"] {
+            let page = try await Self.post(node, "/seen/signed" + query)
+            #expect(page.status == (gained == "nothing" ? .ok : .conflict))
+            #expect(page.text.contains(#"action="?rev=3""#) == ["fault", "device"].contains(gained))
+            #expect((node.now.alarms[0].acknowledgement != nil) == (gained == "nothing"))
+        }
+        _ = try await Self.post(node, "/seen/signed?rev=3")
+        #expect((node.now.alarms[0].acknowledgement == nil) == (gained == "priority"))
+    }
+
     private static func post(_ node: FakeNode, _ path: String, _ body: String? = nil) async throws -> TestResponse {
         let headers: HTTPFields = body == nil ? [:] : [.contentType: "application/json"]
         return try await answer(node, .post, path, headers, body: body ?? "")

@@ -58,7 +58,8 @@ extension Alarm {
         var alarm = self
         if other.alert != alert {
             alarm.alert = alert.joined(with: isLater ? other.alert : other.alert.joined(with: alert))
-            if alarm.alert.priority > alert.priority || alarm.alert.devices > alert.devices { alarm.rev &+= 1 }
+            let hasRisen = alarm.alert.priority > alert.priority || alarm.alert.devices > alert.devices
+            if hasRisen || alarm.alert.news?.start != alert.news?.start { alarm.rev &+= 1 }
         }
         alarm.take(other.acts)
         return alarm

@@ -6,33 +6,61 @@ import Telemetry
 /// `/seen/{token}`: the link in a message. Its signature stands in for a key, for this one alarm.
 ///
 /// The link in a joint reminder has a token for each alarm, with `~` between them.
-extension Handlers {
+struct SeenRoutes {
+    private typealias Found = [(link: SeenLink, alarm: Alarm)]
+
     private static let seenTokensMax = 20
 
+    let handlers: Handlers
+
+    private var node: any NodeService { handlers.node }
+
     /// Changes nothing, because mail scanners and chats open every link.
-    func getSeen(_ call: Call) async throws -> Answer {
+    func get(_ call: Call) async throws -> Answer {
         let say = call.request.language
         return try await answer(to: call) { found in
-            let isSeen = found.allSatisfy { $0.alarm.acknowledgement(at: node.receiptTime()) != nil }
-            return seenPage(.ok, found.map(\.alarm), in: say, isSeen ? say("Marked as seen.") : nil)
+            found.allSatisfy { isSeen($0.alarm) }
+                ? seenPage(.ok, found.map(\.alarm), in: say, say("Marked as seen."))
+                : seenPage(.ok, found.map(\.alarm), in: say, nil, offering: rev(of: found))
         }
     }
 
-    func postSeen(_ call: Call) async throws -> Answer {
+    /// What an alarm has gained since the message is acknowledged only from a page that shows it.
+    func post(_ call: Call) async throws -> Answer {
+        let shown = try? call.query().text("rev")
         let say = call.request.language
         return try await answer(to: call) { found throws(StoreError) in
-            var refusal: Answer?
+            var (refusal, untold) = (Answer?.none, Found())
             for (link, alarm) in found {
+                if isOutdated(link, by: alarm), shown != rev(of: found) {
+                    untold.append((link, alarm))
+                    continue
+                }
                 guard let words = try await acknowledge(alarm, by: link, in: say) else { continue }
                 refusal = seenPage(.conflict, [alarm], in: say, words)
+            }
+            guard untold.isEmpty else {
+                let words = say("More has happened since this message. It is not yet marked as seen.")
+                return seenPage(.conflict, untold.map(\.alarm), in: say, words, offering: rev(of: untold))
             }
             return refusal ?? seenPage(.ok, found.map(\.alarm), in: say, say("Marked as seen."))
         }
     }
 
+    private func isSeen(_ alarm: Alarm) -> Bool { alarm.acknowledgement(at: node.receiptTime()) != nil }
+
+    private func isOutdated(_ link: SeenLink, by alarm: Alarm) -> Bool {
+        link.isOutdated(by: alarm.alert) && alarm.alert.priority <= link.priority && !isSeen(alarm)
+    }
+
+    /// Names the state of the alarms that have outgrown their message.
+    private func rev(of found: Found) -> String {
+        found.filter { isOutdated($0.link, by: $0.alarm) }.map { "\($0.alarm.rev)" }.joined(separator: "-")
+    }
+
     /// - Returns: Why the alarm stays unseen.
     private func acknowledge(_ alarm: Alarm, by link: SeenLink, in say: Language) async throws(StoreError) -> String? {
-        guard alarm.alert.priority <= link.priority || alarm.acknowledgement(at: node.receiptTime()) != nil else {
+        guard alarm.alert.priority <= link.priority || isSeen(alarm) else {
             return say("The alarm has become more urgent. Use the link in its newest message.")
         }
         let author = "\(link.receiver) (link)"
@@ -42,13 +70,13 @@ extension Handlers {
         return say("The alarm has just changed. Try again.")
     }
 
-    private func answer(to call: Call, _ page: ([(link: SeenLink, alarm: Alarm)]) async throws(StoreError) -> Answer)
+    private func answer(to call: Call, _ page: (Found) async throws(StoreError) -> Answer)
         async throws -> Answer
     {
         let say = call.request.language
         let wantsPage = call.headers[.accept]?.contains("text/html") == true
         do throws(StoreError) {
-            var found: [(link: SeenLink, alarm: Alarm)] = []
+            var found: Found = []
             let tokens = PercentCoding.decode(call.parameter, plusIsSpace: false) ?? ""
             var failure: StoreError?
             for token in tokens.split(separator: "~").prefix(Self.seenTokensMax) {
@@ -65,7 +93,7 @@ extension Handlers {
                     say("This alarm also concerns the devices of others. Leave it to somebody who has all."))
             }
         } catch {
-            guard wantsPage else { throw problem(of: error) }
+            guard wantsPage else { throw handlers.problem(of: error) }
             return seenPage(
                 .serviceUnavailable, [], in: say,
                 say("The store does not answer, so nothing was done. Try again later."))
@@ -82,14 +110,20 @@ extension Handlers {
         try await node.alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
     }
 
-    /// - Parameter outcome: Trusted text. Without it, the page offers the button.
-    private func seenPage(_ status: HTTPResponse.Status, _ alarms: [Alarm], in say: Language, _ outcome: String?)
+    /// - Parameter outcome: Trusted text.
+    /// - Parameter rev: With it, the page offers the button.
+    private func seenPage(
+        _ status: HTTPResponse.Status, _ alarms: [Alarm], in say: Language, _ outcome: String?,
+        offering rev: String? = nil
+    )
         -> Answer
     {
-        let action =
-            outcome.map { #"<p role="status"><b>\#($0)</b></p>"# }
-            ?? #"<form method="post"><button type="submit">\#(say("Seen"))</button></form>"#
-        var answer = plainPage(
+        var action = outcome.map { #"<p role="status"><b>\#($0)</b></p>"# } ?? ""
+        if let rev {
+            let target = rev.isEmpty ? "" : #" action="?rev=\#(rev)""#
+            action += #"<form method="post"\#(target)><button type="submit">\#(say("Seen"))</button></form>"#
+        }
+        var answer = handlers.plainPage(
             status, title: say("Alarm"), in: say,
             (alarms.isEmpty ? "<h1>Starling</h1>" : alarms.map { description(of: $0, in: say) }.joined()) + action)
         // The web app of ntfy posts from its own origin.

@@ -65,7 +65,7 @@ package struct Alarm: Hashable, Sendable {
     package var acts: [ActRecord] = []
     /// The shelvings and the planned work of its device, once a list has read them.
     package var shelvings: [Shelving]?
-    /// The revision. Increases when an operator changes the state, and when the priority or device count rises.
+    /// The revision. Increases when an operator changes the state, the priority or device count rises, or news comes.
     package var rev: Int64
     /// The usual range for the hour of the peak, and the devices of an incident. `AlarmListService.detailed` adds them.
     package var usualAtPeak: ClosedRange<Double>?

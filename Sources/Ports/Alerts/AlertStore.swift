@@ -37,8 +37,8 @@ extension AlarmSource {
 /// Stores alerts, operator actions and pending deliveries.
 package protocol AlertStore: AlarmSource {
     /// Stores a change in one transaction. An existing alert is merged with its row (`Alert.joined`) and keeps its fate
-    /// and operator actions; its `rev` increases if the priority or device count rises. An existing delivery has its
-    /// state, attempts, times and trouble updated unless it is finished. Deliveries in `known` are never inserted. Each call also
+    /// and operator actions; its `rev` increases as `Alarm.rev` says. An existing delivery has its
+    /// state, attempts, times, receipt and trouble updated unless it is finished. Deliveries in `known` are never inserted. Each call also
     /// deletes a batch of expired rows.
     /// - Returns: the newly inserted deliveries.
     func record(_ change: AlertChange) async throws(StoreError) -> Set<AlertDelivery.Key>

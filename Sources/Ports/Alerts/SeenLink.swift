@@ -2,6 +2,15 @@ package import Telemetry
 
 /// Lets the reader of one message acknowledge its alarm without a key.
 package struct SeenLink: Hashable, Sendable {
+    /// How much of its alarm a message has told.
+    package struct Told: Hashable, Sendable {
+        package let time: Instant
+        /// See `AlertDelivery.devices`.
+        package let devices: Int
+
+        package init(at time: Instant, devices: Int) { (self.time, self.devices) = (time, devices) }
+    }
+
     package let alarm: AlertID
     /// The priority that the message gave. The link does not acknowledge a higher one.
     package let priority: AlarmPriority
@@ -9,10 +18,19 @@ package struct SeenLink: Hashable, Sendable {
     package let receiver: String
     /// Whether the alarm is an incident with devices that the receiver's rules leave to others.
     package var concernsOthers = false
+    private let told: Told?
 
-    package init(alarm: AlertID, priority: AlarmPriority, receiver: String) {
+    package init(alarm: AlertID, priority: AlarmPriority, receiver: String, told: Told? = nil) {
+        self.told = told
         self.alarm = alarm
         self.priority = priority
         self.receiver = receiver
+    }
+
+    /// Whether the alarm has a fault or a device of which the message said nothing.
+    package func isOutdated(by alert: Alert) -> Bool {
+        guard let told else { return false }
+        return alert.news?.came(after: told.time, by: .distantFuture) == true
+            || (told.devices > 0 && told.devices < alert.devices)
     }
 }

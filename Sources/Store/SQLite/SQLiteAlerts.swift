@@ -22,7 +22,7 @@ enum SQLiteAlerts {
             \(AlertTable.limitSince), \(AlertTable.turns),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                 THEN excluded.fate ELSE alerts.fate END,
-            rev = alerts.rev + (excluded.priority > alerts.priority OR excluded.devices > alerts.devices)
+            \(AlertTable.rev)
         """
 
     static let forget = """

@@ -6,6 +6,8 @@ extension Language {
             "Der Alarm ist dringender geworden. Nutzen Sie den Link in seiner neuesten Meldung.",
         "This alarm also concerns the devices of others. Leave it to somebody who has all.":
             "Dieser Alarm betrifft auch die Geräte anderer. Überlassen Sie ihn jemandem, der für alle zuständig ist.",
+        "More has happened since this message. It is not yet marked as seen.":
+            "Seit dieser Meldung ist mehr geschehen. Es ist noch nicht als gesehen markiert.",
         "The alarm has just changed. Try again.": "Der Alarm hat sich gerade geändert. Versuchen Sie es noch einmal.",
         "The store does not answer, so nothing was done. Try again later.":
             "Die Datenbank antwortet nicht, daher ist nichts geschehen. Versuchen Sie es später noch einmal.",

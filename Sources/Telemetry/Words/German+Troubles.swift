@@ -121,6 +121,9 @@ extension Language {
             "Das Eingangsprotokoll von Knoten {} ist beschädigt, daher sind noch nicht gespeicherte Messwerte verloren",
         "The System page counts them": "Die Seite „System“ zählt sie",
         "Check the disk of {}": "Prüfen Sie den Datenträger von {}",
+        "The removed receiver {} does not take the ends of its alarms":
+            "Der entfernte Empfänger {} nimmt die Enden seiner Alarme nicht an",
+        "Close them there by hand": "Schließen Sie sie dort von Hand",
         "The heartbeat does not reach {}": "Das Lebenszeichen erreicht {} nicht",
         "Check the address in --heartbeat": "Prüfen Sie die Adresse in --heartbeat",
         "The disk of {} is full, so readings wait or are refused":

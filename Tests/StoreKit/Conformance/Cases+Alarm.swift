@@ -90,6 +90,7 @@ extension ConformanceCase {
         var random = SeededGenerator(seed: 5)
         for round in 0..<60 {
             var joined: Alert?
+            var rev: Int64 = 0
             for _ in 0..<4 {
                 let through = Int64(random.draw(below: 4)) * 10
                 let end = random.draw(below: 2) == 0 ? nil : through + 1 + Int64(random.draw(below: 5))
@@ -106,10 +107,16 @@ extension ConformanceCase {
                 let times = (0..<2).map { _ in Make.time(Int64(random.draw(below: 3))) }
                 if random.draw(below: 2) == 0 { view.news = Alert.News(start: times[0], heard: times[1]) }
                 try await record(store, view)
-                joined = joined?.joined(with: view) ?? view
+                let new = joined?.joined(with: view) ?? view
+                if new.priority != joined?.priority || new.devices != joined?.devices
+                    || new.news?.start != joined?.news?.start
+                {
+                    rev += 1
+                }
+                joined = new
             }
             let found = try await all(store).first { $0.id == AlertID("\(round)") }
-            #expect(found?.alert == joined, "round \(round)")
+            #expect(found?.alert == joined && found?.rev == rev, "round \(round)")
         }
     }
 

@@ -54,8 +54,7 @@ enum PostgresAlerts {
                 \(AlertTable.limitSince), \(AlertTable.turns),
                 fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                     THEN excluded.fate ELSE alerts.fate END,
-                rev = alerts.rev
-                    + (excluded.priority > alerts.priority OR excluded.devices > alerts.devices)::integer
+                \(AlertTable.rev)
             """,
             [
                 .texts(alerts.map(\.id.text)), .texts(episodes.map(\.kind.rawValue)),

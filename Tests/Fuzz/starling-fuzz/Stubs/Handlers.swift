@@ -20,3 +20,4 @@ typealias PlaceRoutes = OwnRoutes
 typealias PostChange = OwnRoutes
 typealias ImportRoutes = OwnRoutes
 typealias PostReplace = OwnRoutes
+typealias SeenRoutes = OwnRoutes
