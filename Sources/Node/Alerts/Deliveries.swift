@@ -96,18 +96,18 @@ struct Deliveries: DeliveryService {
         guard !delivery.key.event.isEnd, let base = telling.publicURL, let priority = delivery.priority,
             let key = linkKey.withLock({ $0 })
         else { return nil }
-        return base + "/seen/" + LinkToken(delivery.key, priority).text(signedWith: key)
+        let token = LinkToken(delivery, priority, hasOlderNodes: plantKeeper.hasOlderNodes)
+        return base + "/seen/" + token.text(signedWith: key)
     }
 
     func link(_ token: String) async throws(StoreError) -> SeenLink? {
-        guard let key = linkKey.withLock({ $0 }) else {
-            throw StoreError(.unavailable, "the key for links is not read yet")
-        }
+        let key = linkKey.withLock { $0 }
+        guard let key else { throw StoreError(.unavailable, "the key for links is not read yet") }
         guard let token = LinkToken(token, signedWith: key),
             let target = telling.poster.targets.first(where: { $0.id.hasPrefix(token.target) })
         else { return nil }
         let names = plantKeeper.names
-        var link = SeenLink(alarm: token.alarm, priority: token.priority, receiver: target.name)
+        var link = token.link(of: target.name, hasOlderNodes: plantKeeper.hasOlderNodes)
         if let alert = try await desk.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
             let own = audience.alertSettings.part(of: alert, for: target, names: names)
             link.concernsOthers = !Set(own).isSuperset(of: alert.concerned(by: names))
