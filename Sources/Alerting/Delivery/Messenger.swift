@@ -217,7 +217,7 @@ struct Messenger: Hashable, Sendable {
             body: body(of: alert, event, on: occasion, to: target, book),
             created: created, next: step.time)
         (delivery.priority, delivery.value) = (alert.priority, alert.episode.value.isFinite ? alert.episode.value : nil)
-        delivery.isOfLimit = alert.what == .limit
+        (delivery.isOfLimit, delivery.devices) = (alert.what == .limit, alert.devices)
         if step.told.insert(AlertDelivery.Key(alert: alert.id, event: event, target: "")).inserted {
             step.effects.append(.note(.told(alert, event)))
         }
