@@ -60,7 +60,7 @@ actor Supervisor {
     func owns(_ link: Link) -> Bool {
         if let named = link.node { return named == node && host.isAtWork }
         let reach = Reach(isFailing: berths[link.id]?.thread?.health.isCutOff == true) {
-            await SystemChannel.reaches(link)
+            await LinkTrial.works(link)
         }
         return host.holds(link.id, reach: reach)
     }

@@ -171,4 +171,20 @@ struct MatchingTests {
             for frame in framing.frames(adding: bytes) { _ = frame.reply.answer(to: request) }
         }
     }
+
+    /// A link moves if its holder is mute and another node's trial works. On one and the same way, the two exclude each other.
+    @Test(arguments: [SimulatedLine.Way.tcp, .rtuOverTCP], [[], [1], [1, 2]])
+    func aLinkIsMuteAndFailsItsTrialOnlyIfNoUnitAnswers(way: SimulatedLine.Way, dead: [Int]) throws {
+        let line = SimulatedLine(way)
+        let rows = [1, 2].map { "\n\(way.address),d\($0),\($0),v,holding:1" }
+        let link = try links("address,device_id,unit_id,type,register" + rows.joined())[0]
+        var reader = SimulatedReader(link, on: line)
+        for silent in [dead, []] {
+            line.fate = { silent.contains($0.unit) ? .lost : .answered }
+            let end = line.time + 40_000_000
+            while line.time < end { _ = reader.step(wallClock: { Instant(microseconds: line.time) }) }
+            #expect(reader.wire.isMute == (silent.count == 2))
+            #expect(LinkTrial.works(link, through: line) == (silent.count < 2))
+        }
+    }
 }

@@ -200,7 +200,7 @@ final class SimulatedLine: Channel {
 /// What a link's thread does, on a simulated line.
 struct SimulatedReader {
     private let line: SimulatedLine
-    private let wire: Wire
+    let wire: Wire
     private var poller: Poller
 
     init(_ link: Link, on line: SimulatedLine) {

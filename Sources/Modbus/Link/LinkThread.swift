@@ -84,7 +84,7 @@ final class LinkThread: Sendable {
                 state.withLock { [fault = poller.fault] in
                     $0.health.note(round, hasReadings: !values.samples.isEmpty)
                     $0.health.fault = fault
-                    $0.health.isCutOff = round.words.isEmpty && !wire.isOpen
+                    $0.health.isCutOff = round.words.isEmpty && (!wire.isOpen || wire.isMute)
                 }
                 deliver(values)
                 serveProbe(wire)

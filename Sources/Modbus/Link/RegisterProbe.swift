@@ -1,5 +1,3 @@
-import Foundation
-import Platform
 import Telemetry
 
 /// Reads one register and those behind it on a connection of its own, for `starling modbus probe`.
@@ -14,12 +12,7 @@ package enum RegisterProbe {
         at register: Register, of unit: Int, behind address: LinkAddress, timeout: Int64, connectPause: Int64
     ) throws(MapError) -> (words: [UInt16], shortage: String?) {
         let link = Link(address: address, timeout: timeout, pause: pause, connectPause: connectPause)
-        let channel = SystemChannel(link) { until in
-            let now = SystemClock().moment
-            if now < until { Thread.sleep(forTimeInterval: Double(until.microseconds(since: now)) / 1e6) }
-            return true
-        }
-        let wire = Wire(link, through: channel)
+        let wire = Wire(link, through: SystemChannel(link))
         var (longest, reason): ([UInt16]?, String?)
         // Some devices refuse half of a value, and some ignore a request that reaches beyond their last register.
         search: for count in register.table.holdsBits ? [1] : [1, 2, 4]

@@ -17,19 +17,13 @@ final class SystemChannel: Channel {
 
     deinit { hangUp() }
 
-    /// Whether a new connection stays open for the link's timeout. It sends nothing, because a gateway may give the answer
-    /// to the link's reader.
-    static func reaches(_ link: Link) async -> Bool {
-        let (outcome, input) = AsyncStream.makeStream(of: Bool.self)
-        Thread.detachNewThread {
-            let channel = SystemChannel(link) { _ in true }
-            try? channel.connect()
-            let isOpen = channel.receive(until: channel.now.advanced(byMicroseconds: link.timeout)) != nil
-            channel.hangUp()
-            input.yield(isOpen)
-            input.finish()
+    /// For a short visit, which nobody stops.
+    convenience init(_ link: Link) {
+        self.init(link) { until in
+            let now = SystemClock().moment
+            if now < until { Thread.sleep(forTimeInterval: Double(until.microseconds(since: now)) / 1e6) }
+            return true
         }
-        return await outcome.contains(true)
     }
 
     var now: Moment { SystemClock().moment }

@@ -27,6 +27,8 @@ final class Wire {
     private static let heardBytesMax = 65_536
     /// Over TCP, these unit ids mean the device that has the connection.
     private static let directIDs = [0, 255]
+    /// Fewer timeouts in a row may be the noise of a line.
+    private static let muteMissesMin = 3
 
     private let link: Link
     private let channel: any Channel
@@ -36,6 +38,9 @@ final class Wire {
     private var pass = Pass()
     private var habit = IdleHabit()
     private(set) var isOpen = false
+    private(set) var hasHeard = false
+    /// The timeouts of each unit since the last frame of any.
+    private var misses: [Int: Int] = [:]
     /// Whether nothing has come since a timeout. A gateway that has lost its power never says so.
     private var mayBeDead = false
     /// When the last exchange on this connection has ended.
@@ -52,6 +57,11 @@ final class Wire {
     private var dialogue: Dialogue {
         get { dialogues[pass.unit] ?? Dialogue(unit: pass.unit, on: link, start: start) }
         set { dialogues[pass.unit] = newValue }
+    }
+
+    /// Whether no unit answers, nor a gateway in its place.
+    var isMute: Bool {
+        misses.values.reduce(0, +) >= Self.muteMissesMin && link.units.allSatisfy { misses[$0.id] != nil }
     }
 
     func ask(_ request: Request) -> Answer {
@@ -128,6 +138,7 @@ final class Wire {
             return answer
         case .nothing:
             mayBeDead = true
+            misses[pass.unit, default: 0] += 1
             return dialogue.miss(request, .timeout, whyUnanswered, now)
         case .closed:
             close()
@@ -152,7 +163,7 @@ final class Wire {
             let isFresh = channel.now.microseconds(since: deadline) <= link.timeout
             var frames = framing.frames(adding: bytes)[...]
             while let frame = frames.popFirst() {
-                mayBeDead = false
+                (mayBeDead, hasHeard, misses) = (false, true, [:])
                 if let shape, isFresh, !frame.isOld, sender(of: frame) == pass.unit, frame.reply.fits(shape) {
                     return .reply(frame.reply, following: frames)
                 }

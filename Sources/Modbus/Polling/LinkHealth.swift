@@ -20,7 +20,7 @@ struct LinkHealth: Sendable {
 
     let link: Link
     var fault: LinkFault?
-    /// Whether the last round has ended without a value and without a connection.
+    /// Whether the last round has ended without a value, on a connection that is closed or mute.
     var isCutOff = false
     private var units: [Seen]
 

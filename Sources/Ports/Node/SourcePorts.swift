@@ -31,7 +31,7 @@ package protocol SourceDesk: Sendable {
 
 /// What a source knows of its node's way to a broker or a device.
 package struct Reach: Sendable {
-    /// Whether the node tries to keep the connection, and has none.
+    /// Whether the node tries to keep the connection, and has none that works.
     package let isFailing: Bool
     /// Tells whether a short connection of its own works.
     package let probe: @Sendable () async -> Bool
