@@ -37,9 +37,11 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
     /// - Parameter removedPath: The file in which removed receivers outlast a restart.
     package init(
         plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl, keys: SetupKeys,
-        removedPath: String? = nil
+        removedPath: String? = nil, ofFlags: [ReceiverEntry] = []
     ) {
-        removed = Mutex(RemovedReceivers(path: removedPath))
+        var former = RemovedReceivers(path: removedPath, ofFlags: ofFlags)
+        former.start(with: keys, at: SystemClock().instant)
+        removed = Mutex(former)
         (self.plant, self.receivers, self.broker, self.keys) = (plant, receivers, broker, keys)
         plant.observe { [weak self] plant, kinds in
             if kinds?.contains(where: { SetupKind(rawValue: $0) != nil }) ?? true { self?.use(Setup(plant)) }

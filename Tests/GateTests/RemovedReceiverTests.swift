@@ -43,4 +43,22 @@ struct RemovedReceiverTests {
         try await node(after).putReceiver("other", address: "new:", rules: [], by: "root")
         #expect(after.removed == ["old:"])
     }
+
+    @Test func anAddressThatLeavesTheFlagsIsKeptOutsideTheStore() throws {
+        let (store, path) = (MemoryPlant(), NSTemporaryDirectory() + "/" + UUID().uuidString)
+        defer { try? FileManager.default.removeItem(atPath: path) }
+        let keys = SetupKeys { _ in [SecretKey([UInt8](repeating: 1, count: SecretKey.bytesCount))] }
+        let starts: [(flags: [String], removed: [String])] = [
+            (["old:"], []), (["old:"], []), (["new:"], ["old:"]), ([], ["new:", "old:"]), (["old:"], ["new:"]),
+        ]
+        for (flags, removed) in starts {
+            let receivers = Receivers()
+            _ = SetupBook(
+                plant: BareNode(store), receivers: receivers, broker: SetupMergingTests.NoBroker(), keys: keys,
+                removedPath: path, ofFlags: flags.map { ReceiverEntry(name: "phone", address: $0, rules: []) })
+            #expect(receivers.removed.sorted() == removed)
+            #expect(try !String(contentsOfFile: path, encoding: .utf8).contains("old:"))
+        }
+        #expect(store.content.facts.all.isEmpty)
+    }
 }

@@ -226,7 +226,15 @@ package struct DeliveryPlan {
             settings: settings, names: names, pauses: Pauses(), causes: causes,
             time: min(time, alert.episode.end ?? time))
         let common = alert.fate == .unwanted ? search.first(on: Alarm(alert)) { leader } : nil
-        return settings.targets.map { status(for: $0, common.map(Owed.held) ?? owed(to: $0)) }
+        return settings.targets.map { status(for: $0, common.map(Owed.held) ?? owed(to: $0)) } + endsOwedToRemoved
+    }
+
+    private var endsOwedToRemoved: [DeliveryStatus] {
+        conversations.filter { alarm.isOver && $0.value.hasHeardStart }.keys.sorted().compactMap { id in
+            guard !settings.targets.contains(where: { $0.id == id }) else { return nil }
+            return settings.removed.first { $0.id == id }.map { status(for: $0, owed(to: $0)) }
+                ?? DeliveryStatus("?", .failing, "a removed receiver lacks the end, and this node lacks its address")
+        }
     }
 
     private func status(for target: AlertTarget, _ owed: Owed) -> DeliveryStatus {

@@ -30,6 +30,13 @@ struct Outbox: Hashable, Sendable {
         Set(pending.lazy.filter { !$0.value.delivery.trouble.isEmpty && !$0.value.isWithheld }.map(\.key.target))
     }
 
+    /// Nobody can mend a removed address, so its trouble is reported for a while and ends when a person has seen it.
+    func refusedEnds(at time: Instant) -> [Trouble] {
+        targets.filter { removed.contains($0.id) }.compactMap { target in
+            pending.values.lazy.compactMap { [limits] in $0.refusal(ofEndTo: target, limits, at: time) }.first
+        }
+    }
+
     /// The messages of a target that is gone stay in the store, where a poll finds them if it comes back.
     mutating func follow(_ settings: AlertSettings) {
         let old = exchange(&targets, with: settings.targets + settings.removed)

@@ -13,6 +13,9 @@ struct Outgoing: Hashable, Sendable {
         case replaced
     }
 
+    /// For how long an end that a removed receiver refuses is reported, in microseconds.
+    private static let refusalToldFor: Int64 = 600_000_000
+
     var delivery: AlertDelivery
     /// The earliest time of the next attempt.
     var due: Moment
@@ -38,6 +41,19 @@ struct Outgoing: Hashable, Sendable {
     var isWithheld: Bool { if case .withheld = answer { true } else { false } }
     /// Whether the last attempt is known to have reached nobody.
     var isUnheard: Bool { if case .undelivered = answer { true } else { isWithheld } }
+
+    func refusal(ofEndTo target: AlertTarget, _ limits: AlertLimits, at time: Instant) -> Trouble? {
+        let age = time.microseconds(since: delivery.created)
+        guard delivery.key.target == target.id, delivery.key.event.isEnd, !delivery.trouble.isEmpty, !isWithheld,
+            age >= limits.receiverPatience, age < limits.receiverPatience + Self.refusalToldFor
+        else { return nil }
+        var trouble = Trouble(
+            .receiver, of: "\(Trouble.loss) \(target.id)", .medium,
+            "The removed receiver \(target.name) does not take the ends of its alarms. Close them there by hand. "
+                + "Mark this alarm as seen to end it")
+        trouble.isConfirmed = true
+        return trouble
+    }
 
     /// Active alarms go first, by priority, then ended ones, each oldest first. An alarm's messages go in their order,
     /// and are all as urgent as its last one. Inquiries that keep no message waiting go last.

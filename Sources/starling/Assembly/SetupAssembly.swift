@@ -1,4 +1,5 @@
 import Foundation
+import Node
 import Plant
 import Platform
 import Ports
@@ -10,11 +11,11 @@ enum SetupAssembly {
     private static let secretBytesMax = 1_024
 
     static func book(
-        _ settings: NodeSettings, plant: any PlantService, receivers: any ReceiverControl, broker: any BrokerControl
+        _ settings: NodeSettings, plant: any PlantService, receivers: Receivers, broker: any BrokerControl
     ) -> SetupBook {
         SetupBook(
             plant: plant, receivers: receivers, broker: broker, keys: keys(settings),
-            removedPath: settings.dataDirectory + "/removed-receivers")
+            removedPath: settings.dataDirectory + "/removed-receivers", ofFlags: receivers.fixedEntries)
     }
 
     /// Nodes on several machines share the cluster key. Those of one machine may have none, and share a file instead.

@@ -162,4 +162,21 @@ struct SpendingTests {
         for device in ["a", "b", "c"] { world.hear(device, end: 2_060) }
         #expect(world.run(900) == ["a end"] && world.bench.core.pendingCount == 0)
     }
+
+    @Test func anEndThatARemovedReceiverDoesNotGetIsShown() {
+        var world = World()
+        world.hear("a")
+        _ = world.run(30)
+        var audience = Audience(targets: [AlertTarget(id: "o", label: "", name: "office")])
+        audience.removed = [Self.phone]
+        world.service = { $0 == "a end" ? .answered(status: 401, retryAfter: nil) : Self.taken }
+        let alert = Alert(world.hear("a", end: 30), fate: .told)
+        world.bench.give(.receivers(audience))
+        #expect(world.run(1_200).filter { $0 != "a end" } == ["system first"])
+        let told = ["gone": Conversation([world.bench.start(of: alert, to: "gone")])]
+        let plan = DeliveryPlan(
+            Alarm(alert), conversations: told, settings: world.bench.core.settings, names: NameCatalogue(),
+            at: world.bench.time)
+        #expect(plan.statuses.map(\.state) == [.held, .failing])
+    }
 }

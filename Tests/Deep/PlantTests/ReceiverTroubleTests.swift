@@ -62,6 +62,25 @@ extension Serial {
             await phone.close()
         }
 
+        @Test func aReceiverThatLeavesTheFlagsIsMissedAndGetsItsEnd() async throws {
+            let phone = try await AlertReceiver()
+            try run(["--webhook", phone.url]) { node, client throws in
+                try client.must("PUT", "/limits/warm", #"{"type":"t","high":8,"for":"0s","priority":"high"}"#)
+                try node.expect("a message") {
+                    try client.send(9, of: "tank") == 202
+                        && client.ask("GET", "/alarms").text.contains(#""state":"sent""#)
+                }
+                #expect(try client.send(5, of: "young") == 202)
+            }
+            try run { node, client throws in
+                try node.expect("the loss") { try client.ask("GET", "/alarms").text.contains("all alarms of young") }
+                try node.expect("the end", within: .seconds(120)) {
+                    try client.send(5, of: "tank") == 202 && phone.requests.last?.object["event"] as? String == "end"
+                }
+            }
+            await phone.close()
+        }
+
         @Test func aKeyFileThatIsPutBackWorksAtOnce() throws {
             try run { try $1.must("PUT", "/receivers/phone", #"{"address":"http://127.0.0.1:9/phone"}"#) }
             let store = try Nodes.place(in: folder).database

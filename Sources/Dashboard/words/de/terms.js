@@ -29,6 +29,7 @@ export const terms = {
   "its end, unless it comes back": "sein Ende, sofern er nicht wiederkehrt",
   "because it is about this receiver": "weil er diesen Empfänger betrifft",
   "because it belongs to the demo": "weil er zur Demo gehört",
+  "a removed receiver lacks the end, and this node lacks its address": "einem entfernten Empfänger fehlt das Ende, und diesem Knoten seine Adresse",
   "it was over before it could be sent here": "er war vorbei, bevor er hierher gesendet werden konnte",
   "for the digest, because the device's other metrics do not confirm it": "für die tägliche Übersicht, weil ihn die anderen Messgrößen des Geräts nicht bestätigen",
   "until it has lasted 1 d, because the device's other metrics do not confirm it": "bis er einen Tag anhält, weil ihn die anderen Messgrößen des Geräts nicht bestätigen",

@@ -52,6 +52,17 @@ package final class Receivers: AlertPoster, ReceiverControl {
 
     // MARK: Changes
 
+    /// The receivers of the settings, as the page would write them.
+    package var fixedEntries: [ReceiverEntry] {
+        fixed.urls.map(\.address).map { one in
+            let rules = fixed.rules.filter { $0.receiver == one.name }.map {
+                $0.description.replacing(one.name + ": ", with: "", maxReplacements: 1)
+            }
+            return ReceiverEntry(
+                name: one.name, address: (one.form == .webhook ? "webhook+" : "") + one.text, rules: rules)
+        }
+    }
+
     package func isFixed(_ name: String) -> Bool { fixed.urls.contains { $0.target.name == name } }
 
     package func check(_ entry: ReceiverEntry, beside others: [ReceiverEntry]) throws(SetupError) {
