@@ -11,7 +11,7 @@ struct TroubleReports: ConditionSource {
 
     init(_ health: FlockHealth, _ outbox: Outbox, _ settings: AlertSettings, _ step: Step) {
         let own =
-            Self.failingReceivers(outbox, settings, step)
+            Self.failingReceivers(outbox, settings, step) + outbox.refusedEnds(at: step.time)
             + Lane.quotaTroubles(outbox.lanes, of: settings.targets, at: step.time)
         let all: [Observation] =
             health.reports.flatMap { report in report.troubles.map { ($0, report.node) } }
