@@ -1,14 +1,16 @@
 import Formats
-import Telemetry
+package import Telemetry
 
 /// What is left of the day's messages at an ntfy server. The server counts them for all topics and nodes of a sender.
-package struct DailyQuota: Hashable, Sendable {
-    private let limit: Int
-    private let remaining: Int
+package struct DailyQuota: Hashable, Sendable, Codable {
+    fileprivate let limit: Int
+    fileprivate let remaining: Int
 
     /// One message in so many is kept for new high alarms, up to `reserveMax`. Reminders leave twice as many.
     private static let reservedOneIn = 5
     private static let reserveMax = 200
+
+    fileprivate init(limit: Int, remaining: Int) { (self.limit, self.remaining) = (limit, remaining) }
 
     /// - Returns: nil unless the answer states a quota.
     package init?(answer: [UInt8]) {
@@ -37,5 +39,42 @@ package struct DailyQuota: Hashable, Sendable {
     private static func reserves(leftBy message: AlertMessage) -> Int {
         if message["occasion"] == "reminder" { return 2 }
         return message.kind == AlertMessage.testKind || (message.priority == .high && message.end == nil) ? 0 : 1
+    }
+}
+
+/// A node's own count, for when a server does not tell its quota. It goes on from the server's last answer.
+package struct QuotaCount: Hashable, Sendable, Codable {
+    private struct Entry: Hashable, Codable {
+        let quota: DailyQuota
+        let day: Int64
+    }
+
+    private static let serversMax = 100
+    private static let dayLength: Int64 = 86_400_000_000
+    /// The quotas without a paid plan, by host.
+    private static let usualLimits = ["ntfy.sh": 250]
+
+    private var entries: [String: Entry] = [:]
+
+    package init() {}
+
+    package func quota(of address: ReceiverAddress, at time: Instant) -> DailyQuota? {
+        guard case .ntfy = address.form else { return nil }
+        let known = entries[address.label]
+        if known?.day == time.microseconds / Self.dayLength { return known?.quota }
+        let host = address.label.lowercased().split { $0 == ":" || $0 == "/" }.dropFirst().first ?? ""
+        return (known?.quota.limit ?? Self.usualLimits[String(host)]).map { DailyQuota(limit: $0, remaining: $0) }
+    }
+
+    package mutating func take(_ quota: DailyQuota, of address: ReceiverAddress, at time: Instant) {
+        entries[address.label] = Entry(quota: quota, day: time.microseconds / Self.dayLength)
+        if entries.count > Self.serversMax, let oldest = entries.min(by: { $0.value.day < $1.value.day }) {
+            entries[oldest.key] = nil
+        }
+    }
+
+    package mutating func countMessage(to address: ReceiverAddress, at time: Instant) {
+        guard let old = quota(of: address, at: time), old.remaining > 0 else { return }
+        take(DailyQuota(limit: old.limit, remaining: old.remaining - 1), of: address, at: time)
     }
 }

@@ -21,7 +21,8 @@ enum WebhookAssembly {
     }
 
     /// - Throws: `Failure` if an address cannot be used.
-    static func receivers(_ settings: NodeSettings, version: String) throws -> Receivers {
+    static func receivers(_ settings: NodeSettings, version: String, spent: QuotaFile = QuotaFile()) throws -> Receivers
+    {
         let (urls, mail, clock) = (try urls(settings), try mailServer(settings), LocalClock(settings.timeZone))
         let names = Set(urls.map(\.target.name))
         var fixed = Receivers.Fixed(
@@ -31,7 +32,7 @@ enum WebhookAssembly {
         return Receivers(fixed) { urls in
             WebhookPoster(
                 urls, secret: settings.webhookSecret?.revealed, version: version, mail: mail, clock: clock,
-                language: settings.language,
+                language: settings.language, spent: spent,
                 environment: settings.outboundVariables.mapValues(\.revealed))
         }
     }

@@ -50,6 +50,27 @@ struct ServiceAnswerTests {
         #expect("\(report)".hasPrefix(meaning))
     }
 
+    @Test(
+        arguments: [("ntfy.sh", nil, 150), ("ntfy.sh", 410, 10), ("h", 410, 10), ("h", nil, 300)]
+            as [(String, Int?, Int)])
+    func theNodeCountsForAServerThatDoesNotTell(host: String, left: Int?, sent: Int) throws {
+        let topics = try ["a", "b"].map { try ReceiverAddress("ntfy+https://\(host)/\($0)") }
+        let (reminder, now) = (try ReceiverTests.messages(["occasion": "reminder"])[0], ReceiverTests.now)
+        var (count, number) = (QuotaCount(), 0)
+        if let left {
+            let answer = #"{"limits":{"messages":2500},"stats":{"messages_remaining":\#(left)}}"#
+            count.take(try #require(DailyQuota(answer: Array(answer.utf8))), of: topics[0], at: now)
+        }
+        while number < 300, count.quota(of: topics[0], at: now)?.objection(to: reminder) == nil {
+            count.countMessage(to: topics[number % 2], at: now)
+            number += 1
+        }
+        #expect(number == sent)
+        #expect(
+            count.quota(of: topics[0], at: now.advanced(byMicroseconds: 86_400_000_000))?.objection(to: reminder) == nil
+        )
+    }
+
     @Test func aGroupOfTelegramIsFollowedToItsNewID() throws {
         let address = try ReceiverAddress("telegram:1:a@-5")
         let moved = address.moved(by: Array(#"{"parameters":{"migrate_to_chat_id":-1001557912345}}"#.utf8))

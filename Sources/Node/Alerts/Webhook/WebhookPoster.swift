@@ -32,6 +32,7 @@ package final class WebhookPoster: AlertPoster {
     /// By the target's id.
     private let addresses: Mutex<[String: ReceiverAddress]>
     private let quotas = Mutex<[String: (quota: DailyQuota, at: Instant)]>([:])
+    private let spent: QuotaFile
     private let secret: String?
     private let agent: String
     private let limits: Limits
@@ -47,11 +48,11 @@ package final class WebhookPoster: AlertPoster {
     ///   - clock: the time zone of the times in messages for people.
     package init(
         _ urls: [WebhookURL], secret: String?, version: String, mail: MailServer? = nil, clock: LocalClock = .utc,
-        language: Language = .english,
+        language: Language = .english, spent: QuotaFile = QuotaFile(),
         limits: Limits = Limits(), environment: [String: String] = ProcessInfo.processInfo.environment
     ) {
         mailer = mail.map(Mailer.init)
-        (self.clock, self.language) = (clock, language)
+        (self.clock, self.language, self.spent) = (clock, language, spent)
         var known: Set<String> = []
         targets = urls.map(\.target).filter { known.insert($0.id).inserted }
         addresses = Mutex(Dictionary(urls.map { ($0.target.id, $0.address) }) { first, _ in first })
@@ -96,6 +97,7 @@ package final class WebhookPoster: AlertPoster {
                 addresses.withLock { $0[delivery.key.target] = moved }
                 answer = try await client.send(call(again, of: delivery.key, to: moved, at: time))
             }
+            if (200..<300).contains(answer.status) { spent.change { $0.countMessage(to: address, at: time) } }
             if case .twilio = address.form, (200..<300).contains(answer.status),
                 let report = TwilioReport(answer: answer.body, isLast: false)
             {
@@ -116,7 +118,7 @@ package final class WebhookPoster: AlertPoster {
         }
     }
 
-    /// Why the service's quota keeps a message back. A service that does not tell its quota keeps none back.
+    /// Why the service's quota keeps a message back.
     private func objection(
         to message: AlertMessage, of key: AlertDelivery.Key, _ address: ReceiverAddress, at time: Instant
     ) async -> String? {
@@ -126,7 +128,9 @@ package final class WebhookPoster: AlertPoster {
         {
             return reason
         }
-        guard let quota = DailyQuota(answer: await ask(request, of: key, address, at: time)) else { return nil }
+        let told = DailyQuota(answer: await ask(request, of: key, address, at: time))
+        if let told { spent.change { $0.take(told, of: address, at: time) } }
+        guard let quota = told ?? spent.count.quota(of: address, at: time) else { return nil }
         quotas.withLock { $0[key.target] = (quota, time) }
         return quota.objection(to: message)
     }
