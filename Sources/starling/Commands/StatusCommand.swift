@@ -26,19 +26,15 @@ struct StatusCommand: AsyncParsableCommand {
     @Flag(help: "Print the result as JSON.")
     var json = false
 
+    /// It asks for all parts at once and briefly, because each may wait for a store that hangs.
     func run() async throws {
-        let flock = try await NodeClient.fetch("/cluster", from: url)
-        let receivers: Result<[ReceiverText], any Error>
-        do { receivers = .success(try await NodeClient.list("/receivers", from: url)) } catch {
-            receivers = .failure(error)
-        }
-        var checks = [
-            StatusCheck(try NodeClient.decode(MemberTable.self, flock, from: url)),
-            StatusCheck(try NodeClient.decode(StatusCheck.Flock.self, flock, from: url).store),
-            await check("alarms") { StatusCheck(alarms: try await NodeClient.list("/alarms", from: url)) },
-            await check("receivers") { StatusCheck(receivers: try receivers.get()) },
-        ]
-        if let protection = await protection(receivers) { checks.append(protection) }
+        _ = try await NodeClient.get("/livez", from: url)
+        let receivers = Task { try NodeClient.decode([ReceiverText].self, await brief("/receivers"), from: url) }
+        async let alarms = check("alarms") { StatusCheck(alarms: try await NodeClient.list("/alarms", from: url)) }
+        async let gaps = protection(receivers)
+        var checks = try await flock()
+        checks += [await alarms, await check("receivers") { StatusCheck(receivers: try await receivers.value) }]
+        if let gaps = await gaps { checks.append(gaps) }
         let failed = checks.filter { !$0.isWell }.map(\.name)
         if json {
             StandardOutput.put(exactly: StatusCheck.json(checks))
@@ -50,17 +46,46 @@ struct StatusCommand: AsyncParsableCommand {
         guard failed.isEmpty else { throw Failure("not all is well: \(failed.joined(separator: ", "))") }
     }
 
-    /// - Returns: nil for a node of 0.3, which cannot tell.
-    private func protection(_ receivers: Result<[ReceiverText], any Error>) async -> StatusCheck? {
+    private struct Overdue: Error, CustomStringConvertible {
+        let description = "no answer within \(NodeClient.secondsMax) s; the store may hang"
+    }
+
+    private func ask(_ path: String) async throws -> (status: Int, body: [UInt8]) {
+        // The client's timer may fire a little early.
+        let end = ContinuousClock.now + .seconds(NodeClient.secondsMax - 1)
+        do { return try await NodeClient.get(path, from: url) } catch _ where end <= .now { throw Overdue() }
+    }
+
+    private func brief(_ path: String) async throws -> [UInt8] {
+        let (status, body) = try await ask(path)
+        guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
+        return body
+    }
+
+    private func flock() async throws -> [StatusCheck] {
         do {
-            let (status, body) = try await NodeClient.get("/protection", from: url)
+            let flock = try await brief("/cluster")
+            return [
+                StatusCheck(try NodeClient.decode(MemberTable.self, flock, from: url)),
+                StatusCheck(try NodeClient.decode(StatusCheck.Flock.self, flock, from: url).store),
+            ]
+        } catch let error as Overdue {
+            return ["members", "store"].map { StatusCheck(name: $0, isWell: false, text: "unknown: \(error)") }
+        }
+    }
+
+    /// - Returns: nil for a node of 0.3, which cannot tell.
+    private func protection(_ receivers: Task<[ReceiverText], any Error>) async -> StatusCheck? {
+        do {
+            let (status, body) = try await ask("/protection")
             if try await NodeClient.lacks("/protection", answering: status, body, at: url) { return nil }
             guard status == 200 else { throw NodeClient.failure(status, body, from: url) }
             let devices: [StatusCheck.Device] = try await NodeClient.list("/latest?all=true&limit=1", from: url)
             guard !devices.isEmpty else {
                 return StatusCheck(name: "protection", isWell: true, text: "no device has reported yet")
             }
-            return try StatusCheck(NodeClient.decode(StatusCheck.Protection.self, body, from: url), receivers)
+            return try StatusCheck(
+                NodeClient.decode(StatusCheck.Protection.self, body, from: url), await receivers.result)
         } catch {
             return StatusCheck(name: "protection", isWell: false, text: "unknown: \(error)")
         }

@@ -19,6 +19,22 @@ extension Serial {
             (list as? [[String: Any]] ?? []).compactMap { $0[field] as? String }
         }
 
+        @Test func theStatusDoesNotWaitForAFrozenStore() throws {
+            let (server, folder) = (try PostgresServer(try #require(PostgresPrograms.found)), try TemporaryFolder())
+            let proxy = try FaultyProxy(to: server.port) { nil }
+            defer { proxy.end() }
+            var place = try Nodes.place(in: folder, ["--webhook", "http://127.0.0.1:\(try LoopbackPort.free())/"])
+            place.store = server.address(try server.database(), port: proxy.port)
+            let node = try NodeProcess.ready(at: place)
+            proxy.hold()
+            let deadline = Deadline(in: .seconds(25))
+            let status = try ChildProcess.run(
+                place.binary, ["status", "--url", "http://127.0.0.1:\(node.port)"],
+                environment: Programs.plainEnvironment())
+            #expect(!deadline.isPast && status.errors.contains("store"), "\(status.output)")
+            withExtendedLifetime((server, folder, node)) {}
+        }
+
         @Test func alarmsAndActsOutliveTheStoreTheSenderAndARestart() async throws {
             let server = try PostgresServer(try #require(PostgresPrograms.found))
             let (watched, database) = (try await WatchedFlock(), try server.database())
