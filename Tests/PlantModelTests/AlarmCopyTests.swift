@@ -120,6 +120,18 @@ private struct Copies {
         #expect(all.nodes[1].rows[alert.id]?.alarm?.alert == alert)
     }
 
+    @Test func aReceiptTravelsUntilItsOutcomeIsKnown() throws {
+        var all = Copies()
+        var message = AlertDelivery(
+            key: .init(alert: "a0", event: .start, target: "t"), body: [1], created: .epoch, attempts: 1, next: .epoch)
+        for receipt in ["SM1", nil] {
+            (message.receipt, message.devices) = (receipt, 3)
+            _ = all.nodes[0].record(AlertChange(deliveries: [message]))
+            try all.carry(from: 0, to: 1)
+            #expect(all.nodes[1].pending == [message])
+        }
+    }
+
     @Test func aValueThatIsNoNumberTravelsOnce() throws {
         var all = Copies()
         _ = all.nodes[0].record(AlertChange(alerts: [Copies.alert(0, value: .nan)]))

@@ -53,11 +53,12 @@ extension ConformanceCase {
 
     private static func deliveriesSayWhy(_ store: any Store) async throws {
         var sent = message(.start, at: 0, .pending)
-        (sent.priority, sent.value) = (.high, -0.5)
+        (sent.priority, sent.value, sent.devices) = (.high, -0.5, 3)
         _ = try await store.record(AlertChange(alerts: [Alert(fault("t", .anomaly), fate: .told)], deliveries: [sent]))
         #expect(try await store.queue(of: "x", after: .epoch) == ReceiverQueue(waiting: 1))
         for (state, trouble) in [(AlertDelivery.State.pending, "answered 404"), (.delivered, "")] {
             (sent.state, sent.attempts, sent.tried, sent.trouble) = (state, sent.attempts + 1, Make.time(9), trouble)
+            sent.receipt = state == .pending ? "SM1" : nil
             _ = try await store.record(AlertChange(deliveries: [sent]))
             #expect(try await store.deliveries(of: [sent.key.alert]) == [sent])
             let queue = state == .pending ? ReceiverQueue(waiting: 1, trouble: trouble) : ReceiverQueue()
