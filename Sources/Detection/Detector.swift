@@ -44,11 +44,11 @@ package struct Detector: Hashable, Sendable {
         /// The value is a sensor's error and no measurement.
         package internal(set) var isError = false
 
-        /// The reason as a verdict carries it.
-        package var text: String? {
-            guard let reason else { return nil }
-            let prefix = (isOfRate ? ReasonText.ratePrefix : "") + (isStillFar ? ReasonText.stillFarPrefix : "")
-            return ReasonText.adding(usual, to: prefix + reason.description, number: AnomalyReason.short)
+        package var finding: Finding? {
+            guard var finding = reason?.finding else { return nil }
+            finding.mark(isRate: isOfRate, isStillFar: isStillFar)
+            finding.add(usual: usual)
+            return finding
         }
 
         package init(score: Double, reason: AnomalyReason?) {

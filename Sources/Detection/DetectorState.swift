@@ -145,11 +145,8 @@ package struct DetectorState: Hashable, Sendable {
             isForeign: world.isForeign(value, to: residual))
     }
 
-    /// Appends the series' normal ranges to a reason, once they are known.
-    package func addingUsual(to reason: String) -> String {
-        guard !counter.isKnown, !picture.isNew else { return reason }
-        return ReasonText.adding(usual, to: reason, number: AnomalyReason.short)
-    }
+    /// The ranges of the series' values; empty while they are unknown, and for a counter.
+    package var usualValues: [ClosedRange<Double>] { counter.isKnown || picture.isNew ? [] : usual }
 
     /// Whether the series has only risen so far, apart from resets.
     package var isCounter: Bool { counter.isKnown || counter.isLikely }

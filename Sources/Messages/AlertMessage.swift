@@ -40,7 +40,9 @@ package struct AlertMessage: Sendable {
     }
 
     private static func finding(ofOlder body: JSONTree) -> JSONTree {
-        let (finding, metric) = (Finding(body["reason"]?.text ?? ""), Metric(unchecked: body["type"]?.text ?? ""))
+        let (finding, metric) = (
+            Finding(parsing: body["reason"]?.text ?? ""), Metric(unchecked: body["type"]?.text ?? "")
+        )
         var value: Double?
         if case .number(let number) = body["value"] { value = number }
         let subject = Finding.Subject(

@@ -157,13 +157,13 @@ private enum AlarmTable {
     static func row(_ row: some SQLRow) -> Alarm? {
         guard let alert = AlertTable.row(row) else { return nil }
         var alarm = Alarm(
-            alert, shelved: remark(row, at: 26, by: 31), shelvedUntil: row.timeIfAny(27), rev: row.int64(28))
-        if let by = row.textIfAny(22), let at = row.timeIfAny(23), !row.isNull(25),
-            let priority: AlarmPriority = row.enumeration(25)
+            alert, shelved: remark(row, at: 27, by: 32), shelvedUntil: row.timeIfAny(28), rev: row.int64(29))
+        if let by = row.textIfAny(23), let at = row.timeIfAny(24), !row.isNull(26),
+            let priority: AlarmPriority = row.enumeration(26)
         {
             alarm.acknowledgement = Alarm.Acknowledgement(
-                by: by, at: at, note: row.text(24), priority: priority, value: row.double(29),
-                acceptedThrough: row.timeIfAny(30))
+                by: by, at: at, note: row.text(25), priority: priority, value: row.double(30),
+                acceptedThrough: row.timeIfAny(31))
         }
         return alarm
     }

@@ -55,4 +55,14 @@ extension SQLDialect {
             """
         return ("deliveries", "receipt", script)
     }
+
+    /// The addition for `AnomalyEpisode.fields`.
+    package var findingColumns: (table: String, column: String, script: String) {
+        let bytes = self == .sqlite ? "BLOB NOT NULL DEFAULT x''" : "bytea NOT NULL DEFAULT ''"
+        let script = """
+            ALTER TABLE alerts ADD COLUMN finding \(bytes);
+            ALTER TABLE faults ADD COLUMN finding \(bytes);
+            """
+        return ("faults", "finding", script)
+    }
 }

@@ -37,14 +37,14 @@ extension SQLStore {
 package enum AlertTable {
     package static let columns = """
         id, kind, cause, device, metric, start, through, peak, ended, score, value, reason, model, model_version, devices,
-        fate, times, priority, limit_since, ending, news_start, news_heard
+        fate, times, priority, limit_since, ending, news_start, news_heard, finding
         """
 
     /// Incidents and system alarms have the device `*`, which a real device may be called too.
     package static let isOfDevice = "kind NOT IN ('fleet', 'system')"
 
     /// Keeps the more severe peak when two versions of an alert are merged (`Alert.joined`).
-    package static let peak = ["peak", "score", "value", "reason", "model", "model_version"].map { column in
+    package static let peak = ["peak", "score", "value", "reason", "model", "model_version", "finding"].map { column in
         """
         \(column) = CASE WHEN (excluded.score, excluded.devices, excluded.through, coalesce(excluded.news_start, excluded.through))
             >= (alerts.score, alerts.devices, alerts.through, coalesce(alerts.news_start, alerts.through))
@@ -94,7 +94,7 @@ package enum AlertTable {
         var episode = AnomalyEpisode(
             id: AlertID(row.text(0)), kind: kind, series: row.series(3, 4), start: row.time(5), peak: row.time(7),
             end: row.timeIfAny(8), score: row.double(9), value: row.double(10), reason: row.text(11),
-            model: row.model(12, 13))
+            model: row.model(12, 13), fields: row.bytes(22))
         episode.limitSince = row.timeIfAny(18)
         episode.ending = episode.end == nil ? nil : ending(row, 19)
         var alert = Alert(

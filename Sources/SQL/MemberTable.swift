@@ -19,6 +19,11 @@ package enum MemberTable {
         return ("incident_members", "ended", script)
     }
 
+    package static let endings = (
+        table: "incident_members", column: "ending",
+        script: "ALTER TABLE incident_members ADD COLUMN ending smallint NOT NULL DEFAULT 0"
+    )
+
     /// The condition for the rows of an incident that has expired.
     package static let isOrphan = "NOT EXISTS (SELECT 1 FROM alerts WHERE id = incident)"
 
@@ -28,17 +33,21 @@ package enum MemberTable {
             alert.members.map { device, member -> [String] in
                 [
                     alert.id.text, device.text, "\(member.start.microseconds)",
-                    member.end?.microseconds.description ?? "",
+                    member.end?.microseconds.description ?? "", "\(member.ending?.rawValue ?? 0)",
                 ]
             }
         }
+        let endsLater = "coalesce(excluded.ended > known.ended, excluded.ended IS NOT NULL)"
         let sql = """
-            INSERT INTO incident_members AS known (incident, device, start, ended)
-            SELECT c0, c1, CAST(c2 AS bigint), CAST(nullif(c3, '') AS bigint)
-            FROM (\(dialect.rows("$1", 4))) AS given WHERE TRUE
-            ON CONFLICT (incident, device) DO UPDATE SET start = excluded.start, ended = excluded.ended
-            WHERE excluded.start > known.start OR excluded.start = known.start
-                AND coalesce(excluded.ended > known.ended, excluded.ended IS NOT NULL)
+            INSERT INTO incident_members AS known (incident, device, start, ended, ending)
+            SELECT c0, c1, CAST(c2 AS bigint), CAST(nullif(c3, '') AS bigint), CAST(c4 AS smallint)
+            FROM (\(dialect.rows("$1", 5))) AS given WHERE TRUE
+            ON CONFLICT (incident, device) DO UPDATE SET start = excluded.start,
+                ended = CASE WHEN excluded.start > known.start OR \(endsLater) THEN excluded.ended ELSE known.ended END,
+                ending = CASE WHEN (excluded.start, excluded.ending) > (known.start, known.ending)
+                    THEN excluded.ending ELSE known.ending END
+            WHERE excluded.start > known.start
+                OR excluded.start = known.start AND (\(endsLater) OR excluded.ending > known.ending)
             """
         return SQLValue.parts(of: rows).map { (sql, [$0]) }
     }
@@ -59,12 +68,13 @@ extension SQLConnection {
         let incidents = items.indices.filter { items[$0][keyPath: alert].episode.kind == .fleet }
         guard !incidents.isEmpty else { return items }
         let sql = """
-            SELECT CAST(c1 AS bigint), device, start, ended
+            SELECT CAST(c1 AS bigint), device, start, ended, ending
             FROM (\(dialect.rows("$1", 2))) AS given CROSS JOIN incident_members WHERE incident = c0
             """
         let rows = try select(sql, [.rows(incidents.map { [items[$0][keyPath: alert].id.text, "\($0)"] })]) { row in
             let end = row.int64IfAny(3).map { Instant(microseconds: $0) }
-            let member = IncidentMember(start: Instant(microseconds: row.int64(2)), end: end)
+            let member = IncidentMember(
+                start: Instant(microseconds: row.int64(2)), end: end, ending: AlertTable.ending(row, 4))
             return (Int(clamping: row.int64(0)), DeviceID(unchecked: row.text(1)), member)
         }
         var members: [Int: [DeviceID: IncidentMember]] = [:]

@@ -92,15 +92,26 @@ package struct AlarmLimit: Hashable, Sendable {
 
     private static let hysteresisPart = 0.05
 
-    package func reason(_ value: Double) -> String {
-        if let state = stateByNumber[value] { return "\(ReasonText.statePrefix)\(state) of the limit \(id)" }
-        let value = StateWord.level(of: value)
-        if let high, isAbove(value) {
-            return "\(Self.short(value)) is above the limit \(id) of \(Self.short(high))"
+    package func finding(_ value: Double) -> Finding {
+        Finding(.limit, .limit, "") {
+            ($0.limitID, $0.priority) = (id, priority)
+            if let state = stateByNumber[value] {
+                ($0.kind, $0.phrase, $0.reason) = (
+                    .state, state, "\(ReasonText.statePrefix)\(state) of the limit \(id)"
+                )
+                return
+            }
+            let value = StateWord.level(of: value)
+            $0.value = value.isFinite ? value : nil
+            $0.side = isAbove(value) ? .above : value < low ?? -.infinity ? .below : nil
+            if let side = $0.side, let bound = side == .above ? high : low {
+                ($0.bound, $0.reason) = (bound, ReasonText.breach(value, side, id, bound))
+            } else {
+                $0.bounds = [low, high].compactMap(\.self)
+                let bounds = $0.bounds.map(Self.short).joined(separator: " to ")
+                $0.reason = "\(Self.short(value)) is not back within the limit \(id) of \(bounds) yet"
+            }
         }
-        if let low, value < low { return "\(Self.short(value)) is below the limit \(id) of \(Self.short(low))" }
-        let bounds = [low, high].compactMap { $0.map(Self.short) }.joined(separator: " to ")
-        return "\(Self.short(value)) is not back within the limit \(id) of \(bounds) yet"
     }
 
     /// Formats a number for display: 8, not 8.0.
@@ -110,7 +121,7 @@ package struct AlarmLimit: Hashable, Sendable {
 
     // MARK: Verdicts
 
-    /// The model ID in verdicts on readings that breach this limit. Its name encodes the priority.
+    /// The model ID in verdicts on readings that breach this limit. Released nodes read the priority from its name.
     package var model: ModelID { ModelID(name: Self.modelPrefix + priority.name, version: 1) }
 
     /// The score of a breach. It exceeds all model scores and grows with priority and distance, so that an alarm's
@@ -126,6 +137,7 @@ package struct AlarmLimit: Hashable, Sendable {
     private static let scoreStep = 0.0005
     private static let modelPrefix = "limit-"
 
+    /// For a row without a finding.
     /// - Returns: nil if the model ID does not denote a limit.
     package static func priority(of model: ModelID) -> AlarmPriority? {
         guard model.name.utf8.starts(with: modelPrefix.utf8) else { return nil }

@@ -59,14 +59,30 @@ package struct ModelID: Hashable, Comparable, Sendable, CustomStringConvertible 
 
 /// The verdict on one reading.
 package struct Verdict: Hashable, Sendable {
-    package let result: ScoreResult
+    /// Equal if the reasons are, so that a verdict equals itself after its way through the log.
+    private indirect enum Why: Hashable {
+        case found(Finding)
+        /// The formats of readings hold only the reason. It is parsed when somebody asks.
+        case stored(String)
+
+        var reason: String {
+            switch self {
+            case .found(let finding): finding.reason
+            case .stored(let reason): reason
+            }
+        }
+
+        static func == (lhs: Self, rhs: Self) -> Bool { lhs.reason == rhs.reason }
+        func hash(into hasher: inout Hasher) { hasher.combine(reason) }
+    }
+
     /// From 0 to 1, higher is more anomalous, with the alarm threshold at 0.5. 0 for `learning` and `unscored`.
     package let score: Double
     package let model: ModelID
+    package let result: ScoreResult
     /// Whether the reading was history, or not newer than the last of its series. The live feed leaves it out.
-    package let isLate: Bool
-    /// A human-readable explanation of an anomaly. Nil for other results or if unknown.
-    package let reason: String?
+    package var isLate: Bool
+    private var why: Why?
 
     /// - Parameter reason: cut to `reasonUTF8CountMax` bytes.
     package init(result: ScoreResult, score: Double, model: ModelID, isLate: Bool, reason: String? = nil) {
@@ -74,7 +90,32 @@ package struct Verdict: Hashable, Sendable {
         self.score = score
         self.model = model
         self.isLate = isLate
-        self.reason = reason.map(Self.bounded)
+        why = reason.map { .stored(Self.bounded($0)) }
+    }
+
+    /// The verdict with this finding, if there is one.
+    package func with(_ finding: Finding?) -> Verdict {
+        guard var finding else { return self }
+        var verdict = self
+        finding.reason = Self.bounded(finding.reason)
+        verdict.why = .found(finding)
+        return verdict
+    }
+
+    /// What is wrong. Nil if nothing is, or if that is unknown.
+    package var finding: Finding? {
+        switch why {
+        case .found(let finding): finding
+        case .stored(let reason): Finding(parsing: reason, by: model)
+        case nil: nil
+        }
+    }
+
+    package var reason: String? { why?.reason }
+
+    /// The priority of the limit that has judged the reading; nil if none has.
+    package var priority: AlarmPriority? {
+        if case .found(let finding) = why { finding.priority } else { AlarmLimit.priority(of: model) }
     }
 
     /// Maximum length of a reason in bytes, enough for one sentence.
@@ -89,7 +130,7 @@ package struct Verdict: Hashable, Sendable {
     }
 
     /// Whether the reading is in a rare state, or in one that a limit names.
-    package var namesState: Bool { ReasonText.namesState(reason ?? "", by: model) }
+    package var namesState: Bool { model == .states || finding?.kind == .state }
 
     package static let learning = Verdict(result: .learning, score: 0, model: .none, isLate: false)
     package static let unscored = Verdict(result: .unscored, score: 0, model: .none, isLate: false)

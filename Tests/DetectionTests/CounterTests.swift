@@ -7,12 +7,12 @@ import Testing
     private static func total(_ index: Int) -> Double { 5_000 + Double(index) + 0.1 * DetectorReasonTests.noise(index) }
 
     /// The anomaly reasons for the next 100 readings.
-    private static func reasons(_ value: (Int) -> Double) -> [String] {
+    private static func reasons(_ value: (Int) -> Double) -> [Finding] {
         var (detector, state, time) = DetectorReasonTests.warm(total)
         return (3_000..<3_100).compactMap { index in
             defer { time = time.advanced(byMicroseconds: 300_000_000) }
             #expect(DetectorState(decoding: state.encoded()) == state)
-            return detector.assess(value(index), at: time, state: &state).text
+            return detector.assess(value(index), at: time, state: &state).finding
         }
     }
 
@@ -23,19 +23,19 @@ import Testing
     @Test func aLeakShowsInTheRate() throws {
         let reasons = Self.reasons { Self.total($0) + 4 * Double($0 - 2_999) }
         let first = try #require(reasons.first)
-        #expect(reasons.count == 100 && first.hasPrefix("rise per hour: ") && ReasonText.sign(of: first) == .far)
-        #expect(ReasonText.usual(in: first).map { $0.contains(12) && !$0.contains(20) } == [true])
+        #expect(reasons.count == 100 && first.reason.hasPrefix("rise per hour: ") && first.sign == .far)
+        #expect(first.usual.map { $0.contains(12) && !$0.contains(20) } == [true])
     }
 
     @Test func aCounterThatStandsStillIsStuck() throws {
         let reasons = Self.reasons { _ in Self.total(2_999) }
         #expect(reasons.count == 100)
-        #expect(ReasonText.sign(of: try #require(reasons.first)) == .stuck)
+        #expect(try #require(reasons.first).sign == .stuck)
     }
 
     @Test func aCounterThatRunsBackwardsAlarms() {
         let reasons = Self.reasons { Self.total(2_999) - 3 * Double($0 - 2_999) }
-        #expect(reasons.count >= 99 && reasons.first.map(ReasonText.sign) == .far)
+        #expect(reasons.count >= 99 && reasons.first?.sign == .far)
     }
 
     /// It is read every minute and reset every fourth, so no five minutes pass without a reset.

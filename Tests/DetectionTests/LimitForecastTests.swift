@@ -28,13 +28,14 @@ import Testing
         run.go(until: 32) { day in 50 + direction * 40 * (0..<power).reduce(1) { share, _ in share * day / 30 } }
         #expect(run.changes.count == 1 && (22...28).contains(run.changes[0]), "\(run.changes)")
         #expect(
-            run.forecast.warning?.reason == (direction > 0 ? "heading above 90.0 in 0 h" : "heading below 10.0 in 0 h"))
+            run.forecast.warning?.finding.reason
+                == (direction > 0 ? "heading above 90.0 in 0 h" : "heading below 10.0 in 0 h"))
     }
 
     @Test func theTimeIsThatOfTheLine() throws {
         var run = Run()
         run.go(until: 15, noise: 0) { 50 + 2 * $0 }
-        #expect(run.forecast.warning?.reason == "heading above 90.0 in 121 h")
+        #expect(run.forecast.warning?.finding.reason == "heading above 90.0 in 121 h")
     }
 
     @Test func aDailySwingAndANewSetPointAreNoWear() {
@@ -75,7 +76,7 @@ import Testing
         run.go(until: 15, noise: 0) { 50 + 2 * $0 }
         let reasons = [82, 99, 200].map {
             run.forecast.warning(under: [AlarmLimit(id: "l", metric: Metric(unchecked: "t"), low: nil, high: $0)])?
-                .reason
+                .finding.reason
         }
         #expect(reasons == ["heading above 82.0 in 25 h", "heading above 99.0 in 229 h", nil])
     }

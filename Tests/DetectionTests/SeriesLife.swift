@@ -9,10 +9,11 @@ struct SeriesLife {
         /// In hours since the first reading. The end is nil while the alarm lasts.
         let start: Double
         var end: Double?
-        var reason: String
+        var finding: Finding
         var score: Double
 
-        var what: AlarmSign { ReasonText.sign(of: reason) }
+        var what: AlarmSign { finding.sign }
+        var reason: String { finding.reason }
     }
 
     /// A Monday at midnight.
@@ -52,17 +53,17 @@ struct SeriesLife {
     /// An anomaly within an hour of an alarm's end continues that alarm, as on a node.
     private mutating func note(_ found: Detector.Assessment) {
         last = found
-        guard let text = found.text else {
+        guard let finding = found.finding else {
             if let alarm = alarms.last, alarm.end == nil { alarms[alarms.count - 1].end = hours }
             return
         }
         anomalies += 1
         guard let alarm = alarms.last, hours - (alarm.end ?? hours) < 1 else {
-            return alarms.append(Alarm(start: hours, reason: text, score: found.score))
+            return alarms.append(Alarm(start: hours, finding: finding, score: found.score))
         }
         alarms[alarms.count - 1].end = nil
         if found.score > alarm.score {
-            alarms[alarms.count - 1] = Alarm(start: alarm.start, reason: text, score: found.score)
+            alarms[alarms.count - 1] = Alarm(start: alarm.start, finding: finding, score: found.score)
         }
     }
 

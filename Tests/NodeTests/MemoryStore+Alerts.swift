@@ -127,7 +127,7 @@ extension MemoryStore {
             let end = later.filter { fault.kind == .silence || $0.value.result != .anomaly }.map(\.key.time).min()
             var ended = AnomalyEpisode(
                 id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak, end: end,
-                score: fault.score, value: fault.value, reason: fault.reason, model: fault.model)
+                score: fault.score, value: fault.value, finding: fault.finding, model: fault.model)
             ended.limitSince = fault.limitSince
             return ended
         }

@@ -110,11 +110,14 @@ private struct Copies {
         #expect(changed.first?.history.map(\.seen.by) == ["anna", "ben"])
     }
 
-    @Test func theEndingTheNewsAndTheMembersTravel() throws {
+    @Test func theFindingTheEndingTheNewsAndTheMembersTravel() throws {
         var (all, alert) = (Copies(), Copies.alert(0, end: 5))
         alert.episode.ending = .learned
         alert.news = Alert.News(start: Copies.time(2), heard: Copies.time(3))
-        alert.members = [DeviceID(unchecked: "a"): IncidentMember(start: Copies.time(1), end: nil)]
+        alert.members = [
+            DeviceID(unchecked: "a"): IncidentMember(start: Copies.time(1), end: Copies.time(2), ending: .unwatched)
+        ]
+        (alert.episode.finding.priority, alert.episode.finding.isUnconfirmed) = (.high, true)
         _ = all.nodes[0].record(AlertChange(alerts: [alert]))
         try all.carry(from: 0, to: 1)
         #expect(all.nodes[1].rows[alert.id]?.alarm?.alert == alert)

@@ -3,7 +3,7 @@ import Simulation
 import Testing
 
 @Suite(.tags(.seeded)) struct OracleWorldTests {
-    /// A second run of this seed must tell the same story.
+    /// A second run of this seed must tell the same story, although its reasons are garbled.
     private static let replayed: UInt64 = 2
 
     @Test func everyFaultReachesAPersonOrItsAlarmSaysWhyNot() {
@@ -13,7 +13,8 @@ import Testing
             #expect(world.findings == [], "seed \(seed)")
             duties += world.dutiesCount
             guard seed == Self.replayed else { continue }
-            #expect(world.story == OracleWorld(seed: seed, isTelling: true).story && world.story.count > 100)
+            #expect(
+                world.story == OracleWorld(seed: seed, isTelling: true, garbles: true).story && world.story.count > 100)
         }
         #expect(duties > Depth.choose(quick: 8, deep: 200))
     }

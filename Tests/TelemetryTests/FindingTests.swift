@@ -61,11 +61,11 @@ import Testing
         ("nothing heard for 3 min; how often it reports is not known yet", .silence, "no readings for 3 minutes"),
         ("nothing heard since its reading of 2024-03-05T21:07:00Z", .silence, "no readings"),
         (
-            ReasonText.seriesSilence(usualInterval: 60_000_000), .silence,
+            Finding.seriesSilence(usualInterval: 60_000_000).reason, .silence,
             "no readings of this metric; it usually reports every minute"
         ),
-        (ReasonText.seriesSilence(usualInterval: 0), .silence, "no readings of this metric"),
-        (ReasonText.seriesExpired, .expired, "no readings of this metric; its last value has expired"),
+        (Finding.seriesSilence(usualInterval: 0).reason, .silence, "no readings of this metric"),
+        (Finding.expired(isOfSeries: true).reason, .expired, "no readings of this metric; its last value has expired"),
         ("nothing heard within its announced expiry time", .expired, "no readings; its last value has expired"),
         ("reported offline", .offline, "no readings; it is reported offline"),
         (
@@ -78,22 +78,23 @@ import Testing
     ]
 
     private func words(_ reason: String, value: Double? = 24, unit: String? = "°C") -> String {
-        Finding(reason).text(about: .init(metric: Metric(unchecked: "t"), value: value, unit: unit, what: .level))
+        Finding(parsing: reason).text(
+            about: .init(metric: Metric(unchecked: "t"), value: value, unit: unit, what: .level))
     }
 
     private func json(_ reason: String, text: String? = nil) -> String {
         var json = JSONWriter()
-        json.write(Finding(reason), text: text)
+        json.write(Finding(parsing: reason), text: text)
         return String(decoding: json.bytes, as: UTF8.self)
     }
 
     @Test func everyKindHasPlainWords() {
         #expect(Set(Self.forms.map(\.kind)) == Set(Finding.Kind.allCases))
         for (reason, kind, expected) in Self.forms {
-            #expect(Finding(reason).kind == kind, "\(reason)")
-            #expect(Finding(reason).isOfSeries == ReasonText.isOfSeries(reason))
+            #expect(Finding(parsing: reason).kind == kind, "\(reason)")
+            #expect(Finding(parsing: reason).isOfSeries == reason.hasPrefix("nothing heard of this metric"))
             for end in ["", " (1 reading)", " (7 readings)"] { #expect(words(reason + end) == expected) }
-            let deleted = reason + " (2 readings)" + ReasonText.deletedSuffix
+            let deleted = reason + " (2 readings); its readings are deleted"
             #expect(words(deleted) == expected + "; its readings were deleted")
         }
     }
@@ -102,7 +103,7 @@ import Testing
         let subject = Finding.Subject(
             metric: Metric(unchecked: "p"), value: 24, unit: "bar", what: .level, usualNow: 19...21,
             metricName: { $0.text.uppercased() }, deviceName: { "Tank \($0)" }, metricUnit: { _ in "°F" })
-        func words(_ reason: String) -> String { Finding(reason).text(about: subject) }
+        func words(_ reason: String) -> String { Finding(parsing: reason).text(about: subject) }
         #expect(words("9 σ above its usual level") == "3 bar higher than usual at this hour: 24 bar, usually 19 to 21")
         #expect(words("oil 2 σ above its usual level") == "OIL stays warmer than usual")
         #expect(words("2 devices fell silent together: 1, 2") == "2 devices fell silent together: Tank 1, Tank 2")
@@ -125,7 +126,7 @@ import Testing
                 "usual":[{"low":3,"high":6}],"text":"warm"}
                 """)
         #expect(
-            json(ReasonText.seriesSilence(usualInterval: 90_000_000))
+            json(Finding.seriesSilence(usualInterval: 90_000_000).reason)
                 == #"{"kind":"silence","interval":90,"of_series":true}"#)
         #expect(json("") == #"{"kind":"other"}"#)
     }
@@ -137,6 +138,30 @@ import Testing
                 #expect(!text.isEmpty && !["σ", "score", "forest", "cold-1", "–"].contains { text.contains($0) })
             }
         }
+    }
+
+    @Test func fieldsHoldAllButTheReason() {
+        for (reason, _, _) in Self.forms {
+            var finding = Finding(parsing: reason)
+            finding.reason = "?"
+            let fields = finding.fields()
+            #expect(Finding(fields: fields + [1, 2], reason: "?") == finding, "a later release may append fields")
+            #expect(
+                Finding(fields: fields, reason: "!") == nil && Finding(fields: fields, reason: "?", by: .states) == nil)
+            for index in fields.indices {
+                #expect(Finding(fields: Array(fields[..<index]), reason: "?") == nil)
+                var damaged = fields
+                damaged[index] ^= 0x7F
+                _ = Finding(fields: damaged, reason: "?")
+            }
+        }
+    }
+
+    @Test func aValueInATroubleIsNeverTakenForItsWords() {
+        let name = "Dr. No {}. Restart it"
+        let words: Wording = "Node \(name) is down. " + "New words. Restart it"
+        #expect(words.text(in: .english) == "Node \(name) is down. New words. Restart it")
+        #expect(words.text(in: .german) == "Knoten \(name) ist ausgefallen. New words. Starten Sie ihn neu")
     }
 
     @Test func garbageIsHarmless() {

@@ -41,6 +41,16 @@ import Testing
         #expect(Rules.bannedInSources.flatMap { call in sources.flatMap(call.find) } == [])
     }
 
+    @Test func onlyReadersOfReleasedFormatsParseAReason() {
+        let calls = ["Finding(parsing", "AlarmLimit.priority(of", "(sentences:"]
+        let files = sources.filter { $0.path.hasPrefix("Sources/") && $0.target != "Telemetry" }
+            .filter { file in calls.contains { file.code.contains($0) } }.compactMap {
+                $0.path.split(separator: "/").last
+            }
+        let readers = ["AlertMessage", "AnomalyEpisode", "ForecastReply", "JSONWriter+Latest", "PeerCalls"]
+        #expect(files.map(String.init).sorted() == readers.map { "\($0).swift" })
+    }
+
     @Test func testsWaitForConditionsAndNotForTime() {
         #expect(Rules.bannedInTests.flatMap { call in tests.flatMap(call.find) } == [])
     }
@@ -82,8 +92,8 @@ import Testing
             "Handlers": 2_921,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_040,
-            "SeriesState": 997,
+            "Scoring": 1_039,
+            "SeriesState": 994,
             "SlotCore": 928,
             "World": 1_512,
         ])

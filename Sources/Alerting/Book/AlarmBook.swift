@@ -141,12 +141,13 @@ struct AlarmBook: Hashable, Sendable {
     }
 
     /// Ends an alarm that no reading ends.
-    /// - Parameter words: What released clients expect at the end of its reason.
+    /// - Parameter closing: What released clients expect in its finding.
     mutating func end(
-        _ entry: AlertEntry, at time: Instant, because why: Ending, saying words: String = "", _ step: inout Step
+        _ entry: AlertEntry, at time: Instant, because why: Ending, saying closing: Finding.Closing? = nil,
+        _ step: inout Step
     ) {
         var episode = entry.episode.with(end: entry.end(notBefore: time))
-            .with(reason: ReasonText.withoutEnding(entry.episode.reason) + words)
+        episode.finding = episode.finding.closed(by: closing)
         episode.ending = why == .recovered ? nil : why
         hear(episode, .store, &step)
     }
@@ -258,7 +259,7 @@ struct AlarmBook: Hashable, Sendable {
     /// A logger may send its present reading first. A fault from before a repair then joins an alarm that the repair holds.
     mutating func admit(_ fault: AnomalyEpisode, _ step: inout Step) {
         guard fault.kind == .anomaly, !context.isPaused(Alert(fault, fate: .unwanted), at: step.time) else { return }
-        let (line, priority) = (AlertLine(fault), AlarmLimit.priority(of: fault.model) ?? .low)
+        let (line, priority) = (AlertLine(fault), fault.finding.priority ?? .low)
         for (index, entry) in lines[line].enumerated() where entry.isSame(fault) && entry.fate.written != nil {
             if entry.fate != .told, case .repair? = hold(on: entry, step) { lines[line, index].fate = .told }
             step.changes.append(.unpaused(lines[line, index], priority, isNews: entry.fate != .told))

@@ -48,7 +48,7 @@ struct AlarmContext: Hashable, Sendable {
     func priority(of entry: AlertEntry, at now: Instant) -> AlarmPriority {
         let (alert, episode) = (entry.alert, entry.episode)
         switch alert.what {
-        case .limit: return AlarmLimit.priority(of: episode.model) ?? .low
+        case .limit: return episode.finding.priority ?? .low
         case .contact: return .medium
         case .far:
             // One reading proves little, however long until the next. A new series may just be in another state.

@@ -51,9 +51,7 @@ extension AlertEntry {
             if new.episode.namesState, new.episode.value != (present ?? episode).value {
                 alert.news = Alert.News(start: new.alert.through, heard: step.time)
             }
-            if case let reason = ReasonText.withoutEnding(episode.reason), reason != episode.reason {
-                episode = episode.with(reason: reason)
-            }
+            episode.finding = episode.finding.closed(by: nil)
             present = new.episode.score > episode.score ? nil : new.episode
             hasSeveralReadings = new.hasSeveralReadings
             knownScore = knownScore ?? episode.score
@@ -150,7 +148,7 @@ extension AlertEntry {
     mutating func take(further fault: AnomalyEpisode, at time: Instant) -> Bool {
         guard fault.isFurther, !isOver, isSame(fault), fault.start >= alert.through,
             fault.start > alert.news?.start ?? .distantPast,
-            fault.namesState || alert.what != .limit || AlarmLimit.priority(of: fault.model) ?? .low >= alert.priority
+            fault.namesState || alert.what != .limit || fault.finding.priority ?? .low >= alert.priority
         else { return false }
         alert.news = Alert.News(start: fault.start, heard: time)
         episode = episode.with(peakOf: fault.outranks(episode) ? fault : nil, end: nil)

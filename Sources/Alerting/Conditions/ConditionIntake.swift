@@ -43,13 +43,14 @@ struct ConditionIntake {
         }
         for (index, var entry) in entries where !entry.isOver && new.priority >= entry.alert.priority {
             let isStale =
-                new.episode.reason != entry.episode.reason
+                new.episode.finding != entry.episode.finding
                 && step.moment.microseconds(since: entry.touched) >= wordsEvery
             guard isStale || new.priority > entry.alert.priority else { continue }
             // The peak of a trouble tells which silences it explains, so only a rise moves it.
-            entry.episode =
-                line.kind.isOfDevice || new.priority > entry.alert.priority
-                ? entry.episode.with(peakOf: new.episode, end: nil) : entry.episode.with(reason: new.episode.reason)
+            if line.kind.isOfDevice || new.priority > entry.alert.priority {
+                entry.episode = entry.episode.with(peakOf: new.episode, end: nil)
+            }
+            entry.episode.finding = new.episode.finding
             (entry.alert.priority, entry.touched, entry.present) = (new.priority, step.moment, nil)
             book.keep(entry, at: index, &step)
         }

@@ -24,8 +24,8 @@ struct ForecastSource: ConditionSource {
             let new = AnomalyEpisode(
                 id: AlertID.anomaly(of: one.series, from: start).with("forecast"), kind: .anomaly, series: one.series,
                 start: start, peak: max(start, one.time), end: nil, score: Self.score, value: one.level,
-                reason: one.reason, model: AnomalyEpisode.forecastModel)
-            let isNews = known.map { $0.reason != new.reason && Self.differ($0.finding, new.finding) } == true
+                finding: one.finding, model: AnomalyEpisode.forecastModel)
+            let isNews = known.map { Self.differ($0.finding, new.finding) } == true
             return Condition(
                 Alert(new, fate: .unwanted), wordsEvery: isNews ? 0 : scene.settings.limits.forecastWordsEvery)
         }

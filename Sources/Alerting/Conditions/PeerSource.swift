@@ -28,7 +28,7 @@ struct PeerSource: ConditionSource {
             let episode = AnomalyEpisode(
                 id: AlertID.anomaly(of: alarm.series, from: alarm.start).with(model.name), kind: .anomaly,
                 series: alarm.series, start: alarm.start, peak: alarm.peak, end: alarm.end, score: alarm.score,
-                value: alarm.value, reason: alarm.reason, model: model)
+                value: alarm.value, finding: alarm.finding, model: model)
             return Condition(Alert(episode, fate: .unwanted))
         }
     }
@@ -49,7 +49,7 @@ struct PeerSource: ConditionSource {
             let episode = $0.episode
             return PeerAlarm(
                 episode.series, start: $0.through, peak: episode.peak, end: nil, score: episode.score,
-                value: episode.value, reason: episode.reason)
+                value: episode.value, finding: episode.finding)
         }
     }
 }

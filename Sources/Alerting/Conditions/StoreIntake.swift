@@ -121,17 +121,17 @@ struct StoreIntake {
         for line in book.lines.active where line.kind.isOfDevice {
             for entry in book.lines[line] where !entry.isOver {
                 if let time = deletions[line.series.device], entry.isOlder(than: time, step) {
-                    book.end(entry, at: time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
+                    book.end(entry, at: time, because: .deleted, saying: .deletion, &step)
                 } else if let last = look.retired[line.series.device],
                     entry.alert.through.microseconds(since: last) <= Alert.aheadMax
                 {
-                    book.end(entry, at: step.time, because: .unwatched, saying: ReasonText.retiredSuffix, &step)
+                    book.end(entry, at: step.time, because: .unwatched, saying: .retirement, &step)
                 } else if book.context.isDropped(line) {
                     book.end(entry, at: step.time, because: .unwatched, &step)
                 } else if line.strand == .silenceOfSeries, book.context.valueLimits.limits(of: line.series).isEmpty,
                     !entry.stands(at: step.moment, book.limits), entry.episode.finding.kind == .silence
                 {
-                    book.end(entry, at: step.time, because: .unwatched, saying: ReasonText.unwatchedSuffix, &step)
+                    book.end(entry, at: step.time, because: .unwatched, saying: .removalOfLimit, &step)
                 }
             }
         }
@@ -168,7 +168,7 @@ struct StoreIntake {
         book.mark(at: index, in: line) { $0.missingSince = since }
         let silent = max(since, watch.answersSince ?? step.moment).advanced(byMicroseconds: book.limits.goneAfter)
         guard silent <= step.moment else { return }
-        book.end(entry, at: step.time, because: .deleted, saying: ReasonText.deletedSuffix, &step)
+        book.end(entry, at: step.time, because: .deleted, saying: .deletion, &step)
     }
 
 }

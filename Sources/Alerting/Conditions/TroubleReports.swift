@@ -53,7 +53,7 @@ struct TroubleReports: ConditionSource {
         return Absence(alert.part == .protection && isSeen ? .accepted : .recovered, after: patience)
     }
 
-    private static func observer(of alert: Alert) -> String { ReasonText.trouble(in: alert.episode.reason).node }
+    private static func observer(of alert: Alert) -> String { alert.episode.finding.observer ?? "" }
 
     /// A trouble may also be unreported because nobody who knows of it can speak.
     private func isShownOver(_ alert: Alert) -> Bool {

@@ -34,11 +34,9 @@ private protocol Packed {
 
 extension Alert: Packed {
     fileprivate func pack(_ out: inout ByteWriter) {
-        out.put(id.text, episode.kind.rawValue, episode.series.device.text, episode.series.metric.text)
-        out.put(episode.start, episode.peak, episode.end)
-        out.put(episode.score, episode.value)
-        out.put(episode.reason, episode.model.name)
-        out.write(episode.model.version)
+        out.put(bytes: episode.fields)
+        episode.encodeHead(into: &out)
+        out.put(episode.end)
         out.put(cause.rawValue)
         out.put(through)
         out.put(counts: devices, Int(fate.rawValue), times, Int(priority.rawValue))
@@ -47,16 +45,14 @@ extension Alert: Packed {
         for (device, member) in members.sorted(by: { $0.key < $1.key }) {
             out.put(device.text)
             out.put(member.start, member.end)
+            out.put(counts: Int(member.ending?.rawValue ?? .max))
         }
     }
 
     fileprivate init(_ from: inout ByteReader) throws(FormatError) {
-        let episode = try AnomalyEpisode(
-            id: AlertID(from.text()), kind: need(.init(rawValue: from.text())),
-            series: Series(device: DeviceID(unchecked: from.text()), metric: Metric(unchecked: from.text())),
-            start: need(from.time()), peak: need(from.time()), end: from.time(), score: need(from.number()),
-            value: need(from.number()), reason: from.text(),
-            model: ModelID(name: from.text(), version: from.readUInt32()))
+        let fields = try from.data()
+        var episode = try AnomalyEpisode(decodingHead: &from, fields: fields)
+        episode.end = try from.time()
         try self.init(
             episode, cause: need(.init(rawValue: from.text())), through: need(from.time()), devices: from.amount(),
             fate: need(from.choice()), times: from.amount(), priority: need(from.choice()))
@@ -66,7 +62,7 @@ extension Alert: Packed {
         self.episode.ending = try from.choice()
         for _ in 0..<(try from.amount()) {
             let device = try DeviceID(unchecked: from.text())
-            members[device] = try IncidentMember(start: need(from.time()), end: from.time())
+            members[device] = try IncidentMember(start: need(from.time()), end: from.time(), ending: from.choice())
         }
     }
 }
@@ -130,8 +126,7 @@ extension AlertDelivery: Packed {
         out.put(key.alert.text)
         out.put(counts: Int(key.event.rawValue))
         out.put(key.target)
-        out.put(counts: body.count)
-        out.write(bytes: body)
+        out.put(bytes: body)
         out.put(created)
         out.put(counts: Int(state.rawValue), attempts)
         out.put(next, tried)
@@ -147,7 +142,7 @@ extension AlertDelivery: Packed {
         let key = try Key(
             alert: AlertID(from.text()), event: need(Event(stored: Int64(from.amount()))), target: from.text())
         try self.init(
-            key: key, body: Array(from.readBytes(count: from.amount())), created: need(from.time()),
+            key: key, body: from.data(), created: need(from.time()),
             state: need(from.choice()), attempts: from.amount(), next: need(from.time()))
         (tried, priority, value) = try (from.time(), from.choice(), from.number())
         (trouble, isOfLimit) = try (from.text(), from.flag())
@@ -188,6 +183,11 @@ extension ByteWriter {
     fileprivate mutating func put(counts: Int...) { for one in counts { writeVarint(UInt64(UInt32(clamping: one))) } }
     fileprivate mutating func put(_ texts: String...) { for text in texts { write(string: text) } }
 
+    fileprivate mutating func put(bytes: [UInt8]) {
+        put(counts: bytes.count)
+        write(bytes: bytes)
+    }
+
     fileprivate mutating func put(_ times: Instant?...) {
         for time in times {
             put(flag: time != nil)
@@ -219,6 +219,7 @@ extension ByteReader {
     fileprivate mutating func flag() throws(FormatError) -> Bool { try readUInt8() != 0 }
     fileprivate mutating func amount() throws(FormatError) -> Int { try readCount(of: "items", max: Int(UInt32.max)) }
     fileprivate mutating func text() throws(FormatError) -> String { try readString("text", utf8CountMax: remaining) }
+    fileprivate mutating func data() throws(FormatError) -> [UInt8] { Array(try readBytes(count: amount())) }
     fileprivate mutating func number() throws(FormatError) -> Double? { try flag() ? readDouble() : nil }
 
     fileprivate mutating func time() throws(FormatError) -> Instant? {

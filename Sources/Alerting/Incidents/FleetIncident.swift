@@ -19,15 +19,13 @@ struct FleetIncident: Hashable, Sendable {
     private(set) var growth = DeliveryPlan.Growth()
     /// The devices whose episodes this sender has heard, up to `fleetMembersMax`.
     private(set) var devices: Set<DeviceID> = []
-    /// The first few device ids in sort order, for the reason text.
+    /// The first few device ids in sort order, for the finding.
     private var names: [DeviceID] = []
-    /// The reason of the worst member, if that has broken a limit.
-    private var worstLimit: String?
+    /// A finding that has the worst broken limit, if there is one.
+    @Indirect private var worstLimit: Finding
     var open: Set<Member> = []
     /// The latest end among the members that have ended.
     var lastEnd: Instant
-    /// Nil while all those have recovered.
-    private(set) var ending: Ending?
     /// Of silences: the earliest time at which a member's next reading was due. The common cause came before it.
     private var firstDue: Instant?
     /// When to report the incident; nil once it is reported.
@@ -40,6 +38,8 @@ struct FleetIncident: Hashable, Sendable {
     var isWhole = true
 
     var isOver: Bool { alert.episode.end != nil }
+    /// Nil while all members that have ended have recovered.
+    var ending: Ending? { alert.members.values.compactMap(\.ending).max() }
     var isOfSite: Bool { key?.site != nil }
     var group: AlertGroup { AlertGroup(metric: alert.episode.series.metric, kind: alert.cause) }
 
@@ -93,7 +93,7 @@ struct FleetIncident: Hashable, Sendable {
         self.lastEnd = alert.members.values.compactMap(\.end).reduce(lastEnd, max)
         self.tellAt = tellAt
         self.joinedAt = joinedAt
-        worstLimit = ReasonText.worst(in: alert.episode.reason)
+        worstLimit = alert.episode.finding
     }
 
     mutating func join(
@@ -116,18 +116,12 @@ struct FleetIncident: Hashable, Sendable {
         firstDue = min(firstDue ?? member.due, member.due)
         joinedAt = step.moment
         self.isWanted = self.isWanted || isWanted
-        noteLimit(of: member)
-        if member.score > alert.episode.score {
-            alert.episode = alert.episode.with(peakOf: member, end: alert.episode.end)
-        }
+        describe(with: member)
         if let end = member.end {
-            ending = [ending, member.ending].compactMap(\.self).max()
             lastEnd = max(lastEnd, end)
         } else if open.count < limits.fleetMembersMax {
             open.insert(Member(line: line, start: member.start))
         }
-        // A restored incident keeps the previous sender's reason until all its devices are known again.
-        if devices.count == alert.devices { alert.episode = alert.episode.with(reason: reason) }
     }
 
     /// Finds the area of the listed members, whose episodes a new sender has yet to hear.
@@ -147,52 +141,43 @@ struct FleetIncident: Hashable, Sendable {
             // Only a later start opens a row again, as for a silence that a late reading had cancelled.
             start = old.start.advanced(byMicroseconds: old.end != nil && episode.end == nil ? 1 : 0)
         }
-        let new = IncidentMember(start: start, end: episode.end)
+        let new = IncidentMember(start: start, end: episode.end, ending: episode.end == nil ? nil : episode.ending)
         alert.members[episode.series.device] = old?.joined(with: new) ?? new
     }
 
     mutating func end(_ member: Member, at end: Instant, because why: Ending?) {
-        ending = [ending, why].compactMap(\.self).max()
         open.remove(member)
         lastEnd = max(lastEnd, end)
-        alert.members[member.line.series.device]?.end = end
+        guard let row = alert.members[member.line.series.device] else { return }
+        let ending = [row.ending, why].compactMap(\.self).max()
+        alert.members[member.line.series.device] = IncidentMember(start: row.start, end: end, ending: ending)
     }
 
     mutating func bury(_ device: DeviceID, at time: Instant) {
         guard let row = alert.members[device], row.start < time, row.end ?? time >= time else { return }
-        (alert.members[device], ending) = (IncidentMember(start: row.start, end: time), .deleted)
+        alert.members[device] = IncidentMember(start: row.start, end: time, ending: .deleted)
     }
 
     /// - Returns: true if the member is now the worst of all.
     mutating func takePeak(of member: AnomalyEpisode) -> Bool {
         guard member.score > alert.episode.score, !isOver else { return false }
-        noteLimit(of: member)
-        alert.episode = alert.episode.with(peakOf: member, end: nil)
-            .with(reason: devices.count == alert.devices ? reason : alert.episode.reason)
+        describe(with: member)
         return true
     }
 
-    private mutating func noteLimit(of member: AnomalyEpisode) {
-        guard member.score >= alert.episode.score, member.limitSide != nil else { return }
-        worstLimit = String(member.reason.prefix { $0 != ";" })
-    }
-
-    /// A human-readable summary with the device count and some names.
-    private var reason: String {
-        let more = alert.devices > names.count ? " and \(alert.devices - names.count) more" : ""
-        let verb = alert.cause == .silence ? "fell silent" : "became anomalous"
-        let list = names.map(\.text).joined(separator: ", ")
-        return "\(alert.devices) devices \(verb) together: \(list)\(more)"
-            + (worstLimit.map { ReasonText.worstMark + $0 } ?? "")
-    }
-}
-
-extension AnomalyEpisode {
-    func with(reason: String) -> Self {
-        var episode = AnomalyEpisode(
-            id: id, kind: kind, series: series, start: start, peak: peak, end: end, score: score, value: value,
-            reason: reason, model: model)
-        (episode.limitSince, episode.ending) = (limitSince, ending)
-        return episode
+    /// Brings the peak and the finding up to date.
+    private mutating func describe(with member: AnomalyEpisode) {
+        var finding = alert.episode.finding
+        if member.score >= alert.episode.score, member.limitSide != nil { worstLimit = member.finding }
+        if member.score > alert.episode.score {
+            alert.episode = alert.episode.with(peakOf: member, end: alert.episode.end)
+        }
+        // A restored incident keeps the previous sender's finding until all its devices are known again.
+        if devices.count == alert.devices {
+            finding = .group(
+                of: alert.devices, naming: names, more: alert.devices - names.count, isSilence: alert.cause == .silence,
+                worst: worstLimit)
+        }
+        alert.episode.finding = finding.ranked(like: alert.episode.finding)
     }
 }

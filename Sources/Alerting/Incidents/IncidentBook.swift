@@ -181,7 +181,7 @@ struct IncidentBook: Hashable, Sendable {
         let episode = AnomalyEpisode(
             id: id, kind: .fleet, series: Series(device: Alert.fleetDevice, metric: first.line.series.metric),
             start: first.start,
-            peak: first.start, end: nil, score: 0, value: 0, reason: "", model: .none)
+            peak: first.start, end: nil, score: 0, value: 0, finding: .unknown(), model: .none)
         // Silences with one cause are detected over a whole interval, and their count decides the priority.
         let wait = max(
             context.limits.holdBack, min(first.due.microseconds(since: first.start) / 4, context.limits.silenceHoldMax))
@@ -211,12 +211,7 @@ struct IncidentBook: Hashable, Sendable {
             }
             let (left, count) = (fleet.open.count, fleet.alert.devices)
             if fleet.tellAt == nil, let end = fleet.endsAt(context.limits), end <= step.moment {
-                if left > 0 {
-                    let rest =
-                        "\(left) \(left == 1 ? "is" : "are") \(fleet.alert.cause == .silence ? "missing" : "not")"
-                    let reason = "\(fleet.alert.episode.reason); \(count - left) of \(count) are back, \(rest)"
-                    fleet.alert.episode = fleet.alert.episode.with(reason: reason)
-                }
+                if left > 0 { fleet.alert.episode.finding.add(left: left, of: count) }
                 dismiss(fleet.open, of: id, in: &lines, step)
                 fleet.open = []
                 // The members' end times may have been deleted with their devices.

@@ -16,7 +16,7 @@ extension AnomalyEpisode {
         var episodes: [AnomalyEpisode] = []
         var sides: [Series: Finding.Side] = [:]
         for row in rows.reversed() {
-            let side = AlarmLimit.priority(of: row.model) == nil ? nil : row.reason.flatMap { Finding($0).side }
+            let side = row.limitSide
             if let last = open[row.series]?.last, !continues(last, row) {
                 episodes.append(contentsOf: open.removeValue(forKey: row.series).map(episode) ?? [])
                 sides[row.series] = nil
@@ -61,19 +61,15 @@ extension AnomalyEpisode {
         var episode = AnomalyEpisode(
             id: .anomaly(of: first.series, from: first.time), kind: .anomaly,
             series: first.series, start: first.time, peak: peak.time, end: last.normalAfter, score: peak.score,
-            value: peak.value, reason: reason(peak, rows.count), model: peak.model)
+            value: peak.value, finding: finding(peak, rows.count), model: peak.model)
         episode.hasSeveralReadings = rows.count > 1
         return [episode]
     }
 
-    private static func reason(_ peak: AnomalyRow, _ count: Int) -> String {
-        let readings = count == 1 ? "1 reading" : "\(count) readings"
-        return peak.reason.map { "\($0) (\(readings))" } ?? reason(peak.value, peak.model, score: peak.score, count)
-    }
-
-    static func reason(_ value: Double, _ model: ModelID, score: Double, _ count: Int? = nil) -> String {
-        let readings = count.map { $0 == 1 ? ", 1 reading" : ", \($0) readings" } ?? ""
-        return "\(value) is far from what \(model) expects (score \((score * 100).rounded() / 100)\(readings))"
+    private static func finding(_ peak: AnomalyRow, _ count: Int) -> Finding {
+        var finding = peak.verdict.finding
+        finding?.add(readings: count)
+        return finding ?? .unexplained(peak.value, by: peak.model, score: peak.score, readings: count)
     }
 }
 
@@ -85,7 +81,7 @@ extension AnomalyEpisode {
         let peak = other ?? self
         var episode = AnomalyEpisode(
             id: id ?? self.id, kind: kind, series: series, start: start ?? self.start, peak: peak.peak, end: end,
-            score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
+            score: peak.score, value: peak.value, finding: peak.finding, model: peak.model)
         episode.types = types.isEmpty ? peak.types : types
         episode.hasSeveralReadings = hasSeveralReadings
         episode.ending = end == nil ? nil : ending

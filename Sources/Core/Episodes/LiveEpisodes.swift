@@ -95,11 +95,11 @@ package struct LiveEpisodes: Hashable, Sendable {
             }
             return false
         }
-        guard let reason = metric.verdict.reason, ReasonText.isOfSeries(reason) else { return false }
+        guard let finding = metric.verdict.finding, finding.isOfSeries else { return false }
         let silence =
             seriesSilences[row.series].flatMap { $0.start == metric.time ? $0 : nil }
             ?? AnomalyEpisode(
-                silenceOf: row.series, value: metric.value, from: metric.time, noticed: now, reason: reason)
+                silenceOf: row.series, value: metric.value, from: metric.time, noticed: now, finding: finding)
         seriesSilences[row.series] = silence
         news.append(silence)
         return true
@@ -109,8 +109,7 @@ package struct LiveEpisodes: Hashable, Sendable {
     private mutating func takeLimit(ofSilent row: LiveReading) -> AnomalyEpisode? {
         let verdict = row.metric.verdict
         guard row.metric.isSilent, verdict.result == .anomaly, !verdict.isLate,
-            AlarmLimit.priority(of: verdict.model) != nil,
-            !Silence.Cause.allCases.contains(where: { $0.reason != nil && $0.reason == verdict.reason })
+            verdict.priority != nil, verdict.finding?.sign != .silence
         else { return nil }
         let shown = AnomalyEpisode(live: row, start: row.metric.time)
         let known = open[row.series].flatMap { $0.isWatchedFault && !$0.isOnOtherSide(of: shown) ? $0 : nil }
@@ -161,8 +160,8 @@ extension AnomalyEpisode {
         self.init(
             id: .anomaly(of: reading.series, from: start), kind: .anomaly, series: reading.series, start: start,
             peak: metric.time, end: nil, score: metric.verdict.score, value: metric.value,
-            reason: metric.verdict.reason
-                ?? Self.reason(metric.value, metric.verdict.model, score: metric.verdict.score),
+            finding: metric.verdict.finding
+                ?? .unexplained(metric.value, by: metric.verdict.model, score: metric.verdict.score),
             model: metric.verdict.model)
     }
 
@@ -172,11 +171,11 @@ extension AnomalyEpisode {
     }
 
     private init(silent series: Series, value: Double, from start: Instant, noticed: Instant, like row: LiveReading) {
-        let reported = Silence.Cause.allCases.compactMap(\.reason).first { $0 == row.metric.verdict.reason }
+        let reported = row.metric.verdict.finding.flatMap { $0.sign == .silence ? $0 : nil }
         self.init(
             id: .silence(of: series, from: start), kind: .silence, series: series, start: start,
             peak: max(start, noticed), end: nil, score: 0.5, value: value,
-            reason: reported ?? "nothing heard since its reading of \(start)", model: .none)
+            finding: reported ?? .silence(since: start), model: .none)
     }
 
     /// Adds another of the device's metrics. The silence is named after the first and starts at the latest reading.

@@ -15,7 +15,7 @@ struct AlarmTurn {
         guard let time = state.time, !state.verdict.isLate, !reading.isHistory else { return nil }
         (self.series, last) = (series, (time, state.heldValue, state.verdict))
         supposed =
-            if AlarmLimit.priority(of: state.verdict.model) != nil {
+            if state.verdict.priority != nil {
                 Self.breaks(state, models.limits.limits(of: series), at: time) ? .recovered : .unwatched
             } else if models.roles.role(of: series) != .watched {
                 .unwatched

@@ -181,8 +181,7 @@ package struct DevicePanel: Hashable, Sendable {
         guard let found, found.raw > 1, own.result == .normal || own.result == .anomaly else { return own }
         let score = min(Detector.score(raw: found.raw), Detector.scoreMax)
         guard score > own.score, Detector.result(score: score) == .anomaly else { return own }
-        return Verdict(
-            result: .anomaly, score: score, model: model, isLate: own.isLate, reason: found.reason?.description)
+        return Verdict(result: .anomaly, score: score, model: model, isLate: own.isLate).with(found.reason?.finding)
     }
 
     package static let model = ModelID(name: "device-watch", version: 1)

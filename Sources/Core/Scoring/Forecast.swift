@@ -8,10 +8,10 @@ package struct Forecast: Hashable, Sendable {
     /// The time of the newest reading, and the trend's value then.
     package let time: Instant
     package let level: Double
-    package let reason: String
+    package var finding: Finding
 
-    package init(series: Series, time: Instant, level: Double, reason: String) {
-        (self.series, self.time, self.level, self.reason) = (series, time, level, reason)
+    package init(series: Series, time: Instant, level: Double, finding: Finding) {
+        (self.series, self.time, self.level, self.finding) = (series, time, level, finding)
     }
 }
 
@@ -21,7 +21,7 @@ extension SeriesState {
         guard let time, !verdict.isLate, let warning = trend?.warning(under: limits) else {
             return nil
         }
-        return Forecast(series: series, time: time, level: warning.level, reason: warning.reason)
+        return Forecast(series: series, time: time, level: warning.level, finding: warning.finding)
     }
 }
 

@@ -27,7 +27,7 @@ package struct Lookout: Sendable {
 
         var isBroken: Bool {
             state.limits.isBreached && state.verdict.result == .anomaly
-                && AlarmLimit.priority(of: state.verdict.model) != nil
+                && state.verdict.priority != nil
         }
 
         /// The newest reading, if it breaks a limit or ends that alarm.

@@ -86,10 +86,9 @@ extension SeriesState {
         // Old readings that are newer than a live series' latest are no history.
         let isLive = verdict.isLate && other < time && stored.isLive(at: lastHeard)
         if isLive {
-            amend(
-                Verdict(
-                    result: verdict.result, score: verdict.score, model: verdict.model, isLate: false,
-                    reason: verdict.reason))
+            var live = verdict
+            live.isLate = false
+            amend(live)
         }
         let later = max(other, stored.vigil?.timeBeforeStep ?? other)
         if later > time { keepVigil { $0.timeBeforeStep = later } }

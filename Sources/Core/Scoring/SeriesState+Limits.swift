@@ -19,8 +19,8 @@ struct Vigil: Hashable, Sendable {
 
     /// How long the newest value had held when it arrived, in microseconds.
     var heldFor: Int64 = 0
-    /// The reason of the series' own silence, once that is reported.
-    var silence: String?
+    /// The series' own silence, once that is reported.
+    @IndirectOptional var silence: Finding?
     var late: Late?
     /// Whether the last late reading was a sensor's error.
     var wasLateError = false
@@ -70,10 +70,9 @@ extension SeriesState {
     var usual: (mean: Double, width: Double) { (detector.usualMean, detector.usualWidth) }
 
     func verdict(on value: Double, at time: Instant, breaking limit: AlarmLimit, isLate: Bool) -> Verdict {
-        let reason = limit.reason(value)
-        return Verdict(
-            result: .anomaly, score: limit.score(value), model: limit.model, isLate: isLate,
-            reason: limit.states.isEmpty ? detector.addingUsual(to: reason) : reason)
+        var finding = limit.finding(value)
+        if limit.states.isEmpty { finding.add(usual: detector.usualValues) }
+        return Verdict(result: .anomaly, score: limit.score(value), model: limit.model, isLate: isLate).with(finding)
     }
 
     /// The value that limits take as the present one. A passing error of the sensor neither breaks nor mends a limit.
@@ -96,7 +95,7 @@ extension SeriesState {
     /// The model that ends an alarm which may be active. An owner that crashed may have raised one that its state lacks.
     func modelToEnd(of series: Series, _ index: LimitIndex) -> ModelID? {
         if verdict.model == Detector.errorModel { return ModelID.none }
-        if AlarmLimit.priority(of: verdict.model) != nil { return verdict.model }
+        if verdict.priority != nil { return verdict.model }
         if verdict.result == .anomaly, verdict.model == Detector.untrained.id { return verdict.model }
         return isAwaited ? index.limits(of: series).first?.model : nil
     }
@@ -124,7 +123,7 @@ extension SeriesState {
         guard !reading.isHistory else { return broken }
         if let time, !verdict.isLate, before.isBreached,
             let fault = fault(holding: held, from: time, until: reading.time, in: series, before, known),
-            broken.map({ $0.limit.priority < AlarmLimit.priority(of: fault.model) ?? .low }) ?? true
+            broken.map({ $0.limit.priority < fault.finding.priority ?? .low }) ?? true
         {
             watched.faults.append(fault)
         }
@@ -238,13 +237,14 @@ extension AnomalyEpisode {
     init(in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {
         self.init(
             id: .anomaly(of: series, from: time), kind: .anomaly, series: series, start: time, peak: time, end: nil,
-            score: verdict.score, value: value, reason: verdict.reason ?? "", model: verdict.model)
+            score: verdict.score, value: value, finding: verdict.finding ?? .unknown(by: verdict.model),
+            model: verdict.model)
     }
 
     /// The fault of a series that is silent while its device goes on.
-    init(silenceOf series: Series, value: Double, from start: Instant, noticed: Instant, reason: String) {
+    init(silenceOf series: Series, value: Double, from start: Instant, noticed: Instant, finding: Finding) {
         self.init(
             id: AlertID.silence(of: series, from: start).with("series"), kind: .silence, series: series, start: start,
-            peak: max(start, noticed), end: nil, score: 0.5, value: value, reason: reason, model: .none)
+            peak: max(start, noticed), end: nil, score: 0.5, value: value, finding: finding, model: .none)
     }
 }

@@ -140,21 +140,18 @@ extension ContextRow {
     /// - Returns: nil if the series' own verdict stands. Those of limits, sensor errors and contacts always do.
     fileprivate func verdict(_ own: Verdict, on reading: Reading, isOdd: Bool) -> Verdict? {
         guard own.result == .normal || own.result == .anomaly, own.model != Detector.errorModel else { return nil }
-        let expected = isOdd ? found.odd.map { AnomalyReason.short($0.expected) } : nil
+        let expected = isOdd ? found.odd?.expected : nil
         if let expected, found.isAlarm, own.score < Self.alarmScore {
-            let reason = ReasonText.context(
-                reading.series.metric, AnomalyReason.short(reading.value), expected: expected)
-            return Verdict(
-                result: .anomaly, score: Self.alarmScore, model: Self.model, isLate: own.isLate, reason: reason)
+            return Verdict(result: .anomaly, score: Self.alarmScore, model: Self.model, isLate: own.isLate)
+                .with(.context(reading.series.metric, reading.value, expected: expected))
         }
         let isNews = own.score >= Detector.newsLine
-        guard own.result == .anomaly, AlarmLimit.priority(of: own.model) == nil, let reason = own.reason,
-            expected == nil ? found.isCalm : isNews, ReasonText.sign(of: reason) != .contact,
-            let marked = ReasonText.weighing(reason, expected: expected)
+        guard own.result == .anomaly, expected == nil ? found.isCalm : isNews, let finding = own.finding,
+            finding.sign != .limit, finding.sign != .contact, let marked = finding.weighed(against: expected)
         else { return nil }
         let (low, high) = (Self.unconfirmedScores.lowerBound, Self.unconfirmedScores.upperBound)
         let score = expected == nil && isNews ? low + (high - low) * own.score : own.score
-        return Verdict(result: .anomaly, score: score, model: own.model, isLate: own.isLate, reason: marked)
+        return Verdict(result: .anomaly, score: score, model: own.model, isLate: own.isLate).with(marked)
     }
 }
 

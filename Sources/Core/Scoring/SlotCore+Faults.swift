@@ -91,7 +91,7 @@ extension SlotCore {
         _ name: Series, _ known: [AlarmLimit], _ limits: LimitIndex, _ open: inout Open, _ hearings: inout Hearings,
         _ isRound: Bool, _ now: Moment, _ noticed: Instant
     ) {
-        if known.isEmpty, open.series[name]?.vigil?.silence != ReasonText.seriesExpired {
+        if known.isEmpty, open.series[name]?.vigil?.silence?.kind != .expired {
             open.series[name]?.keepVigil { ($0.silence, $0.rechecks) = (nil, []) }
             return
         }
@@ -117,8 +117,8 @@ extension SlotCore {
         {
             faults.news.rows.append(state.row(of: name, at: time, isSilent: false))
         }
-        if let reason = state.vigil?.silence {
-            if isRound { faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason)) }
+        if let finding = state.vigil?.silence {
+            if isRound { faults.news.rows.append(state.row(of: name, at: time, silentBecause: finding)) }
             return
         }
         guard !state.isSilenceNoticed, state.rhythm.isKnown || !state.verdict.isLate else { return }
@@ -130,16 +130,16 @@ extension SlotCore {
             device.silentAfter == nil || device.instant.microseconds(since: state.lastHeard) > state.silentAfter
                 || device.moment.microseconds(since: state.heardAt) > state.silentAfter
         else { return faults.dueAt = now }
-        let reason = ReasonText.seriesSilence(usualInterval: state.rhythm.isKnown ? state.rhythm.usualInterval : 0)
-        beginSilence(of: name, because: reason, in: &open, noticed)
+        let finding = Finding.seriesSilence(usualInterval: state.rhythm.isKnown ? state.rhythm.usualInterval : 0)
+        beginSilence(of: name, because: finding, in: &open, noticed)
     }
 
-    mutating func beginSilence(of name: Series, because reason: String, in open: inout Open, _ noticed: Instant) {
+    mutating func beginSilence(of name: Series, because finding: Finding, in open: inout Open, _ noticed: Instant) {
         guard let state = open.series[name], let time = state.time, state.vigil?.silence == nil else { return }
-        open.series[name]?.keepVigil { $0.silence = reason }
+        open.series[name]?.keepVigil { $0.silence = finding }
         faults.news.faults.append(
-            AnomalyEpisode(silenceOf: name, value: state.value, from: time, noticed: noticed, reason: reason))
-        faults.news.rows.append(state.row(of: name, at: time, silentBecause: reason))
+            AnomalyEpisode(silenceOf: name, value: state.value, from: time, noticed: noticed, finding: finding))
+        faults.news.rows.append(state.row(of: name, at: time, silentBecause: finding))
     }
 }
 
@@ -164,10 +164,9 @@ extension SeriesState {
         if rhythm.unheardFor / Self.unheardStep > old / Self.unheardStep { unsaved.noteNews() }
     }
 
-    fileprivate func row(of series: Series, at time: Instant, silentBecause reason: String) -> LiveReading {
-        let shown = Verdict(
-            result: verdict.result, score: verdict.score, model: verdict.model, isLate: false, reason: reason)
-        return row(of: series, at: time, isSilent: true, shown)
+    fileprivate func row(of series: Series, at time: Instant, silentBecause finding: Finding) -> LiveReading {
+        let shown = Verdict(result: verdict.result, score: verdict.score, model: verdict.model, isLate: false)
+        return row(of: series, at: time, isSilent: true, shown.with(finding))
     }
 
     func row(of series: Series, at time: Instant, isSilent: Bool, _ shown: Verdict? = nil) -> LiveReading {

@@ -45,7 +45,7 @@ extension SlotCore {
             if let after = report.after, lastHeard < after { return nil }
             guard lastHeard <= report.after ?? report.time else { return [] }
             state = .cold
-            beginSilence(of: name, because: ReasonText.seriesExpired, in: &open, noticed)
+            beginSilence(of: name, because: .expired(isOfSeries: true), in: &open, noticed)
             state = .open(open)
             return []
         }

@@ -58,9 +58,8 @@ package struct StateWatch: Hashable, Sendable {
         }
         if value != last?.value { isRare = enter(value, at: time) }
         guard isRare else { return Verdict(result: .normal, score: 0, model: Self.model, isLate: isLate) }
-        return Verdict(
-            result: .anomaly, score: Self.rareScore, model: Self.model, isLate: isLate,
-            reason: ReasonText.rarePrefix + String(Int64(value)))
+        return Verdict(result: .anomaly, score: Self.rareScore, model: Self.model, isLate: isLate)
+            .with(.rare(state: Int64(value)))
     }
 
     /// - Returns: Whether the state is rare.

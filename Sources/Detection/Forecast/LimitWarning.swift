@@ -1,4 +1,4 @@
-import Telemetry
+package import Telemetry
 
 /// A bound that a series is heading for.
 package struct LimitWarning: Hashable, Sendable {
@@ -17,8 +17,8 @@ package struct LimitWarning: Hashable, Sendable {
 
     var days: Double { isReached ? 0 : speed > 0 ? max(.leastNormalMagnitude, room(from: level) / speed) : .infinity }
 
-    package var reason: String {
-        ReasonText.forecast(isAbove ? .above : .below, bound, hours: Int((min(days, 365) * 24).rounded(.up)))
+    package var finding: Finding {
+        .forecast(isAbove ? .above : .below, bound, hours: Int((min(days, 365) * 24).rounded(.up)))
     }
 
     /// Positive while the value has not passed the bound.

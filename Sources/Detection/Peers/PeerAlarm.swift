@@ -8,13 +8,13 @@ package struct PeerAlarm: Hashable, Sendable {
     package internal(set) var end: Instant?
     package private(set) var score = 0.0
     package private(set) var value = 0.0
-    package private(set) var reason = ""
+    package var finding = Finding.unknown()
 
     package init(
-        _ series: Series, start: Instant, peak: Instant, end: Instant?, score: Double, value: Double, reason: String
+        _ series: Series, start: Instant, peak: Instant, end: Instant?, score: Double, value: Double, finding: Finding
     ) {
         (self.series, self.start, self.peak, self.end) = (series, start, peak, end)
-        (self.score, self.value, self.reason) = (score, value, reason)
+        (self.score, self.value, self.finding) = (score, value, finding)
     }
 
     init(_ series: Series, from start: Instant) { (self.series, self.start, peak) = (series, start, start) }
@@ -25,9 +25,8 @@ package struct PeerAlarm: Hashable, Sendable {
         let new = raw.isFinite ? min(Detector.score(raw: raw), Detector.scoreMax) : Detector.scoreMax
         guard new > score else { return false }
         (peak, score, value) = (point.time, new, point.value)
-        reason = ReasonText.unlikePeers(
-            AnomalyReason.short(value), peers: band.apart > 0 ? band.count : band.count - 1,
-            at: AnomalyReason.short(band.expected), apart: band.apart)
+        finding = .unlikePeers(
+            value, peers: band.apart > 0 ? band.count : band.count - 1, at: band.expected, apart: band.apart)
         return true
     }
 }
@@ -59,7 +58,7 @@ struct PeerFault: Hashable, Sendable {
     /// - Parameter now: The time of the member's newest reading.
     init(_ alarm: PeerAlarm, at now: Instant) {
         (self.alarm, offAt) = (alarm, now)
-        if let expected = Finding(alarm.reason).expected { notePart(of: expected) }
+        if let expected = alarm.finding.expected { notePart(of: expected) }
     }
 
     mutating func take(_ point: PeerMember.Point, off band: PeerBand) {

@@ -204,8 +204,8 @@ package struct PeerGroup: Hashable, Sendable {
         guard !members[index].hasFault else { return }
         let now = members[index].newest.time
         members[index].fault = PeerFault(alarm, at: now)
-        guard case let finding = Finding(alarm.reason), finding.kind == .split else { return }
-        past.faulty = finding.side
+        guard alarm.finding.kind == .split else { return }
+        past.faulty = alarm.finding.side
         members[index].fault?.isTeller = true
         (splitTeller, splitUntil) = (alarm.series, now.advanced(byMicroseconds: Self.splitJoinsFor))
     }

@@ -76,9 +76,9 @@ package indirect enum Model: Hashable, Sendable {
 
     /// Converts an assessment to a verdict. Only a score strictly above the threshold is an anomaly.
     package func verdict(_ found: Detector.Assessment, isLate: Bool) -> Verdict {
-        Verdict(
+        let verdict = Verdict(
             result: Detector.result(score: found.score), score: min(found.score, Detector.scoreMax),
-            model: found.isError ? Detector.errorModel : id,
-            isLate: isLate, reason: found.text)
+            model: found.isError ? Detector.errorModel : id, isLate: isLate)
+        return found.reason == nil ? verdict : verdict.with(found.finding)
     }
 }

@@ -1,6 +1,6 @@
 package import Telemetry
 
-/// Why a reading is an anomaly: its main reason, as a short sentence.
+/// Why a reading is an anomaly.
 package enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
     /// One reading is off its forecast, in signed deviations. `hour` is set if that hour's usual value was used.
     case spike(deviations: Double, hour: Int?)
@@ -37,65 +37,90 @@ package enum AnomalyReason: Hashable, Sendable, CustomStringConvertible {
     /// A metric of a device varies this many times more than usual.
     case unsteady(Metric, times: Double)
 
-    package var description: String {
+    package var description: String { finding.reason }
+
+    package var finding: Finding {
         switch self {
-        case .spike(let deviations, let hour?):
-            "\(Self.sigmas(deviations)) its usual \(Self.clock(hour)) value"
-        case .spike(let deviations, nil): "\(Self.sigmas(deviations)) what was expected"
-        case .unseen(let value, let edge): "outside everything seen so far: \(Self.past(edge, value))"
-        case .beyond(let value, let edge): "outside its usual range: \(Self.past(edge, value))"
-        case .rare(let value): "a rare value: \(Self.short(value))"
-        case .restless(let times): "\(Self.short(times)) times as restless as usual"
-        case .stuck(let value, let microseconds): "stuck at \(Self.short(value)) for \(Self.span(microseconds))"
-        case .standing: "stuck at 0, the counter stands still"
-        case .staying(let isAbove, let value, let microseconds):
-            "\(isAbove ? "above" : "not above") \(Self.short(value)) for \(Self.span(microseconds)), longer than ever before"
+        case .spike(let deviations, let hour):
+            let usual = hour.map { "its usual \($0 < 10 ? "0" : "")\($0):00 value" } ?? "what was expected"
+            return Finding(.unexpected, .level, "\(sigmas(deviations)) \(usual)") {
+                ($0.deviations, $0.side, $0.hour) = (rounded(abs(deviations)), side(deviations), hour)
+            }
+        case .unseen(let value, let edge): return record(.far, "outside everything seen so far", value, edge)
+        case .beyond(let value, let edge): return record(.level, "outside its usual range", value, edge)
+        case .rare(let value):
+            return Finding(.rare, .contact, "a rare value: \(short(value))") { $0.value = rounded(value) }
+        case .restless(let times): return Finding(.restless, .level, restless(times)) { $0.times = rounded(times) }
+        case .stuck(let value, let microseconds): return stuck(at: value, span(microseconds))
+        case .standing: return Finding(.stopped, .stuck, "stuck at 0, the counter stands still")
+        case .staying(let isAbove, let value, let microseconds): return stay(isAbove, value, span(microseconds))
         case .drifted(let distance):
-            "its last day was \(Self.short(abs(distance))) \(Self.side(distance)) the days before"
+            let reason = "its last day was \(short(abs(distance))) \(side(distance).rawValue) the days before"
+            return Finding(.drift, .drift, reason) { ($0.distance, $0.side) = (rounded(abs(distance)), side(distance)) }
         case .stillOutside(let microseconds):
-            "\(ReasonText.lastingPrefix), \(Self.span(microseconds)) after it began"
+            let (text, seconds) = span(microseconds)
+            let reason = "not back where it was before the alarm, \(text) after it began"
+            return Finding(.lasting, .level, reason) { $0.seconds = seconds }
         case .isolated(let score, let line):
-            "unlike the values that its model was trained on (\(Self.short(score)), alarm line \(Self.short(line)))"
-        case .sensorError(let value): "far outside what the sensor can measure: \(Self.short(value))"
-        case .notFinite: "not a number"
-        case .offLevel(let metric, let deviations): "\(metric) \(Self.sigmas(deviations)) its usual level"
-        case .offTogether(let first, let second): "\(first) and \(second) are both off their usual levels"
-        case .disagreement(let first, let second): "\(first) and \(second) disagree"
-        case .unsteady(let metric, let times): "\(metric) \(Self.short(times)) times as restless as usual"
+            let reason = "unlike the values that its model was trained on (\(short(score)), alarm line \(short(line)))"
+            return Finding(.unusual, .level, reason)
+        case .sensorError(let value):
+            let reason = "far outside what the sensor can measure: \(short(value))"
+            return Finding(.other, .far, reason) { ($0.phrase, $0.translations) = (reason, [:]) }
+        case .notFinite: return Finding(.notANumber, .far, "not a number")
+        case .offLevel(let metric, let deviations):
+            return Finding(.offLevel, .together, "\(metric) \(sigmas(deviations)) its usual level") {
+                ($0.metrics, $0.deviations, $0.side) = ([metric], rounded(abs(deviations)), side(deviations))
+            }
+        case .offTogether(let first, let second):
+            return pair(.offTogether, first, second, "are both off their usual levels")
+        case .disagreement(let first, let second): return pair(.disagreement, first, second, "disagree")
+        case .unsteady(let metric, let times):
+            return Finding(.restless, .together, "\(metric) \(restless(times))") {
+                ($0.metrics, $0.times) = ([metric], rounded(times))
+            }
         }
     }
 
-    private static func past(_ edge: Double, _ value: Double) -> String {
-        "\(short(value)), never \(value > edge ? "above" : "below") \(short(edge)) before"
+    private func record(_ sign: AlarmSign, _ opening: String, _ value: Double, _ edge: Double) -> Finding {
+        let side: Finding.Side = value > edge ? .above : .below
+        return Finding(.record, sign, "\(opening): \(short(value)), never \(side.rawValue) \(short(edge)) before") {
+            ($0.value, $0.side, $0.edge) = (rounded(value), side, rounded(edge))
+        }
     }
 
-    private static func sigmas(_ deviations: Double) -> String {
-        "\(short(abs(deviations))) σ \(side(deviations))"
+    private func stuck(at value: Double, _ span: Length) -> Finding {
+        Finding(.stuck, .stuck, "stuck at \(short(value)) for \(span.text)") {
+            ($0.value, $0.seconds) = (rounded(value), span.seconds)
+        }
     }
 
-    private static func side(_ deviations: Double) -> String {
-        deviations < 0 ? "below" : "above"
+    private func stay(_ isAbove: Bool, _ value: Double, _ span: Length) -> Finding {
+        let reason = "\(isAbove ? "above" : "not above") \(short(value)) for \(span.text), longer than ever before"
+        return Finding(.staying, .pattern, reason) {
+            ($0.value, $0.side, $0.seconds) = (rounded(value), isAbove ? .above : .below, span.seconds)
+        }
     }
 
-    private static func clock(_ hour: Int) -> String {
-        hour < 10 ? "0\(hour):00" : "\(hour):00"
+    private func pair(_ kind: Finding.Kind, _ first: Metric, _ second: Metric, _ verb: String) -> Finding {
+        Finding(kind, .together, "\(first) and \(second) \(verb)") { $0.metrics = [first, second] }
     }
 
-    /// Formats with up to three decimals below 1, two below 10, one below 1000, and none above.
-    package static func short(_ value: Double) -> String {
-        guard value.isFinite, abs(value) < 1e15 else { return "\(value)" }
-        let size = abs(value)
-        if size > 0, size < 0.001 { return "\(value)" }
-        let scale: Double = size < 1 ? 1000 : size < 10 ? 100 : size < 1000 ? 10 : 1
-        let rounded = (value * scale).rounded() / scale
-        return rounded == rounded.rounded() ? "\(Int64(rounded))" : "\(rounded)"
-    }
+    private func restless(_ times: Double) -> String { "\(short(times)) times as restless as usual" }
+    private func sigmas(_ deviations: Double) -> String { "\(short(abs(deviations))) σ \(side(deviations).rawValue)" }
+    private func side(_ distance: Double) -> Finding.Side { distance < 0 ? .below : .above }
+    private func short(_ value: Double) -> String { ReasonText.short(value) }
+    private func rounded(_ value: Double) -> Double? { ReasonText.rounded(value) }
 
-    /// Formats a duration in the largest unit that gives at least 2.
-    static func span(_ microseconds: Int64) -> String {
+    private typealias Length = (text: String, seconds: Double)
+
+    /// A duration in the largest unit that gives at least 2.
+    private func span(_ microseconds: Int64) -> Length {
         let seconds = max(0, microseconds) / 1_000_000
-        if seconds < 120 { return "\(seconds) s" }
-        if seconds < 7_200 { return "\(seconds / 60) min" }
-        return seconds < 172_800 ? "\(seconds / 3_600) h" : "\(seconds / 86_400) days"
+        func whole(_ unit: Int64, _ name: String) -> Length {
+            ("\(seconds / unit) \(name)", Double(seconds / unit * unit))
+        }
+        if seconds < 7_200 { return seconds < 120 ? whole(1, "s") : whole(60, "min") }
+        return seconds < 172_800 ? whole(3_600, "h") : whole(86_400, "days")
     }
 }

@@ -104,7 +104,7 @@ extension ReplayedAlarm {
     /// An alarm that was held for lack of confirmation counts from when it was sent.
     fileprivate var asCounted: ReplayedAlarm {
         var alarm = self
-        if told.microseconds(since: start) >= AlertFilter.doubtedFor, ReasonText.isUnconfirmed(reason) {
+        if told.microseconds(since: start) >= AlertFilter.doubtedFor, isUnconfirmed {
             alarm.start = told
         }
         return alarm

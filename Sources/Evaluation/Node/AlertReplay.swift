@@ -77,7 +77,7 @@ struct AlertReplay: Sendable {
         var alarm = ReplayedAlarm(
             kind: Self.kind(of: episode), metric: episode.series.metric, start: episode.start, told: now, end: nil,
             reason: episode.reason)
-        alarm.isSent = isSent
+        (alarm.isSent, alarm.isUnconfirmed) = (isSent, episode.isUnconfirmed)
         alarms.append(alarm)
     }
 

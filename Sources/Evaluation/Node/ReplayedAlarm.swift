@@ -24,6 +24,7 @@ package struct ReplayedAlarm: Hashable, Sendable {
     /// The time of the first normal reading afterwards. Nil while the alarm is active or after it reopened.
     package var end: Instant?
     package let reason: String
+    var isUnconfirmed = false
     /// The highest priority that the alarm reached.
     package var priority = AlarmPriority.low
     /// False while another alarm of its device speaks for it.

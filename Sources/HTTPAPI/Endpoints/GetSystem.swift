@@ -46,7 +46,7 @@ extension JSONWriter {
                     json.member("priority", trouble.priority.name)
                     json.member("since", alert.episode.start.description)
                     json.member("text", trouble.words)
-                    json.writeTranslations(of: trouble.words)
+                    json.writeTranslations(of: trouble.finding)
                 }
             }
         }

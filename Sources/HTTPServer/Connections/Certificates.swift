@@ -140,10 +140,11 @@ extension Certificates: TroubleSource {
             left < expiry.warning
         else { return [] }
         let date = LocalClock.utc.date(of: Instant(microseconds: expiry.at * 1_000_000))
+        let verb: Wording = left > 0 ? "expires" : "expired"
         return [
             Trouble(
                 .certificate, of: date, left < expiry.warning / 4 ? .high : .medium, after: Self.patience,
-                "A certificate in \(chainPath) \(left > 0 ? "expires" : "expired") on \(date), after which devices and "
+                "A certificate in \(chainPath) \(verb) on \(date), after which devices and "
                     + "browsers refuse the node. Get a new one from its issuer and put it there; the node needs no restart"
             )
         ]

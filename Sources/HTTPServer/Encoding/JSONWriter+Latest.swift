@@ -45,7 +45,8 @@ extension JSONWriter {
             key("reason")
             value(reason)
             key("finding")
-            write(Finding(reason), text: nil)
+            // Only the owner has the fields of a reading, and every node must give the same answer.
+            write(Finding(parsing: reason), text: nil)
         }
         if let expected = metric.expected {
             key("expected")

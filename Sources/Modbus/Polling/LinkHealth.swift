@@ -88,7 +88,7 @@ struct LinkHealth: Sendable {
     /// Outlasts a restart of a node or of a gateway, in microseconds.
     static let patience: Int64 = 40_000_000
 
-    private static func trouble(_ name: String, _ priority: AlarmPriority, _ words: String) -> Trouble {
+    private static func trouble(_ name: String, _ priority: AlarmPriority, _ words: Wording) -> Trouble {
         Trouble(.modbus, of: Trouble.subject(naming: name), priority, after: patience, words)
     }
 

@@ -8,16 +8,12 @@ extension AnomalyEpisode {
         let line = SilenceTimeout.of(usualInterval: silence.usualInterval)
         let length = Self.length(of: silence, silence.cause == .pause ? line : 0, at: now)
         let noticed = max(silence.start, silence.noticed)
-        let rhythm =
-            silence.usualInterval > 0
-            ? ": it usually reports every \(SpanText(microseconds: silence.usualInterval))"
-            : "; how often it reports is not known yet"
-        let reason = silence.cause.reason ?? "nothing heard for \(SpanText(microseconds: length))\(rhythm)"
+        let finding = silence.cause.finding ?? .silence(for: length, usualInterval: silence.usualInterval)
         self.init(
             id: .silence(of: silence.series, from: silence.start), kind: .silence, series: silence.series,
             start: silence.start, peak: silence.end.map { min(noticed, max(silence.start, $0)) } ?? noticed,
             end: silence.end, score: min(1, max(0.5, Double(length) / (2 * Double(line)))), value: silence.value,
-            reason: reason, model: .none)
+            finding: finding, model: .none)
     }
 
     /// The newest `limit` episodes and silences, latest start first.

@@ -60,13 +60,13 @@ struct Comparisons {
 
     func peerNews(_ active: PeerAlarms) async -> [PeerAlarm] {
         await peers.ask([owner] + peers.owners, within: Self.comparePatience) {
-            try await self.scoring(of: $0).peerAlarms(active)
+            try await active.answer(of: self.scoring(of: $0))
         }.given.flatMap(\.answer.alarms)
     }
 
     func forecasts() async -> (all: [Forecast], isWhole: Bool) {
         let answers = await peers.ask([owner] + peers.owners, within: Self.comparePatience) {
-            try await self.scoring(of: $0).allForecasts()
+            try await ForecastReply.all(of: self.scoring(of: $0))
         }
         return (answers.given.flatMap(\.answer), answers.missing.isEmpty)
     }

@@ -22,7 +22,7 @@ struct IncidentMembers {
     private func members(of incident: Alert) async throws(StoreError) -> [DeviceID: IncidentMember] {
         guard !incident.listsAllMembers else { return incident.members }
         let rows = try await episodes(of: incident).map {
-            ($0.series.device, IncidentMember(start: $0.start, end: $0.end))
+            ($0.series.device, IncidentMember(start: $0.start, end: $0.end, ending: $0.ending))
         }
         return Dictionary(rows) { $0.joined(with: $1) }
     }

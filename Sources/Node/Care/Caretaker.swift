@@ -48,7 +48,7 @@ struct Caretaker: CareService {
 
     func health() async -> FlockHealth {
         let answers = await peers.ask(peers.owners, within: Peers.reportPatience) { owner in
-            try await peers.overview(of: owner).report().report
+            try await ReportReply.of(peers.overview(of: owner)).report
         }
         let (reports, members) = (answers.given.map(\.answer), peers.flock?.view.all ?? [])
         board.state.withLock { state in

@@ -48,10 +48,13 @@ actor Disks {
             look.disks.append(
                 NodeReport.Disk(folder: folder, size: disk.size, free: disk.free, fullIn: watches[index].fullIn))
             if hasLog { look.hasRoomForLog = watches[index].hasRoom }
-            var uses: DiskWatch.Uses = hasLog ? [("the ingest log", Int64(clamping: log.neededBytes))] : []
+            var uses: DiskWatch.Uses = hasLog ? [("the ingest log" as Wording, Int64(clamping: log.neededBytes))] : []
             if hasStore, let file = settings.storeFile, let reserve = settings.reserveFile {
                 uses.insert(
-                    ("the store", [file, file + "-wal", reserve].reduce(0) { $0 + FileSystem.bytes(of: $1) }), at: 0)
+                    (
+                        "the store" as Wording,
+                        [file, file + "-wal", reserve].reduce(0) { $0 + FileSystem.bytes(of: $1) }
+                    ), at: 0)
             }
             let trouble = watches[index].trouble(
                 of: settings.machine + (hasLog ? "" : " store"), folder: "\(folder) on \(settings.machine)", uses: uses,

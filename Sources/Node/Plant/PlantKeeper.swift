@@ -104,7 +104,7 @@ package final class PlantKeeper: PlantService {
 extension PlantKeeper: TroubleSource {
     package func troubles(at time: Instant) -> [Trouble] {
         guard !names.isKnown else { return [] }
-        let words =
+        let words: Wording =
             "Node \(node) has got its limits neither from the store nor from a peer, so it watches none. Start the store"
         return [Trouble(.store, of: "plant", .high, after: Self.unknownPatience, haltsWork: true, words)]
     }

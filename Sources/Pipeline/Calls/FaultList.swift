@@ -4,24 +4,16 @@ import Transport
 
 /// An owner's faults, for the live feed and the data folder. Nothing may follow them, because their last part is optional.
 package struct FaultList: Hashable, Sendable, WireValue {
-    package let faults: [AnomalyEpisode]
+    package internal(set) var faults: [AnomalyEpisode]
 
     static let countMax = 20_000
-    private static let textBytesMax = 4_096
 
     package init(_ faults: [AnomalyEpisode]) { self.faults = faults }
 
     package func encode(into writer: inout ByteWriter) {
         writer.writeVarint(faults.count)
         for one in faults {
-            let series = one.series
-            for text in [one.id.text, one.kind.rawValue, series.device.text, series.metric.text] {
-                writer.write(string: text)
-            }
-            for time in [one.start, one.peak] { writer.write(time.microseconds) }
-            for number in [one.score, one.value] { writer.write(number) }
-            for text in [one.reason, one.model.name] { writer.write(string: text) }
-            writer.write(one.model.version)
+            one.encodeHead(into: &writer)
             writer.write((one.limitSince ?? one.start).microseconds)
         }
         guard faults.contains(where: \.isTurn) else { return }
@@ -29,16 +21,10 @@ package struct FaultList: Hashable, Sendable, WireValue {
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
-        func text() throws(FormatError) -> String { try reader.readString("text", utf8CountMax: Self.textBytesMax) }
-        func time() throws(FormatError) -> Instant { Instant(microseconds: try reader.readInt64()) }
         var faults: [AnomalyEpisode] = []
         for _ in 0..<(try reader.readCount(of: "faults", max: Self.countMax)) {
-            var fault = try AnomalyEpisode(
-                id: AlertID(text()), kind: AnomalyEpisode.Kind(rawValue: text()) ?? .anomaly,
-                series: Series(device: DeviceID(unchecked: text()), metric: Metric(unchecked: text())), start: time(),
-                peak: time(), end: nil, score: reader.readDouble(), value: reader.readDouble(), reason: text(),
-                model: ModelID(name: text(), version: reader.readUInt32()))
-            let since = try time()
+            var fault = try AnomalyEpisode(decodingHead: &reader)
+            let since = Instant(microseconds: try reader.readInt64())
             fault.limitSince = fault.what == .limit ? since : nil
             faults.append(fault)
         }
@@ -61,15 +47,17 @@ package struct LiveNews: Hashable, Sendable, WireValue {
 
     package func encode(into writer: inout ByteWriter) throws(FormatError) {
         var list = ByteWriter()
-        FaultList(turns).encode(into: &list)
+        try WithFindings(FaultList(turns)).encode(into: &list)
         writer.writeVarint(list.bytes.count)
         writer.write(bytes: list.bytes)
-        try rows.encode(into: &writer)
+        try WithFindings(rows).encode(into: &writer)
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
         let list = try reader.readBytes(count: reader.readCount(of: "bytes of turns", max: Int(Int32.max)))
-        turns = try ByteReader.read(all: list) { reader throws(FormatError) in try FaultList(decoding: &reader) }.faults
-        rows = try LiveReply(decoding: &reader)
+        turns = try ByteReader.read(all: list) { reader throws(FormatError) in
+            try WithFindings<FaultList>(decoding: &reader).value.faults
+        }
+        rows = try WithFindings<LiveReply>(decoding: &reader).value
     }
 }

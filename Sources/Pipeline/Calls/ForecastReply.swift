@@ -24,7 +24,7 @@ package struct ForecastCall: Hashable, Sendable, WireValue {
 package struct ForecastReply: Hashable, Sendable, WireValue {
     package static let countMax = 10_000
 
-    package let forecasts: [Forecast]
+    package internal(set) var forecasts: [Forecast]
 
     package init(_ forecasts: [Forecast]) { self.forecasts = forecasts }
 
@@ -34,7 +34,7 @@ package struct ForecastReply: Hashable, Sendable, WireValue {
             try writer.write(one.series)
             try one.time.encode(into: &writer)
             writer.write(one.level)
-            writer.write(string: one.reason)
+            writer.write(string: one.finding.reason)
         }
     }
 
@@ -42,7 +42,7 @@ package struct ForecastReply: Hashable, Sendable, WireValue {
         forecasts = try (0..<reader.readCount(of: "forecasts", max: Self.countMax)).map { _ throws(FormatError) in
             Forecast(
                 series: try reader.readSeries(), time: try Instant(decoding: &reader), level: try reader.readFinite(),
-                reason: try reader.readString("reason", utf8CountMax: Verdict.reasonUTF8CountMax))
+                finding: Finding(parsing: try reader.readString("reason", utf8CountMax: Verdict.reasonUTF8CountMax)))
         }
     }
 }

@@ -23,7 +23,7 @@ package struct LiveCall: Hashable, Sendable, WireValue {
 package struct LiveReply: Hashable, Sendable, WireValue {
     package let cursor: UInt64
     /// The readings, in scoring order.
-    package let readings: [LiveReading]
+    package internal(set) var readings: [LiveReading]
 
     package init(cursor: UInt64, readings: [LiveReading]) {
         self.cursor = cursor

@@ -38,7 +38,7 @@ package struct CompareCall: Hashable, Sendable, WireValue {
 /// The sender's active alarms of one kind of group, or a node's news of such alarms.
 package struct PeerAlarms: Hashable, Sendable, WireValue {
     package let kind: PeerGroup.Kind
-    package let alarms: [PeerAlarm]
+    package internal(set) var alarms: [PeerAlarm]
 
     package init(_ kind: PeerGroup.Kind, _ alarms: [PeerAlarm]) { (self.kind, self.alarms) = (kind, alarms) }
 
@@ -51,7 +51,7 @@ package struct PeerAlarms: Hashable, Sendable, WireValue {
             try writer.write(optional: alarm.end) { (writer, end) throws(FormatError) in try end.encode(into: &writer) }
             writer.write(alarm.score)
             writer.write(alarm.value)
-            writer.write(string: alarm.reason)
+            writer.write(string: alarm.finding.reason)
         }
     }
 
@@ -66,7 +66,7 @@ package struct PeerAlarms: Hashable, Sendable, WireValue {
             guard (0...1).contains(score) else { throw .invalid(what: "score") }
             return PeerAlarm(
                 series, start: start, peak: peak, end: end, score: score, value: value,
-                reason: try reader.readString("reason", utf8CountMax: Verdict.reasonUTF8CountMax))
+                finding: Finding(parsing: try reader.readString("reason", utf8CountMax: Verdict.reasonUTF8CountMax)))
         }
     }
 }

@@ -4,10 +4,10 @@ import Transport
 
 /// The answer to a peer that asks how this node is.
 package struct ReportReply: Hashable, Sendable, WireValue {
-    package let report: NodeReport
+    package internal(set) var report: NodeReport
 
     /// Further troubles are left out, and other nodes see most of them too.
-    private static let listedMax = 256
+    static let listedMax = 256
     private static let textBytesMax = 4 << 10
 
     package init(_ report: NodeReport) {

@@ -33,6 +33,8 @@ extension Scoring: WireActor {
             },
             WireCall(16, "tally") { _ = try await $0.tally() },
             WireCall(17, "news") { _ = try await $0.news(LiveCall(cursor: nil)) },
+            WireCall(19, "outlook") { _ = try await $0.outlook(ForecastCall(page: 0)) },
+            WireCall(20, "strays") { _ = try await $0.strays(WithFindings(PeerAlarms(.family, []))) },
         ]
     }
 }
@@ -64,6 +66,7 @@ extension Overview: WireActor {
             WireCall(12, "objects") { _ = try await $0.objects(MarkCall(node: "", count: 0, since: .epoch)) },
             WireCall(PlantCall.number, "plant") { _ = try await $0.plant(PlantCall(offset: nil)) },
             WireCall(14, "alarms") { _ = try await $0.alarms(AlarmPage()) },
+            WireCall(15, "health") { _ = try await $0.health() },
         ]
     }
 }

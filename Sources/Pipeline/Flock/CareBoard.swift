@@ -50,7 +50,7 @@ package final class CareBoard: Sendable {
     package func watch(_ source: any TroubleSource) { state.withLock { $0.sources.append(source) } }
 
     /// Raises an alarm for data that is gone.
-    package func noteLoss(in part: Trouble.Part, _ words: String) {
+    package func noteLoss(in part: Trouble.Part, _ words: Wording) {
         let loss = Trouble(part, of: Trouble.loss, .high, words + ". Mark this alarm as seen to end it")
         state.withLock { $0.losses = $0.losses.filter { $0.trouble.key != loss.key } + [(loss, clock.moment)] }
     }

@@ -59,6 +59,8 @@ package distributed actor Overview {
 
     package distributed func report() async throws -> ReportReply { ReportReply(care.report) }
 
+    package distributed func health() async throws -> WithFindings<ReportReply> { .init(ReportReply(care.report)) }
+
     package distributed func keep(_ shipment: Shipment) async throws -> CopyReceipt {
         CopyReceipt(end: await keeper.keep(shipment))
     }

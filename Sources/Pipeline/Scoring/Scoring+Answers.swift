@@ -1,4 +1,4 @@
-package import Core
+import Core
 import Detection
 import Distributed
 import Platform
@@ -62,13 +62,8 @@ extension Scoring {
         return ForecastReply(Array(rest.prefix(ForecastReply.countMax)))
     }
 
-    /// Fetches all pages of `forecasts`.
-    package nonisolated func allForecasts() async throws -> [Forecast] {
-        var all: [Forecast] = []
-        for page in 0..<ForecastCall.pagesMax where all.count == page * ForecastReply.countMax {
-            all += try await forecasts(ForecastCall(page: page)).forecasts
-        }
-        return all
+    package distributed func outlook(_ call: ForecastCall) async throws -> WithFindings<ForecastReply> {
+        WithFindings(try await forecasts(call))
     }
 
     /// True if this node has scored any reading of the device, even if none is stored yet.

@@ -37,4 +37,8 @@ extension Scoring {
         PeerAlarms(
             active.kind, active.kind == .family ? families.answer(active.alarms) : labelled.answer(active.alarms))
     }
+
+    package distributed func strays(_ active: WithFindings<PeerAlarms>) async throws -> WithFindings<PeerAlarms> {
+        WithFindings(try await peerAlarms(active.value))
+    }
 }

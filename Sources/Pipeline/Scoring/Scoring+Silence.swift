@@ -64,7 +64,7 @@ extension LiveFeed {
     fileprivate mutating func note(_ silence: Silence, in slot: SlotCore) {
         for metric in slot.metrics(of: silence.series.device) {
             let series = Series(device: silence.series.device, metric: metric)
-            if let row = slot.series?.row(of: series, isSilent: true, because: silence.cause.reason) {
+            if let row = slot.series?.row(of: series, isSilent: true, because: silence.cause.finding) {
                 note(silent: row)
             }
         }
@@ -72,13 +72,10 @@ extension LiveFeed {
 }
 
 extension SeriesStates {
-    /// - Parameter reason: replaces that of the verdict, and becomes the reason of the silence's alarm.
-    fileprivate func row(of series: Series, isSilent: Bool, because reason: String? = nil) -> LiveReading? {
+    /// - Parameter finding: replaces that of the verdict, and becomes that of the silence's alarm.
+    fileprivate func row(of series: Series, isSilent: Bool, because finding: Finding? = nil) -> LiveReading? {
         guard let state = self[series], let time = state.time else { return nil }
-        let last = state.verdict
-        let verdict = Verdict(
-            result: last.result, score: last.score, model: last.model, isLate: last.isLate,
-            reason: reason ?? last.reason)
+        let verdict = state.verdict.with(finding)
         return LiveReading(
             device: series.device,
             metric: LatestMetric(

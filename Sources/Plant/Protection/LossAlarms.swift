@@ -57,15 +57,15 @@ struct LossAlarms: Sendable {
             words.append(
                 "Check the places, metrics, limits and receivers, or mark this alarm as seen to accept the loss")
             let isHigh = limits.contains { plant.limit($0)?.priority == .high }
-            return Self.trouble(at: start, isHigh ? .high : .medium, words.joined(separator: ". "))
+            return Self.trouble(at: start, isHigh ? .high : .medium, Wording(joining: words, with: ". "))
         }
     }
 
-    private static func trouble(at start: Instant, _ priority: AlarmPriority, _ words: String) -> Trouble {
+    private static func trouble(at start: Instant, _ priority: AlarmPriority, _ words: Wording) -> Trouble {
         Trouble(.protection, of: start.member, priority, after: patience, words)
     }
 
-    private static func sentence(of loss: Loss, _ names: NameCatalogue) -> String? {
+    private static func sentence(of loss: Loss, _ names: NameCatalogue) -> Wording? {
         guard let cut = loss.cuts.first else { return nil }
         let (device, metric) = (loss.series.device, loss.series.metric)
         let own = names[device]

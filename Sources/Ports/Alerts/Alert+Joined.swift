@@ -13,7 +13,7 @@ extension Alert {
         let peak = other.isAsBad(as: self) ? other.episode : episode
         alert.episode = AnomalyEpisode(
             id: id, kind: episode.kind, series: episode.series, start: min(episode.start, other.episode.start),
-            peak: peak.peak, end: end, score: peak.score, value: peak.value, reason: peak.reason, model: peak.model)
+            peak: peak.peak, end: end, score: peak.score, value: peak.value, finding: peak.finding, model: peak.model)
         alert.episode.types = episode.types
         alert.episode.limitSince = limitSince(joining: other)
         alert.episode.ending = latest.compactMap(\.ending).max()
@@ -50,12 +50,13 @@ extension AnomalyEpisode {
     /// Whether this episode starts soon enough after `end` to be the same alarm. A continuing detector alarm gets a 50%
     /// longer window: one normal reading of an hourly device spans an hour without ending that alarm.
     package func begins(within length: Int64, after end: Instant) -> Bool {
-        start.microseconds(since: end) < (reason.hasPrefix(ReasonText.lastingPrefix) ? length + length / 2 : length)
+        let goesOn = finding.kind == .lasting && finding.sign != .far && !finding.isRate
+        return start.microseconds(since: end) < (goesOn ? length + length / 2 : length)
     }
 
     /// Compares scores only where priority cannot show severity: in a series with neither a usual range nor a limit.
     package func isMuchWorse(than known: Double, by margin: Double = worseBy) -> Bool {
-        score > known + margin && usual.isEmpty && AlarmLimit.priority(of: model) == nil
+        score > known + margin && usual.isEmpty && finding.priority == nil
     }
 
     /// - Parameters:

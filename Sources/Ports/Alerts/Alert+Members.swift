@@ -4,12 +4,19 @@ package import Telemetry
 package struct IncidentMember: Hashable, Sendable {
     package let start: Instant
     package var end: Instant?
+    /// Why it has ended, unless it has recovered.
+    package var ending: Ending?
 
-    package init(start: Instant, end: Instant?) { (self.start, self.end) = (start, end) }
+    package init(start: Instant, end: Instant?, ending: Ending? = nil) {
+        (self.start, self.end, self.ending) = (start, end, ending)
+    }
 
-    /// Of two records the later episode counts, and then the later end.
+    /// Of two records the later episode counts. Of one episode, the later end and the greater ending do.
     package func joined(with other: IncidentMember) -> IncidentMember {
-        (other.start, other.end ?? .distantPast) > (start, end ?? .distantPast) ? other : self
+        guard start == other.start else { return other.start > start ? other : self }
+        return IncidentMember(
+            start: start, end: [end, other.end].compactMap(\.self).max(),
+            ending: [ending, other.ending].compactMap(\.self).max())
     }
 }
 
@@ -35,14 +42,14 @@ extension Alert {
 
     /// The incident in words that name only these devices, and without the value of another.
     package func part(naming own: [DeviceID]) -> Alert {
-        let (old, named) = (episode, own.prefix(Self.namedMax).map(\.text))
-        let more = devices > named.count ? " and \(devices - named.count) more" : ""
-        let reason =
-            old.reason.prefix { $0 != ":" } + (named.isEmpty ? "" : ": " + named.joined(separator: ", ") + more)
+        let (old, named) = (episode, Array(own.prefix(Self.namedMax)))
+        let finding = Finding.group(
+            of: old.finding.group?.count ?? devices, naming: named, more: devices - named.count,
+            isSilence: cause == .silence)
         var part = self
         part.episode = AnomalyEpisode(
             id: old.id, kind: old.kind, series: old.series, start: old.start, peak: old.peak, end: old.end,
-            score: old.score, value: 0, reason: String(reason), model: old.model)
+            score: old.score, value: 0, finding: finding.ranked(like: old.finding), model: old.model)
         part.episode.ending = old.ending
         return part
     }

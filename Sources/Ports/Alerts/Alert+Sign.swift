@@ -18,7 +18,7 @@ extension Alert {
         case .silence, .pattern, .peers, .forecast, .system: 0
         case .limit: 60_000_000
         case .together, .drift: Self.offDelayMax
-        case .far, .level, .contact, .stuck: episode.usual.isEmpty ? 0 : 600_000_000
+        case .far, .level, .contact, .stuck: episode.usual.isEmpty || episode.finding.isRetired ? 0 : 600_000_000
         }
     }
 
@@ -40,17 +40,16 @@ extension AnomalyEpisode {
     package var what: AlarmSign {
         if kind == .system { return .system }
         if kind == .silence || (kind == .fleet && model == .none) { return .silence }
-        if AlarmLimit.priority(of: model) != nil { return .limit }
-        return model.name == "device-watch" ? .together : ReasonText.sign(of: reason)
+        return finding.sign
     }
 
-    package var isUnconfirmed: Bool { kind == .anomaly && ReasonText.isUnconfirmed(reason) }
+    package var isUnconfirmed: Bool { kind == .anomaly && finding.isUnconfirmed }
 
     /// How well the episode names the cause of its device's incident. Being at odds with the other metrics counts most.
-    package var weight: Double { score + (ReasonText.hasExpected(reason) ? 1 : 0) }
+    package var weight: Double { score + (finding.expected != nil && finding.peers == nil ? 1 : 0) }
 
     /// The usual ranges when the episode began, starting with the one the series left; empty if unknown.
-    package var usual: [ClosedRange<Double>] { kind == .anomaly ? ReasonText.usual(in: reason) : [] }
+    package var usual: [ClosedRange<Double>] { kind == .anomaly ? finding.usual : [] }
 
     /// For a silence (detected after three intervals), when the next reading was due. Otherwise the start.
     package var due: Instant {

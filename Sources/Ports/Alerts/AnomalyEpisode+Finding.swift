@@ -2,12 +2,8 @@ package import Telemetry
 
 /// What an episode's worst reading says, as data and in words.
 extension AnomalyEpisode {
-    package var finding: Finding {
-        kind == .system ? Finding(phrase: ReasonText.trouble(in: reason).words) : Finding(reason)
-    }
-
     /// Whether one series is silent while its device goes on.
-    package var isSilenceOfSeries: Bool { kind == .silence && ReasonText.isOfSeries(reason) }
+    package var isSilenceOfSeries: Bool { kind == .silence && finding.isOfSeries }
 
     /// Tells apart the alarms of one kind that a series can have at the same time.
     package enum Strand: Hashable, Comparable, Sendable {
@@ -36,12 +32,12 @@ extension AnomalyEpisode {
     package var mayJoinIncident: Bool { strand == .main && !series.device.isOfDemo }
 
     /// Whether this is a fault of a watched series: a broken limit, or the silence of that series.
-    package var isWatchedFault: Bool { kind == .anomaly ? AlarmLimit.priority(of: model) != nil : isSilenceOfSeries }
+    package var isWatchedFault: Bool { kind == .anomaly ? finding.priority != nil : isSilenceOfSeries }
 
     /// Whether an owner has recorded it to tell how an alarm goes on.
     package var isTurn: Bool { isFurther || ending != nil }
 
-    package var namesState: Bool { ReasonText.namesState(reason, by: model) }
+    package var namesState: Bool { model == .states || finding.kind == .state }
 
     /// Whether an alarm should describe this one's worst reading. Of two states with one score, that is the later.
     package func outranks(_ other: AnomalyEpisode) -> Bool {
@@ -90,7 +86,6 @@ extension AnomalyEpisode {
     /// that of a counter is a total, but its usual range describes the rate.
     private var measure: (range: ClosedRange<Double>, step: Double)? {
         guard kind != .silence, strand != .forecast else { return nil }
-        let finding = finding
         let width = finding.usual.first.map { $0.upperBound - $0.lowerBound } ?? 0
         if let bound = finding.bound, bound.isFinite {
             return (bound...bound, width > 0 ? width : Self.boundShare * max(1, abs(bound)))

@@ -18,7 +18,7 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package var end: Instant?
     package let score: Double
     package let value: Double
-    package let reason: String
+    @Indirect package var finding: Finding
     package let model: ModelID
     /// For a silence, all of the device's metrics known to the store; otherwise empty.
     package var types: [Metric] = []
@@ -35,7 +35,7 @@ package struct AnomalyEpisode: Hashable, Sendable {
 
     package init(
         id: AlertID, kind: Kind, series: Series, start: Instant, peak: Instant, end: Instant?, score: Double,
-        value: Double, reason: String, model: ModelID
+        value: Double, finding: Finding, model: ModelID
     ) {
         self.id = id
         self.kind = kind
@@ -45,7 +45,22 @@ package struct AnomalyEpisode: Hashable, Sendable {
         self.end = end
         self.score = score
         self.value = value
-        self.reason = reason
         self.model = model
+        self.finding = finding
     }
+
+    /// An episode from a row. The reason is parsed only if the row has no `fields` for it, as when a released node wrote it.
+    package init(
+        id: AlertID, kind: Kind, series: Series, start: Instant, peak: Instant, end: Instant?, score: Double,
+        value: Double, reason: String, model: ModelID, fields: [UInt8] = []
+    ) {
+        let finding =
+            Finding(fields: fields, reason: reason, by: model)
+            ?? (kind == .system ? Finding(parsingTrouble: reason) : Finding(parsing: reason, by: model))
+        self.init(
+            id: id, kind: kind, series: series, start: start, peak: peak, end: end, score: score, value: value,
+            finding: finding, model: model)
+    }
+
+    package var reason: String { finding.reason }
 }

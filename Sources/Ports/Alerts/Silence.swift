@@ -13,13 +13,13 @@ package struct Silence: Hashable, Sendable {
         /// The pruner has retired the device, which ended the silence without a reading.
         case retired = 3
 
-        /// The alarm's reason. That of a pause depends on its length.
-        package var reason: String? {
+        /// The alarm's finding. That of a pause depends on its length.
+        package var finding: Finding? {
             switch self {
             case .pause: nil
-            case .offline: "reported offline"
-            case .expired: "nothing heard within its announced expiry time"
-            case .retired: "nothing heard" + ReasonText.retiredSuffix
+            case .offline: .offline
+            case .expired: .expired(isOfSeries: false)
+            case .retired: .retired
             }
         }
     }

@@ -8,7 +8,7 @@ extension Alert {
             id: .trouble(trouble.key, from: since), kind: .system,
             series: Series(device: Self.fleetDevice, metric: trouble.key), start: since, peak: since, end: nil,
             score: 0.5 + 0.25 * Double(trouble.priority.rawValue), value: 0,
-            reason: ReasonText.trouble(trouble.words, noticedBy: node), model: .none)
+            finding: trouble.finding.noticed(by: node), model: .none)
         self.init(
             episode, cause: .system, through: max(since, time), devices: 1, fate: .told, priority: trouble.priority)
     }

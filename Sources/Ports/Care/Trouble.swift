@@ -12,7 +12,7 @@ package struct Trouble: Hashable, Sendable {
     package let key: Metric
     package let priority: AlarmPriority
     /// What is wrong and what to do, without a full stop at the end.
-    package let words: String
+    @Indirect package var finding: Finding
     /// For how long the trouble must last until it is an alarm, in microseconds.
     package var patience: Int64 = 0
     /// Whether readings are not accepted, judged or stored meanwhile. The heartbeat then stops.
@@ -25,6 +25,7 @@ package struct Trouble: Hashable, Sendable {
     /// The first word in the subject of data that is gone. No observation shows such a trouble to be over, so a person must see it.
     package static let loss = "loss"
     package static let wordsBytesMax = 900
+    private static let translationBytesMax = 1_800
     private static let subjectBytesMax = 100
 
     /// The end of a name, which fits into a key.
@@ -32,17 +33,28 @@ package struct Trouble: Hashable, Sendable {
         String(decoding: name.utf8.suffix(subjectBytesMax).drop(while: UTF8.isContinuation), as: UTF8.self)
     }
 
-    package init(key: Metric, _ priority: AlarmPriority, _ words: String) {
+    package var words: String { finding.reason }
+
+    /// - Parameter translations: nil if a released node has worded it.
+    package init(key: Metric, _ priority: AlarmPriority, _ words: String, translations: [Language: String]? = nil) {
         (self.key, self.priority) = (key, priority)
-        let isLong = words.utf8.count > Self.wordsBytesMax
-        self.words = isLong ? String(decoding: words.utf8.prefix(Self.wordsBytesMax - 6), as: UTF8.self) + "…" : words
+        finding = Finding(
+            phrase: Self.cut(words, to: Self.wordsBytesMax),
+            translations: translations?.mapValues { Self.cut($0, to: Self.translationBytesMax) })
+    }
+
+    private static func cut(_ text: String, to bytesMax: Int) -> String {
+        text.utf8.count > bytesMax ? String(decoding: text.utf8.prefix(bytesMax - 6), as: UTF8.self) + "…" : text
     }
 
     package init(
         _ part: Part, of subject: String? = nil, _ priority: AlarmPriority, after patience: Int64 = 0,
-        haltsWork: Bool = false, _ words: String
+        haltsWork: Bool = false, _ words: Wording
     ) {
-        self.init(key: Metric(unchecked: part.rawValue + (subject.map { "[\($0)]" } ?? "")), priority, words)
+        let others = Language.allCases.filter { $0 != .english }.map { ($0, words.text(in: $0)) }
+        self.init(
+            key: Metric(unchecked: part.rawValue + (subject.map { "[\($0)]" } ?? "")), priority,
+            words.text(in: .english), translations: Dictionary(uniqueKeysWithValues: others))
         (self.patience, self.haltsWork) = (patience, haltsWork)
     }
 }

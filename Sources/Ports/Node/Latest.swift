@@ -93,7 +93,7 @@ package struct LatestDevice: Hashable, Sendable {
 package struct LatestMetric: Hashable, Sendable {
     package let metric: Metric
     package let value: Double
-    package let verdict: Verdict
+    package var verdict: Verdict
     package let time: Instant
     package let isSilent: Bool
     /// The finite range in which the series' next reading is expected. Nil if the series is silent or too new, its

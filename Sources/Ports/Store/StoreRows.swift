@@ -102,6 +102,13 @@ package struct AnomalyRow: Hashable, Sendable {
         self.normalAfter = normalAfter
         self.reason = reason
     }
+
+    /// The side on which the reading breaks a limit.
+    package var limitSide: Finding.Side? { verdict.priority == nil ? nil : verdict.finding?.side }
+
+    package var verdict: Verdict {
+        Verdict(result: .anomaly, score: score, model: model, isLate: false, reason: reason)
+    }
 }
 
 package struct DeviceRow: Hashable, Sendable {

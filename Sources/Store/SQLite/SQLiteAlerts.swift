@@ -8,7 +8,7 @@ enum SQLiteAlerts {
     /// deletion does not recreate its alarms.
     static let upsert = """
         INSERT INTO alerts (\(AlertTable.columns))
-        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
+        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
         WHERE ?2 IN ('fleet', 'system') OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
@@ -68,5 +68,6 @@ enum SQLiteAlerts {
         try statement.bind(Int64(episode.ending?.rawValue ?? 0), 20)
         try statement.bind(orNull: alert.news?.start.microseconds, 21)
         try statement.bind(orNull: alert.news?.heard.microseconds, 22)
+        try statement.bind(episode.fields, 23)
     }
 }

@@ -27,7 +27,7 @@ extension JSONWriter {
             member("total", group.total.map(Double.init))
         }
         member("phrase", finding.phrase)
-        if finding.kind == .other, let phrase = finding.phrase { writeTranslations(of: phrase) }
+        if finding.kind == .other { writeTranslations(of: finding) }
         list("usual", finding.usual) { json, range in
             json.object {
                 $0.member("low", range.lowerBound)
@@ -42,6 +42,19 @@ extension JSONWriter {
         flag("retired", finding.isRetired)
         member("text", text)
         endObject()
+    }
+
+    /// Writes the member `translations`, if there are any.
+    package mutating func writeTranslations(of finding: Finding) {
+        let others = Language.allCases.map { ($0.rawValue, finding.phrase(in: $0)) }.filter { $1 != finding.phrase }
+        guard !others.isEmpty else { return }
+        key("translations")
+        object { json in
+            for (code, words) in others {
+                json.key(text: code)
+                json.value(words)
+            }
+        }
     }
 
     private mutating func list<Element>(

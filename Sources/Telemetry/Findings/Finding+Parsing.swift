@@ -1,5 +1,50 @@
-/// The forms of a reason, those of 0.1 and 0.2 included. Each function returns nil for a text of another form.
+/// The one parser of reasons, those of 0.1 and 0.2 included. It serves the formats of releases, which have no fields.
+/// Each function `of…` returns nil for a text of another form.
 extension Finding {
+    package init(parsing reason: String, by model: ModelID = .none) {
+        self.init(.other, .level, reason)
+        var text = ReasonScanner(reason)
+        isRate = text.take(ReasonText.ratePrefix)
+        sign = Self.openings.first { text.starts(with: $0.words) }?.sign ?? .level
+        while text.takeLast(ReasonText.deletedSuffix) { isDeleted = true }
+        while text.takeLast(ReasonText.unwatchedSuffix) { isUnwatched = true }
+        while text.takeLast(ReasonText.retiredSuffix) { isRetired = true }
+        readings = text.takeReadingCount()
+        let whole = text
+        if var ranges = text.cut(atLast: ReasonText.usualMark) { usual = ranges.ranges() }
+        isUnconfirmed = text.takeLast(ReasonText.unconfirmedMark)
+        if var said = text.cut(atLast: ReasonText.expectedMark) { expected = said.number() }
+        // Device names may hold any of the marks, so a group is read from the whole text.
+        self =
+            ofGroup(whole) ?? ofContext(text) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text)
+            ?? unknown(text)
+        // The row of a silent series keeps the model of its last verdict.
+        if [.silence, .offline, .expired, .groupSilence].contains(kind) {
+            sign = .silence
+        } else {
+            classify(by: model)
+        }
+    }
+
+    package init(parsingTrouble reason: String) {
+        var text = ReasonScanner(reason)
+        let node = text.cut(atLast: ReasonText.noticedMark)?.string
+        self.init(phrase: text.string, translations: nil)
+        (self.reason, sign, observer) = (reason, .system, node)
+    }
+
+    /// Takes what the formats of releases say in the model's name.
+    mutating func classify(by model: ModelID) {
+        priority = AlarmLimit.priority(of: model)
+        sign = priority != nil ? .limit : model.name == "device-watch" ? .together : sign
+    }
+
+    private static let openings: [(words: String, sign: AlarmSign)] = [
+        ("outside everything seen", .far), ("far outside ", .far), ("not a number", .far), ("a rare value", .contact),
+        ("stuck at ", .stuck), ("above ", .pattern), ("not above ", .pattern), ("its last day", .drift),
+        (ReasonText.forecastPrefix, .forecast), (ReasonText.peersPrefix, .peers),
+    ]
+
     /// Words that mark an unknown reason as written for statisticians, not for the person who gets the alarm.
     private static let jargon = ["σ", "score", "confidence", "anomal", "its model", "the limit "]
 
@@ -10,12 +55,12 @@ extension Finding {
         return finding
     }
 
-    func unknown(_ text: ReasonScanner) -> Finding {
+    private func unknown(_ text: ReasonScanner) -> Finding {
         with(.other) { $0.phrase = text.isEmpty || Self.jargon.contains(where: text.contains) ? nil : text.string }
     }
 
     /// `12 devices fell silent together: a, b and 10 more; 3 of 12 are back, 9 are missing`
-    func ofGroup(_ whole: ReasonScanner) -> Finding? {
+    private func ofGroup(_ whole: ReasonScanner) -> Finding? {
         var text = whole
         guard let count = text.count(), text.take(" devices ") else { return nil }
         let isSilence = text.take("fell silent together: ")
@@ -40,7 +85,7 @@ extension Finding {
         return (worst ?? self).with(isSilence ? .groupSilence : .groupAnomaly) { ($0.group, $0.usual) = (group, []) }
     }
 
-    func ofSilence(_ whole: ReasonScanner) -> Finding? {
+    private func ofSilence(_ whole: ReasonScanner) -> Finding? {
         var text = whole
         if text.take("reported offline") { return with(.offline) }
         let isOfSeries = text.take(ReasonText.seriesPrefix)
@@ -53,7 +98,7 @@ extension Finding {
     }
 
     /// The reasons that begin with a number.
-    func ofNumber(_ whole: ReasonScanner) -> Finding? {
+    private func ofNumber(_ whole: ReasonScanner) -> Finding? {
         var text = whole
         let number = text.number()
         guard number != nil || text.take("inf") || text.take("-inf") || text.take("nan") else { return nil }
@@ -83,7 +128,7 @@ extension Finding {
     }
 
     /// The reasons about one series that begin with words.
-    func ofSeries(_ whole: ReasonScanner) -> Finding? {
+    private func ofSeries(_ whole: ReasonScanner) -> Finding? {
         var text = whole
         if text.take("for a while now ") { return unexpected(text) }
         if text.take("outside everything seen so far: ") || text.take("outside its usual range: ") {
@@ -135,7 +180,7 @@ extension Finding {
     }
 
     /// `flow is 12`, once `expected` is known.
-    func ofContext(_ whole: ReasonScanner) -> Finding? {
+    private func ofContext(_ whole: ReasonScanner) -> Finding? {
         var text = whole
         guard let expected, var tail = text.cut(atLast: " is "), let value = tail.number(), tail.isEmpty else {
             return nil
@@ -146,7 +191,7 @@ extension Finding {
     }
 
     /// The reasons about a whole device, which begin with a metric's name and are therefore read from the end.
-    func ofDevice(_ whole: ReasonScanner) -> Finding? {
+    private func ofDevice(_ whole: ReasonScanner) -> Finding? {
         var text = whole
         if text.takeLast(" its usual level") {
             guard var tail = text.cut(atLast: " σ "), let side = tail.side(), var number = text.cut(atLast: " ") else {

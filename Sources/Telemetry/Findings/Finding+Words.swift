@@ -101,7 +101,7 @@ extension Finding {
         case .offline: return silenceWords(say) + say("; it is reported offline")
         case .expired: return silenceWords(say) + say("; its last value has expired")
         case .groupSilence, .groupAnomaly: return groupWords(subject, measure)
-        case .other: return phrase.map { say(sentences: $0) } ?? Self.words(for: subject.what, measure)
+        case .other: return phrase(in: say) ?? Self.words(for: subject.what, measure)
         }
     }
 

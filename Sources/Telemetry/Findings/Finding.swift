@@ -1,6 +1,6 @@
-/// What a stored reason says, as data. This folder is the only place that parses reasons.
+/// What is wrong, as data (docs/develop/decisions/0072).
 ///
-/// A reason may come from another release, or be cut short. Every number is therefore optional, and finite if present.
+/// One that is parsed from a reason may be cut short. Every number is therefore optional, and finite if present.
 package struct Finding: Hashable, Sendable {
     /// Raw values are in the API: never rename.
     package enum Kind: String, CaseIterable, Sendable {
@@ -71,7 +71,12 @@ package struct Finding: Hashable, Sendable {
         package var total: Int?
     }
 
-    package var kind = Kind.other
+    /// The English sentence for released clients and nodes. It is output only: decide by the other members.
+    package var reason: String
+    package var kind: Kind
+    package var sign: AlarmSign
+    /// That of the broken limit; nil if there is none.
+    package var priority: AlarmPriority?
     package var side: Side?
     /// The value as the reason gives it, which may be rounded.
     package var value: Double?
@@ -96,6 +101,12 @@ package struct Finding: Hashable, Sendable {
     package var metrics: [Metric] = []
     package var group: Group?
     package var phrase: String?
+    /// The phrase in other languages; nil if a released node has worded it.
+    package var translations: [Language: String]?
+    /// The node that has noticed a trouble.
+    package var observer: String?
+    /// The number of stored anomalies in the episode.
+    var readings: Int?
     /// The usual ranges, starting with the one that the series left.
     package var usual: [ClosedRange<Double>] = []
     /// The numbers are a counter's rise per hour.
@@ -111,25 +122,22 @@ package struct Finding: Hashable, Sendable {
     /// The alarm ended because its device was retired.
     package var isRetired = false
 
-    /// A finding that is nothing but words.
-    package init(phrase: String) {
-        self.phrase = phrase
+    package init(_ kind: Kind, _ sign: AlarmSign, _ reason: String, _ fill: (inout Finding) -> Void = { _ in }) {
+        (self.kind, self.sign, self.reason) = (kind, sign, reason)
+        fill(&self)
     }
 
-    package init(_ reason: String) {
-        var text = ReasonScanner(reason)
-        isRate = text.take(ReasonText.ratePrefix)
-        while text.takeLast(ReasonText.deletedSuffix) { isDeleted = true }
-        while text.takeLast(ReasonText.unwatchedSuffix) { isUnwatched = true }
-        while text.takeLast(ReasonText.retiredSuffix) { isRetired = true }
-        text.dropReadingCount()
-        let whole = text
-        if text.cut(atLast: ReasonText.usualMark) != nil { usual = ReasonText.usual(in: whole.string) }
-        isUnconfirmed = text.takeLast(ReasonText.unconfirmedMark)
-        if var said = text.cut(atLast: ReasonText.expectedMark) { expected = said.number() }
-        // Device names may hold any of the marks, so a group is read from the whole text.
-        self =
-            ofGroup(whole) ?? ofContext(text) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text)
-            ?? unknown(text)
+    /// A finding that is nothing but words.
+    package init(phrase: String, translations: [Language: String]? = [:]) {
+        self.init(.other, .level, phrase) { ($0.phrase, $0.translations) = (phrase, translations) }
+    }
+
+    package static func unknown(by model: ModelID = .none) -> Finding {
+        Finding(.other, .level, "") { $0.classify(by: model) }
+    }
+
+    package func phrase(in language: Language) -> String? {
+        guard let translations else { return phrase.map { language(sentences: $0) } }
+        return translations[language] ?? phrase
     }
 }

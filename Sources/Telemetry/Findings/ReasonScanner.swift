@@ -16,6 +16,8 @@ struct ReasonScanner {
 
     func contains(_ words: String) -> Bool { lastIndex(of: words) != nil }
 
+    func starts(with words: String) -> Bool { bytes.starts(with: words.utf8) }
+
     /// Consumes the words if the text begins with them.
     mutating func take(_ words: String) -> Bool {
         guard bytes.starts(with: words.utf8) else { return false }
@@ -69,13 +71,24 @@ struct ReasonScanner {
         return total?.isFinite == true ? total : nil
     }
 
-    /// Drops the ` (7 readings)` that ends an episode's reason.
-    mutating func dropReadingCount() {
+    /// Consumes ranges such as `3.5 to 6 or 22 to 24`.
+    mutating func ranges() -> [ClosedRange<Double>] {
+        var ranges: [ClosedRange<Double>] = []
+        while let low = number(), take(" to "), let high = number() {
+            if low <= high { ranges.append(low...high) }
+            guard take(" or ") else { break }
+        }
+        return ranges
+    }
+
+    /// Consumes the ` (7 readings)` that ends an episode's reason.
+    mutating func takeReadingCount() -> Int? {
         var rest = self
-        guard rest.takeLast(" readings)") || rest.takeLast(" reading)"), var count = rest.cut(atLast: " ("),
-            count.count() != nil, count.isEmpty
-        else { return }
+        guard rest.takeLast(" readings)") || rest.takeLast(" reading)"), var tail = rest.cut(atLast: " ("),
+            let count = tail.count(), tail.isEmpty
+        else { return nil }
         self = rest
+        return count
     }
 
     private func lastIndex(of mark: String) -> Int? {

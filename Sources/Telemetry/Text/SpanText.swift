@@ -8,6 +8,15 @@ package struct SpanText: CustomStringConvertible {
         self.microseconds = microseconds
     }
 
+    /// The duration as exactly as the text gives it.
+    var seconds: Double {
+        if microseconds < 1_000_000 { return Double(max(0, microseconds) / 1_000) * 0.001 }
+        if microseconds < 10_000_000 { return Double(microseconds / 100_000) / 10 }
+        let whole = microseconds / 1_000_000
+        let step = Self.units.drop { $0.seconds > whole }.prefix(2).last?.seconds ?? 1
+        return Double(whole - whole % step)
+    }
+
     package var description: String {
         if microseconds < 1_000_000 { return "\(max(0, microseconds) / 1_000) ms" }
         let seconds = microseconds / 1_000_000

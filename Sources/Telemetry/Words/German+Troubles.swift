@@ -28,6 +28,10 @@ extension Language {
         "Otherwise give all nodes the same --store": "Geben Sie andernfalls allen Knoten denselben --store",
         "Node {} has got its limits neither from the store nor from a peer, so it watches none":
             "Knoten {} hat seine Grenzwerte weder von der Datenbank noch von einem anderen Knoten erhalten und überwacht daher keine",
+        "Node {} does not keep up with judging its readings, so alarms come late":
+            "Knoten {} kommt mit dem Prüfen seiner Messwerte nicht nach, daher kommen Alarme verspätet",
+        "Check the load and the memory of its machine, and restart the node if this lasts":
+            "Prüfen Sie Last und Arbeitsspeicher seines Rechners, und starten Sie den Knoten neu, wenn es so bleibt",
         "Start the store": "Starten Sie die Datenbank",
         "The store is damaged: {}": "Die Datenbank ist beschädigt: {}",
         "The ingest log of node {} is full, so it refuses readings":

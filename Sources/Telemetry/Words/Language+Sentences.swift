@@ -1,4 +1,4 @@
-/// Translates the texts of system alarms, which nodes store and exchange in English.
+/// Translates the texts of system alarms that come from released nodes, which have them only in English.
 extension Language {
     /// A value may itself be a known text, down to this depth.
     private static let depthMax = 2
@@ -36,20 +36,5 @@ extension Language {
         }
         // Such a template is for one item of a list.
         return first.isEmpty && rest.contains(", ") ? nil : values + [rest]
-    }
-}
-
-extension JSONWriter {
-    /// Writes the member `translations`, if there are any.
-    package mutating func writeTranslations(of text: String) {
-        let others = Language.allCases.map { ($0.rawValue, $0(sentences: text)) }.filter { $1 != text }
-        guard !others.isEmpty else { return }
-        key("translations")
-        object { json in
-            for (code, words) in others {
-                json.key(text: code)
-                json.value(words)
-            }
-        }
     }
 }

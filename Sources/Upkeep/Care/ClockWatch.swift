@@ -22,11 +22,11 @@ package struct ClockWatch: Sendable {
     private static let refusalKept: Int64 = 600_000_000
     private static let comparisonKept: Int64 = 30_000_000
     private static let patience: Int64 = 20_000_000
-    private static let advice = "Turn on the machine's time service with 'timedatectl set-ntp true'"
+    private static let advice: Wording = "Turn on the machine's time service with 'timedatectl set-ntp true'"
 
     private var base: Base?
     private var steady: (time: Instant, at: Moment)?
-    private var others: [String: (lead: Int64, at: Moment)] = [:]
+    private var others: [Wording: (lead: Int64, at: Moment)] = [:]
     private var refusedAt: Moment?
 
     package init() {}
@@ -36,7 +36,7 @@ package struct ClockWatch: Sendable {
         compare(with: "the database server", clocks.time, now: now, at: time)
     }
 
-    package mutating func compare(with name: String, _ theirs: Instant, now: Moment, at time: Instant) {
+    package mutating func compare(with name: Wording, _ theirs: Instant, now: Moment, at time: Instant) {
         others[name] = (theirs.microseconds(since: time), now)
     }
 
@@ -63,7 +63,7 @@ package struct ClockWatch: Sendable {
                 offset: time.microseconds &- now.microseconds, isSynchronised: isSynchronised, isBehind: lag != nil,
                 at: now))
         let refuses = refusedAt.map { now.microseconds(since: $0) < Self.refusalKept } ?? false
-        func trouble(_ words: String, offBy error: Int64, halts: Bool = false) -> Trouble {
+        func trouble(_ words: Wording, offBy error: Int64, halts: Bool = false) -> Trouble {
             var trouble = Trouble(
                 .clock, halts ? .high : .medium, after: Self.patience, haltsWork: halts,
                 "The clock of node \(node) \(words). \(Self.advice)")
@@ -72,17 +72,19 @@ package struct ClockWatch: Sendable {
         }
         func span(_ difference: Int64) -> SpanText { SpanText(microseconds: Int64(clamping: difference.magnitude)) }
         if let lag, refuses || lag > Self.harmless {
-            let effect = refuses ? ", so it refuses readings with the right time" : ""
-            return trouble("is at least \(span(lag)) behind and not synchronised\(effect)", offBy: -lag, halts: refuses)
+            let effect: Wording = refuses ? ", so it refuses readings with the right time" : ""
+            return trouble(
+                "is at least \(span(lag)) behind and not synchronised\(apart: effect)", offBy: -lag, halts: refuses)
         }
         if let jump {
-            let words =
-                "jumped \(span(jump)) \(jump > 0 ? "ahead" : "back"); if the new time is right, this ends in a day"
+            let way: Wording = jump > 0 ? "ahead" : "back"
+            let words: Wording = "jumped \(span(jump)) \(way); if the new time is right, this ends in a day"
             return trouble(words, offBy: jump)
         }
         let apart = others.filter { $0.value.lead.magnitude > Self.apartMax }
-        return apart.min { $0.key < $1.key }.map { name, other in
-            trouble("is \(span(other.lead)) \(other.lead > 0 ? "behind" : "ahead of") that of \(name)", offBy: 0)
+        return apart.min { $0.key.text(in: .english) < $1.key.text(in: .english) }.map { name, other in
+            let way: Wording = other.lead > 0 ? "behind" : "ahead of"
+            return trouble("is \(span(other.lead)) \(way) that of \(apart: name)", offBy: 0)
         }
     }
 

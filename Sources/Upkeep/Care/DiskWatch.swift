@@ -16,7 +16,7 @@ package struct DiskWatch: Hashable, Sendable {
     }
 
     /// What Starling keeps on the disk, in bytes.
-    package typealias Uses = [(name: String, bytes: Int64)]
+    package typealias Uses = [(name: Wording, bytes: Int64)]
 
     package static let samplesMax = 4
     /// The time between two samples at each pace, in microseconds: 20 s, 5 min, 1 h, 8 h and a day.
@@ -83,17 +83,19 @@ package struct DiskWatch: Hashable, Sendable {
     ) -> Trouble? {
         guard wasFull || wasLow || isRefusing else { return nil }
         let others = size - free - uses.reduce(0) { $0 + $1.bytes }
-        let room = (uses + [("other files", others)]).map { "\(RoomText($0.bytes)) for \($0.name)" }
-        let rest =
-            "Of \(RoomText(size)), \(RoomText(free)) are free. It holds \(room.joined(separator: ", ")). "
+        let room = (uses + [("other files", others)]).map { use -> Wording in
+            "\(apart: "\(RoomText(use.bytes)) for \(use.name)")"
+        }
+        let rest: Wording =
+            "Of \(RoomText(size)), \(RoomText(free)) are free. It holds \(apart: Wording(joining: room, with: ", ")). "
             + "Remove other files, move to a larger disk, or let old readings be deleted with --retention 365d"
         guard !wasFull, !isRefusing else {
-            let state = isRefusing ? "is full, so readings wait or are refused" : "is all but full"
+            let state: Wording = isRefusing ? "is full, so readings wait or are refused" : "is all but full"
             return Trouble(
                 .disk, of: subject, .high, after: Self.patience, haltsWork: isRefusing,
                 "The disk of \(folder) \(state). \(rest)")
         }
-        let when = fullIn.map {
+        let when: Wording? = fullIn.map {
             "will be full on \(clock.date(of: time.advanced(byMicroseconds: $0))), in about \(SpanText(microseconds: $0))"
         }
         return Trouble(

@@ -64,7 +64,7 @@ package struct NodeCondition: Sendable {
         guard storeFailure != nil || (isStalled && !isScoringStalled), !(isStoreLocal && isDiskRefusing) else {
             return nil
         }
-        let effect =
+        let effect: Wording =
             isLogFull
             ? "The ingest log of node \(node) is full, so it refuses readings"
             : "Readings wait on the nodes' disks, and limits are still judged"
@@ -74,15 +74,17 @@ package struct NodeCondition: Sendable {
                 .disk, of: "database", priority, after: Self.storePatience, haltsWork: true,
                 "The disk of the database server is full. \(effect). Make room there")
         }
-        let reason = storeFailure?.message ?? "it takes no readings; look at the database server and its disk"
+        let reason: Wording =
+            storeFailure.map { "\($0.message)" } ?? "it takes no readings; look at the database server and its disk"
         return Trouble(
             .store, priority, after: Self.storePatience, haltsWork: true,
-            "The store does not answer. \(effect). The cause: \(reason)")
+            "The store does not answer. \(effect). The cause: \(apart: reason)")
     }
 
     private var copies: Trouble? {
         guard let unmetPolicy else { return nil }
-        let advice = "Check that another node runs, has room on its disk, and can be reached by TCP on its gossip port"
+        let advice: Wording =
+            "Check that another node runs, has room on its disk, and can be reached by TCP on its gossip port"
         guard unmetPolicy != .two else {
             return Trouble(
                 .copies, of: node, .high, after: Self.copiesPatience, haltsWork: true,
@@ -132,8 +134,8 @@ package struct NodeCondition: Sendable {
     ///   - deaf: The nodes that did not take the last samples of their groups of peers.
     ///   - isBehind: Whether this node has left samples out.
     package static func troubles(ofComparingOn node: String, deaf: Set<String>, isBehind: Bool) -> [Trouble] {
-        let own = "Node \(node) gets more readings than it can compare with their peers. Add a node"
-        let others = deaf.sorted().map {
+        let own: Wording = "Node \(node) gets more readings than it can compare with their peers. Add a node"
+        let others: [(String, Wording)] = deaf.sorted().map {
             (
                 $0,
                 "Node \($0) does not compare its groups of peers, so a weak member may go unnoticed. Restart it"
@@ -158,7 +160,7 @@ package struct NodeCondition: Sendable {
                 .store, of: "deletion " + day, .medium, after: deletionPatience,
                 "Because of --delete-after, devices that have been silent since \(day) will be deleted with their history "
                     + "within a day. To keep one, run 'starling prune refuse --device ID'. They are "
-                    + named.joined(separator: ", ") + more)
+                    + "\(named.joined(separator: ", ") + more)")
         }
     }
 }

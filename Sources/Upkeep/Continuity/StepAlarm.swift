@@ -28,19 +28,19 @@ package struct StepAlarm: Hashable, Sendable {
 
     package func trouble(clock: LocalClock) -> Trouble {
         let end = clock.minute(of: step.to.advanced(byMicroseconds: 60_000_000))
-        let start = step.from == .epoch ? "the time of that state" : clock.minute(of: step.from)
-        var words =
+        let start: Wording = step.from == .epoch ? "the time of that state" : "\(clock.minute(of: step.from))"
+        var words: Wording =
             "The store has gone back to an earlier state, as after a failover or a restored backup. "
             + "Notes, strikes and seen marks on alarms may be gone if they were "
-            + "made between \(start) and \(end): check them and enter them again. "
+            + "made between \(apart: start) and \(end): check them and enter them again. "
             + "The nodes repeat settings and deletions and store the readings in their logs again; a stopped node does so when it starts. "
         if step.lost > 0 {
-            words += "The store has lost \(step.lost) readings of that span which no log holds. "
-            words += "Import them again if their source still has them. "
+            words = words + "The store has lost \(step.lost) readings of that span which no log holds. "
+            words = words + "Import them again if their source still has them. "
         }
         if step.hasRepeatedDeletions {
-            words += "The audit lists the repeated deletions. "
-            words += "If you have sent or imported readings in place of the deleted ones, send them once more. "
+            words = words + "The audit lists the repeated deletions. "
+            words = words + "If you have sent or imported readings in place of the deleted ones, send them once more. "
         }
         return Trouble(
             .store, of: "\(Trouble.loss) \(step.noticed)", .high, after: Self.patience,

@@ -41,7 +41,7 @@ package struct StoreSplit: Sendable {
 
     package func trouble(of node: String) -> Trouble? {
         objections.filter { $0.value.count >= Self.objectionsMin }.keys.min().map { peer in
-            let advice =
+            let advice: Wording =
                 isFile
                 ? "Restart it with the same --store as the others; several machines need PostgreSQL. "
                     + "If node \(peer) is gone for good, a restart is enough"

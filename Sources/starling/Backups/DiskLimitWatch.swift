@@ -33,18 +33,18 @@ final class DiskLimitWatch: Service, TroubleSource, CustomStringConvertible {
     }
 
     func troubles(at _: Instant) -> [Trouble] {
-        let exceeded = "The store exceeds --disk-limit \(SizeText.text(limit)), and no readings are deleted"
+        let exceeded: Wording = "The store exceeds --disk-limit \(SizeText.text(limit)), and no readings are deleted"
         switch fit.withLock({ $0 }) {
         case .fits, .without: return []
         case .waitsForPacking:
-            let advice = "Upgrade all nodes, or run 'starling convert-store --to blocks'"
+            let advice: Wording = "Upgrade all nodes, or run 'starling convert-store --to blocks'"
             return [
                 Trouble(
                     .store, of: "limit", .medium, after: Self.packingPatience,
                     "\(exceeded) until they are packed, which makes them much smaller. \(advice)")
             ]
         case .never(let used):
-            let reason = "Of its \(RoomText(used)), too little is history"
+            let reason: Wording = "Of its \(RoomText(used)), too little is history"
             return [Trouble(.store, of: "limit", .medium, "\(exceeded). \(reason). Raise the limit")]
         }
     }

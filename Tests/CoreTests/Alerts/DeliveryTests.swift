@@ -24,7 +24,7 @@ import Testing
         let limit = AlarmLimit(id: "l", metric: plain.series.metric, low: 2, high: 8, priority: priority)
         return AnomalyEpisode(
             id: plain.id, kind: .anomaly, series: plain.series, start: plain.start, peak: plain.peak, end: plain.end,
-            score: limit.score(value), value: value, reason: limit.reason(value), model: limit.model)
+            score: limit.score(value), value: value, finding: limit.finding(value), model: limit.model)
     }
 
     /// Lets time pass, and returns each message as its target and its occasion, or `end`.
@@ -224,7 +224,7 @@ import Testing
             .heard([
                 AnomalyEpisode(
                     id: plain.id, kind: .silence, series: plain.series, start: plain.start, peak: plain.peak, end: nil,
-                    score: 0.5, value: 1, reason: ReasonText.seriesSilence(usualInterval: 1_000_000), model: .none)
+                    score: 0.5, value: 1, finding: .seriesSilence(usualInterval: 1_000_000), model: .none)
             ]))
         #expect(Self.run(&bench, for: 300) == ["p first"])
         bench.core.valueLimits = LimitIndex()

@@ -58,7 +58,7 @@ import Testing
     @Test mutating func aLimitAndAContactGetThroughAtOnce() {
         _ = hear(episode("a"))
         let limit = AlarmLimit(id: "cold", metric: Metric(unchecked: "b"), low: nil, high: 0, priority: .low)
-        #expect(hear(episode("b", 3, reason: limit.reason(1), model: limit.model)) == ["start b"])
+        #expect(hear(episode("b", 3, reason: limit.finding(1).reason, model: limit.model)) == ["start b"])
         #expect(hear(episode("c", 6, reason: "a rare value: 1"), episode("d", 6, reason: "a rare value: 1")).count == 2)
     }
 

@@ -17,7 +17,7 @@ import Testing
         for _ in 0..<seconds / 5 {
             let forecast = hours.map {
                 Forecast(
-                    series: series, time: bench.time, level: 80, reason: ReasonText.forecast(.above, 90, hours: $0))
+                    series: series, time: bench.time, level: 80, finding: .forecast(.above, 90, hours: $0))
             }
             bench.give(.foreseen([forecast].compactMap(\.self), isWhole: isWhole))
             bench.wait(5)

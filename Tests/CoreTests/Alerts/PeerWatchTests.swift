@@ -73,7 +73,7 @@ import Upkeep
         field.yield = { $0 == 1 ? 0.5 : 1 }
         field.run(untilHour: hour + 0.75)
         #expect(field.all.map(\.series.device.text) == ["i1"])
-        let finding = Finding(try #require(field.all.first).reason)
+        let finding = try #require(field.all.first).finding
         #expect(finding.kind == .peers && finding.side == .below)
     }
 
@@ -97,7 +97,7 @@ import Upkeep
         field.run(untilHour: 72)
         let alarm = try #require(field.all.first)
         #expect(field.all.count == 1 && alarm.value == 0 && alarm.end == nil, "\(field.all)")
-        #expect(Finding(alarm.reason).kind == .split)
+        #expect(alarm.finding.kind == .split)
     }
 
     @Test func aCappedInverterStaysInAlarmWhileItsPeersAreBelowTheCap() {
@@ -169,7 +169,7 @@ import Upkeep
     @Test func allActiveAlarmsAreNamedInTurns() {
         var bench = AlertBench.sender { $0.targets = [] }
         let alarms = (0...PeerWatch.alarmsMax).map { AlertBench.episode("i\($0)", 0) }.map {
-            PeerAlarm($0.series, start: $0.start, peak: $0.start, end: nil, score: 0.7, value: 1, reason: "off")
+            PeerAlarm($0.series, start: $0.start, peak: $0.start, end: nil, score: 0.7, value: 1, finding: .unknown())
         }
         bench.give(.compared(alarms, .labelled))
         #expect(Set((7...8).flatMap { bench.core.peerAlarms(of: .labelled, round: $0) }) == Set(alarms))
@@ -185,7 +185,7 @@ import Upkeep
         let own = AlertBench.episode("i7", 0)
         let alarm = PeerAlarm(
             own.series, start: own.start, peak: own.start, end: nil, score: 0.7, value: 380,
-            reason: ReasonText.unlikePeers("380", peers: 10, at: "1000", apart: 0))
+            finding: .unlikePeers(380, peers: 10, at: 1000, apart: 0))
         bench.give(.heard([own]))
         bench.wait(3)
         #expect(bench.deliverAll().count == 1)

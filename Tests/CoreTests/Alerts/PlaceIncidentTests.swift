@@ -89,7 +89,7 @@ private struct Chain {
             return AnomalyEpisode(
                 id: plain.id, kind: .anomaly, series: plain.series, start: plain.start, peak: plain.peak,
                 end: plain.end,
-                score: limit.score(9), value: 9, reason: limit.reason(9), model: limit.model)
+                score: limit.score(9), value: 9, finding: limit.finding(9), model: limit.model)
         }
     }
 
@@ -168,6 +168,33 @@ private struct Chain {
         chain.bench.answerLook { $0.deleted = tombstones }
         chain.pass(70)
         #expect(chain.rows.values.map(\.ending) == [.deleted])
+    }
+
+    @Test(arguments: [Ending.learned, .unwatched]) func aRestartKeepsWhyAMemberHasEnded(why: Ending) {
+        var (chain, first) = (Chain(Self.shops), Self.thaws([0], until: 12))
+        chain.pass(10, hearing: Self.thaws(0..<6))
+        first[0].ending = why
+        chain.pass(10, hearing: first)
+        chain.restart(hearing: [], stored: Self.thaws([0], until: 12) + Self.thaws(1..<6))
+        chain.pass(70, hearing: Self.thaws(1..<6, until: 20))
+        #expect(chain.rows.values.map(\.ending) == [why])
+    }
+
+    @Test(arguments: [1, 6]) func neitherTheReasonNorTheModelDecidesWhatPeopleRead(count: Int) {
+        var (plain, garbled) = (Chain(Self.shops), Chain(Self.shops))
+        plain.pass(10, hearing: Self.thaws(0..<count))
+        let episodes = Self.thaws(0..<count).map {
+            var finding = $0.finding
+            finding.reason = "stuck at 1, unconfirmed by the other metrics"
+            return AnomalyEpisode(
+                id: $0.id, kind: $0.kind, series: $0.series, start: $0.start, peak: $0.peak, end: nil, score: $0.score,
+                value: $0.value, finding: finding, model: ModelID(name: "limit-low", version: 1))
+        }
+        garbled.pass(10, hearing: episodes)
+        let heard = [plain, garbled].map {
+            $0.heard(by: "a").map { $0.replacing(/"(reason|model)":"[^"]*"/, with: "") }
+        }
+        #expect(heard[0] == heard[1] && garbled.sent.map(\.priority) == [.high, .high, .high])
     }
 
     @Test func aMemberThatComesAfterARestartWidensNoArea() {

@@ -44,7 +44,8 @@ struct DiskWatchTests {
             if second.isMultiple(of: 5 * Self.hour) { watch = DiskWatch(slowPaces: watch.slowPaces) }
             watch.look(size: Self.size, free: free(second), after: 20_000_000)
             let trouble = watch.trouble(
-                of: "pi", folder: "/data", uses: [("the store", 30 * Self.gigabyte)], isRefusing: false, clock: .utc,
+                of: "pi", folder: "/data", uses: [("the store" as Wording, 30 * Self.gigabyte)], isRefusing: false,
+                clock: .utc,
                 at: time(second))
             if let trouble { return (second, trouble.words) }
         }
@@ -115,5 +116,28 @@ struct ClockWatchTests {
         machine.watch.compare(with: "node n1", time(600), now: moment(0), at: time(0))
         #expect(machine.look(at: 1, isSynchronised: true)?.words.contains("10 min behind that of node n1") == true)
         #expect(machine.look(at: 60, isSynchronised: true) == nil, "n1 has left")
+    }
+}
+
+struct TroubleWordsTests {
+    /// These sentences are put together from pieces, and a piece that is no `Wording` would leave its sentence English.
+    @Test(arguments: [true, false]) func troublesAreWordedLikeThoseOfReleasedNodes(isBad: Bool) throws {
+        var (node, disk, apart, jumping) = (NodeCondition(node: "n0"), DiskWatch(), ClockWatch(), ClockWatch())
+        (node.isStalled, node.isLogFull, node.unmetPolicy, node.deadMembers) = (true, isBad, .two, ["n1"])
+        disk.look(size: 64_000_000_000, free: 900_000_000, after: 20_000_000)
+        apart.take(StoreClocks(time: time(900), steady: isBad ? time(900) : nil), now: moment(0), at: time(0))
+        _ = apart.isToBlame(isSynchronised: false, now: moment(0), at: time(0))
+        _ = jumping.look(node: "n0", isSynchronised: false, now: moment(0), at: time(0))
+        let watched = [
+            disk.trouble(
+                of: "pi", folder: "/d", uses: [("the store" as Wording, 9)], isRefusing: isBad, clock: .utc, at: time(0)
+            ),
+            apart.look(node: "n0", isSynchronised: false, now: moment(0), at: time(0)),
+            jumping.look(node: "n0", isSynchronised: false, now: moment(1), at: time(isBad ? 900 : -900)),
+        ]
+        let comparing = NodeCondition.troubles(ofComparingOn: "n0", deaf: ["n1"], isBehind: true)
+        for trouble in try node.troubles + comparing + watched.map({ try #require($0) }) {
+            #expect(trouble.finding.translations == [.german: Language.german(sentences: trouble.words)])
+        }
     }
 }

@@ -35,7 +35,7 @@ import Testing
                 let messages = isSplit ? series.indices.map { $0..<$0 + 1 } : [series.indices]
                 for (metric, verdict) in messages.flatMap({ send(values, $0) }).enumerated()
                 where verdict.result == .anomaly {
-                    found.append((metric, Finding(verdict.reason ?? "")))
+                    found.append((metric, verdict.finding ?? .unknown()))
                 }
             }
             return found

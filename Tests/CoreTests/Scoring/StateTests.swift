@@ -51,7 +51,7 @@ import Testing
         _ = send([Double](repeating: 0, count: 300))
         let verdicts = send([StateWord.number(of: "overheat"), 0])
         #expect(verdicts.map(\.result) == [.anomaly, .normal])
-        #expect(verdicts[0].reason.map { Finding($0).value } == StateWord.number(of: "overheat"))
+        #expect(verdicts[0].finding?.value == StateWord.number(of: "overheat"))
     }
 
     @Test func whatWasLearnedOfStatesOutlastsARestart() {
@@ -72,7 +72,7 @@ import Testing
             AlarmLimit(id: "b", metric: SlotBench.metric, low: nil, high: 8, patience: 0),
         ])
         let findings = send(["heat", "fault", "heat", "ON"].map(StateWord.number)).map {
-            $0.reason.map(Finding.init(_:))
+            $0.finding
         }
         #expect(findings.map { $0?.phrase } == [nil, "Fault", nil, "on"] && findings[1]?.limitID == "s")
     }

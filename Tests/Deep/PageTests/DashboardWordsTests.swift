@@ -20,7 +20,7 @@ struct DashboardWordsTests {
     }
 
     @Test func theComparisonCoversEveryKind() {
-        let kinds = (Self.texts.map(\.reason) + Self.otherTexts).map { Finding($0).kind }
+        let kinds = (Self.texts.map(\.reason) + Self.otherTexts).map { Finding(parsing: $0).kind }
         #expect(Set(kinds) == Set(Finding.Kind.allCases))
     }
 
@@ -55,7 +55,7 @@ struct DashboardWordsTests {
     /// The finding of a reason, as the API gives it but without its words.
     private static func found(_ reason: String) -> String {
         var json = JSONWriter()
-        json.write(Finding(reason), text: nil)
+        json.write(Finding(parsing: reason), text: nil)
         return String(decoding: json.bytes, as: UTF8.self)
     }
 
@@ -63,18 +63,18 @@ struct DashboardWordsTests {
     private static let texts: [(reason: String, words: String)] = {
         let limit = AlarmLimit(id: "cold", metric: flow, low: 2, high: 8)
         return reasons.map { ($0.description, $1) } + releasedReasons.map { ($0, warm) } + [
-            (ReasonText.stillFarPrefix + AnomalyReason.stillOutside(microseconds: 1).description, warm),
-            (limit.reason(9.5), "9.5 °C, above the limit of 8 °C"),
-            (limit.reason(-1), "-1 °C, below the limit of 2 °C"),
-            (limit.reason(7.9), "7.9 °C, not yet safely within the limit of 2 °C to 8 °C"),
+            ("far outside and " + AnomalyReason.stillOutside(microseconds: 1).description, warm),
+            (limit.finding(9.5).reason, "9.5 °C, above the limit of 8 °C"),
+            (limit.finding(-1).reason, "-1 °C, below the limit of 2 °C"),
+            (limit.finding(7.9).reason, "7.9 °C, not yet safely within the limit of 2 °C to 8 °C"),
         ]
     }()
 
     private static var ofTheNode: String {
         let calls = texts.map { text, words in
-            let reason = ReasonText.adding([3.5...6], to: text, number: AlarmLimit.short)
+            let reason = text + "; usually 3.5 to 6"
             let counted = ["", " (1 reading)", " (7 readings)"].map { found(reason + $0) }.joined(separator: ",")
-            let deleted = found(reason + ReasonText.deletedSuffix)
+            let deleted = found(reason + "; its readings are deleted")
             return "covers([\(counted)], \(deleted), \(found(text)), \(Browser.quoted(words)));\n"
         }
         let signs = AlarmSign.allCases.map { "{ what: '\($0.rawValue)' }" }.joined(separator: ",")
@@ -91,15 +91,15 @@ struct DashboardWordsTests {
         "far outside of what this metric shows", "24.0 is far from what forest@3 expects (score 0.91, 2 readings)",
         "nothing heard for 1 h 5 min: it usually reports every 2.5 s", "nothing heard for 1 h; how often is not known",
         "nothing heard for 9 s: it usually reports every 200 ms", "nothing heard since its reading of 2024-03-05",
-        "in the state fault of the limit chiller", ReasonText.forecast(.above, 90, hours: 110),
-        ReasonText.forecast(.below, -2.5, hours: 3), ReasonText.forecast(.below, 2, hours: 0),
-        ReasonText.unlikePeers("380", peers: 10, at: "1000", apart: 0),
-        ReasonText.unlikePeers("3.6", peers: 1, at: "3.7", apart: 0),
-        ReasonText.unlikePeers("5", peers: 4, at: "0", apart: 0),
-        ReasonText.unlikePeers("0", peers: 6, at: "950", apart: 6),
-        ReasonText.context(flow, "12", expected: "31"), "a rare value: 3, where the other metrics say 7",
-        "reported offline", "nothing heard within its announced expiry time", ReasonText.seriesExpired,
-        ReasonText.seriesSilence(usualInterval: 0), ReasonText.seriesSilence(usualInterval: 60_000_000),
+        "in the state fault of the limit chiller", Finding.forecast(.above, 90, hours: 110).reason,
+        Finding.forecast(.below, -2.5, hours: 3).reason, Finding.forecast(.below, 2, hours: 0).reason,
+        Finding.unlikePeers(380, peers: 10, at: 1000, apart: 0).reason,
+        Finding.unlikePeers(3.6, peers: 1, at: 3.7, apart: 0).reason,
+        Finding.unlikePeers(5, peers: 4, at: 0, apart: 0).reason,
+        Finding.unlikePeers(0, peers: 6, at: 950, apart: 6).reason,
+        Finding.context(flow, 12, expected: 31).reason, "a rare value: 3, where the other metrics say 7",
+        "reported offline", "nothing heard within its announced expiry time", Finding.expired(isOfSeries: true).reason,
+        Finding.seriesSilence(usualInterval: 0).reason, Finding.seriesSilence(usualInterval: 60_000_000).reason,
         "1200 devices fell silent together: a, b and 1198 more; 1 of 1200 are back, 1199 are missing",
         "2 devices became anomalous together: a, b; 0 of 2 are back, 2 are not", "9 is above the limit cut-sho",
         "temp 2 σ above its usual level", "1500 times as restless as usual", "words of a newer node", "3 σ abo",
@@ -112,8 +112,8 @@ struct DashboardWordsTests {
             ("t", 4, "deg F", nil), ("t", nil, nil, nil), ("t", 2.5e12, "l", nil), ("t", 1e-7, "K", 0...0),
         ]
         let reasons = (texts.map(\.reason) + otherTexts).flatMap { text in
-            let usual = ReasonText.adding([3.5...6, 30...30], to: text, number: AlarmLimit.short)
-            return [text, usual, ReasonText.ratePrefix + usual + ReasonText.deletedSuffix]
+            let usual = text + "; usually 3.5 to 6 or 30 to 30"
+            return [text, usual, "rise per hour: \(usual); its readings are deleted"]
         }
         let rows = reasons.map { ($0, AlarmSign.level) } + AlarmSign.allCases.map { ("", $0) }
         return subjects.map { type, value, unit, now in
@@ -122,7 +122,7 @@ struct DashboardWordsTests {
             return rows.map { reason, what in
                 let subject = Finding.Subject(
                     metric: Metric(unchecked: type), value: value, unit: unit, what: what, usualNow: now)
-                let words = Browser.quoted(Finding(reason).text(about: subject))
+                let words = Browser.quoted(Finding(parsing: reason).text(about: subject))
                 return "same(said(\(found(reason)), { \(more), usual_now: \(range), what: '\(what)' }), \(words));\n"
             }.joined()
         }.joined()

@@ -39,8 +39,8 @@ struct OracleSources {
             world.fault != .forecastUnheard,
             span.contains(world.age) || (world.fault == .forecastNeverEnds && world.age > span.lowerBound)
         else { return [] }
-        let reason = ReasonText.forecast(.above, 8, hours: 20 - world.age / 600)
-        return [Forecast(series: world.plant.probes[probe].series, time: world.wall, level: 6, reason: reason)]
+        let finding = Finding.forecast(.above, 8, hours: 20 - world.age / 600)
+        return [Forecast(series: world.plant.probes[probe].series, time: world.wall, level: 6, finding: finding)]
     }
 
     private mutating func compare(in world: OracleWorld) {

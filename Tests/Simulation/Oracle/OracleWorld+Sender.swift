@@ -80,7 +80,7 @@ extension OracleWorld {
 
     private func pollFeed(_ index: Int) {
         let newest = age - (weather.has(.feedLags, at: age) ? OracleWeather.lag : 0)
-        let rows = senders[index].rows.prefix { $0.at <= newest }.map(\.row)
+        let rows = senders[index].rows.prefix { $0.at <= newest }.map { garbles ? $0.row.garbled : $0.row }
         senders[index].rows.removeFirst(rows.count)
         if !senders[index].turns.isEmpty { give(.turned(exchange(&senders[index].turns, with: [])), to: index) }
         if fault != .valuesUnread { senders[index].core?.note(rows, now: moment) }
@@ -100,7 +100,7 @@ extension OracleWorld {
         var (events, isBusy) = ([event][...], false)
         // Within a step the second sender acts after the first, and the times of its messages say so.
         let (moment, wall) = (moment, wall.advanced(byMicroseconds: Int64(index) * 1_000))
-        while let event = events.popFirst() {
+        while let event = garbles ? events.popFirst()?.garbled : events.popFirst() {
             for effect in senders[index].core?.handle(event, now: moment, at: wall) ?? [] {
                 if case .look = effect {} else { isBusy = true }
                 guard let (answer, delay) = perform(effect, index) else { continue }

@@ -35,6 +35,7 @@ package final class OracleWorld {
     let truth: OracleTruth
     private(set) var limits: LimitIndex
     private let isTelling: Bool
+    let garbles: Bool
     var random: SeededGenerator
     /// True seconds since the start.
     var age = 0
@@ -63,8 +64,11 @@ package final class OracleWorld {
     /// Runs the simulation for `seed` to completion, or to its first finding.
     /// - Parameter isWide: Whether the run has `OracleExtras`.
     /// - Parameter hasVat: Whether they may add a vat, which changes what people do.
-    package init(seed: UInt64, isWide: Bool = true, hasVat: Bool = true, fault: Fault? = nil, isTelling: Bool = false) {
-        (self.fault, self.isTelling) = (fault, isTelling)
+    package init(
+        seed: UInt64, isWide: Bool = true, hasVat: Bool = true, fault: Fault? = nil, isTelling: Bool = false,
+        garbles: Bool = false
+    ) {
+        (self.fault, self.isTelling, self.garbles) = (fault, isTelling, garbles)
         var random = SeededGenerator(seed: seed)
         weather = OracleWeather(seed: random.next())
         var (plant, store) = (OraclePlant(seed: random.next(), weather), OracleStore())

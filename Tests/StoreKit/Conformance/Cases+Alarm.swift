@@ -6,6 +6,7 @@ import Testing
 extension ConformanceCase {
     static let alarms: [ConformanceCase] = [
         .init("the members of an incident are joined, and find it", membersJoined),
+        .init("findings and the endings of members are stored as fields", storedFields),
         .init("an alert is an alarm, and begins again", alarmsAgain),
         .init("views of an alert join as Alert.joined says", viewsJoined),
         .init("what people do about an alarm is kept, and stands in the audit", acts),
@@ -38,6 +39,29 @@ extension ConformanceCase {
         #expect(try await store.alerts(endedSince: .epoch, limit: 9).map(\.members) == expected)
         query.members = [DeviceID(unchecked: "c")]
         #expect(try await store.alarms(query).map(\.id) == [released.id])
+    }
+
+    private static func storedFields(_ store: any Store) async throws {
+        var (worse, incident) = (alert("d", 1, score: 0.9), alert("*", 2, kind: .fleet))
+        worse.episode.finding = AlarmLimit(id: "l", metric: worse.episode.series.metric, low: nil, high: 8).finding(9)
+        worse.episode.finding.reason = "r"
+        let views: [(start: Int64, end: Int64, ending: Ending?)] = [
+            (1, 5, nil), (1, 4, .deleted), (1, 6, .learned), (7, 8, nil),
+        ]
+        var joined = incident
+        for view in views {
+            let member = IncidentMember(start: Make.time(view.start), end: Make.time(view.end), ending: view.ending)
+            incident.members = [DeviceID(unchecked: "a"): member]
+            joined = joined.joined(with: incident)
+            try await record(store, incident)
+            #expect(try await all(store).first?.alert.members == joined.members)
+        }
+        for one in [alert("d", 1), worse, alert("d", 1)] {
+            try await record(store, one)
+            try await store.note(faults: [one.episode])
+        }
+        #expect(try await all(store).last?.alert.episode.finding == worse.episode.finding)
+        #expect(try await store.newFaults(limit: 9).map(\.finding) == [worse.episode.finding])
     }
 
     private static func alert(

@@ -33,12 +33,13 @@ enum PostgresAlerts {
                 CASE WHEN given.over THEN given.ended END, given.score, given.value, given.reason, given.model,
                 given.model_version, given.devices, given.fate, given.times, given.priority,
                 CASE WHEN given.has_limit THEN given.limit_since END, given.ending,
-                CASE WHEN given.has_news THEN given.news_start END, CASE WHEN given.has_news THEN given.news_heard END
+                CASE WHEN given.has_news THEN given.news_start END, CASE WHEN given.has_news THEN given.news_heard END,
+                given.finding
             FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
-                $20, $21, $22, $23, $24, $25) AS given (
+                $20, $21, $22, $23, $24, $25, $26) AS given (
                 id, kind, cause, device, metric, start, through, peak, over, ended, score, value, reason, model,
                 model_version, devices, fate, times, priority, has_limit, limit_since, ending, has_news, news_start,
-                news_heard)
+                news_heard, finding)
             WHERE NOT given.\(AlertTable.isOfDevice) OR NOT EXISTS (
                 SELECT FROM tombstones WHERE tombstones.device = given.device AND tombstones.time >= given.through)
             ORDER BY given.id
@@ -70,6 +71,7 @@ enum PostgresAlerts {
                 .bools(episodes.map { $0.limitSince != nil }), .times(episodes.map { $0.limitSince ?? .epoch }),
                 .int16s(episodes.map { Int16($0.ending?.rawValue ?? 0) }), .bools(alerts.map { $0.news != nil }),
                 .times(alerts.map { $0.news?.start ?? .epoch }), .times(alerts.map { $0.news?.heard ?? .epoch }),
+                .byteStrings(episodes.map(\.fields)),
             ])
     }
 
