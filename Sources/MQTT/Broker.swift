@@ -7,11 +7,13 @@ import Synchronization
 package final class Broker: BrokerControl {
     private let fixed: MQTTSettings?
     private let publishesAlarms: Bool
+    /// The node's data folder.
+    fileprivate let folder: String
     private let stored = Mutex<MQTTSettings?>(nil)
 
     /// - Parameter publishesAlarms: Applies to the broker of the page.
-    package init(fixed: MQTTSettings?, publishesAlarms: Bool) {
-        (self.fixed, self.publishesAlarms) = (fixed, publishesAlarms)
+    package init(fixed: MQTTSettings?, publishesAlarms: Bool, folder: String) {
+        (self.fixed, self.publishesAlarms, self.folder) = (fixed, publishesAlarms, folder)
     }
 
     var settings: MQTTSettings? { fixed ?? stored.withLock { $0 } }
@@ -64,7 +66,9 @@ private struct MQTTSource: Source {
                 try? await Task.sleep(for: Reader.tickPeriod)
                 continue
             }
-            await Reader(number, settings, on: host).run { broker.settings?.entry == settings.entry }
+            await Reader(number, settings, on: host, folder: broker.folder).run {
+                broker.settings?.entry == settings.entry
+            }
             host.node.sources.withdraw(reader: number)
             host.report(nil)
         }

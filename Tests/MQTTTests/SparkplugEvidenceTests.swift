@@ -1,4 +1,6 @@
 import Formats
+import Foundation
+import Logging
 import Telemetry
 import Testing
 
@@ -143,8 +145,8 @@ struct SparkplugEvidenceTests {
         let item = others[difference] ?? metric(nil, 3, 1, unit("K"))
         var samples = bench.send("DDATA", stamp(100), metric(nil, 4, 1), item).samples
         samples += bench.send("NDATA", stamp(100), metric(nil, 1, 1)).samples
-        #expect(
-            [samples.count, bench.reader.sparkplug.troubles.count] == (difference == "nothing" ? [3, 0] : [0, 1]))
+        let counts = [samples.count, bench.reader.sparkplug.troubles.count]
+        #expect(counts == (difference == "nothing" ? [3, 0] : [0, 1]))
     }
 
     @Test(arguments: [false, true]) func aBirthWithAnotherTypeOrUnitStrikesThatSeries(isUnit: Bool) throws {
@@ -169,6 +171,35 @@ struct SparkplugEvidenceTests {
         bench.reader.sparkplug.resume(hasSession: true, at: bench.time, bench.now)
         bench.send("NBIRTH", stamp(110), metric("door", 2, 1), metric("leak", 1, 0))
         #expect(struck(&bench, .disputed) == ["door 105-110", "leak 105-110"])
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func aDoubtOutlastsAReaderThatCanSaveNothing(isNewReader: Bool, isSavedAtLast: Bool) throws {
+        let folder = FileManager.default.temporaryDirectory.appendingPathComponent(UUID().uuidString)
+        try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+        defer { try? FileManager.default.removeItem(at: folder) }
+        func start() -> SparkplugDoubtFile { SparkplugDoubtFile(in: folder.path, logger: Logger(label: "test")) }
+        var (bench, file) = (try quiet(for: 10), start())
+        if isNewReader {
+            try bench.changeReader(after: 90)
+        } else {
+            bench.seconds = 100
+            bench.reader.sparkplug.resume(hasSession: true, at: bench.time, bench.now)
+        }
+        #expect(bench.send("NDATA", stamp(100), metric(nil, 2, 1)).samples.count == 1, "a leak waits for no store")
+        file.keep(bench.reader.sparkplug.unsavedDoubts())
+        bench.hasStore = isSavedAtLast
+        bench.wait(0)
+        file.keep(bench.reader.sparkplug.unsavedDoubts())
+        file = start()
+        file.keep([])
+        let left = start().left
+        let names: [String] = isSavedAtLast ? [] : ["door", "leak"]
+        #expect(left.compactMap(\.metric?.text).sorted() == names)
+        #expect(left.allSatisfy { $0.kind == .disputed && $0.span.lowerBound == bench.time })
+        file.settle(left)
+        file.keep([])
+        #expect(start().left.isEmpty)
     }
 
     @Test func aStrikeCoversTheCopyOfAMessage() throws {

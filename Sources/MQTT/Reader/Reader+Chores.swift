@@ -59,7 +59,14 @@ extension Reader {
             for key in written.keys where key.scope == Sparkplug.stateScope {
                 interpreter.sparkplug.endSave(of: key.topic)
             }
+            keepDoubts()
         }
+    }
+
+    /// Call this before Sparkplug's readings go to the log, and after each save.
+    func keepDoubts() {
+        let doubts = interpreter.sparkplug.unsavedDoubts()
+        doubtFile?.keep(doubts)
     }
 
     private func adopt(_ stored: [SourceRecord.Key: String]) {
@@ -99,6 +106,7 @@ extension Reader {
                 handle(.command(command))
             }
             guard !chores.values.samples.isEmpty || !chores.values.unstored.entries.isEmpty else { return }
+            keepDoubts()
             // Changes that have waited for their turn are among the values.
             while true {
                 if let count = await host.deliver(chores.values, from: "mqtt", isOrigin: false) {
@@ -111,11 +119,14 @@ extension Reader {
 
     func strikeOutdated() async {
         await every(Self.sparkplugPeriod) {
-            guard sparkplugTurn.since != nil, session.pauseReason == nil else { return }
-            let corrections = interpreter.sparkplug.corrections(clock.moment)
+            let left = Array((doubtFile?.left ?? []).prefix(Sparkplug.correctionsMax))
+            guard !left.isEmpty || sparkplugTurn.since != nil && session.pauseReason == nil else { return }
+            let corrections = left.isEmpty ? interpreter.sparkplug.corrections(clock.moment) : left
             let count = try await SparkplugJournal.write(corrections, to: host.node.records, at: clock.instant)
             // A node whose turn has ended meanwhile must not write over the next reader's state.
-            if sparkplugTurn.since != nil { interpreter.sparkplug.settle(corrections.prefix(count)) }
+            if left.isEmpty, sparkplugTurn.since != nil { interpreter.sparkplug.settle(corrections.prefix(count)) }
+            doubtFile?.settle(left.prefix(count))
+            keepDoubts()
             isJournalFull = count < corrections.count
             if isJournalFull { try await Task.sleep(for: SparkplugJournal.fullPause) }
         }

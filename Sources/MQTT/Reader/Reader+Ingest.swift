@@ -43,6 +43,7 @@ extension Reader {
                 presence.note(device, isOnline: isOnline, at: receivedAt)
             }
         }
+        keepDoubts()
         let parsed = writer.finish()
         for (origin, devices) in parsed.origins { host.sink.namesakes.note(devices, from: origin) }
         tally.add(parsed.rejected, to: .rejected)

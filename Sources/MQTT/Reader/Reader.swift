@@ -45,8 +45,10 @@ actor Reader {
     var sparkplugTroubles: [Trouble] = []
     var isJournalFull = false
     var sparkplugTurn = SparkplugTurn()
+    /// Only the first reader has one.
+    var doubtFile: SparkplugDoubtFile?
 
-    init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost) {
+    init(_ number: Int, _ settings: MQTTSettings, on host: SourceHost, folder: String) {
         let (address, flock) = (settings.address, String("\(host.flock)".prefix(8)))
         self.settings = settings
         self.host = host
@@ -61,6 +63,7 @@ actor Reader {
         var login = MQTTLogin(clientID: clientID, user: address.user, password: address.password)
         if settings.publishesAlarms, number == 0 { login.will = problems.offline }
         session = MQTTSession(login: login, seed: UInt64.random(in: 0...UInt64.max))
+        doubtFile = number == 0 ? SparkplugDoubtFile(in: folder, logger: host.logger) : nil
         var rules = settings.rules
         if number > 0 { rules.hasSparkplug = false }
         interpreter = Interpreter(rules: rules)

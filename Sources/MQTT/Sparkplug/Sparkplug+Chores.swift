@@ -25,7 +25,7 @@ extension Sparkplug {
     /// Maximum number of requests for a rebirth in one call of `chores`.
     private static let commandsMax = 10
     /// Maximum number of corrections that are written at a time.
-    private static let correctionsMax = 200
+    static let correctionsMax = 200
     /// Dead edge nodes are kept only while there are fewer edge nodes than this.
     private static let deadEdgesMax = edgesMax / 2
     /// For how long a birth must be missing until that is an alarm, in microseconds.
@@ -52,10 +52,12 @@ extension Sparkplug {
             edge.resume(listening, &news, now)
             if mayHaveOverflowed, !edge.isFresh(at: time) {
                 edge.timeline.interruption.noteOverflow()
+                edge.timeline.unsaved.noteAbsence(until: time)
                 news.unsaved.insert(name)
                 edge.suspend(&news, now)
             }
             edge.chores(at: present, &news, now)
+            if edge.timeline.hasUnsavedCredit { unsavedCredit.insert(name) }
             if mayCommand, !listening.isStarting, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
                 let topic = "\(Self.namespace)/\(name.replacing("/", with: "/NCMD/"))"
                 chores.commands.append(
@@ -108,6 +110,17 @@ extension Sparkplug {
             edges[name]?.timeline.settle(correction)
             news.unsaved.insert(name)
         }
+    }
+
+    /// What the journal must say if this reader ends before its next save.
+    mutating func unsavedDoubts() -> Set<SparkplugCorrection> {
+        var doubts: Set<SparkplugCorrection> = []
+        for name in exchange(&unsavedCredit, with: []) {
+            guard let timeline = edges[name]?.timeline, let since = timeline.unsaved.absence.stored else { continue }
+            doubts.formUnion(timeline.credit.forfeited(since: since))
+            unsavedCredit.insert(name)
+        }
+        return doubts
     }
 
     // MARK: Records

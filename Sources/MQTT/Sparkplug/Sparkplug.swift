@@ -41,6 +41,8 @@ struct Sparkplug: Sendable {
     var listening = SparkplugListening()
     /// Whether this reader has ever loaded the records.
     var hasAdopted = false
+    /// The edge nodes that may have credit which the store lacks.
+    var unsavedCredit: Set<String> = []
     /// When the states were last written, and the time of listening that was.
     var written: (states: Moment?, listening: Instant) = (nil, .distantPast)
 
@@ -73,6 +75,7 @@ struct Sparkplug: Sendable {
             if !edge.devices.isEmpty { news.unsaved.insert(topic.edge) }
             fault = "group, edge node and device together \(PayloadValues.badDevice)"
         }
+        if edge.timeline.hasUnsavedCredit { unsavedCredit.insert(topic.edge) }
         var meaning = exchange(&news.meaning, with: Meaning())
         meaning.values.origin = "Sparkplug"
         if let fault {

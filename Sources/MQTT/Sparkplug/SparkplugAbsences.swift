@@ -38,6 +38,9 @@ struct SparkplugAbsences: Sendable {
         all[last].readings = SparkplugRun.joined(all[last].readings, run)
     }
 
+    /// Keeps the absences that a message has ended since that time.
+    mutating func forget(before time: Instant) { all.removeAll { $0.unheard.last < time } }
+
     /// Call this when data shows that a birth was missed.
     mutating func blameLast() {
         guard let last = all.indices.last else { return }

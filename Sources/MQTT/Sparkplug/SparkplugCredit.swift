@@ -12,12 +12,16 @@ struct SparkplugCredit: Sendable {
         var hasUsedAliases = false
     }
 
+    /// A forfeited span ends up to these microseconds late, about 8 s. Otherwise each reading would cost a sync.
+    private static let forfeitSlack: Int64 = 1 << 23 - 1
+
     private var accounts: [DeviceID: Account] = [:]
-    private var due: Set<SparkplugCorrection> = []
+    private(set) var due: Set<SparkplugCorrection> = []
 
     init() {}
 
     var hasCorrections: Bool { !due.isEmpty }
+    var isEmpty: Bool { accounts.isEmpty && due.isEmpty }
 
     /// Call this before the message is read.
     /// - Returns: Whether it shows that a birth was missed.
@@ -90,13 +94,35 @@ struct SparkplugCredit: Sendable {
             for name in account.birth.seriesNames { starts[name] = times.first }
         }
         for name in device.birth.redefinedNames(since: account.birth) { starts[name] = times.first }
-        let blamed = account.absences.blamedReadings(changes: changes)?.first ?? times.last.advanced(byMicroseconds: 1)
-        for (name, start) in starts where max(start, blamed) <= times.last {
+        doubt(from: starts, of: device.id, account.absences, changes: changes)
+    }
+
+    /// What the journal must say if no birth will settle the credit given since that time. Any difference is then possible.
+    func forfeited(since time: Instant) -> Set<SparkplugCorrection> {
+        var lost = self
+        for (id, var account) in accounts {
+            account.absences.forget(before: time)
+            guard let times = account.absences.readings else { continue }
+            let end = Instant(microseconds: times.last.microseconds | Self.forfeitSlack)
+            account.absences.include(SparkplugRun(at: end))
+            let names = account.hasUsedAliases ? account.birth.seriesNames : Array(account.carried.keys)
+            let starts = Dictionary(names.map { ($0, times.first) }) { $1 }
+            lost.doubt(from: starts, of: id, account.absences, changes: [])
+        }
+        return lost.due
+    }
+
+    private mutating func doubt(
+        from starts: [String: Instant], of id: DeviceID, _ absences: SparkplugAbsences, changes: [Instant]
+    ) {
+        guard let end = absences.readings?.last else { return }
+        let blamed = absences.blamedReadings(changes: changes)?.first ?? end.advanced(byMicroseconds: 1)
+        for (name, start) in starts where max(start, blamed) <= end {
             guard let metric = Metric(name) else { continue }
-            add(max(start, blamed)...times.last, of: device.id, striking: metric)
+            add(max(start, blamed)...end, of: id, striking: metric)
         }
         if let start = starts.values.min(), start < blamed {
-            add(start...blamed.advanced(byMicroseconds: -1), of: device.id, striking: nil)
+            add(start...blamed.advanced(byMicroseconds: -1), of: id, striking: nil)
         }
     }
 
@@ -125,13 +151,14 @@ struct SparkplugCredit: Sendable {
                 "absences": one.absences.tree, "aliases": .boolean(one.hasUsedAliases),
             ]
         }
-        let due = due.map { one -> JSONTree in
-            [
-                "id": .text(one.device.text), "name": one.metric.map { .text($0.text) },
-                "first": .whole(one.span.lowerBound.microseconds), "last": .whole(one.span.upperBound.microseconds),
-            ]
-        }
-        return ["accounts": .array(accounts), "due": .array(due)]
+        return ["accounts": .array(accounts), "due": .array(due.map(Self.tree(of:)))]
+    }
+
+    static func tree(of one: SparkplugCorrection) -> JSONTree {
+        [
+            "id": .text(one.device.text), "name": one.metric.map { .text($0.text) },
+            "first": .whole(one.span.lowerBound.microseconds), "last": .whole(one.span.upperBound.microseconds),
+        ]
     }
 
     init(_ tree: JSONTree?) {

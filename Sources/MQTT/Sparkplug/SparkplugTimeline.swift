@@ -163,6 +163,7 @@ struct SparkplugTimeline: Sendable {
     /// A reader that has crashed may have stored readings after its last saved state.
     /// - Returns: The devices that have gone, but may have come back to that reader.
     mutating func resume(_ listening: SparkplugListening, with devices: SparkplugDevices) -> Set<DeviceID> {
+        unsaved.noteAbsence(until: listening.connectedAt)
         // The crashed reader may have used the aliases after its own absence, and not have saved that.
         if unsaved.isPending, interruption.isOpen { _ = giveCredit(to: devices, at: listening.connectedAt, in: nil) }
         if let absence = listening.interruption { interruption.note(absence, isCrash: unsaved.isPending) }
@@ -185,6 +186,9 @@ struct SparkplugTimeline: Sendable {
     // MARK: In the journal
 
     var hasCorrections: Bool { unproven.hasDoubts || unchecked.hasNotes || credit.hasCorrections }
+
+    /// Whether the next reader could neither load nor infer the credit.
+    var hasUnsavedCredit: Bool { unsaved.absence.stored != nil && !credit.isEmpty }
 
     mutating func collect(into corrections: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
         unproven.collect(into: &corrections, limit: limit, now)

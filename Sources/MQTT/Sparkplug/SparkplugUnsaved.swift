@@ -16,7 +16,12 @@ struct SparkplugUnsaved: Sendable {
     /// The devices that have had values, also those that have gone since.
     private(set) var seen: Set<DeviceID> = []
 
+    /// The end of the first absence that the stored state lacks, and of the first that the state being saved lacks.
+    private(set) var absence: (stored: Instant?, saving: Instant?)
+
     init() {}
+
+    mutating func noteAbsence(until end: Instant) { absence = (absence.stored ?? end, absence.saving ?? end) }
 
     /// Whether the adopted state was not its reader's last, until `resume`.
     var isPending: Bool { formerSavedAt != nil }
@@ -37,11 +42,12 @@ struct SparkplugUnsaved: Sendable {
     /// - Parameter time: Nil for the reader's last state.
     mutating func beginSave(of devices: Set<DeviceID>, at time: Instant?) {
         (savedAt, saving) = (time, time == nil ? [] : devices)
+        absence.saving = nil
         // A write that seems to fail may still reach the store.
         recorded.formIntersection(saving)
     }
 
-    mutating func endSave() { recorded = saving }
+    mutating func endSave() { (recorded, absence.stored) = (saving, absence.saving) }
 
     // MARK: In the store
 

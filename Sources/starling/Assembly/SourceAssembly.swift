@@ -11,7 +11,9 @@ struct SourceAssembly {
     var sources: [any Source] { broker.sources + [modbus] }
 
     init(_ settings: NodeSettings) throws {
-        broker = Broker(fixed: try Self.mqtt(settings), publishesAlarms: settings.publishesMQTTAlarms)
+        broker = Broker(
+            fixed: try Self.mqtt(settings), publishesAlarms: settings.publishesMQTTAlarms,
+            folder: settings.dataDirectory)
         modbus = try Self.modbus(settings)
     }
 

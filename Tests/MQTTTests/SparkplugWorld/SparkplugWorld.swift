@@ -69,6 +69,7 @@ struct SparkplugWorld {
             }
             if let outage = storeOutage, outage.upperBound == now {
                 (storeOutage, absence) = (nil, (.crash, min(now + span(), Self.length - 200)))
+                judge.note(Array(reader.sparkplug.unsavedDoubts()))
                 judge.noteLostState(since: outage.lowerBound, at: now)
             }
             if !edge.isAlive, now >= edgeReturnsAt { edge.sendBirths() }
@@ -138,6 +139,10 @@ struct SparkplugWorld {
         reader.sparkplug.adopt(stored)
         reader.sparkplug.resume(hasSession: fault != .lostSession, at: time, moment)
         judge.noteReturn(hasSession: fault != .lostSession)
+        // Some readers can save nothing from their connection until they crash.
+        if losesStore, hidesBirths, fault == .unqueuedRestart, Self.faultyTime.contains(now), now.isMultiple(of: 2) {
+            storeOutage = now...now + span()
+        }
     }
 
     private mutating func read() {
