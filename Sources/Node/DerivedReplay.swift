@@ -60,6 +60,8 @@ struct DerivedReplay {
         return next.firstIndex(where: rows.contains).map { next[...$0] } ?? next
     }
 
+    func hasRow(in span: ClosedRange<Instant>) -> Bool { rows.contains(where: span.contains) }
+
     /// Whether the formula gives this stored reading.
     func confirms(_ point: HistoryPoint) -> Bool { row(from: point.time).contains { values[$0] == point.value } }
 

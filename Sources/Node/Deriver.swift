@@ -83,21 +83,15 @@ struct Deriver: Sendable {
         guard let orders = await scoring.whenLocal({ $0.deriving.orders.stream }) else { return }
         await scoring.whenLocal { $0.deriving.page = join.page }
         let book = await LateBook(node.localCopy)
-        @Sendable func collect() async {
-            await book.add(scoring.whenLocal { $0.deriving.queue.takeLate() } ?? LateRows())
-        }
         async let joining: Void = join.run(book, for: scoring)
-        // A call that gives no derived reading sends no order.
-        async let collecting: Void = { while await deriver.pause() { await collect() } }()
+        async let collecting: Void? = scoring.whenLocal { await Deriving.keepLateRows(on: $0) { await book.add($0) } }
         for await _ in orders {
             guard let taken = await scoring.whenLocal({ $0.deriving.queue.takeUnlogged() }) else { break }
-            await collect()
             await book.add(outdated(by: taken))
             await deriver.log(taken)
             await scoring.whenLocal { Deriving.finish(taken, on: $0) }
         }
         _ = await (joining, collecting)
-        await collect()
         await scoring.whenLocal { $0.deriving.page = nil }
     }
 }

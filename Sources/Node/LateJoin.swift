@@ -111,32 +111,51 @@ struct LateJoin: Sendable {
         return columns
     }
 
-    /// Checks the start of a span.
-    /// - Returns: Also whether today's formula gave the last reading before the span; nil if there is none.
-    private func check(_ series: Series, in span: ClosedRange<Instant>) async throws -> (Found, isSameFormula: Bool?) {
+    /// Replays the start of a span.
+    /// - Returns: nil if it has no operands, or if the formula has changed while they were read.
+    func replay(_ series: Series, in span: ClosedRange<Instant>) async throws -> (DerivedReplay, ClosedRange<Instant>)?
+    {
         let (from, names) = (span.lowerBound, names())
         var columns = try await columns(of: series, from: from)
         let times = Set(columns.joined().map(\.time).filter { span.contains($0) }).sorted()
         guard !times.isEmpty, let formula = names.formulas[series.device]?[series.metric],
             formula == self.names().formulas[series.device]?[series.metric]
-        else { return ((series, span, DerivedReplay.Mending()), false) }
+        else { return nil }
         let part = from...(times.dropFirst(Self.stepMax).first ?? span.upperBound)
         let end = columns.joined().map(\.time).filter { $0 > part.upperBound }.sorted().prefix(2 * columns.count).last
         for (place, metric) in zip(columns.indices, formula.operands) {
             let before = try await points(of: Series(device: series.device, metric: metric), before: from)
             columns[place] = before + columns[place].filter { $0.time <= end ?? part.upperBound }
         }
-        let replay = DerivedReplay(columns, by: formula, as: series, names)
+        return (DerivedReplay(columns, by: formula, as: series, names), part)
+    }
+
+    /// Whether the store has the operands of the span's last row: each has reached it, or still holds there.
+    private func hasOperands(of series: Series, through span: ClosedRange<Instant>) async throws -> Bool {
+        let end = max(span.lowerBound, span.upperBound.advanced(byMicroseconds: -LateBook.slack))...span.upperBound
+        guard try await columns(of: series, from: end.lowerBound, limit: 1).contains([]) else { return true }
+        return try await replay(series, in: end)?.0.hasRow(in: end) == true
+    }
+
+    /// Checks the start of a span.
+    /// - Returns: Also whether today's formula gave the last reading before the span; nil if there is none.
+    private func check(_ series: Series, in span: ClosedRange<Instant>) async throws -> (Found, isSameFormula: Bool?) {
+        guard let (replay, part) = try await replay(series, in: span) else {
+            return ((series, span, DerivedReplay.Mending()), false)
+        }
+        let from = span.lowerBound
         let before = try await points(of: series, before: from)
         let stored = try await before + page(of: series, from: from, limit: Self.pageMax)
         return ((series, part, replay.mending(of: stored, in: part)), before.last.map(replay.confirms))
     }
 
-    /// The last time at which a reading of the span holds, if its operand has a later one.
-    private func reach(of span: ClosedRange<Instant>, in series: Series) async throws -> Instant {
+    /// The last time at which a reading of the span holds.
+    /// - Parameter isLive: Whether an operand's newest reading holds until now.
+    private func reach(of span: ClosedRange<Instant>, in series: Series, isLive: Bool) async throws -> Instant {
+        let now = isLive ? max(deriver.receipt(), span.upperBound.advanced(byMicroseconds: 1)) : nil
         let first = try await columns(of: series, from: span.lowerBound, limit: 1)
         let next = try await columns(of: series, from: span.upperBound.advanced(byMicroseconds: 1), limit: 1)
-        let ends = zip(first, next).compactMap { $0.contains { span.contains($0.time) } ? $1.first?.time : nil }
+        let ends = zip(first, next).compactMap { $0.contains { span.contains($0.time) } ? $1.first?.time ?? now : nil }
         return ends.max()?.advanced(byMicroseconds: -1) ?? span.upperBound
     }
 
@@ -144,23 +163,22 @@ struct LateJoin: Sendable {
     private func join(_ spans: LateRows.Spans, _ cause: Cause) async -> LateRows.Spans {
         var (found, count, failed) = ([Found](), 0, Set<Series>())
         for (series, span) in spans {
-            // The owner has seen each operand of a late row reach the end of its span.
-            let reached = max(span.lowerBound, span.upperBound.advanced(byMicroseconds: -LateBook.slack))
             var isWhole = cause == .outdated || cause == .seam
             if !isWhole {
                 isWhole =
                     await deriver.retrying {
-                        try await columns(of: series, from: reached, limit: 1).contains([]) ? nil : true
+                        try await hasOperands(of: series, through: span) ? true : nil
                     } ?? false
             }
-            let end = await deriver.retrying { try await reach(of: span, in: series) }
+            let isLive = cause == .live || cause == .outdated
+            let end = await deriver.retrying { try await reach(of: span, in: series, isLive: isLive) }
             var (from, replaces) = (span.lowerBound, cause == .outdated)
             while let end, from <= end,
                 case (var step, let isSameFormula)? = await deriver.retrying({ try await check(series, in: from...end) }
                 )
             {
                 // The results of a former formula stay.
-                if from == span.lowerBound, cause == .live || replaces {
+                if from == span.lowerBound, isLive {
                     replaces = isWhole && isSameFormula ?? replaces
                 }
                 if !replaces { step.mending.wrong = [] }
@@ -227,7 +245,7 @@ struct LateJoin: Sendable {
 
 extension LateJoin {
     /// The log of a past day gets its line first, so that no crash leaves a change without one.
-    private static func erase(_ choice: ReadingChoice, on node: Deriver.Surroundings) async throws {
+    static func erase(_ choice: ReadingChoice, on node: Deriver.Surroundings) async throws {
         let now = node.intake.receiptTime()
         if choice.range.lowerBound < CalendarUnit.day.period(around: now, on: node.settings.wallClock).lowerBound {
             var entry = JournalEntry(.deletion, Alarm.Remark(by: "Starling", at: now, note: replaced))

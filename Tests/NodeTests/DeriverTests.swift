@@ -13,7 +13,7 @@ import Transport
 
 @Suite(.timeLimit(.minutes(5))) struct DeriverTests {
     /// A log and a store that fail as often as they are told, with pauses that take no time.
-    private final class Bench: Sendable {
+    final class Bench: Sendable {
         struct State {
             var stored = readings("a", 1...9) + readings("b", 1...9)
             /// They reach the store during the second wait for it.
@@ -49,8 +49,10 @@ import Transport
                 reject: { rejections in self.state.withLock { $0.rejections += rejections } })
         }
 
-        var join: LateJoin {
-            LateJoin(deriver: deriver, names: { names }, read: read, erase: erase) {
+        var join: LateJoin { join { DeriverTests.names } }
+
+        func join(by names: @escaping @Sendable () -> NameCatalogue) -> LateJoin {
+            LateJoin(deriver: deriver, names: names, read: read, erase: erase) {
                 self.state.withLock { $0.marks += 1 }
                 return { asksPeers in self.state.withLock { !$0.isBehind && !(asksPeers && $0.isPeerBehind) } }
             }
@@ -83,22 +85,22 @@ import Transport
         }
     }
 
-    private static let sum = series("sum")
-    private static let late = LateRows(live: [sum: time(1)...time(9)])
-    private static let names = NameCatalogue().applying(
-        [
-            NameEntry(
-                sum.device, .formula(sum.metric),
-                Formula(.sum, of: [series("a").metric, series("b").metric])?.text ?? "")
-        ])
+    static let sum = series("sum")
+    static let late = LateRows(live: [sum: time(1)...time(9)])
+    static let names = names(adding: "a", "b")
 
-    private static func series(_ metric: String) -> Series {
+    static func names(adding operands: String...) -> NameCatalogue {
+        let formula = Formula(.sum, of: operands.map { series($0).metric })
+        return NameCatalogue().applying([NameEntry(sum.device, .formula(sum.metric), formula?.text ?? "")])
+    }
+
+    static func series(_ metric: String) -> Series {
         Series(device: DeviceID(unchecked: "tank"), metric: Metric(unchecked: metric))
     }
 
-    private static func time(_ second: Int64) -> Instant { Instant(microseconds: second * 1_000_000) }
+    static func time(_ second: Int64) -> Instant { Instant(microseconds: second * 1_000_000) }
 
-    private static func readings(
+    static func readings(
         _ metric: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0, value: ((Int64) -> Int64)? = nil
     ) -> [Reading] {
         seconds.map {
@@ -221,13 +223,17 @@ import Transport
         #expect(bench.reasons.map { $0.hasPrefix("sum lacks") } == (isDerived || lost == 0 ? [] : [true]))
     }
 
-    @Test func aRowGoesOnInASlotThatWarmsUp() async throws {
-        let (store, system) = (MemoryStore(), ClusterActorSystem(node: "n0", incarnation: 1))
-        let scoring = system.start(Peers.Role.scoring) {
+    static func scoring() -> Scoring {
+        let system = ClusterActorSystem(node: "n0", incarnation: 1)
+        return system.start(Peers.Role.scoring) {
             Scoring(
-                store: store, clock: SystemClock(), inactiveAfter: .seconds(60), logger: Logger(label: "test"),
+                store: MemoryStore(), clock: SystemClock(), inactiveAfter: .seconds(60), logger: Logger(label: "test"),
                 actorSystem: system)
         }
+    }
+
+    @Test func aRowGoesOnInASlotThatWarmsUp() async throws {
+        let scoring = Self.scoring()
         let slot = Slot(of: Self.sum.device)
         let calls = ["a", "b"].map { metric in
             var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))

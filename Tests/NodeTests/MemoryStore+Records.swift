@@ -32,6 +32,7 @@ extension MemoryStore: JournalStore {
     }
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
+        guard try !access({ $0.isJournalFull }) else { return false }
         try access { $0.journal.insert(entry, at: 0) }
         return true
     }

@@ -19,6 +19,8 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var silences: [Series: [Silence]] = [:]
         var sourceRecords: [SourceRecord.Key: String] = [:]
         var journal: [JournalEntry] = []
+        var isJournalFull = false
+        var deletedChoices: [ReadingChoice] = []
         var isAway = false
         /// How many more calls for the plant fail, though all others work.
         var plantFailuresCount = 0
@@ -177,7 +179,11 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         return Array(rest.sorted { ($0.time, $0.value) < ($1.time, $1.value) }.prefix(limit))
     }
 
-    func deletePart(of choice: ReadingChoice) -> DeletedPart? { nil }
+    func deletePart(of choice: ReadingChoice) -> DeletedPart? {
+        content.withLock { $0.deletedChoices.append(choice) }
+        return nil
+    }
+
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] { [] }
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] { [] }
     func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? { nil }

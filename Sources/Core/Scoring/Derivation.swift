@@ -21,6 +21,8 @@ package struct Derivation: Sendable {
         let stored: [[Instant: Double]]
         /// The time of the newest derived reading.
         var derivedAt: Instant
+        /// Whether a former owner may have derived later readings, and crashed before it saved that.
+        let isInherited: Bool
 
         /// - Parameter before: The reading before that of the row's own operands.
         func value(of place: Int, at time: Instant, after before: Operand?, isHistory: Bool) -> Double? {
@@ -43,6 +45,20 @@ package struct Derivation: Sendable {
             known[place] = operand
         }
 
+        /// Whether a row needs no further reading of the operand. One that holds is complete for a row that is out of order.
+        func isComplete(_ place: Int, at time: Instant, after before: Operand?) -> Bool {
+            guard let operand = known[place] else { return false }
+            guard let before, time < before.time, operand.isRarer(than: before) else { return time <= operand.time }
+            return time.microseconds(since: operand.time) <= operand.holdsFor
+        }
+
+        /// The first rows that may have the operand's former value, if this reading changes it.
+        func outdated(by value: Double, of place: Int, at time: Instant, isHistory: Bool) -> ClosedRange<Instant>? {
+            guard let old = known[place], old.time < time, old.value != value else { return nil }
+            if time < derivedAt { return time...derivedAt }
+            return isInherited && !isHistory && known.contains { $0.map(old.isRarer) == true } ? time...time : nil
+        }
+
         /// The time that all operands have reached.
         var reached: Instant { known.lazy.map { $0?.time ?? .distantPast }.min() ?? .distantPast }
     }
@@ -52,6 +68,8 @@ package struct Derivation: Sendable {
         let isHistory: Bool
         /// The index of the call's last reading that must be scored before it.
         let after: Int
+        /// Whether the newest derived reading has the same time, but an operand's former value.
+        let isReplacement: Bool
     }
 
     /// An operand's place in its formula, and the index of its reading in the call.
@@ -94,7 +112,8 @@ package struct Derivation: Sendable {
                 var states = operands.map { newest($0) ?? SeriesState() }
                 var partners = Partners(
                     known: states.map(Operand.init), runs: leading.take(formula.operands, of: series),
-                    stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast)
+                    stored: operands.map { stored[$0] }, derivedAt: newest(series)?.time ?? .distantPast,
+                    isInherited: newest(series)?.isAwaited == true)
                 let (result, first) = (Self.result(of: formula, device, names), results.count)
                 for request in Self.requests(of: arrivals, in: call) {
                     derive(series, from: request, of: call, with: &partners, result: result)
@@ -155,22 +174,27 @@ package struct Derivation: Sendable {
                 ($0.time, $0.pace, $0.interval) < ($1.time, $1.pace, $1.interval)
             }
             let (isHistory, count) = (call.isHistory(row[0].index), partners.known.count)
-            let values = (0..<count).compactMap {
+            let found = (0..<count).map {
                 own[$0] ?? partners.value(of: $0, at: time, after: before, isHistory: isHistory)
             }
+            let values = found.compactMap(\.self)
+            let isReplacement =
+                time == partners.derivedAt && own.keys.contains { partners.known[$0]?.time ?? time < time }
             for (place, value) in own {
-                if time < partners.derivedAt, let old = partners.known[place], old.time < time, old.value != value {
-                    late.add(time...partners.derivedAt, of: series, to: \.outdated)
+                if let span = partners.outdated(by: value, of: place, at: time, isHistory: isHistory) {
+                    late.add(span, of: series, to: \.outdated)
                 }
                 partners.take(value, of: place, at: time, isKept: !isHistory && own.count < count)
             }
-            if values.count < count, partners.reached >= time {
+            if values.count < count,
+                found.indices.allSatisfy({ found[$0] != nil || partners.isComplete($0, at: time, after: before) })
+            {
                 late.add(time...time, of: series, to: isHistory ? \.history : \.live)
             }
             guard values.count == count, let value = result(values) else { continue }
             let reading = Reading(series: series, time: time, value: value)
             after = row.reduce(after) { max($0, $1.index) }
-            results.append(Result(reading: reading, isHistory: isHistory, after: after))
+            results.append(Result(reading: reading, isHistory: isHistory, after: after, isReplacement: isReplacement))
             partners.derivedAt = max(partners.derivedAt, time)
         }
         let reached = partners.reached
@@ -203,6 +227,8 @@ extension Derivation.Operand {
         }
         takeRhythm(of: state)
     }
+
+    fileprivate func isRarer(than other: Self) -> Bool { Double(pace) > Derivation.rarerTimes * Double(other.pace) }
 
     /// Whether it goes with another operand's reading. It does if it has just come, or if it comes less often and still
     /// holds. Otherwise its next reading is about to follow.

@@ -29,6 +29,8 @@ package struct DerivedQueue: Sendable {
     /// How many readings have entered the queue, and how many of them are logged or reported as lost.
     package private(set) var addedCount = 0
     package private(set) var doneCount = 0
+    /// How many calls have left late rows, and for how many of them the rows are taken and on disk.
+    package private(set) var lateCalls = (added: 0, taken: 0, kept: 0)
 
     package init() {}
 
@@ -37,6 +39,7 @@ package struct DerivedQueue: Sendable {
     /// - Returns: The answer for the origin.
     package mutating func settle(_ woven: WovenCall, _ answer: ScoreAnswer) -> ScoreAnswer {
         late.add(woven.made.late)
+        if woven.hasLateRows { lateCalls.added += 1 }
         seams.merge(woven.made.seams) { first, next in first.gap == nil ? next : first }
         return woven.unweave(answer) { add((woven.call[$0], $1), isHistory: woven.call.isHistory($0)) }
     }
@@ -56,9 +59,21 @@ package struct DerivedQueue: Sendable {
         return false
     }
 
+    /// The same for its late rows. They do not wait for the log, so its hurry does not apply.
+    package func holdsAnswer(ofLateCall number: Int, since: Moment, now: Moment) -> Bool {
+        lateCalls.kept < number && now.microseconds(since: since) < Self.answerWaitMax
+    }
+
     /// Pass the result to `finish` afterwards.
     package mutating func takeUnlogged() -> Unlogged { exchange(&unlogged, with: Unlogged()) }
     package mutating func finish(_ taken: Unlogged) { doneCount += taken.count }
-    package mutating func takeLate() -> LateRows { exchange(&late, with: LateRows()) }
     package mutating func takeSeams() -> [Series: DerivedSeam] { exchange(&seams, with: [:]) }
+
+    /// Call `finishLate` once the rows are on disk.
+    package mutating func takeLate() -> LateRows {
+        lateCalls.taken = lateCalls.added
+        return exchange(&late, with: LateRows())
+    }
+
+    package mutating func finishLate() { lateCalls.kept = lateCalls.taken }
 }

@@ -48,6 +48,8 @@ package struct ScoreCall: Hashable, Sendable {
     package var arrivedAt: Instant?
     /// The index of the first series that the owner has added by a formula. It is not sent either.
     var derivedFrom = UInt32.max
+    /// The indices of the readings that a `Replacement` may apply to. The owner sets them too.
+    var replacements: Set<Int> = []
 
     package init(origin: LogID, writer: WriterID, number: CallNumber) {
         self.origin = origin

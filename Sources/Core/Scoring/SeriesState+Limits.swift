@@ -34,7 +34,7 @@ struct Vigil: Hashable, Sendable {
     var precededStep = false
     /// Where the search for readings begins that came after the clock went behind the newest one.
     var searchFloor: Instant?
-    /// Whether the newest reading was found in the store, which may have it without a verdict.
+    /// Whether the newest reading is a `Replacement`, or was found in the store, which may have it without a verdict.
     var isFound = false
     /// The spans that wait to be compared with the store, the present one last.
     var rechecks: [Recheck] = []

@@ -6,7 +6,7 @@ package import Telemetry
 package struct SeriesState: Hashable, Sendable {
     /// Timestamp of the newest reading, or nil before the first.
     package internal(set) var time: Instant?
-    package private(set) var value = 0.0
+    package internal(set) var value = 0.0
     package private(set) var verdict = Verdict.learning
     /// The latest receive time, by the clock of the receiving node.
     package internal(set) var lastHeard = Instant.epoch

@@ -60,8 +60,7 @@ extension SlotCore {
             if index >= row.end, !open.seats.isEmpty {
                 row = open.row(from: index, of: call, before: part.readings.upperBound, &models)
             }
-            let reading = Reading(
-                series: call.series[Int(call.seriesIndices[index])], time: call.times[index], value: call.values[index])
+            let reading = call[index]
             if next < knownCount, let told = given[next..<knownCount].index(of: reading, at: position, call.writer) {
                 reply(given[told].verdict)
                 given[told].asker = given[told].asker.following(asker)
@@ -71,6 +70,7 @@ extension SlotCore {
                 time: reading.time, value: reading.value, receivedAt: call.receivedAt[index],
                 isHistory: call.isHistory(index), arrivedAt: call.arrivedAt)
             let verdict = judge(reading, arrival, &open, &models, &ended, now, row)
+            if call.replacements.contains(index) { Replacement(reading, verdict).apply(to: &open, &faults, models) }
             reply(verdict)
             given.append(CachedVerdict(position: position, reading: reading, verdict: verdict, asker: asker))
         }

@@ -15,6 +15,10 @@ package struct WovenCall: Sendable {
     ) {
         (call, self.original) = (original, original)
         made = Derivation(original, names, stored: stored, leading: &leading, newest: newest)
+        // The results of a formula come in a call only if they were derived from the store.
+        let hasFormula = original.series.map { names.formulas[$0.device]?[$0.metric] != nil }
+        let rederived = Set((0..<original.count).lazy.filter { hasFormula[Int(original.seriesIndices[$0])] })
+        call.replacements = rederived
         guard !made.results.isEmpty else { return }
         call = ScoreCall(origin: original.origin, writer: original.writer, number: original.number)
         call.reserve(original.count + made.results.count)
@@ -27,16 +31,20 @@ package struct WovenCall: Sendable {
             for index in part.readings {
                 append(original[index], as: original.seriesIndices[index], at: index, in: part.slot)
                 if original.isHistory(index) { call.markAsHistory(call.count - 1) }
+                if rederived.contains(index) { call.replacements.insert(call.count - 1) }
                 while let next = waiting.first, next.after <= index, endsRow(index, in: part) {
                     let number = numbers[next.reading.series] ?? call.add(series: [next.reading.series])
                     numbers[next.reading.series] = number
                     append(next.reading, as: number, at: index, in: part.slot)
                     if next.isHistory { call.markAsHistory(call.count - 1) }
+                    if next.isReplacement { call.replacements.insert(call.count - 1) }
                     waiting.removeFirst()
                 }
             }
         }
     }
+
+    package var hasLateRows: Bool { made.late != LateRows() }
 
     /// A derived reading shares the receipt and the position of the reading before it, so a slot knows a retry.
     private mutating func append(_ reading: Reading, as series: UInt32, at index: Int, in slot: Slot) {

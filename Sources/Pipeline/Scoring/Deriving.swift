@@ -15,6 +15,8 @@ package struct Deriving: Sendable {
     package var page: Page?
     /// Signals the node to log the queue. Repeated signals are coalesced.
     package let orders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    /// The same for the queue's late rows, which go to disk.
+    private let lateOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
     static func score(_ call: ScoreCall, on owner: isolated Scoring) async throws -> ScoreAnswer {
         var stored = StoredOperands(for: call, owner.names)
@@ -33,10 +35,14 @@ package struct Deriving: Sendable {
         }
         let scored = try await owner.judge(woven.call)
         let answer = owner.deriving.queue.settle(woven, scored)
-        guard answer.verdicts.count < scored.verdicts.count else { return answer }
-        owner.deriving.orders.continuation.yield()
-        let (count, clock, since) = (owner.deriving.queue.addedCount, owner.clock, owner.clock.moment)
-        while owner.deriving.queue.holdsAnswer(through: count, since: since, now: clock.moment) {
+        let count = answer.verdicts.count < scored.verdicts.count ? owner.deriving.queue.addedCount : 0
+        let lateCall = woven.hasLateRows ? owner.deriving.queue.lateCalls.added : 0
+        if count > 0 { owner.deriving.orders.continuation.yield() }
+        if lateCall > 0 { owner.deriving.lateOrders.continuation.yield() }
+        let (clock, since) = (owner.clock, owner.clock.moment)
+        while owner.deriving.queue.holdsAnswer(through: count, since: since, now: clock.moment)
+            || owner.deriving.queue.holdsAnswer(ofLateCall: lateCall, since: since, now: clock.moment)
+        {
             try await owner.pause()
         }
         return answer
@@ -46,5 +52,15 @@ package struct Deriving: Sendable {
     package static func finish(_ taken: DerivedQueue.Unlogged, on owner: isolated Scoring) {
         owner.deriving.queue.finish(taken)
         owner.waits.wake()
+    }
+
+    /// Hands late rows to `keep` until the task is cancelled, and releases the answers that have waited for them.
+    package static func keepLateRows(on owner: isolated Scoring, _ keep: @Sendable (LateRows) async -> Void) async {
+        for await _ in owner.deriving.lateOrders.stream {
+            await keep(owner.deriving.queue.takeLate())
+            owner.deriving.queue.finishLate()
+            owner.waits.wake()
+        }
+        await keep(owner.deriving.queue.takeLate())
     }
 }

@@ -8,7 +8,7 @@ import Testing
 @Suite(.tags(.seeded))
 struct DerivedTests {
     /// An owner that adds the metrics `a` and `b`, with its log and its store.
-    private struct Bench {
+    struct Bench {
         var owner = SlotBench("n0")
         var queue = DerivedQueue()
         var leading = LeadingOperands()
@@ -17,8 +17,8 @@ struct DerivedTests {
         let names: NameCatalogue
         private var position = LogPosition.start
 
-        init() throws {
-            let sum = try #require(Formula(.sum, of: [series("a").metric, series("b").metric]))
+        init(operands: [String] = ["a", "b"]) throws {
+            let sum = try #require(Formula(.sum, of: operands.map { series($0).metric }))
             let entry = NameEntry(SlotBench.device, .formula(series("sum").metric), sum.text)
             names = NameCatalogue().applying([entry])
             let model = try #require(owner.models.model(for: SlotBench.metric))
@@ -67,7 +67,7 @@ struct DerivedTests {
 
     enum Sender: CaseIterable { case wholeRows, oneByOne, oneByOneWithOneTime, rareOperand }
 
-    private static func series(_ metric: String) -> Series {
+    static func series(_ metric: String) -> Series {
         Series(device: SlotBench.device, metric: Metric(unchecked: metric))
     }
 
@@ -159,7 +159,7 @@ struct DerivedTests {
     }
 
     /// Sends each reading in a message of its own, with its second as its value.
-    private func send(_ name: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0, to bench: inout Bench) {
+    func send(_ name: String, _ seconds: some Sequence<Int64>, offset: Int64 = 0, to bench: inout Bench) {
         for second in seconds {
             let time = Instant(microseconds: second * 1_000_000 + offset)
             let reading = Reading(series: Self.series(name), time: time, value: Double(second))
@@ -168,7 +168,7 @@ struct DerivedTests {
         bench.drain()
     }
 
-    private func sums(in bench: Bench) -> [Int64] {
+    func sums(in bench: Bench) -> [Int64] {
         bench.stored.keys.filter { $0.series == Self.series("sum") }.map { Int64($0.value) }.sorted()
     }
 

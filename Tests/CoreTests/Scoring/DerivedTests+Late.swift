@@ -1,0 +1,81 @@
+import Core
+import Detection
+import Ports
+import Telemetry
+import Testing
+
+/// Late readings beside an operand that holds. Times are in seconds.
+extension DerivedTests {
+    private static let sum = series("sum")
+
+    private func time(_ second: Int64) -> Instant { Instant(microseconds: second * 1_000_000) }
+
+    @Test func theStoreAlsoJoinsRowsWithAHeldOperand() throws {
+        var bench = try Bench(operands: ["a", "b", "c"])
+        send("c", stride(from: 3_600, through: 72_000, by: 3_600), to: &bench)
+        for name in ["a", "b"] { send(name, 72_001...73_030, to: &bench) }
+        #expect(sums(in: bench).count == 1_024)
+        #expect(bench.queue.takeLate() == LateRows(live: [Self.sum: time(72_001)...time(72_006)]))
+    }
+
+    /// The newest sum is 2,420, at second 1,220.
+    private func holdingB() throws -> Bench {
+        var bench = try Bench()
+        send("b", stride(from: 60, through: 1_200, by: 60), to: &bench)
+        send("a", stride(from: 1_200, through: 1_220, by: 2), to: &bench)
+        return bench
+    }
+
+    @Test func aRowThatIsOutOfOrderDoesNotWaitForAHeldOperand() throws {
+        var bench = try holdingB()
+        send("a", [1_211], to: &bench)
+        #expect(bench.queue.takeLate() == LateRows(live: [Self.sum: time(1_211)...time(1_211)]))
+    }
+
+    @Test func aChangeMayOutdateRowsThatACrashedOwnerHasNotSaved() throws {
+        var (old, new) = try (holdingB(), Bench())
+        new.owner.core = SlotCore(slot: SlotBench.slot)
+        new.owner.open(old.owner.core.takeChanged(atMost: 10))
+        send("b", [1_225], to: &new)
+        #expect(new.queue.takeLate().outdated == [Self.sum: time(1_225)...time(1_225)])
+    }
+
+    private func correct(_ name: String, to value: Double, in bench: inout Bench) {
+        let reading = Reading(series: Self.series(name), time: time(1_220), value: value)
+        bench.log = [ReadingBatch(receivedAt: time(1_221), readings: [reading])]
+        bench.drain()
+    }
+
+    /// The right sum comes from the store, or with an operand of the same time.
+    @Test(
+        arguments: [("sum", 0), ("b", 1_220)] as [(String, Double)],
+        [(2_000, 30), (2_000, 0), (3_000, 30), (3_000, 0)] as [(Double, Int64)])
+    func aReplacementBecomesThePresentValue(sent: (name: String, less: Double), limit: (high: Double, wait: Int64))
+        throws
+    {
+        var bench = try holdingB()
+        let limits = LimitIndex([
+            AlarmLimit(id: "l", metric: Self.sum.metric, low: nil, high: limit.high, patience: limit.wait * 1_000_000)
+        ])
+        bench.owner.models.limits = limits
+        func alarming(after second: Int64) -> [Double] {
+            let now = bench.owner.now.advanced(byMicroseconds: second * 1_000_000)
+            let news = bench.owner.core.takeFaults(now, noticed: time(1_220 + second), limits: limits)
+            if second > 0, limit.wait == 0 { #expect(news.rows.count == 1, "the live feed hears of it") }
+            return news.rows.filter {
+                AlarmLimit.priority(of: $0.metric.verdict.model) != nil && $0.metric.verdict.result == .anomaly
+            }.map(\.metric.value)
+        }
+        _ = alarming(after: 0)
+        let right: Double = limit.high < 2_420 ? 1_000 : 4_000
+        correct(sent.name, to: right - sent.less, in: &bench)
+        #expect(bench.owner.core.series?[Self.sum]?.value == right)
+        #expect(alarming(after: 40) == (right > limit.high ? [right] : []))
+    }
+
+    @Test func anOperandsSecondValueOfOneTimeReplacesNothing() throws {
+        var bench = try holdingB()
+        for value in [1.0, 2] { correct("b", to: value, in: &bench) }
+        #expect(["b", "sum"].map { bench.owner.core.series?[Self.series($0)]?.value } == [1, 1_221])
+    }
+}

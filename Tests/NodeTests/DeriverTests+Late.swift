@@ -1,0 +1,84 @@
+import Core
+import Distributed
+import Ports
+import Synchronization
+import Telemetry
+import Testing
+
+@testable import Node
+@testable import Pipeline
+
+extension DeriverTests {
+    private static let held = readings("b", stride(from: 60, through: 600, by: 60))
+
+    @Test func aHeldOperandNeedNotReachTheLateRows() async {
+        let bench = Bench { $0.stored = Self.held + Self.readings("a", 590...630) + Self.readings("c", 590...630) }
+        let names = Self.names(adding: "a", "b", "c")
+        await bench.join { names }.derive(LateRows(live: [Self.sum: Self.time(610)...Self.time(620)]), [:])
+        #expect(bench.logged == Self.readings("sum", 610...620) { _ in 3 } && bench.reasons == [])
+    }
+
+    /// After a crash, an owner knows only the time of the change.
+    @Test(arguments: [false, true]) func theNewestChangeReplacesAllRowsAfterIt(hasOtherFormula: Bool) async {
+        let former = Self.readings("sum", 590...630) { _ in hasOtherFormula ? 0 : 2 }
+        let bench = Bench {
+            $0.stored = Self.held + Self.readings("b", [610]) { _ in 8 } + Self.readings("a", 590...630) + former
+        }
+        await bench.join.derive(LateRows(outdated: [Self.sum: Self.time(610)...Self.time(610)]), [:])
+        let right = Self.readings("sum", 590...630) { $0 < 610 ? 2 : 9 }
+        #expect(hasOtherFormula ? Set(bench.sums).isSuperset(of: former) : bench.sums == right)
+    }
+
+    @Test(arguments: [false, true]) func noFormulaGetsTheOperandsOfItsSuccessor(changes: Bool) async throws {
+        let current = Mutex(Self.names)
+        let next = changes ? Self.names(adding: "a", "c") : Self.names
+        let join = Bench { _ in }.join { current.withLock { exchange(&$0, with: next) } }
+        let replay = try await join.replay(Self.sum, in: Self.time(1)...Self.time(9))
+        #expect((replay == nil) == changes)
+    }
+
+    @Test func anAnswerWaitsUntilItsLateRowsAreKept() async throws {
+        let slot = Slot(of: Self.sum.device)
+        let kept = Mutex(LateRows())
+        try await Self.scoring().whenLocal { owner in
+            owner.use(Self.names)
+            for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] { _ = owner.handle(event, in: slot) }
+            var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))
+            for one in Self.readings("a", [9]) + Self.readings("b", [1]) {
+                let series = call.add(series: [one.series])
+                call.append(
+                    slot: slot, series: series, time: one.time, value: 1, receivedAt: one.time, position: .start)
+            }
+            // The actor runs this task once the call waits.
+            let node = Task { await Deriving.keepLateRows(on: owner) { rows in kept.withLock { $0.add(rows) } } }
+            defer { node.cancel() }
+            _ = try await owner.score(call)
+            let rows = kept.withLock { $0 }
+            #expect(rows == LateRows(live: [Self.sum: Self.time(1)...Self.time(1)]))
+        }
+    }
+}
+
+extension NodeTests {
+    @Test func noResultOfAPastDayIsReplacedWithoutALineInItsLog() async throws {
+        let (store, sum) = (MemoryStore(), DeriverTests.sum)
+        let past = ReadingChoice(
+            sum, keys: [.init(time: DeriverTests.time(1), value: 2), .init(time: DeriverTests.time(5), value: 7)])
+        try await withNode(store: store) { node in
+            let soon = node.receiptTime().advanced(byMicroseconds: 600_000_000)
+            store.content.withLock { $0.isJournalFull = true }
+            await #expect(throws: StoreError.self) { try await LateJoin.erase(past, on: node) }
+            #expect(store.content.withLock { $0.deletedChoices.isEmpty })
+            store.content.withLock { $0.isJournalFull = false }
+            for choice in [past, ReadingChoice(sum, keys: [.init(time: soon, value: 1)])] {
+                try await LateJoin.erase(choice, on: node)
+            }
+        }
+        let (journal, deleted) = store.content.withLock { ($0.journal, $0.deletedChoices) }
+        #expect(journal.count == 1 && deleted.count == 2)
+        let line = try #require(journal.first)
+        #expect(line.kind == .deletion && line.remark.by == "Starling" && line.span == past.range)
+        #expect(line.device == sum.device && line.metric == sum.metric)
+        #expect(line.readings.map { [Double($0.count), $0.low, $0.high] } == [2, 2, 7])
+    }
+}
