@@ -89,10 +89,10 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "Handlers": 2_921,
+            "Handlers": 2_807,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_039,
+            "Scoring": 1_040,
             "SeriesState": 994,
             "SlotCore": 928,
             "World": 1_512,

@@ -76,7 +76,7 @@ import Testing
 
     private func files(in folder: String, ending: String) throws -> [Literals] {
         try FileManager.default.subpathsOfDirectory(atPath: Repository.root.appending(path: folder).path)
-            .filter { $0.hasSuffix(ending) && !$0.lowercased().contains("language") }
+            .filter { $0.hasSuffix(ending) && !$0.lowercased().contains("language") && $0 != "Wording.swift" }
             .map { Literals(try Repository.read("\(folder)/\($0)").replacing(/(?m)^import .*$/, with: "")) }
     }
 

@@ -34,8 +34,7 @@ extension Scoring {
     }
 
     package distributed func peerAlarms(_ active: PeerAlarms) async throws -> PeerAlarms {
-        PeerAlarms(
-            active.kind, active.kind == .family ? families.answer(active.alarms) : labelled.answer(active.alarms))
+        .init(active.kind, active.kind == .family ? families.answer(active.alarms) : labelled.answer(active.alarms))
     }
 
     package distributed func strays(_ active: WithFindings<PeerAlarms>) async throws -> WithFindings<PeerAlarms> {

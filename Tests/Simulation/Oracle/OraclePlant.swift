@@ -60,6 +60,11 @@ struct OraclePlant {
         }
     }
 
+    func words(_ duty: OracleTruth.Duty) -> String {
+        let series = probes[duty.probe].series
+        return "\(series.device)/\(series.metric) \(duty.kind) \(duty.priority) in \(duty.span), known in \(duty.known)"
+    }
+
     /// Adds a series whose readings do not pass the owner.
     /// - Returns: The probe's index.
     mutating func add(_ series: Series) -> Int {

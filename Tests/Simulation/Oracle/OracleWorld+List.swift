@@ -19,11 +19,6 @@ extension OracleWorld {
             "\(episode.id) \(seconds(episode.start))..\(seconds(episode.end)) \(episode.value) \(episode.model)\(since)"
     }
 
-    func words(_ duty: OracleTruth.Duty) -> String {
-        let series = plant.probes[duty.probe].series
-        return "\(series.device)/\(series.metric) \(duty.kind) \(duty.priority) in \(duty.span), known in \(duty.known)"
-    }
-
     func checkList(_ listed: [Alarm]) {
         guard weather.storeSettled(from: age - Self.idleTick, for: Self.idleTick) == age else { return }
         let settings = settings
@@ -53,7 +48,7 @@ extension OracleWorld {
             return alarm.alert.cause == .silence
                 && (episode.kind == .fleet || episode.series.device == probe.series.device)
         }
-        var what: String { words(duty) }
+        var what: String { plant.words(duty) }
         guard duty.known.contains(age) else {
             let (from, to) = (stamp(of: duty.span.lowerBound, probe), stamp(of: duty.span.upperBound, probe))
             let isCovered = own.contains { alarm in

@@ -92,7 +92,7 @@ extension OracleWorld {
             due = rises.reduce(due) { max($0, $1 + Self.bound) } + OracleReceiver.bossWaits
         }
         guard age >= due, receiver.role != .boss || seen.isEmpty else { return }
-        var what: String { "\(receiver.role) about \(words(duty))" }
+        var what: String { "\(receiver.role) about \(plant.words(duty))" }
         guard isLasting else {
             notes.met.insert(pair)
             // A fault that was over before anything admitted it is not told any more.

@@ -41,29 +41,6 @@ extension ConformanceCase {
         #expect(try await store.alarms(query).map(\.id) == [released.id])
     }
 
-    private static func storedFields(_ store: any Store) async throws {
-        var (worse, incident) = (alert("d", 1, score: 0.9), alert("*", 2, kind: .fleet))
-        worse.episode.finding = AlarmLimit(id: "l", metric: worse.episode.series.metric, low: nil, high: 8).finding(9)
-        worse.episode.finding.reason = "r"
-        let views: [(start: Int64, end: Int64, ending: Ending?)] = [
-            (1, 5, nil), (1, 4, .deleted), (1, 6, .learned), (7, 8, nil),
-        ]
-        var joined = incident
-        for view in views {
-            let member = IncidentMember(start: Make.time(view.start), end: Make.time(view.end), ending: view.ending)
-            incident.members = [DeviceID(unchecked: "a"): member]
-            joined = joined.joined(with: incident)
-            try await record(store, incident)
-            #expect(try await all(store).first?.alert.members == joined.members)
-        }
-        for one in [alert("d", 1), worse, alert("d", 1)] {
-            try await record(store, one)
-            try await store.note(faults: [one.episode])
-        }
-        #expect(try await all(store).last?.alert.episode.finding == worse.episode.finding)
-        #expect(try await store.newFaults(limit: 9).map(\.finding) == [worse.episode.finding])
-    }
-
     private static func alert(
         _ device: String, _ start: Int64, _ end: Int64? = nil, priority: AlarmPriority = .low, score: Double = 0.75,
         kind: AnomalyEpisode.Kind = .anomaly

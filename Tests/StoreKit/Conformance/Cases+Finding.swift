@@ -1,0 +1,37 @@
+import Ports
+import Telemetry
+import Testing
+
+extension ConformanceCase {
+    static func storedFields(_ store: any Store) async throws {
+        var (worse, incident) = (plain("d", 1, score: 0.9), plain("*", 2, kind: .fleet))
+        worse.episode.finding = AlarmLimit(id: "l", metric: worse.episode.series.metric, low: nil, high: 8).finding(9)
+        worse.episode.finding.reason = "r"
+        let views: [(start: Int64, end: Int64, ending: Ending?)] = [
+            (1, 5, nil), (1, 4, .deleted), (1, 6, .learned), (7, 8, nil),
+        ]
+        var joined = incident
+        for view in views {
+            let member = IncidentMember(start: Make.time(view.start), end: Make.time(view.end), ending: view.ending)
+            incident.members = [DeviceID(unchecked: "a"): member]
+            joined = joined.joined(with: incident)
+            _ = try await store.record(AlertChange(alerts: [incident]))
+            #expect(try await store.alarms(AlarmQuery(limit: 9)).first?.alert.members == joined.members)
+        }
+        for one in [plain("d", 1), worse, plain("d", 1)] {
+            _ = try await store.record(AlertChange(alerts: [one]))
+            try await store.note(faults: [one.episode])
+        }
+        #expect(try await store.alarms(AlarmQuery(limit: 9)).last?.alert.episode.finding == worse.episode.finding)
+        #expect(try await store.newFaults(limit: 9).map(\.finding) == [worse.episode.finding])
+    }
+
+    private static func plain(
+        _ device: String, _ start: Int64, score: Double = 0.75, kind: AnomalyEpisode.Kind = .anomaly
+    ) -> Alert {
+        let episode = AnomalyEpisode(
+            id: "\(device)/t/\(start)", kind: kind, series: Make.series(device, "t"), start: Make.time(start),
+            peak: Make.time(start), end: nil, score: score, value: 1, reason: "r", model: .none)
+        return Alert(episode, cause: .anomaly, through: episode.start, devices: 1, fate: .told)
+    }
+}
