@@ -65,13 +65,21 @@ extension NodeTests {
         let past = ReadingChoice(
             sum, keys: [.init(time: DeriverTests.time(1), value: 2), .init(time: DeriverTests.time(5), value: 7)])
         try await withNode(store: store) { node in
+            let (drivers, settings) = (
+                node.drivers,
+                Node.Settings(name: "n", httpAddress: "", gossipAddress: "", version: "", inactiveAfter: .zero)
+            )
+            let roles = Deriver.Surroundings(
+                settings: settings, ingest: drivers.ingest, scoring: drivers.scoring, peers: drivers.peers,
+                plantKeeper: node.plantKeeper, intake: node.intake, archive: node.archive, records: node.records,
+                eraser: Eraser(store, drivers.storeGuard), localCopy: nil)
             let soon = node.receiptTime().advanced(byMicroseconds: 600_000_000)
             store.content.withLock { $0.isJournalFull = true }
-            await #expect(throws: StoreError.self) { try await LateJoin.erase(past, on: node) }
+            await #expect(throws: StoreError.self) { try await LateJoin.erase(past, on: roles) }
             #expect(store.content.withLock { $0.deletedChoices.isEmpty })
             store.content.withLock { $0.isJournalFull = false }
             for choice in [past, ReadingChoice(sum, keys: [.init(time: soon, value: 1)])] {
-                try await LateJoin.erase(choice, on: node)
+                try await LateJoin.erase(choice, on: roles)
             }
         }
         let (journal, deleted) = store.content.withLock { ($0.journal, $0.deletedChoices) }

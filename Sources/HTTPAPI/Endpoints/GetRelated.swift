@@ -13,7 +13,7 @@ extension Handlers {
     func getRelated(_ call: Call) async throws -> Answer {
         let limit = try call.query().integer("limit", in: 1...HTTPLimits.relatedSeriesMax) ?? HTTPLimits.relatedDefault
         let id = try Self.alarmID(of: call)
-        let alarm = try await asking { () async throws(StoreError) in try await listed(id) }
+        let alarm = try await asking { () async throws(StoreError) in try await node.alarm(id) }
         guard let alarm else { throw Self.unknownAlarm }
         let episode = alarm.alert.episode
         let moment = episode.limitBrokenSince ?? episode.start

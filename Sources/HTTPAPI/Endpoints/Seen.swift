@@ -82,7 +82,7 @@ struct SeenRoutes {
             for token in tokens.split(separator: "~").prefix(Self.seenTokensMax) {
                 do throws(StoreError) {
                     guard let link = try await node.deliveries.link(String(token)) else { continue }
-                    if let alarm = try await listed(link.alarm) { found.append((link, alarm)) }
+                    if let alarm = try await node.alarm(link.alarm) { found.append((link, alarm)) }
                 } catch { failure = error }
             }
             if found.isEmpty, let failure { throw failure }
@@ -104,10 +104,6 @@ struct SeenRoutes {
             )
         guard wantsPage else { throw Problem.notFound(detail) }
         return seenPage(.notFound, [], in: say, detail)
-    }
-
-    func listed(_ id: AlertID) async throws(StoreError) -> Alarm? {
-        try await node.alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
     }
 
     /// - Parameter outcome: Trusted text.
@@ -152,5 +148,12 @@ struct SeenRoutes {
             <h1 dir="auto">\(device.escapedForHTML)</h1><p dir="auto">\(words.escapedForHTML).</p>\
             <p>\(say("\(state), with \(say(word: alarm.alert.priority.name)) priority."))</p>
             """
+    }
+}
+
+extension NodeService {
+    /// The alarm as the list shows it, in any state.
+    func alarm(_ id: AlertID) async throws(StoreError) -> Alarm? {
+        try await alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases)).first
     }
 }

@@ -20,7 +20,8 @@ extension Handlers {
         var entry = try entry(.note, text: "text", in: body, call)
         if let address = try body.text("alarm") {
             guard let id = AlertID(address: address),
-                let episode = try await asking({ () async throws(StoreError) in try await listed(id) })?.alert.episode
+                let episode = try await asking({ () async throws(StoreError) in try await node.alarm(id) })?.alert
+                    .episode
             else { throw Self.unknownAlarm }
             (entry.link, entry.span) = (id.address, episode.start..<episode.start)
             if episode.kind.isOfDevice { (entry.device, entry.metric) = (episode.series.device, episode.series.metric) }
