@@ -61,12 +61,13 @@ extension DerivedTests {
         func alarming(after second: Int64) -> [Double] {
             let now = bench.owner.now.advanced(byMicroseconds: second * 1_000_000)
             let news = bench.owner.core.takeFaults(now, noticed: time(1_220 + second), limits: limits)
-            if second > 0, limit.wait == 0 { #expect(news.rows.count == 1, "the live feed hears of it") }
+            if second > 6, limit.wait == 0 { #expect(news.rows.count == 1, "the live feed hears of it") }
             return news.rows.filter {
                 AlarmLimit.priority(of: $0.metric.verdict.model) != nil && $0.metric.verdict.result == .anomaly
             }.map(\.metric.value)
         }
-        _ = alarming(after: 0)
+        // Timers rest in the first seconds of a slot.
+        #expect(alarming(after: 6) == (limit == (2_000, 0) ? [2_420] : []))
         let right: Double = limit.high < 2_420 ? 1_000 : 4_000
         correct(sent.name, to: right - sent.less, in: &bench)
         #expect(bench.owner.core.series?[Self.sum]?.value == right)
