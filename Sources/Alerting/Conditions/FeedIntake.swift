@@ -85,15 +85,22 @@ enum FeedIntake {
             let (line, metric) = (AlertLine(row.series, .anomaly), row.metric)
             let isAnomaly = metric.verdict.result == .anomaly
             for (index, entry) in book.lines[line].enumerated()
-            where !entry.isOver && (!isAnomaly || entry.falseEnd != nil) && entry.episode.isWatchedFault
+            where !entry.isOver && entry.episode.isWatchedFault
                 && !mended.contains(entry.episode.id)
             {
                 let side = entry.episode.limitSide
+                if isAnomaly, let bound = metric.verdict.finding?.bound, bound != entry.lastBound {
+                    book.mark(at: index, in: line) { $0.lastBound = bound }
+                }
+                guard !isAnomaly || entry.falseEnd != nil else { continue }
+                // A milder limit whose `for` has never run out keeps no alarm open. A new sender cannot tell those.
+                let bound = entry.lastBound ?? (entry.standing == nil ? nil : entry.episode.finding.bound)
+                let isBack = bound.map { side == .above ? metric.value <= $0 : metric.value >= $0 } == true
                 let broken = book.context.valueLimits.limits(of: row.series).filter {
                     !$0.holds(metric.value) && (side == nil || $0.isAbove(metric.value) == (side == .above))
                 }
                 var found: AlertEntry.FalseEnd?
-                if let patience = broken.map(\.patience).min() {
+                if !isBack, let patience = broken.map(\.patience).min() {
                     guard !isAnomaly else { continue }
                     found = .waiting(until: now.advanced(byMicroseconds: patience + book.limits.standsFor))
                 } else if (entry.present ?? entry.episode).isBroken(by: metric.value) {

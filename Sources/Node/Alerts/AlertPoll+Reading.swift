@@ -4,6 +4,9 @@ import Ports
 import Telemetry
 
 extension AlertPoll {
+    /// Every poll has the work that ended within these microseconds, which a full poll may not have read yet.
+    private static let justEndedFor: Int64 = 120_000_000
+
     /// Reads what the request asks for.
     /// - Parameters:
     ///   - targets: The ids of the receivers.
@@ -35,6 +38,7 @@ extension AlertPoll {
         }
         // People's actions come last, so that a poll which has hung takes none of them back.
         shelvings = try await reader.shelvings(at: now, in: plant)
+        shelvings += plant.shelvings(endedIn: now.advanced(byMicroseconds: -Self.justEndedFor)...now)
         if !targets.isEmpty {
             let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
             handled = try await reader.handledAlarms(endedSince: since, limit: rows)

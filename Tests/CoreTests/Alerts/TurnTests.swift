@@ -128,6 +128,14 @@ struct TurnTests {
         #expect(site.hear(4, for: 70).map { $0.has("ended_because", #""recovered""#) } == [true])
     }
 
+    @Test func aLimitThatStillWaitsKeepsNoAlarmOpen() {
+        let slow = AlarmLimit(id: "slow", metric: Metric(unchecked: "t"), low: nil, high: 5, patience: 3_600_000_000)
+        var site = Site(Self.limit(high: 8), slow)
+        site.sender.core.valueLimits = site.owner.models.limits
+        site.hear(12)
+        #expect(site.hear(6, for: 70).map { $0.has("ended_because", #""recovered""#) } == [true])
+    }
+
     @Test func droppingASeriesEndsItsAlarm() {
         var site = Site(Self.limit(high: 8))
         site.hear(9)
