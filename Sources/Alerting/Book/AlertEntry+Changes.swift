@@ -97,9 +97,12 @@ extension AlertEntry {
             mayRename && fate.written != nil && new.limitSince != nil && old.through <= step.time
             && new.start < old.episode.start
             && old.episode.start.microseconds(since: new.start) < limits.sameWithin
+        // An owner that has restarted repeats its last reading without the finding.
+        let saysLess =
+            new.score == old.episode.score && new.finding.limitID == nil && old.episode.finding.limitID != nil
         episode = episode.with(
             id: isEarlier ? new.id : nil, start: isEarlier || isMissed ? new.start : nil,
-            peakOf: new.outranks(old.episode) ? new : nil, end: new.end)
+            peakOf: new.outranks(old.episode) && !saysLess ? new : nil, end: new.end)
         episode.ending = new.ending
         // A worse value may score lower, while the `for` of a more urgent limit starts anew.
         let isWorse = new.isWatchedFault && new.isWorse(than: (present ?? old.episode).value, times: 1)

@@ -15,7 +15,7 @@ struct TurnTests {
         /// Stands in for the owner's.
         var verdict: Verdict?
         var alarm: Alarm?
-        private var feed = LiveEpisodes()
+        var feed = LiveEpisodes()
 
         init(_ limits: AlarmLimit..., clockError: Int64 = 0) {
             owner.offset = sender.time.microseconds / 1_000_000 + clockError
@@ -134,6 +134,15 @@ struct TurnTests {
         site.sender.core.valueLimits = site.owner.models.limits
         site.hear(12)
         #expect(site.hear(6, for: 70).map { $0.has("ended_because", #""recovered""#) } == [true])
+    }
+
+    @Test func aRepeatedReadingWithoutItsFindingKeepsTheAlarmsWords() {
+        let limit = Self.limit(high: 8)
+        var site = Site(limit)
+        site.hear(9)
+        site.feed = LiveEpisodes()
+        site.verdict = Verdict(result: .anomaly, score: limit.score(9), model: limit.model, isLate: false)
+        #expect(site.hear(9, for: 1_900).map { $0.text.contains("is above the limit") } == [true])
     }
 
     @Test func droppingASeriesEndsItsAlarm() {

@@ -66,16 +66,18 @@ extension Serial {
             let phone = try await AlertReceiver()
             try run(["--webhook", phone.url]) { node, client throws in
                 try client.must("PUT", "/limits/warm", #"{"type":"t","high":8,"for":"0s","priority":"high"}"#)
+                // Many readings would teach the detector that 9 is usual.
+                #expect(try client.send(9, of: "tank") == 202)
                 try node.expect("a message") {
-                    try client.send(9, of: "tank") == 202
-                        && client.ask("GET", "/alarms").text.contains(#""state":"sent""#)
+                    try client.ask("GET", "/alarms").text.contains(#""state":"sent""#)
                 }
                 #expect(try client.send(5, of: "young") == 202)
             }
             try run { node, client throws in
                 try node.expect("the loss") { try client.ask("GET", "/alarms").text.contains("all alarms of young") }
+                #expect(try client.send(5, of: "tank") == 202)
                 try node.expect("the end", within: .seconds(120)) {
-                    try client.send(5, of: "tank") == 202 && phone.requests.last?.object["event"] as? String == "end"
+                    phone.requests.last?.object["event"] as? String == "end"
                 }
             }
             await phone.close()
