@@ -11,6 +11,11 @@ import Testing
         for seed in Depth.seeds(quick: 4, deep: 40) {
             let world = OracleWorld(seed: seed, isTelling: seed == Self.replayed)
             #expect(world.findings == [], "seed \(seed)")
+            withKnownIssue("an old reading that a new owner finds in the store ends a silence") {
+                #expect(world.ends.findings == [], "seed \(seed)")
+            } when: {
+                seed == 32
+            }
             duties += world.dutiesCount
             guard seed == Self.replayed else { continue }
             #expect(

@@ -39,7 +39,7 @@ struct OracleCommand: ParsableCommand {
             excused += world.excusedCount
             alarms += world.alarmsCount
             messages += world.messagesCount
-            tally.add(seed, problem: world.findings.first)
+            tally.add(seed, problem: world.findings.first ?? world.ends.findings.first)
         }
         try tally.finish(["faults": faults, "excused": excused, "alarms": alarms, "messages": messages])
     }

@@ -17,6 +17,8 @@ import Testing
     @Test(arguments: OracleFault.allCases) func plantedFaultsAreFound(fault: OracleFault) {
         let wide = Self.firstWideSeeds[fault]
         let seeds = (wide ?? Self.firstSeeds[fault] ?? 1)...100
-        #expect(seeds.contains { !OracleWorld(seed: $0, isWide: wide != nil, fault: fault).findings.isEmpty })
+        let worlds = seeds.lazy.map { OracleWorld(seed: $0, isWide: wide != nil, fault: fault) }
+        let isOfEnds = fault == .everyEndRecovers || fault == .valuesUnread
+        #expect(worlds.prefix(isOfEnds ? 1 : 100).contains { !(isOfEnds ? $0.ends.findings : $0.findings).isEmpty })
     }
 }

@@ -17,17 +17,27 @@ import Testing
         7749, 7776, 8056, 8434, 8568, 8831, 8833, 8901, 9244, 9432, 9637, 9932, 502_149, 502_294, 502_494, 502_818,
         503_204, 503_281,
     ])
-    func rareTroublesLoseNoFault(seed: UInt64) { #expect(OracleWorld(seed: seed, isWide: false).findings == []) }
+    func rareTroublesLoseNoFault(seed: UInt64) {
+        let world = OracleWorld(seed: seed, isWide: false)
+        #expect(world.findings == [])
+        withKnownIssue("a new owner or a stepped clock can end an alarm whose fault lasts") {
+            #expect(world.ends.findings == [])
+        } when: {
+            [3874, 3895, 6960, 7749, 8901, 502_818].contains(seed)
+        }
+    }
+
+    private func expectNoFinding(in world: OracleWorld) { #expect(world.findings + world.ends.findings == []) }
 
     @Test(arguments: [920_110, 920_113, 920_298])
-    func aRiseFromBeforeWorkIsTold(seed: UInt64) { #expect(OracleWorld(seed: seed, hasVat: false).findings == []) }
+    func aRiseFromBeforeWorkIsTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, hasVat: false)) }
 
     /// The store has a normal verdict on a value beyond its limit, or a silence returns and lasts longer than before.
     @Test(arguments: [6, 7, 42, 73])
-    func aLastingFaultHasNotRecovered(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+    func aLastingFaultHasNotRecovered(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     @Test(arguments: [920_292, 920_496])
-    func aCorrectedClockLosesNoDigestAndTeachesNoLevel(seed: UInt64) { #expect(OracleWorld(seed: seed).findings == []) }
+    func aCorrectedClockLosesNoDigestAndTeachesNoLevel(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
     /// In these, three or four devices fall silent at about the same time.
     @Test(

@@ -2,7 +2,9 @@ import Ports
 import Telemetry
 
 /// Checks that "over" means recovered: no end says so while the fault that was told has gone on without a pause.
-struct OracleEndsJudge {
+package struct OracleEndsJudge {
+    /// They do not end the run, so that they hide no other fault.
+    package private(set) var findings: [String] = []
     /// When a sender last said of each alarm that it is active, in true seconds.
     private var toldAt: [AlertID: Int] = [:]
 
@@ -26,6 +28,6 @@ struct OracleEndsJudge {
             }
             lasts = !heard.contains { $0.samples.contains { (since...world.age).contains($0.arrival) } }
         }
-        world.expect(!lasts, "a fault lasts, and its end says that it has recovered", world.words(episode))
+        if lasts { findings.append("a lasting fault has recovered: at \(world.age) s, \(world.words(episode))") }
     }
 }

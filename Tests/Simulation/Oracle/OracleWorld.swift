@@ -12,7 +12,7 @@ import Telemetry
 package final class OracleWorld {
     package typealias Fault = OracleFault
 
-    /// The failed checks. Empty if the run passed.
+    /// The failed checks, except those of `ends`. A run has passed if both are empty.
     package internal(set) var findings: [String] = []
     /// What happened, if the run was asked to tell.
     package private(set) var story: [String] = []
@@ -55,7 +55,7 @@ package final class OracleWorld {
     var sources = OracleSources()
     var notes = OracleNotes()
     var order = OracleOrderJudge()
-    var ends = OracleEndsJudge()
+    package var ends = OracleEndsJudge()
 
     var moment: Moment { Moment(microseconds: Self.micro(age)) }
 
