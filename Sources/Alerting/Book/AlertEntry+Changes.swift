@@ -46,7 +46,7 @@ extension AlertEntry {
         }
         let isLater = new.alert.through > alert.through
         if isLater {
-            before = alert
+            (before, lastBreach) = (alert, new.lastBreach ?? new.episode.finding)
             episode.ending = new.episode.ending
             if new.episode.namesState, new.episode.value != (present ?? episode).value {
                 alert.news = Alert.News(start: new.alert.through, heard: step.time)

@@ -92,8 +92,8 @@ struct AlertEntry: Hashable, Sendable {
     /// When the live feed last showed the fault of a watched series to last, and with which start.
     var standing: Standing?
     var falseEnd: FalseEnd?
-    /// The bound that the newest anomalous reading has broken.
-    var lastBound: Double?
+    /// The finding of the newest reading that has broken a bound.
+    @IndirectOptional var lastBreach: Finding?
     /// Whether the latest occurrence has more than one anomalous reading.
     var hasSeveralReadings: Bool
 

@@ -64,7 +64,7 @@ enum FeedIntake {
             }
     }
 
-    /// Ends an older fault on the other side of the book.limits. The store shows no end if its readings are unscored.
+    /// Ends an older fault on the other side of the limits. The store shows no end if its readings are unscored.
     private static func endOtherSide(
         of episode: AnomalyEpisode, among entries: [AlertEntry], _ book: inout AlarmBook, _ step: inout Step
     ) {
@@ -89,13 +89,13 @@ enum FeedIntake {
                 && !mended.contains(entry.episode.id)
             {
                 let side = entry.episode.limitSide
-                if isAnomaly, let bound = metric.verdict.finding?.bound, bound != entry.lastBound {
-                    book.mark(at: index, in: line) { $0.lastBound = bound }
+                if isAnomaly, let new = metric.verdict.finding, new.bound != nil, new.bound != entry.lastBreach?.bound {
+                    book.mark(at: index, in: line) { $0.lastBreach = new }
                 }
                 guard !isAnomaly || entry.falseEnd != nil else { continue }
                 // A milder limit whose `for` has never run out keeps no alarm open. A new sender cannot tell those.
-                let bound = entry.lastBound ?? (entry.standing == nil ? nil : entry.episode.finding.bound)
-                let isBack = bound.map { side == .above ? metric.value <= $0 : metric.value >= $0 } == true
+                let breach = entry.lastBreach ?? (entry.standing == nil ? nil : entry.episode.finding)
+                let isBack = breach?.isBroken(by: metric.value) == false
                 let broken = book.context.valueLimits.limits(of: row.series).filter {
                     !$0.holds(metric.value) && (side == nil || $0.isAbove(metric.value) == (side == .above))
                 }
@@ -103,7 +103,7 @@ enum FeedIntake {
                 if !isBack, let patience = broken.map(\.patience).min() {
                     guard !isAnomaly else { continue }
                     found = .waiting(until: now.advanced(byMicroseconds: patience + book.limits.standsFor))
-                } else if (entry.present ?? entry.episode).isBroken(by: metric.value) {
+                } else if (entry.present ?? entry.episode).finding.isBroken(by: metric.value) == true {
                     found = .unwatched
                 } else {
                     mended.insert(entry.episode.id)
@@ -130,12 +130,4 @@ enum FeedIntake {
         }
     }
 
-}
-
-extension AnomalyEpisode {
-    /// Whether a value is beyond the bound that this episode has broken.
-    fileprivate func isBroken(by value: Double) -> Bool {
-        guard let side = limitSide, let bound = finding.bound, !StateWord.isCode(value) else { return false }
-        return side == .above ? value > bound : value < bound
-    }
 }

@@ -31,7 +31,8 @@ struct AlarmTurn {
         guard verdict.result == .anomaly else {
             var end = fault(last.value, at: last.time, last.verdict)
             end = end.with(id: end.id.with("end"), end: nil)
-            end.ending = end.isWatchedFault ? ending(ofLimit: end.finding, by: reading.value) : supposed
+            // The former bound decides. A state from the store has no finding, and so no bound.
+            end.ending = end.finding.isBroken(by: reading.value).map { $0 ? .unwatched : .recovered } ?? supposed
             // `SlotCore.Open.settled` decides on the alarm of a whole device.
             if end.ending != .recovered || end.model.name == DevicePanel.model.name { faults.append(end) }
             return
@@ -49,13 +50,6 @@ struct AlarmTurn {
     private static func breaks(_ state: SeriesState, _ known: [AlarmLimit], at time: Instant) -> Bool {
         var watch = state.limits
         return watch.take(state.heldValue, at: time, until: time, known, usual: state.usual) != nil
-    }
-
-    /// The former bound decides, if it is known. A state from the store has no reason, and so no bound.
-    private func ending(ofLimit finding: Finding, by value: Double) -> Ending {
-        guard let bound = finding.bound, let side = finding.side else { return supposed }
-        let level = StateWord.level(of: value)
-        return (side == .above ? level > bound : level < bound) ? .unwatched : .recovered
     }
 
     private func fault(_ value: Double, at time: Instant, _ verdict: Verdict) -> AnomalyEpisode {

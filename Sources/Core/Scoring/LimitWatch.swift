@@ -37,7 +37,7 @@ struct LimitWatch: Hashable, Sendable {
     ///   - until: The time up to which the value has held. A value holds until the next reading.
     ///   - limits: The limits, most severe first.
     ///   - usual: The series' typical level and spread, for limits without explicit hysteresis.
-    /// - Returns: The most severe broken limit.
+    /// - Returns: The most severe broken limit. Of equals, one whose `for` has just run out comes first.
     mutating func take(
         _ value: Double, at time: Instant, until: Instant, _ limits: [AlarmLimit], usual: (mean: Double, width: Double)
     ) -> Broken? {
@@ -53,7 +53,8 @@ struct LimitWatch: Hashable, Sendable {
             let wasTold = breach.isTold
             // Late readings may come newest first.
             if until.microseconds(since: breach.since).magnitude >= limit.patience { breach.isTold = true }
-            if breach.isTold, gravest == nil {
+            let isFurther = !wasTold && gravest?.isNew == false && gravest?.limit.priority == limit.priority
+            if breach.isTold, gravest == nil || isFurther {
                 gravest = Broken(limit: limit, since: min(breach.since, time), isNew: !wasTold)
             }
             left.append(breach)

@@ -101,8 +101,7 @@ extension AnomalyEpisode {
 
     /// Whether the value breaks a limit that an earlier one kept.
     package func hasCrossedLimit(since earlier: Double) -> Bool {
-        guard value != earlier, let side = limitSide, let bound = finding.bound else { return false }
-        return side == .above ? earlier <= bound && value > bound : earlier >= bound && value < bound
+        kind == .anomaly && finding.isBroken(by: value) == true && finding.isBroken(by: earlier) == false
     }
 
     /// A value that is this many times as far outside as the acknowledged one is unseen, however wide its usual range.

@@ -136,6 +136,13 @@ package struct Finding: Hashable, Sendable {
         Finding(.other, .level, "") { $0.classify(by: model) }
     }
 
+    /// Whether a value is beyond the bound that was broken; nil without such a bound, and for a state that has no level.
+    package func isBroken(by value: Double) -> Bool? {
+        let level = StateWord.level(of: value)
+        guard priority != nil, let side, let bound, !StateWord.isCode(level) else { return nil }
+        return side == .above ? level > bound : level < bound
+    }
+
     package func phrase(in language: Language) -> String? {
         guard let translations else { return phrase.map { language(sentences: $0) } }
         return translations[language] ?? phrase
