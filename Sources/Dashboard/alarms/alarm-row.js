@@ -106,7 +106,7 @@ export class AlarmRow {
       { data: { alarm: alarm.id, of: alarm.device_id } },
       part.priority,
       element("p.alarm-subject", {}, part.device, " ", part.metric, " ", part.place),
-      element("p.alarm-why", {}, part.reason, " ", part.present, " ", part.related, part.note),
+      element("p.alarm-why", {}, part.reason, " ", part.present, " ", element("span.alarm-links", {}, part.related, part.note)),
       element("p.alarm-time", {}, part.length, " ", part.start),
       this.#delivery.element,
       part.actions,

@@ -65,13 +65,14 @@ export class Attention {
   }
 
   /**
-   * An alarm describes its worst reading, so the row adds the newest one.
+   * An alarm describes its worst reading, so the row adds the newest one, unless that is the state which it names.
    * @param {Alarm} alarm
    */
   #present(alarm) {
     const row = this.#site.fleet.get(alarm.device_id)?.metrics.get(alarm.type);
     const isSilent = alarm.what === "silence" && alarm.end === null;
     if (!row || !isOnMetric(alarm) || (row.isSilent && !isSilent)) return "";
+    if (alarm.finding?.kind === "state" && alarm.end === null && row.value === alarm.value) return "";
     return `${isSilent || this.#site.clusterWatch.failures > 0 ? t("last") : t("now")} ${names.value(alarm.device_id, alarm.type, row.value, subjectOf(alarm).unit)}`;
   }
 
