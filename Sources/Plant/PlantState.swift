@@ -12,6 +12,8 @@ package struct PlantState: Sendable {
     /// By their old sensors, with those that were withdrawn.
     package private(set) var fittingRecords: [DeviceID: [FittingRecord]] = [:]
     private(set) var mutes: [FactKey: Mute] = [:]
+    /// The mutes that recent changes have lifted, replaced or cleared away, each with its true end.
+    private var pastMutes: [Mute] = []
     private var work: [String: JournalEntry] = [:]
     private var kindsBesideNames: Set<String> = []
     private(set) var census = PlaceCensus()
@@ -43,9 +45,24 @@ package struct PlantState: Sendable {
         }
     }
 
+    /// Those in force and those that are over, whose readings may still be on their way.
+    package func mutes(upTo time: Instant) -> [Mute] {
+        mutes(at: .distantPast) + pastMutes.filter { !$0.isInForce(at: time) }.flatMap(withHeirs)
+    }
+
+    mutating func keepMutes(endedBy change: PlantChange) {
+        let ended = change.edits.filter { $0.key.kind == Mute.kind }.compactMap { Mute($0.key, $0.old) }.map {
+            Mute(scope: $0.scope, since: $0.since, until: min($0.until ?? change.at, change.at), reason: $0.reason)
+        }
+        guard !ended.isEmpty else { return }
+        let oldest = change.at.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)
+        pastMutes = (pastMutes + ended).filter { $0.isInForce(at: oldest) }.suffix(PlantCopy.changesMax)
+    }
+
     /// What planned work holds back at this time.
     package func shelvings(at time: Instant) -> [Shelving] {
-        work.values.filter { $0.span.contains(time) }.sorted { $0.id < $1.id }.shelvings(at: time, names)
+        work.values.filter { $0.withdrawal == nil && $0.span.contains(time) }.sorted { $0.id < $1.id }.shelvings(
+            at: time, names)
     }
 
     /// What past work has held back. Its readings may still be on their way.
@@ -75,7 +92,7 @@ package struct PlantState: Sendable {
             case NameEntry.kind: if let entry = NameEntry(fact.key, fact.value) { entries.append(entry) }
             case AlarmLimit.kind: take(limit: fact)
             case Mute.kind: mutes[fact.key] = Mute(fact)
-            case Work.kind: work[fact.key.subject] = Work(fact).flatMap { $0.entry.withdrawal == nil ? $0.entry : nil }
+            case Work.kind: work[fact.key.subject] = Work(fact)?.effective
             default: break
             }
         }

@@ -4,7 +4,7 @@ import Ports
 import Telemetry
 
 extension AlertPoll {
-    /// Every poll has the work that ended within these microseconds, which a full poll may not have read yet.
+    /// A short poll has the work that ended within these microseconds, which a full poll may not have read yet.
     private static let justEndedFor: Int64 = 120_000_000
 
     /// Reads what the request asks for.
@@ -16,7 +16,7 @@ extension AlertPoll {
         from reader: AlarmReader, at now: Instant, plant: PlantState, targets: [String], givenUpAfter: Int64,
         typed: ([AnomalyEpisode]) async -> [AnomalyEpisode]
     ) async throws(StoreError) {
-        mutes = plant.mutes(at: .distantPast)
+        mutes = plant.mutes(upTo: now)
         let rows = Request.rowsMax
         faults = try await reader.store?.newFaults(limit: Request.faultsMax) ?? []
         if request.isFull {
@@ -32,13 +32,13 @@ extension AlertPoll {
                 to: targets, after: now.advanced(byMicroseconds: -givenUpAfter), limit: rows)
             furtherShelvings = try await IncidentMembers(reader: reader, now: now).shelvings().filter(
                 plant.names.holds)
-            furtherShelvings += plant.shelvings(
-                endedIn: now.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)...now)
             if let store = reader.store { try await readEpisodes(from: store, at: now, typed: typed) }
         }
         // People's actions come last, so that a poll which has hung takes none of them back.
         shelvings = try await reader.shelvings(at: now, in: plant)
-        shelvings += plant.shelvings(endedIn: now.advanced(byMicroseconds: -Self.justEndedFor)...now)
+        let age = request.isFull ? ReadingBatch.bufferedAgeMax : Self.justEndedFor
+        let ended = plant.shelvings(endedIn: now.advanced(byMicroseconds: -age)...now)
+        if request.isFull { furtherShelvings += ended } else { shelvings += ended }
         if !targets.isEmpty {
             let since = now.advanced(byMicroseconds: -2 * Alert.offDelayMax)
             handled = try await reader.handledAlarms(endedSince: since, limit: rows)

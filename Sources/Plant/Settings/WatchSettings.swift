@@ -74,6 +74,13 @@ package struct Work: PlantSetting {
 
     package init(_ entry: JournalEntry) { self.entry = entry }
 
+    /// The entry with the span in which it holds alarms back, which a withdrawal ends.
+    var effective: JournalEntry {
+        var cut = entry
+        if let end = entry.withdrawal?.at { cut.span = entry.span.clamped(to: min(end, entry.span.lowerBound)..<end) }
+        return cut
+    }
+
     package var key: FactKey { FactKey(Self.kind, entry.id) }
 
     package var factValue: FactValue {

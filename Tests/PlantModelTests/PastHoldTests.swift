@@ -1,0 +1,39 @@
+import Plant
+import Ports
+import Telemetry
+import Testing
+
+@Suite struct PastHoldTests {
+    private func time(_ number: Int64) -> Instant { Instant(microseconds: number) }
+
+    /// The plant of a node that restarts after these changes.
+    private func plant(after changes: [(Int64, (inout PlantDraft) -> Void)]) -> PlantState {
+        var copy = PlantCopy()
+        for (number, edit) in changes {
+            var draft = PlantDraft(of: copy.plant, by: "anna", at: time(number))
+            edit(&draft)
+            copy = PlantCopy([copy.whole, draft.parcel(as: number)])
+        }
+        return copy.plant
+    }
+
+    @Test func aMuteIsKnownUpToItsTrueEnd() {
+        func mute(until: Int64?) -> (inout PlantDraft) -> Void {
+            { _ = $0.put(Mute(scope: .init(), since: $0.time, until: until.map(time), reason: "")) }
+        }
+        let plant = plant(after: [
+            (10, mute(until: 15)), (20, mute(until: 99)), (30, mute(until: nil)), (40, { _ = $0.lift(.init()) }),
+        ])
+        #expect(plant.mutes(upTo: time(50)).map(\.until?.microseconds) == [15, 30, 40])
+        #expect(plant.mutes(upTo: time(35)).count == 2, "a clock that is behind revives no mute")
+    }
+
+    @Test(arguments: [(5, []), (15, [15]), (25, [20])] as [(Int64, [Int64])])
+    func workCountsUntilItIsWithdrawn(withdrawn: Int64, ends: [Int64]) {
+        var entry = JournalEntry(.work, Alarm.Remark(by: "anna", at: .epoch, note: ""))
+        (entry.id, entry.device, entry.span) = ("w", DeviceID("d"), time(10)..<time(20))
+        let plant = plant(after: [(1, { $0.set(Work(entry)) }), (withdrawn, { $0.withdraw(work: "w") })])
+        #expect(plant.shelvings(endedIn: time(0)...time(50)).map(\.until.microseconds) == ends)
+        #expect(plant.shelvings(at: time(12)).isEmpty)
+    }
+}
