@@ -46,7 +46,7 @@ struct Deliveries: DeliveryService {
         let shelvings =
             listed.count == alarms.count
             ? Array(Set(listed.joined())) : try await desk.shelvings(at: now, in: plantKeeper)
-        let pauses = Pauses(mutes: plantKeeper.plant.mutes(at: .distantPast), shelvings: shelvings)
+        let pauses = Pauses(mutes: plantKeeper.plant.mutes(upTo: now), shelvings: shelvings)
         let forgotten = now.advanced(byMicroseconds: -AlertRetention.deliveriesKept)
         let held = alarms.filter { $0.alert.fate == .unwanted && $0.alert.cause == .silence }
         var causes: [Alert] = []
@@ -111,6 +111,9 @@ struct Deliveries: DeliveryService {
         if let alert = try await desk.alarms(AlarmQuery(id: token.alarm, limit: 1)).first?.alert {
             let own = audience.alertSettings.part(of: alert, for: target, names: names)
             link.concernsOthers = !Set(own).isSuperset(of: alert.concerned(by: names))
+            link.messages = try await desk.read { try await $0.deliveries(of: [alert.id]) }.filter {
+                $0.key.target == target.id
+            }
         }
         return link
     }

@@ -18,7 +18,12 @@ package struct SeenLink: Hashable, Sendable {
     package let receiver: String
     /// Whether the alarm is an incident with devices that the receiver's rules leave to others.
     package var concernsOthers = false
+    /// The messages about the alarm to that receiver.
+    package var messages: [AlertDelivery] = []
     private let told: Told?
+
+    /// A value is much worse if it is so many times as far outside.
+    private static let worseTimes = 2.0
 
     package init(alarm: AlertID, priority: AlarmPriority, receiver: String, told: Told? = nil) {
         self.told = told
@@ -27,9 +32,12 @@ package struct SeenLink: Hashable, Sendable {
         self.receiver = receiver
     }
 
-    /// Whether the alarm has a fault or a device of which the message said nothing.
+    /// Whether the alarm has a fault or a device of which the message said nothing, or a later one told a much worse value.
     package func isOutdated(by alert: Alert) -> Bool {
         guard let told else { return false }
+        let starts = messages.filter { !$0.key.event.isEnd }.sorted { $0.created < $1.created }
+        let values = starts[(starts.lastIndex { $0.created <= told.time } ?? 0)...].compactMap(\.value)
+        if Set(values).count > 1, alert.episode.isWorse(than: values[0], times: Self.worseTimes) { return true }
         return alert.news?.came(after: told.time, by: .distantFuture) == true
             || (told.devices > 0 && told.devices < alert.devices)
     }
