@@ -68,10 +68,11 @@ struct HoldSearch {
 
     /// For an alarm that no receiver has heard of.
     /// - Parameter leader: Gives the alarm that is sent in this one's place.
-    func first(on alarm: Alarm, leader: () -> Alert?) -> Hold? {
+    func first(on alarm: Alarm, heard: Instant = .distantPast, leader: () -> Alert?) -> Hold? {
         if let hold = exclusion(of: alarm.alert.episode) { return hold }
         guard settings.filter.hasLasted(alarm.alert, at: time) else { return alarm.alert.isDoubtful ? .doubt : .delay }
-        return pauses.hold(on: alarm, isKnown: false, at: time) ?? leader().map { .leader($0.episode.series.metric) }
+        return pauses.hold(on: alarm, isKnown: false, heard: heard, at: time)
+            ?? leader().map { .leader($0.episode.series.metric) }
     }
 
     /// The holds that do not depend on how long or how grave the fault is.

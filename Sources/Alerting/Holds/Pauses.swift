@@ -3,8 +3,11 @@ import Telemetry
 
 /// The holds that people set for a time: mutes, shelvings and planned work.
 ///
-/// A person who sets one cannot know of a fault whose readings are still on their way. So it does not hide such a fault.
+/// A pause hides a broken limit for good only if that lay within it, whenever the readings come (docs/use/holds.md).
 package struct Pauses: Hashable, Sendable {
+    /// How long the rest of an upload is awaited, in microseconds.
+    private static let uploadPatience: Int64 = 30_000_000
+
     private let mutes: [Mute]
     private let shelvings: [DeviceID: [Shelving]]
 
@@ -14,42 +17,63 @@ package struct Pauses: Hashable, Sendable {
 
     var muteAllForGood: Bool { mutes.contains(where: \.isTotal) }
 
-    /// - Parameter isKnown: Whether a receiver has heard that the fault is there.
-    func hold(on alarm: Alarm, isKnown: Bool, at time: Instant) -> Hold? {
-        let alert = alarm.alert
-        if let mute = Mute.holding(alert.episode, among: mutes, at: time), !isBeforeItsMutes(alert, at: time) {
-            return .mute(mute)
-        }
-        if let hold = hold(spanning: alert) { return hold }
+    /// - Parameters:
+    ///   - isKnown: Whether a receiver has heard that the fault is there.
+    ///   - heard: When the sender learned of the fault. If its pause was over by then, its end may be on its way.
+    func hold(on alarm: Alarm, isKnown: Bool, heard: Instant = .distantPast, at time: Instant) -> Hold? {
+        let (alert, episode) = (alarm.alert, alarm.alert.episode)
+        // A mute that begins in the future dates from before the clock was set back.
+        let mutes =
+            episode.isBreach && alarm.isOver ? mutes.filter { alert.through >= $0.since || time < $0.since } : mutes
+        if let mute = Mute.holding(episode, among: mutes, at: time) { return .mute(mute) }
         // Work that follows other work takes over what that has held back.
-        let own = shelvings[alert.episode.series.device, default: []].filter {
-            alert.episode.kind.isOfDevice
+        let repairs = shelvings[episode.series.device, default: []].filter {
+            episode.kind.isOfDevice
                 && (isKnown || alert.fate == .muted || alert.through >= $0.since || $0.covers(alert))
         }
-        guard let until = (own.map(\.until) + [alarm.shelvedUntil].compactMap(\.self)).max(), time < until else {
-            return nil
+        let until = repairs.map(\.until).reduce(alarm.shelvedUntil ?? time, max)
+        if time < until { return .repair(until: until) }
+        if let end = episode.end { return pause(around: alert, through: end)?.hold }
+        guard episode.isBreach, time < heard.advanced(byMicroseconds: Self.uploadPatience) else { return nil }
+        return pause(around: alert, through: episode.peak).flatMap { $0.until <= heard ? $0.hold : nil }
+    }
+
+    /// Whether a muted alarm must be sent although it is over, because its limit was also broken outside its pauses.
+    /// - Parameter time: Up to when the pause that muted it may have begun, if later than its end.
+    func owes(_ entry: AlertEntry, by time: Instant? = nil) -> Bool {
+        guard entry.fate == .muted, entry.episode.isBreach, let end = entry.episode.end else { return false }
+        return all(of: entry.episode).contains { $0.since <= time ?? end && entry.episode.start < $0.until }
+            && pause(around: entry.written(.muted), through: end) == nil
+    }
+
+    private typealias Pause = (since: Instant, until: Instant, hold: Hold)
+
+    /// The last of the pauses that cover a fault without a gap. A limit's fault begins before its `for` runs out.
+    private func pause(around alert: Alert, through end: Instant) -> Pause? {
+        let (pauses, first) = (all(of: alert.episode), alert.episode.start)
+        guard pauses.contains(where: { $0.since <= first && first < $0.until }) else { return nil }
+        // A muted alarm takes up only recurrences that are paused too, so the gaps between them do not count.
+        let start = alert.fate == .muted ? alert.through : first
+        var covered = min(start, alert.episode.limitSince ?? start)
+        for pause in pauses where pause.since <= covered && covered < pause.until {
+            if end <= pause.until { return pause }
+            covered = pause.until
         }
-        return .repair(until: until)
+        return nil
     }
 
-    /// A fault that began and ended within a pause stays held, even if its readings come after that.
-    private func hold(spanning alert: Alert) -> Hold? {
-        let episode = alert.episode
-        guard let end = episode.end, episode.kind == .anomaly else { return nil }
-        return Mute.holding(episode, among: mutes.filter { $0.since <= episode.start }, at: end).map(Hold.mute)
-            ?? shelvings[episode.series.device]?.first { $0.covers(alert) && end <= $0.until }.map {
-                .repair(until: $0.until)
-            }
+    private func all(of episode: AnomalyEpisode) -> [Pause] {
+        guard episode.kind == .anomaly else { return [] }
+        let muted: [Pause] = mutes.filter { $0.covers(episode.series) }.map {
+            ($0.since, $0.until ?? .distantFuture, .mute($0))
+        }
+        let repairs: [Pause] = shelvings[episode.series.device, default: []].map {
+            ($0.since, $0.until, .repair(until: $0.until))
+        }
+        return (muted + repairs).sorted { $0.since < $1.since }
     }
+}
 
-    /// Whether a limit of a muted series was broken before any of its mutes began, and is kept again.
-    /// The end of the mute would not send it. The margin allows for a slow clock.
-    func isBeforeItsMutes(_ alert: Alert, at time: Instant) -> Bool {
-        let episode = alert.episode
-        guard let end = episode.end, episode.kind == .anomaly, episode.isWatchedFault,
-            let since = mutes.filter({ $0.isInForce(at: time) && $0.covers(episode.series) }).map(\.since).min()
-        else { return false }
-        // A mute that begins in the future dates from before the clock was set back.
-        return min(end, alert.through.advanced(byMicroseconds: Alert.aheadMax)) < since && since <= time
-    }
+extension AnomalyEpisode {
+    fileprivate var isBreach: Bool { kind == .anomaly && isWatchedFault }
 }
