@@ -245,13 +245,12 @@ struct AlarmBook: Hashable, Sendable {
     private func admit(_ entry: inout AlertEntry, isNews: Bool = false, _ step: inout Step) -> Bool {
         // An alarm that ends is sent only if it has just lasted long enough.
         let mayBeDue =
-            !entry.isOver || isNews
+            !entry.isOver || isNews || context.pauses.owes(entry, by: step.time)
             || (entry.fate == .unwanted && !entry.isPart && !context.settings.filter.after.isEmpty)
-            || (entry.fate == .muted && context.pauses.isBeforeItsMutes(entry.alert, at: step.time))
         guard entry.fate == .unwanted || entry.fate == .muted, mayBeDue, hold(on: entry, step) == nil else {
             return false
         }
-        entry.fate = .told
+        (entry.fate, entry.touched) = (.told, entry.isOver ? step.moment : entry.touched)
         step.store(entry.written(.told))
         return true
     }
@@ -267,9 +266,9 @@ struct AlarmBook: Hashable, Sendable {
     }
 
     private func hold(on entry: AlertEntry, _ step: Step) -> Hold? {
-        context.holds(at: step.time).first(on: context.alarm(of: entry.written(entry.fate.written ?? .unwanted))) {
-            parts.leader(of: entry, step)
-        }
+        let alarm = context.alarm(of: entry.written(entry.fate.written ?? .unwanted))
+        let heard = step.time.advanced(byMicroseconds: entry.knownSince.microseconds(since: step.moment))
+        return context.holds(at: step.time).first(on: alarm, heard: heard) { parts.leader(of: entry, step) }
     }
 
     private func follow(_ entry: AlertEntry, isNews: Bool = false, hasRisen: Bool = false, _ step: inout Step) {
@@ -277,16 +276,16 @@ struct AlarmBook: Hashable, Sendable {
         step.changes.append(.alarm(entry, line: lines[AlertLine(entry.episode)], isNews: isNews, hasRisen: hasRisen))
     }
 
-    /// Looks at all active alarms, because holds end and some priorities rise with time alone.
+    /// Looks at the active and the owed alarms, because holds end and some priorities rise with time alone.
     mutating func review(isRating: Bool, _ step: inout Step) {
-        for line in lines.active {
-            for (index, var entry) in lines[line].enumerated() where !entry.isOver {
+        for line in isRating ? lines.keys.sorted() : lines.active {
+            for (index, var entry) in lines[line].enumerated() where !entry.isOver || context.pauses.owes(entry) {
                 if isRating, context.priority(of: entry, at: step.time) > entry.alert.priority {
                     keep(entry, at: index, &step)
                     continue
                 }
                 if admit(&entry, &step) { lines[line, index] = entry }
-                follow(entry, &step)
+                follow(entry, isNews: entry.isOver, &step)
             }
         }
         if !isRating { incidents.review(context, &step) }
@@ -295,6 +294,7 @@ struct AlarmBook: Hashable, Sendable {
     /// Drops what ended too long ago for a poll to return it. The ends in the `closing` lines have yet to be told.
     mutating func forgetOver(closing: Set<AlertLine>, _ step: Step) {
         let old = step.moment.advanced(byMicroseconds: -2 * limits.lookBack - limits.sameWithin)
-        lines.keep { [parts] in !$0.isOver || $0.touched >= old || parts.awaitsLeader($0, closing: closing) }
+        let (parts, pauses) = (parts, context.pauses)
+        lines.keep { !$0.isOver || $0.touched >= old || parts.awaitsLeader($0, closing: closing) || pauses.owes($0) }
     }
 }

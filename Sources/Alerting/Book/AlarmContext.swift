@@ -39,7 +39,7 @@ struct AlarmContext: Hashable, Sendable {
     func isWanted(_ episode: AnomalyEpisode, at time: Instant) -> Bool { holds(at: time).exclusion(of: episode) == nil }
 
     func isPaused(_ alert: Alert, at time: Instant) -> Bool {
-        pauses.hold(on: Alarm(alert), isKnown: false, at: time) != nil
+        pauses.hold(on: Alarm(alert), isKnown: false, heard: time, at: time) != nil
     }
 
     func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.roles.role(of: line.series) == .dropped }

@@ -165,7 +165,7 @@ extension AlertEntry {
         switch fate {
         case .told: break
         // The old alarm was suppressed, but the new episode should be sent.
-        case .muted where !context.isPaused(new.alert, at: step.time): return false
+        case .muted where !context.isPaused(new.alert, at: step.time) || context.pauses.owes(self): return false
         case .unwanted where isPart || new.episode.isUnconfirmed: break
         case .unwanted where context.isWanted(new.episode, at: step.time) && context.settings.filter.after.isEmpty:
             return false

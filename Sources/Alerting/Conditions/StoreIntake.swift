@@ -71,7 +71,7 @@ struct StoreIntake {
         where entry.episode.limitSince ?? .distantPast < since && entry.isSame(episode) {
             entry.episode.limitSince = since
             book.mark(at: index, in: line) { $0 = entry }
-            step.store(entry)
+            if book.context.pauses.owes(entry) { book.keep(entry, at: index, &step) } else { step.store(entry) }
         }
     }
 

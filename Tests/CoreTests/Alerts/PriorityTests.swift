@@ -87,6 +87,56 @@ import Testing
             Self.sent(&bench, [Self.episode(Double(thaw.start), Double(thaw.end), value: 9)]).count == thaw.messages)
     }
 
+    /// Answers a poll with holds over these seconds.
+    private static func hold(
+        _ spans: [Range<Double>], isMute: Bool, faults: [AnomalyEpisode] = [], _ bench: inout AlertBench
+    ) {
+        let device = DeviceID(unchecked: "d")
+        bench.answerLook { look in
+            look.faults = faults
+            for (since, until) in spans.map({ (episode($0.lowerBound).start, episode($0.upperBound).start) }) {
+                if isMute {
+                    look.mutes.append(Mute(scope: .init(device: device), since: since, until: until, reason: ""))
+                } else {
+                    look.shelvings.append(Shelving(device: device, since: since, until: until))
+                }
+            }
+        }
+    }
+
+    @Test(arguments: [false, true], [600.0, 30_000])
+    func aThawWhoseWaitRanOutInAHoldIsSentAfterIt(isMute: Bool, until: Double) {
+        var bench = AlertBench.sender()
+        bench.wait(7_200)
+        Self.hold([0..<until], isMute: isMute, &bench)
+        var thaw = Self.episode(100, 500, value: 9)
+        #expect(Self.sent(&bench, [thaw]) == [])
+        thaw.limitSince = Self.episode(-1).start
+        var counts: [Int] = []
+        for round in 0..<5 {
+            Self.hold([0..<until], isMute: isMute, faults: round == 0 ? [thaw] : [], &bench)
+            counts.append(bench.deliverAll().count)
+            bench.wait(10_000)
+        }
+        #expect(counts == (until == 600 ? [2, 0, 0, 0, 0] : [0, 0, 0, 2, 0]))
+    }
+
+    @Test(arguments: [false, true], [(500, 0), (700, 2), (nil, 1)] as [(Double?, Int)])
+    func theRestOfAnUploadIsAwaited(isMute: Bool, thaw: (end: Double?, messages: Int)) {
+        var bench = AlertBench.sender()
+        bench.wait(7_200)
+        Self.hold([0..<600], isMute: isMute, &bench)
+        #expect(Self.sent(&bench, [Self.episode(100, value: 9)], wait: 20) == [])
+        #expect(Self.sent(&bench, [Self.episode(100, thaw.end, value: 9)], wait: 11).count == thaw.messages)
+    }
+
+    @Test(arguments: [false, true], [0.0, 1]) func holdsWithoutAGapCountAsOne(isMute: Bool, gap: Double) {
+        var bench = AlertBench.sender()
+        bench.wait(7_200)
+        Self.hold([300 + gap..<600, 0..<300], isMute: isMute, &bench)
+        #expect(Self.sent(&bench, [Self.episode(100, 500, value: 9)]).count == (gap == 0 ? 0 : 2))
+    }
+
     @Test func aLateThawThatEndsDuringAMuteIsSent() {
         var bench = AlertBench.sender()
         bench.wait(7_200)
