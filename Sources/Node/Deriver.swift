@@ -50,15 +50,6 @@ struct Deriver: Sendable {
         reject(lost.map { Rejection(.dropped, of: $0.device, field: $0.metric.text, reason: reason) })
     }
 
-    /// A late result may outdate another of its time, and those that follow it.
-    static func outdated(by queue: DerivedQueue.Unlogged) -> LateRows {
-        var rows = LateRows()
-        for (reading, verdict) in queue.live where verdict.isLate {
-            rows.add(LateRows(outdated: [reading.series: reading.time...reading.time]))
-        }
-        return rows
-    }
-
     /// What deriving needs of its node.
     struct Surroundings {
         let settings: Node.Settings
@@ -87,7 +78,6 @@ struct Deriver: Sendable {
         async let collecting: Void? = scoring.whenLocal { await Deriving.keepLateRows(on: $0) { await book.add($0) } }
         for await _ in orders {
             guard let taken = await scoring.whenLocal({ $0.deriving.queue.takeUnlogged() }) else { break }
-            await book.add(outdated(by: taken))
             await deriver.log(taken)
             await scoring.whenLocal { Deriving.finish(taken, on: $0) }
         }

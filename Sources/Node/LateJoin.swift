@@ -48,7 +48,7 @@ struct LateJoin: Sendable {
     /// - Returns: The rows to try again, because the store has failed.
     @discardableResult func derive(_ late: LateRows, _ seams: [Series: DerivedSeam]) async -> LateRows {
         var undone = late
-        let wanted = Set(late.live.keys).union(late.history.keys).union(late.outdated.keys)
+        let wanted = late.series
         guard !wanted.isEmpty || !seams.isEmpty else { return undone }
         guard await waitForStore() else {
             // Most seams have no hole, so a stop does not report them.

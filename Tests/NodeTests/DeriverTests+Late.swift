@@ -50,7 +50,12 @@ extension DeriverTests {
                     slot: slot, series: series, time: one.time, value: 1, receivedAt: one.time, position: .start)
             }
             // The actor runs this task once the call waits.
-            let node = Task { await Deriving.keepLateRows(on: owner) { rows in kept.withLock { $0.add(rows) } } }
+            let node = Task {
+                await owner.flush()
+                let states = owner.slot(of: Self.sum.device).series
+                #expect(states?[Self.series("b")]?.isChanged == true, "a saved state would hide the rows from a repeat")
+                await Deriving.keepLateRows(on: owner) { rows in kept.withLock { $0.add(rows) } }
+            }
             defer { node.cancel() }
             _ = try await owner.score(call)
             let rows = kept.withLock { $0 }

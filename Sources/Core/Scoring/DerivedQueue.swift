@@ -24,13 +24,14 @@ package struct DerivedQueue: Sendable {
 
     private var unlogged = Unlogged()
     private var late = LateRows()
+    /// The devices whose late rows are not on disk yet, each with the round of writing that takes them.
+    private var unkept: [DeviceID: Int] = [:]
+    private var rounds = (begun: 0, done: 0)
     private var seams: [Series: DerivedSeam] = [:]
     private var hurriesUntil = Moment(microseconds: .min)
     /// How many readings have entered the queue, and how many of them are logged or reported as lost.
     package private(set) var addedCount = 0
     package private(set) var doneCount = 0
-    /// How many calls have left late rows, and for how many of them the rows are taken and on disk.
-    package private(set) var lateCalls = (added: 0, taken: 0, kept: 0)
 
     package init() {}
 
@@ -38,10 +39,17 @@ package struct DerivedQueue: Sendable {
 
     /// - Returns: The answer for the origin.
     package mutating func settle(_ woven: WovenCall, _ answer: ScoreAnswer) -> ScoreAnswer {
-        late.add(woven.made.late)
-        if woven.hasLateRows { lateCalls.added += 1 }
+        var rows = woven.made.late
         seams.merge(woven.made.seams) { first, next in first.gap == nil ? next : first }
-        return woven.unweave(answer) { add((woven.call[$0], $1), isHistory: woven.call.isHistory($0)) }
+        let unwoven = woven.unweave(answer) { index, verdict in
+            let (reading, isHistory) = (woven.call[index], woven.call.isHistory(index))
+            add((reading, verdict), isHistory: isHistory)
+            // A late result may outdate another of its time, and those that follow it.
+            if verdict.isLate, !isHistory { rows.add(reading.time...reading.time, of: reading.series, to: \.outdated) }
+        }
+        late.add(rows)
+        for series in rows.series { unkept[series.device] = rounds.begun + 1 }
+        return unwoven
     }
 
     private mutating func add(_ judged: Judged, isHistory: Bool) {
@@ -59,10 +67,11 @@ package struct DerivedQueue: Sendable {
         return false
     }
 
-    /// The same for its late rows. They do not wait for the log, so its hurry does not apply.
-    package func holdsAnswer(ofLateCall number: Int, since: Moment, now: Moment) -> Bool {
-        lateCalls.kept < number && now.microseconds(since: since) < Self.answerWaitMax
-    }
+    /// The round of writing that takes the device's late rows; nil if all are on disk. Until then, only a repeat of their
+    /// call can find them again after a crash. So the origin must get no answer, and the store no newer state.
+    package func lateRound(of device: DeviceID) -> Int? { unkept[device] }
+
+    package func hasKept(round: Int) -> Bool { round <= rounds.done }
 
     /// Pass the result to `finish` afterwards.
     package mutating func takeUnlogged() -> Unlogged { exchange(&unlogged, with: Unlogged()) }
@@ -71,9 +80,12 @@ package struct DerivedQueue: Sendable {
 
     /// Call `finishLate` once the rows are on disk.
     package mutating func takeLate() -> LateRows {
-        lateCalls.taken = lateCalls.added
+        rounds.begun += 1
         return exchange(&late, with: LateRows())
     }
 
-    package mutating func finishLate() { lateCalls.kept = lateCalls.taken }
+    package mutating func finishLate() {
+        rounds.done = rounds.begun
+        unkept = unkept.filter { !hasKept(round: $0.value) }
+    }
 }

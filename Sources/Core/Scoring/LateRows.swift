@@ -14,6 +14,8 @@ package struct LateRows: Equatable, Sendable {
         (self.live, self.history, self.outdated) = (live, history, outdated)
     }
 
+    package var series: Set<Series> { Set(live.keys).union(history.keys).union(outdated.keys) }
+
     package mutating func add(_ other: Self) {
         live.merge(other.live, uniquingKeysWith: Self.joined)
         history.merge(other.history, uniquingKeysWith: Self.joined)

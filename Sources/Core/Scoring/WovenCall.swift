@@ -44,8 +44,6 @@ package struct WovenCall: Sendable {
         }
     }
 
-    package var hasLateRows: Bool { made.late != LateRows() }
-
     /// A derived reading shares the receipt and the position of the reading before it, so a slot knows a retry.
     private mutating func append(_ reading: Reading, as series: UInt32, at index: Int, in slot: Slot) {
         call.append(

@@ -36,12 +36,12 @@ package struct Deriving: Sendable {
         let scored = try await owner.judge(woven.call)
         let answer = owner.deriving.queue.settle(woven, scored)
         let count = answer.verdicts.count < scored.verdicts.count ? owner.deriving.queue.addedCount : 0
-        let lateCall = woven.hasLateRows ? owner.deriving.queue.lateCalls.added : 0
+        let round = call.series.compactMap { owner.deriving.queue.lateRound(of: $0.device) }.max() ?? 0
         if count > 0 { owner.deriving.orders.continuation.yield() }
-        if lateCall > 0 { owner.deriving.lateOrders.continuation.yield() }
+        if round > 0 { owner.deriving.lateOrders.continuation.yield() }
         let (clock, since) = (owner.clock, owner.clock.moment)
         while owner.deriving.queue.holdsAnswer(through: count, since: since, now: clock.moment)
-            || owner.deriving.queue.holdsAnswer(ofLateCall: lateCall, since: since, now: clock.moment)
+            || !owner.deriving.queue.hasKept(round: round)
         {
             try await owner.pause()
         }

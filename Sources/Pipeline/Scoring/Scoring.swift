@@ -227,8 +227,9 @@ package distributed actor Scoring {
     /// - Returns: false if the store is unavailable.
     private func write(_ rows: [LatestRow]) async -> Bool {
         guard !rows.isEmpty else { return true }
-        let unknown = (try? await store.flush(latest: rows)).map(Set.init)
-        // Retry in the next flush: the store was unavailable, or the reading is not stored yet.
+        let held = Set(rows.filter { deriving.queue.lateRound(of: $0.series.device) != nil }.map(\.series))
+        let unknown = (try? await store.flush(latest: rows.filter { !held.contains($0.series) })).map(held.union)
+        // Retry in the next flush: the store was unavailable, the reading is not stored yet, or the row is held.
         let again = rows.filter { unknown?.contains($0.series) ?? true }
         for (slot, rows) in Dictionary(grouping: again, by: { Slot(of: $0.series.device) }) {
             slots[Int(slot.number)].markChanged(rows)

@@ -74,6 +74,21 @@ extension DerivedTests {
         #expect(alarming(after: 40) == (right > limit.high ? [right] : []))
     }
 
+    /// The change is older than the newest sum, or has its time.
+    @Test(arguments: [1_211, 1_220] as [Int64]) func lateRowsHoldTheirDeviceUntilTheyAreOnDisk(second: Int64) throws {
+        var bench = try holdingB()
+        #expect(bench.queue.lateRound(of: Self.sum.device) == nil)
+        send("b", [second], to: &bench)
+        #expect(bench.queue.takeLate().outdated == [Self.sum: time(second)...time(1_220)])
+        #expect(bench.queue.lateRound(of: Self.sum.device) == 1 && !bench.queue.hasKept(round: 1))
+        send("a", [1_205], to: &bench)
+        bench.queue.finishLate()
+        #expect(bench.queue.lateRound(of: Self.sum.device) == 2 && bench.queue.hasKept(round: 1))
+        _ = bench.queue.takeLate()
+        bench.queue.finishLate()
+        #expect(bench.queue.lateRound(of: Self.sum.device) == nil)
+    }
+
     @Test func anOperandsSecondValueOfOneTimeReplacesNothing() throws {
         var bench = try holdingB()
         for value in [1.0, 2] { correct("b", to: value, in: &bench) }
