@@ -1,7 +1,6 @@
 import Core
 import Distributed
 import Pipeline
-import Platform
 import Ports
 import Telemetry
 
@@ -18,6 +17,8 @@ struct LateJoin: Sendable {
     let names: @Sendable () -> NameCatalogue
     let read: Deriving.Page
     let erase: @Sendable (ReadingChoice) async throws -> Void
+    /// Returns false if no owner has taken it.
+    let retract: @Sendable (Retraction) async -> Bool
     /// Gives the mark of this moment.
     let mark: @Sendable () async -> Mark
 
@@ -34,7 +35,7 @@ struct LateJoin: Sendable {
     /// About this many readings share one wait for the store.
     private static let foundMax = 100_000
     private static let notInTime = "was not derived from late readings, because the store did not have them in time"
-    private static let replaced = "was derived anew in this span, because an operand's change came late"
+    static let replaced = "was derived anew in this span, because an operand's change came late"
 
     func run(_ book: LateBook, for scoring: Scoring) async {
         while (try? await Task.sleep(for: Self.period)) != nil {
@@ -203,16 +204,18 @@ struct LateJoin: Sendable {
     /// - Returns: The series for which the store has failed.
     private func mend(_ found: [Found], _ cause: Cause) async -> Set<Series> {
         guard await waitForStore() else { return Set(found.map(\.series)) }
-        var failed: Set<Series> = []
+        var (failed, logged) = (Set<Series>(), [Series: Reading]())
         for (series, span, first) in found {
             guard
                 let mending = await deriver.retrying({ try await check(series, in: span).0.mending.intersection(first) }
                 ),
-                await deriver.retrying({ try await remove(mending.wrong, from: series) }) != nil
+                case let added = mending.missing.last ?? logged[series],
+                await deriver.retrying({ try await remove(mending.wrong, from: series, added: added) }) != nil
             else {
                 failed.insert(series)
                 continue
             }
+            logged[series] = added
             // An import can outdate rows too. Limits still check the history of a live series' last day.
             if !mending.missing.isEmpty { await deriver.log(mending.missing, nil, isHistory: cause != .live) }
         }
@@ -220,11 +223,31 @@ struct LateJoin: Sendable {
     }
 
     /// A strike would also hide the right value of the same time.
-    private func remove(_ wrong: Set<Reading>, from series: Series) async throws {
+    /// - Parameter added: The newest of the right results that the store may still lack.
+    private func remove(_ wrong: Set<Reading>, from series: Series, added: Reading?) async throws {
         guard !wrong.isEmpty else { return }
-        let choice = ReadingChoice(series, keys: Set(wrong.map { ReadingChoice.Key(time: $0.time, value: $0.value) }))
+        var choice = ReadingChoice(series, keys: Set(wrong.map { ReadingChoice.Key(time: $0.time, value: $0.value) }))
+        // The owner comes first, because after a crash only the stored results show what is left to do.
+        if let retraction = try await retraction(of: choice, added: added) {
+            _ = await deriver.retrying { await retract(retraction) ? true : nil }
+            try Task.checkCancellation()
+            choice.includesLatest = retraction.remaining == nil
+        }
         try await erase(choice)
         warn(series, Self.replaced, "\(choice.range.lowerBound)/\(choice.range.upperBound)")
+    }
+
+    /// - Returns: nil if a right result follows the wrong ones, or replaces the last of them.
+    private func retraction(of wrong: ReadingChoice, added: Reading?) async throws -> Retraction? {
+        let (series, from) = (wrong.series, wrong.range.lowerBound)
+        let through = wrong.range.upperBound.advanced(byMicroseconds: -1)
+        guard added?.time ?? .distantPast < through,
+            try await page(of: series, from: wrong.range.upperBound, limit: 1).isEmpty
+        else { return nil }
+        let stored = try await points(of: series, before: from) + page(of: series, from: from, limit: Self.pageMax)
+        var right = Set(stored.map { ReadingChoice.Key(time: $0.time, value: $0.value) }).subtracting(wrong.keys ?? [])
+        if let added { right.insert(ReadingChoice.Key(time: added.time, value: added.value)) }
+        return Retraction(of: series, through: through, remaining: right.max { $0.time < $1.time })
     }
 
     private func reportHole(in series: Series, at seam: DerivedSeam) async {
@@ -240,42 +263,5 @@ struct LateJoin: Sendable {
         guard let time = seam.hole(in: derived, operands: operands, joined: joined) else { return }
         let reason = "lacks a derived reading from before a restart or a change of nodes; see its operands at that time"
         warn(series, reason, "\(time)")
-    }
-}
-
-extension LateJoin {
-    /// The log of a past day gets its line first, so that no crash leaves a change without one.
-    static func erase(_ choice: ReadingChoice, on node: Deriver.Surroundings) async throws {
-        let now = node.intake.receiptTime()
-        if choice.range.lowerBound < CalendarUnit.day.period(around: now, on: node.settings.wallClock).lowerBound {
-            var entry = JournalEntry(.deletion, Alarm.Remark(by: "Starling", at: now, note: replaced))
-            (entry.device, entry.metric, entry.span) = (choice.series.device, choice.series.metric, choice.range)
-            entry.readings = choice.keys?.reduce(into: JournalEntry.Readings()) { $0.add($1.value) }
-            guard try await node.records.add(entry) != nil else { throw StoreError(.refused, "the journal is full") }
-        }
-        _ = try await node.eraser.delete(choice, at: now)
-    }
-
-    init(_ deriver: Deriver, on node: Deriver.Surroundings) {
-        self.init(
-            deriver: deriver, names: { node.plantKeeper.names },
-            read: { try await node.archive.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
-            erase: { try await Self.erase($0, on: node) },
-            mark: {
-                // The deriver logs or reports each reading within its own limits.
-                let count = await node.scoring.whenLocal { $0.deriving.queue.addedCount } ?? 0
-                while await node.scoring.whenLocal({ $0.deriving.queue.doneCount < count }) == true,
-                    await deriver.pause()
-                {}
-                let (begin, peers) = (node.clock.moment, node.peers)
-                return { asksPeers in
-                    let age = node.clock.moment.microseconds(since: begin)
-                    guard await node.ingest.backlog() <= age else { return false }
-                    let answers = await peers.ask(asksPeers ? peers.owners : [], within: Peers.timeout) {
-                        try await peers.overview(of: $0).status().backlog
-                    }
-                    return answers.missing.isEmpty && answers.given.allSatisfy { $0.answer <= age }
-                }
-            })
     }
 }

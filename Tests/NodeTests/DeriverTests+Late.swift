@@ -37,10 +37,28 @@ extension DeriverTests {
         #expect((replay == nil) == changes)
     }
 
+    /// The divisor is 0 from second 610 on.
+    @Test(arguments: [(590, 1), (590, 2), (610, 1)] as [(Int64, Int64)])
+    func resultsWithoutASuccessorAreTakenBack(start: Int64, divisorBefore: Int64) async throws {
+        let ratio = try #require(Formula(.ratio, of: ["a", "b"].map { Self.series($0).metric }))
+        let names = NameCatalogue().applying([NameEntry(Self.sum.device, .formula(Self.sum.metric), ratio.text)])
+        let bench = Bench {
+            $0.stored = Self.held + Self.readings("b", [605, 610]) { $0 < 610 ? divisorBefore : 0 }
+            $0.stored += Self.readings("a", start...630) { _ in 2 } + Self.readings("sum", start...630)
+        }
+        await bench.join { names }.derive(LateRows(outdated: [Self.sum: Self.time(605)...Self.time(630)]), [:])
+        let last = start < 610 ? ReadingChoice.Key(time: Self.time(609), value: Double(2 / divisorBefore)) : nil
+        let retractions = bench.state.withLock { $0.retractions }
+        #expect(retractions == [Retraction(of: Self.sum, through: Self.time(630), remaining: last)])
+        #expect(bench.sums.last?.time == last?.time)
+    }
+
     @Test func anAnswerWaitsUntilItsLateRowsAreKept() async throws {
         let slot = Slot(of: Self.sum.device)
         let kept = Mutex(LateRows())
-        try await Self.scoring().whenLocal { owner in
+        let store = MemoryStore()
+        store.content.withLock { $0.readings[Self.held[0]] = .learning }
+        try await Self.scoring(on: store).whenLocal { owner in
             owner.use(Self.names)
             for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] { _ = owner.handle(event, in: slot) }
             var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))

@@ -19,6 +19,7 @@ import Transport
             /// They reach the store during the second wait for it.
             var underWay: [Reading] = []
             var logged: [Reading] = []
+            var retractions: [Retraction] = []
             var hasLoggedHistory = false
             var rejections: [Rejection] = []
             var (refusals, readFailures, marks) = (0, 0, 0)
@@ -52,7 +53,7 @@ import Transport
         var join: LateJoin { join { DeriverTests.names } }
 
         func join(by names: @escaping @Sendable () -> NameCatalogue) -> LateJoin {
-            LateJoin(deriver: deriver, names: names, read: read, erase: erase) {
+            LateJoin(deriver: deriver, names: names, read: read, erase: erase, retract: retract) {
                 self.state.withLock { $0.marks += 1 }
                 return { asksPeers in self.state.withLock { !$0.isBehind && !(asksPeers && $0.isPeerBehind) } }
             }
@@ -60,6 +61,11 @@ import Transport
 
         var sums: [Reading] {
             state.withLock { $0.stored + $0.logged }.filter { $0.series == sum }.sorted { $0.time < $1.time }
+        }
+
+        private func retract(_ retraction: Retraction) -> Bool {
+            state.withLock { $0.retractions.append(retraction) }
+            return true
         }
 
         private func erase(_ choice: ReadingChoice) {
@@ -223,11 +229,11 @@ import Transport
         #expect(bench.reasons.map { $0.hasPrefix("sum lacks") } == (isDerived || lost == 0 ? [] : [true]))
     }
 
-    static func scoring() -> Scoring {
+    static func scoring(on store: MemoryStore = MemoryStore()) -> Scoring {
         let system = ClusterActorSystem(node: "n0", incarnation: 1)
         return system.start(Peers.Role.scoring) {
             Scoring(
-                store: MemoryStore(), clock: SystemClock(), inactiveAfter: .seconds(60), logger: Logger(label: "test"),
+                store: store, clock: SystemClock(), inactiveAfter: .seconds(60), logger: Logger(label: "test"),
                 actorSystem: system)
         }
     }

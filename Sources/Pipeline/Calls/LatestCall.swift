@@ -51,6 +51,16 @@ package struct LatestCall: Hashable, Sendable, WireValue {
         known = try reader.readOptional { (reader) throws(FormatError) in try reader.readUInt64() }
         self.query = query
     }
+
+    func allPages(_ ask: (LatestCall) async throws -> LatestReply) async throws -> LatestReply {
+        var (rest, whole) = (query, try await ask(self))
+        for _ in 1..<LatestReply.pagesMax where whole.isCut {
+            rest.after = whole.devices.last?.device
+            rest.limit = query.limit.map { $0 - whole.devices.count }
+            whole.append(try await ask(LatestCall(query: rest)))
+        }
+        return whole
+    }
 }
 
 /// An owner's devices, sorted bytewise by id, and the slots for which that list is complete.

@@ -9,6 +9,8 @@ package import Transport
 extension Scoring: WireActor {
     package static var wireCalls: [WireCall<Scoring>] {
         let placeholder = Owner(name: "", incarnation: 0)
+        let series = Series(device: DeviceID(unchecked: "-"), metric: Metric(unchecked: "-"))
+        let retraction = Retraction(of: series, through: .epoch, remaining: nil)
         let empty = ScoreCall(origin: LogID(high: 0, low: 0), writer: WriterID(0), number: CallNumber(0))
         return [
             WireCall(1, "score") { _ = try await $0.score(empty) },
@@ -27,12 +29,10 @@ extension Scoring: WireActor {
             WireCall(12, "compare") { try await $0.compare(CompareCall([])) },
             WireCall(13, "peerAlarms") { _ = try await $0.peerAlarms(PeerAlarms(.family, [])) },
             WireCall(14, "preview") { try await $0.preview(empty) },
-            WireCall(15, "adopt") {
-                let series = Series(device: DeviceID(unchecked: "-"), metric: Metric(unchecked: "-"))
-                _ = try await $0.adopt(DetectorCall(series, DetectorState()))
-            },
+            WireCall(15, "adopt") { _ = try await $0.adopt(DetectorCall(series, DetectorState())) },
             WireCall(16, "tally") { _ = try await $0.tally() },
             WireCall(17, "news") { _ = try await $0.news(LiveCall(cursor: nil)) },
+            WireCall(18, "retract") { _ = try await $0.retract(RetractionCall(retraction)) },
             WireCall(19, "outlook") { _ = try await $0.outlook(ForecastCall(page: 0)) },
             WireCall(20, "strays") { _ = try await $0.strays(WithFindings(PeerAlarms(.family, []))) },
         ]

@@ -8,9 +8,7 @@ package import Telemetry
 /// Local and remote requests served from this owner's memory.
 extension Scoring {
     /// The newest reading of every series of the slots that are open here.
-    package distributed func latest(_ call: LatestCall) async throws -> LatestReply {
-        answer(call).page
-    }
+    package distributed func latest(_ call: LatestCall) async throws -> LatestReply { answer(call).page }
 
     private func answer(_ call: LatestCall) -> LatestReply {
         if call.known == changes { return .unchanged(version: changes) }
@@ -46,15 +44,7 @@ extension Scoring {
         let call = LatestCall(query: query, known: known?.version)
         // A local call needs no paging.
         if let whole = await whenLocal({ $0.answer(call) }) { return whole }
-        let limit = query.limit
-        var query = query
-        var whole = try await latest(call)
-        for _ in 1..<LatestReply.pagesMax where whole.isCut {
-            query.after = whole.devices.last?.device
-            query.limit = limit.map { $0 - whole.devices.count }
-            whole.append(try await latest(LatestCall(query: query)))
-        }
-        return whole
+        return try await call.allPages { try await latest($0) }
     }
 
     package distributed func forecasts(_ call: ForecastCall) async throws -> ForecastReply {
@@ -101,6 +91,14 @@ extension Scoring {
         noteChange(in: slot)
         _ = await settle()
         return FeedbackReply(.done)
+    }
+
+    /// - Returns: Whether this node has the series' slot, and has saved it.
+    package distributed func retract(_ call: RetractionCall) async throws -> Flag {
+        let slot = Int(Slot(of: call.retraction.series.device).number)
+        guard call.retraction.apply(to: &slots[slot], &models) else { return Flag(false) }
+        noteChange(in: slot)
+        return Flag(await settle())
     }
 
     package distributed func news(_ call: LiveCall) async throws -> LiveNews {

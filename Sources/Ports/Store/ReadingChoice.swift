@@ -15,6 +15,8 @@ package struct ReadingChoice: Hashable, Sendable {
     package let keys: Set<Key>?
     /// The erasure that this deletion repeats. Nothing more is deleted once that is finished.
     package var erasure: Erasure.ID?
+    /// Whether the series' row in `latest` goes too, if it has the time of these readings.
+    package var includesLatest = false
 
     package init(_ series: Series, in range: Range<Instant>) { (self.series, self.range, keys) = (series, range, nil) }
 

@@ -89,6 +89,43 @@ extension DerivedTests {
         #expect(bench.queue.lateRound(of: Self.sum.device) == nil)
     }
 
+    private func retract(through second: Int64, to remaining: ReadingChoice.Key?, in bench: inout Bench) {
+        var models = bench.owner.models
+        let retraction = Retraction(of: Self.sum, through: time(second), remaining: remaining)
+        let isTaken = retraction.apply(to: &bench.owner.core, &models)
+        #expect(isTaken)
+    }
+
+    @Test func aRetractionLeavesTheResultBeforeUntilTheNextRow() throws {
+        var bench = try holdingB()
+        _ = bench.owner.core.takeChanged(atMost: 10)
+        let remaining = ReadingChoice.Key(time: time(1_210), value: 2_410)
+        retract(through: 1_220, to: remaining, in: &bench)
+        let rows = bench.owner.core.takeChanged(atMost: 10)
+        #expect(rows.map { ReadingChoice.Key(time: $0.time, value: $0.value) } == [remaining])
+        #expect(rows.first?.replacesThrough == time(1_220))
+        send("a", [1_222], to: &bench)
+        retract(through: 1_220, to: remaining, in: &bench)
+        #expect(bench.owner.core.series?[Self.sum]?.value == 2_422)
+        retract(through: 1_222, to: nil, in: &bench)
+        #expect(bench.owner.core.metrics(of: Self.sum.device).map(\.text) == ["a", "b"])
+    }
+
+    @Test(arguments: [1_000.0, 4_000]) func limitsWatchWhatARetractionLeaves(value: Double) throws {
+        var bench = try holdingB()
+        let limits = LimitIndex([
+            AlarmLimit(id: "l", metric: Self.sum.metric, low: nil, high: 2_000, patience: 45_000_000)
+        ])
+        bench.owner.models.limits = limits
+        func faults(after second: Int64) -> [Double] {
+            let now = bench.owner.now.advanced(byMicroseconds: second * 1_000_000)
+            return bench.owner.core.takeFaults(now, noticed: time(1_220 + second), limits: limits).faults.map(\.value)
+        }
+        #expect(faults(after: 6) == [])
+        retract(through: 1_220, to: .init(time: time(1_210), value: value), in: &bench)
+        #expect(faults(after: 50) == (value > 2_000 ? [value] : []))
+    }
+
     @Test func anOperandsSecondValueOfOneTimeReplacesNothing() throws {
         var bench = try holdingB()
         for value in [1.0, 2] { correct("b", to: value, in: &bench) }

@@ -7,6 +7,7 @@ extension ConformanceCase {
         .init("a latest row is replaced by none that is older", newestWins),
         .init("a latest row dated ahead gives way to the next one heard", aheadGivesWay),
         .init("a latest row from before the clock went back gives way when told to", replacedAfterStep),
+        .init("a latest row goes with its reading only when told to", deletedWithReading),
         .init("latest rows of unknown series are left out", unknownLatest),
         .init("latest rows come by slot, whole", bySlot),
         .init("a flush moves last_heard by the store's clock", heard),
@@ -44,6 +45,18 @@ extension ConformanceCase {
                 lastHeard: Make.time(step.heard), usualInterval: 1_000_000, state: [])
             try await store.flush(latest: [row])
             #expect(try await store.latest(in: [Slot(of: series.device)]).map(\.value) == [step.expected])
+        }
+    }
+
+    private static func deletedWithReading(_ store: any ReadingStore) async throws {
+        let series = Make.series("d")
+        try await store.append(Make.readings(series, 0..<3))
+        for (second, includesLatest) in [(1, false), (2, true)] as [(Int64, Bool)] {
+            try await store.flush(latest: [Make.latest(series, second, 1)])
+            var choice = ReadingChoice(series, in: Make.time(second)..<Make.time(second + 1))
+            choice.includesLatest = includesLatest
+            #expect(try await store.delete(choice) == 1)
+            #expect(try await store.latest(in: [Slot(of: series.device)]).isEmpty == includesLatest)
         }
     }
 

@@ -128,6 +128,7 @@ extension SQLiteStore {
             let id = try SeriesLookUp.id(of: part.series, connection)
             let count = try ReadingTables(connection, damage: damage).remove(
                 of: id, times, keys: part.keys.map(Set.init))
+            if choice.includesLatest { try connection.run("DELETE FROM latest \(SpanDeletion.rows)", part.values(id)) }
             if part.keys == nil {
                 try connection.run("DELETE FROM shadow_scores \(SpanDeletion.rows)", part.values(id))
             }

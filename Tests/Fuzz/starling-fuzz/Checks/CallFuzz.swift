@@ -51,6 +51,7 @@ enum CallFuzz: FuzzCheck {
         { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try PlantParcel(decoding: &reader) } },
         { check(SeriesTally.self, $0) }, { check(AlarmPage.self, $0) }, { _ = try? AlarmParcel(Array($0)) },
         { _ = try? ByteReader.read(all: $0) { reader throws(FormatError) in try LiveNews(decoding: &reader) } },
+        { check(RetractionCall.self, $0) },
     ]
 
     static func run(_ bytes: UnsafeRawBufferPointer) {

@@ -1,0 +1,44 @@
+package import Detection
+package import Ports
+package import Telemetry
+
+/// Takes back the newest results of a derived series, because a late operand leaves none in their place
+/// (docs/develop/decisions/0061).
+package struct Retraction: Hashable, Sendable {
+    package let series: Series
+    /// The time of the newest of them.
+    package let through: Instant
+    /// The newest result that stays.
+    package let remaining: ReadingChoice.Key?
+
+    package init(of series: Series, through: Instant, remaining: ReadingChoice.Key?) {
+        (self.series, self.through, self.remaining) = (series, through, remaining)
+    }
+
+    /// Changes nothing if the series has a newer result by now.
+    /// - Returns: false if the slot does not have its states.
+    package func apply(to slot: inout SlotCore, _ models: inout ModelRegistry) -> Bool {
+        guard !slot.awaitsRows, var open = slot.takeOpen() else { return false }
+        defer { slot.state = .open(open) }
+        guard var state = open.series[series], let time = state.time, time <= through else { return true }
+        guard let remaining else {
+            open.series = SeriesStates(open.series.filter { $0.key != series })
+            open.indexPanels()
+            return true
+        }
+        guard remaining.time <= time else { return true }
+        // As after a clock that went back, the state must replace a stored one with a later time.
+        state.keepVigil {
+            ($0.timeBeforeStep, $0.hasStepped) = (max(through, $0.timeBeforeStep ?? time), true)
+            $0.heldFor += min(time.microseconds(since: remaining.time), AlarmLimit.patienceMax)
+        }
+        state.time = remaining.time
+        state.unsaved.noteNews()
+        open.series[series] = state
+        let arrival = SeriesState.Arrival(time: remaining.time, value: remaining.value, receivedAt: state.lastHeard)
+        let verdict = state.learnedVerdict(on: arrival, of: series, isLate: true, &models).verdict
+        let present = Reading(series: series, time: remaining.time, value: remaining.value)
+        Replacement(present, verdict).apply(to: &open, &slot.faults, models)
+        return true
+    }
+}

@@ -1,0 +1,52 @@
+import Core
+import Distributed
+import Pipeline
+import Platform
+import Ports
+import Telemetry
+
+/// Connects `LateJoin` to a node's roles.
+extension LateJoin {
+    /// The log of a past day gets its line first, so that no crash leaves a change without one.
+    static func erase(_ choice: ReadingChoice, on node: Deriver.Surroundings) async throws {
+        let now = node.intake.receiptTime()
+        if choice.range.lowerBound < CalendarUnit.day.period(around: now, on: node.settings.wallClock).lowerBound {
+            var entry = JournalEntry(.deletion, Alarm.Remark(by: "Starling", at: now, note: replaced))
+            (entry.device, entry.metric, entry.span) = (choice.series.device, choice.series.metric, choice.range)
+            entry.readings = choice.keys?.reduce(into: JournalEntry.Readings()) { $0.add($1.value) }
+            guard try await node.records.add(entry) != nil else { throw StoreError(.refused, "the journal is full") }
+        }
+        _ = try await node.eraser.delete(choice, at: now)
+    }
+
+    init(_ deriver: Deriver, on node: Deriver.Surroundings) {
+        self.init(
+            deriver: deriver, names: { node.plantKeeper.names },
+            read: { try await node.archive.history(of: $0, from: $1, to: .distantFuture, after: nil, limit: $2) },
+            erase: { try await Self.erase($0, on: node) },
+            retract: {
+                let (call, peers) = (RetractionCall($0), node.peers)
+                if (try? await node.scoring.retract(call))?.isTrue == true { return true }
+                let answers = await peers.ask(peers.owners, within: Peers.timeout) {
+                    try await peers.scoring(of: $0).retract(call)
+                }
+                return answers.given.contains { $0.answer.isTrue }
+            },
+            mark: {
+                // The deriver logs or reports each reading within its own limits.
+                let count = await node.scoring.whenLocal { $0.deriving.queue.addedCount } ?? 0
+                while await node.scoring.whenLocal({ $0.deriving.queue.doneCount < count }) == true,
+                    await deriver.pause()
+                {}
+                let (begin, peers) = (node.clock.moment, node.peers)
+                return { asksPeers in
+                    let age = node.clock.moment.microseconds(since: begin)
+                    guard await node.ingest.backlog() <= age else { return false }
+                    let answers = await peers.ask(asksPeers ? peers.owners : [], within: Peers.timeout) {
+                        try await peers.overview(of: $0).status().backlog
+                    }
+                    return answers.missing.isEmpty && answers.given.allSatisfy { $0.answer <= age }
+                }
+            })
+    }
+}
