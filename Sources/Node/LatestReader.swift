@@ -59,7 +59,8 @@ final class LatestReader: LatestService {
         let answer = await answer(to: query, from: entry.parts.values.map(\.reply), missing: answers.missing)
         // Rows read from the store cannot be revalidated, so such an answer is not cached.
         entry.answer = answer.isWhole ? answer.answer : nil
-        if query.since == nil { latestCache.withLock { $0.keep(entry, for: query) } }
+        // An answer about one device is cheap, and would push out that about the fleet.
+        if query.since == nil, query.device == nil { latestCache.withLock { $0.keep(entry, for: query) } }
         return answer.answer
     }
 

@@ -36,7 +36,7 @@ package struct PlantState: Sendable {
     }
 
     package func limit(_ id: String) -> AlarmLimit? { limitsByID[id] }
-    package var limits: [AlarmLimit] { limitsByID.keys.sorted().compactMap(limit) }
+    package var limits: [AlarmLimit] { ByteOrder.sorted(limitsByID.keys).compactMap(limit) }
 
     /// Ordered by their end, with the endless ones last.
     package func mutes(at time: Instant) -> [Mute] {

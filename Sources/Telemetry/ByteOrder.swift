@@ -7,6 +7,9 @@ package enum ByteOrder {
         } ?? one.utf8.lexicographicallyPrecedes(other.utf8)
     }
 
+    /// For targets that are built without the optimiser, where a sort is many times slower.
+    package static func sorted(_ texts: [String]) -> [String] { texts.sorted(by: precedes) }
+
     package static func areEqual(_ one: String, _ other: String) -> Bool {
         // Copies of one string have the same bits, and so do equal strings of up to 15 bytes.
         if unsafeBitCast(one, to: (Int, Int).self) == unsafeBitCast(other, to: (Int, Int).self) { return true }

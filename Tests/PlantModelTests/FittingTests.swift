@@ -188,7 +188,7 @@ final class Tank {
     @Test func theFormerReleaseSharesItsReplacements() {
         tank.name("a", [.successor: "\(minute(tank.minutes).member) b"])
         tank.report("b")
-        #expect(tank.plant.isTakenOut(id("a"), lastHeard: minute(100)))
+        #expect(tank.plant.names.fittings.isTakenOut(id("a"), lastHeard: minute(100)))
         #expect(tank.plant.all(AlarmLimit.self).map(\.device) == [id("a"), id("b")])
     }
 }

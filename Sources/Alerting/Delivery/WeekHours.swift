@@ -1,4 +1,4 @@
-import Plant
+import Ports
 import Telemetry
 
 /// The local times of a week at which a rule is in force: `night`, `sat-sun`, or `mon-fri 08:00-17:00`.

@@ -45,16 +45,7 @@ extension Handlers {
     /// The number of known series that each limit covers, by its id.
     func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
         let answers = await SeriesListing.answers(for: plant.devices(under: limits), from: node.readings)
-        let index = plant.limitIndex
-        var counts: [String: Int] = [:]
-        for device in answers.flatMap(\.devices) where !plant.isTakenOut(device.device, lastHeard: device.time) {
-            for metric in device.metrics {
-                for limit in index.limits(of: Series(device: device.device, metric: metric.metric)) {
-                    counts[limit.id, default: 0] += 1
-                }
-            }
-        }
-        return counts
+        return answers.reduce([:]) { $1.counts(under: plant.limitIndex).merging($0, uniquingKeysWith: +) }
     }
 
     private static func limitID(of call: Call) throws(Problem) -> String {

@@ -17,7 +17,7 @@ struct PlaceRoutes {
         json.array(tree.all.filter { isVisible($0.path) }) { json, place in
             json.object { json in
                 write(place, in: tree, to: &json)
-                json.member("former_paths", (formers[Place(place.path)] ?? []).map(\.key.text).sorted())
+                json.member("former_paths", (formers[place.place] ?? []).map(\.key.text).sorted())
             }
         }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
@@ -76,13 +76,12 @@ struct PlaceRoutes {
     private func isVisible(_ path: String) -> Bool { (handlers.node as? PlaceView)?.has(Place(path)) ?? true }
 
     private func write(_ place: PlaceTree.Entry, in tree: PlaceTree, to json: inout JSONWriter) {
-        let levels = Place.levels(of: place.path)
-        let parent = levels.dropLast().joined(separator: "/")
+        let parent = tree[place.place.parent].flatMap { isVisible($0.path) ? $0.id : nil }
         json.member("id", place.id)
         json.member("path", place.path)
-        json.member("name", levels.last)
+        json.member("name", Place.levels(of: place.path).last)
         json.key("parent")
-        json.value(isVisible(parent) ? tree[Place(parent)]?.id : nil)
+        json.value(parent)
         json.key("devices")
         json.value(place.devicesCount)
     }

@@ -97,8 +97,10 @@ package struct ChangeReader: Sendable {
         var (found, next, searched) = ([PlantChange](), before, 0)
         while searched < Self.searchedMax {
             guard next > 0 else { return (found, nil) }
+            // A query costs as much as it has subjects, so many small batches would repeat that cost.
+            let more = searched == 0 ? 0 : max(searched, query.subjects?.count ?? 0)
             (query.ids, query.limit) = (
-                0...next - 1, min(Self.batchMax, limit + searched + 1, Self.searchedMax - searched)
+                0...next - 1, min(Self.batchMax, limit + more + 1, Self.searchedMax - searched)
             )
             let batch = try await service.changes(query)
             for change in batch {

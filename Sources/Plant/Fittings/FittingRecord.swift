@@ -125,10 +125,6 @@ extension Fittings {
 }
 
 extension PlantState {
-    package func isTakenOut(_ device: DeviceID, lastHeard: Instant) -> Bool {
-        names.fittings.isTakenOut(device, lastHeard: lastHeard)
-    }
-
     /// A limit that names a replaced sensor, as it reads for the sensor of today. Until that has sent the metric, its
     /// name and unit there are guesses, which must not get into a kept file.
     package func today(_ limit: AlarmLimit) -> AlarmLimit {

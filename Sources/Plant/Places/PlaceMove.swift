@@ -88,6 +88,7 @@ extension PlantChange {
 extension FactValue {
     /// The value with each path that it names replaced.
     func withPaths(of key: FactKey, _ path: (String) -> String) -> FactValue {
+        guard !isRemoved else { return self }
         guard key.kind != NameEntry.kind else {
             guard key.field == "place", let old = NameEntry(key, self), path(old.value) != old.value else {
                 return self

@@ -5,6 +5,7 @@ package import Telemetry
 package struct PlaceTree: Sendable {
     package struct Entry: Sendable {
         package let id: String
+        package let place: Place
         package let path: String
         /// With those in the places below.
         package let devicesCount: Int
@@ -39,13 +40,12 @@ package struct PlaceTree: Sendable {
     package var all: [Entry] { all(in: .whole) }
 
     func all(in top: Place) -> [Entry] {
-        census.rows.keys.filter { top.contains($0) }.map { (levels: $0.text.split(separator: "/"), place: $0) }
-            .sorted { $0.levels.lexicographicallyPrecedes($1.levels) }.compactMap { self[$0.place] }
+        top.ordered(among: census.rows.keys).compactMap { self[$0] }
     }
 
     package subscript(place: Place) -> Entry? {
         guard let row = census.rows[place], let path = row.spellings.keys.min() else { return nil }
-        return Entry(id: id(of: place, row), path: path, devicesCount: row.spellings.values.reduce(0, +))
+        return Entry(id: id(of: place, row), place: place, path: path, devicesCount: row.spellings.values.reduce(0, +))
     }
 
     package subscript(id wanted: String) -> Entry? {

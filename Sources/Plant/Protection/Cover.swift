@@ -1,3 +1,5 @@
+import Ports
+
 /// One way for a series to ring: a bound of a limit, and somebody who hears of it.
 struct Watch: Hashable, Comparable, Sendable {
     /// Raw values are stored.

@@ -1,4 +1,4 @@
-import Ports
+package import Ports
 package import Telemetry
 
 /// Finds what a draft leaves unguarded. It looks only at the series that the edits can concern.
@@ -57,7 +57,7 @@ package struct DraftLosses: Sendable {
         let mutes =
             edited.contains { $0.kind == Mute.kind }
             ? (old: EndlessMutes(before.plant), new: EndlessMutes(after.plant)) : nil
-        for device in devices?.sorted() ?? inventory.devices.keys.sorted() {
+        for device in devices?.sorted() ?? inventory.sortedDevices {
             for series in before.series(of: device, in: inventory) {
                 let former = before.cover(of: series)
                 guard !former.isEmpty else { continue }

@@ -1,3 +1,4 @@
+package import Ports
 package import Telemetry
 
 /// The watches that one series loses, or may lose.
@@ -57,7 +58,7 @@ extension Protection {
     /// What goes with these devices when a person deletes or retires them.
     package func losses(without inventory: Inventory) -> [Loss] {
         var protection = self
-        return inventory.devices.keys.sorted().flatMap { series(of: $0, in: inventory) }.compactMap { series in
+        return inventory.sortedDevices.flatMap { series(of: $0, in: inventory) }.compactMap { series in
             var loss = Loss(series, protection.cover(of: series), isUnfed: true)
             loss.intended = loss.cover
             return loss.cover.isEmpty ? nil : loss

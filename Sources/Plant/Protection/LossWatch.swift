@@ -23,6 +23,8 @@ package struct LossWatch: Sendable {
     private var devices: [FactKey: Set<DeviceID>] = [:]
     /// The versions of the pages that are older than a whole inventory. Only of these does it show that a series is gone.
     private var listed: [FactKey: Int64] = [:]
+    /// The pages that had other watches than hold now. Only these can have a series that is gone.
+    private var differing: Set<FactKey> = []
     private var looksUntilInventory = 0
     private var restingLooks = 0
     private var tally: UInt64?
@@ -65,7 +67,7 @@ package struct LossWatch: Sendable {
         }
         queue(changed, fittings)
         let pages = new.isWhole ? plant.facts.all(of: WatchPage.kind) : []
-        queue(Set(pages.filter { listed[$0.key] != $0.version }.map(\.key)))
+        queue(Set(pages.filter { differing.contains($0.key) && listed[$0.key] != $0.version }.map(\.key)))
         listed = Dictionary(pages.map { ($0.key, $0.version) }) { $1 }
         self.tally = tally
         restingLooks = Self.inventoryLooks.least + new.devices.count / Self.devicesPerRestingLook
@@ -152,7 +154,9 @@ package struct LossWatch: Sendable {
             let cover = protection.cover(of: series)
             if !cover.isEmpty { new.entries[series] = WatchPage.Entry(cover: cover) }
         }
+        differing.remove(key)
         for (series, entry) in old.entries where entry != new.entries[series] {
+            differing.insert(key)
             let heir = protection.heir(of: series)
             let isThere = inventory.has(series) || (heir != series && inventory.devices[heir.device] != nil)
             // After an undo, the store takes a moment to bring the old sensor back.

@@ -1,4 +1,4 @@
-import Ports
+package import Ports
 package import Telemetry
 
 /// Says which limits guard a series, and whom their alarms reach (docs/develop/decisions/0066).
@@ -25,19 +25,19 @@ package struct Protection: Sendable {
     package func gaps(in inventory: Inventory, where isWanted: (Place?) -> Bool) -> [Gap] {
         var (hearing, working, gaps) = (hearing, Set<String>(), [Gap]())
         let (names, mutes, fallback) = (plant.names, EndlessMutes(plant), plant.fallback)
-        for device in inventory.devices.keys.sorted() {
+        for device in inventory.sortedDevices {
             let isListed = !device.isOfDemo && isWanted(names.places[device])
             for series in series(of: device, in: inventory) where !isDropped(series) {
                 let own = plant.limitIndex.limits(of: series).filter { !bounds(of: $0, on: series).isEmpty }
-                working.formUnion(own.map(\.id))
+                for limit in own { working.insert(limit.id) }
                 guard isListed else { continue }
                 guard let limit = own.first else {
                     gaps.append(.noLimit(series))
                     continue
                 }
                 var hearers = mutes.cover(series) ? [:] : hearing.hearers(of: series, limit.priority, names: names)
+                guard !hearers.contains(where: { $0.key != .anybody && $0.value == .always }) else { continue }
                 let isCaught = hearers.removeValue(forKey: .anybody) == .always
-                guard !hearers.values.contains(.always) else { continue }
                 let hours = hearers.values.reduce(Week.always) { $0.subtracting($1) }
                 if !hours.isEmpty {
                     gaps.append(.nobody(series, limit, hours: hours, fallback: isCaught ? fallback : nil))

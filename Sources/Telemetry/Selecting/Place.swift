@@ -36,4 +36,9 @@ package struct Place: Hashable, Sendable {
     package func contains(_ text: String?) -> Bool { contains(Place(text ?? "")) }
 
     package func contains(_ other: Place) -> Bool { other.levels.starts(with: levels) }
+
+    /// Those of the places that this one contains, each before those below it.
+    package func ordered(among places: [Place]) -> [Place] {
+        places.filter { contains($0) }.sorted { $0.levels.lexicographicallyPrecedes($1.levels) }
+    }
 }

@@ -33,9 +33,9 @@ package struct Week: Hashable, Sendable {
     }
 
     /// Such as `0-360 1320-1800`.
-    var stored: String { minutes.ranges.map { "\($0.lowerBound)-\($0.upperBound)" }.joined(separator: " ") }
+    package var stored: String { minutes.ranges.map { "\($0.lowerBound)-\($0.upperBound)" }.joined(separator: " ") }
 
-    init(stored: String) {
+    package init(stored: String) {
         let pairs = stored.split(separator: " ").map { $0.split(separator: "-").compactMap { Int($0) } }
         self.init(pairs.compactMap { $0.count == 2 && $0[0] < $0[1] ? $0[0]..<$0[1] : nil })
     }
