@@ -52,6 +52,18 @@ import Testing
         #expect(try await node.changes(ChangeQuery(limit: 9)).flatMap(\.edits).allSatisfy { $0.key.kind != "watch" })
     }
 
+    @Test func aDerivedSeriesLosesItsWatchWithAnOperandOrItsFormula() throws {
+        var shop = ProtectedShop()
+        let raw = Metric(unchecked: "raw")
+        let formula = try #require(Formula(.sum, of: [raw]))
+        shop.write { $0.name(.formula(Self.air), formula.text) }
+        #expect(shop.request { $0.name(.role(raw), "dropped") } == ["idle_limit cold"])
+        #expect(shop.wait().count == 1)
+        #expect(shop.request { $0.name(.role(raw), "stored") } == [])
+        #expect(shop.wait() == [])
+        #expect(shop.request { $0.name(.formula(Self.air), "") } == ["idle_limit cold"])
+    }
+
     @Test func aFirstAnnouncementNeedsNoInventory() {
         var shop = ProtectedShop()
         let draft = shop.write { $0.label(["box"], [.name: "Box", .place: "Yard", .unit(Self.air): "K"]) }

@@ -67,6 +67,9 @@ package struct DraftLosses: Sendable {
                     losses += back.cover.isEmpty ? [loss] : [loss, back]
                     continue
                 }
+                if before.formula(of: series) != nil, after.formula(of: series) == nil {
+                    loss = Loss(series, former, isUnfed: true)
+                }
                 if borrowed.contains(device) { loss.cover = former }
                 if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
                 // The old sensor may still guard, but it is known already that the new one will not.

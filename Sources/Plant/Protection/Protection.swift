@@ -86,7 +86,15 @@ package struct Protection: Sendable {
 
     func heir(of series: Series) -> Series { fittings.heir(of: series, isPresumed: true) }
 
-    private func isDropped(_ series: Series) -> Bool { plant.names.roles.role(of: series) == .dropped }
+    func formula(of series: Series) -> Formula? { plant.names.formulas[series.device]?[series.metric] }
+
+    /// A derived series gets no readings either if one of its operands is dropped.
+    private func isDropped(_ series: Series) -> Bool {
+        plant.names.roles.role(of: series) == .dropped
+            || formula(of: series)?.operands.contains {
+                plant.names.roles.role(of: Series(device: series.device, metric: $0)) == .dropped
+            } == true
+    }
 
     /// Those that a valid reading can break.
     private func bounds(of limit: AlarmLimit, on series: Series) -> [Watch.Bound] {
