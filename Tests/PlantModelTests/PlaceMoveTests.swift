@@ -21,7 +21,9 @@ import Testing
         #expect(try site.id(of: "A/Cellar") != ids[0])
     }
 
-    @Test(arguments: ["b", "A/Cellar/In", " / ", "X|Y", "C", "C/Room", "C/Room/In", String(repeating: "x", count: 255)])
+    @Test(arguments: [
+        "b", "A/Cellar/In", " / ", "X|Y", "X, Y", "C", "C/Room", "C/Room/In", String(repeating: "x", count: 255),
+    ])
     func aPathThatIsTakenOrGivesRightsIsRefused(_ path: String) async throws {
         try await site.set(FactKey("person", "ben"), "place", to: "C/Room")
         await #expect(throws: PlantRefusal.self) { try await site.move("A/Cellar", to: path) }

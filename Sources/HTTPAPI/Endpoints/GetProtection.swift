@@ -13,7 +13,7 @@ struct GetProtection {
     func answer(_ call: Call) async throws -> Answer {
         let query = try call.query()
         let countMax = try query.integer("limit", in: 1...Self.gapsMax) ?? Self.gapsMax
-        let area = Selector(places: query.text("place").map { [Place($0)] })
+        let area = Selector(places: query.text("place").map { [Place(handlers.today($0))] })
         // Whether a limit works depends on the whole plant, so a person's places select among the results.
         let view = handlers.node as? PlaceView
         let node = view?.node ?? handlers.node

@@ -27,6 +27,7 @@ extension PlantDraft {
         for fact in placed + plant.factsBesideNames {
             if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { following[fact.key] = new }
         }
+        if undoes == nil, path.contains(","), !from.contains(",") { try refuseComma(in: following.keys) }
         // A place whose devices have all left can still have notes, so it moves too.
         let recorded = MovedPlace.records(
             of: tree.all(in: old), beside: plant.all(MovedPlace.self))
@@ -42,6 +43,12 @@ extension PlantDraft {
         set([own: places.removeValue(forKey: own) ?? plant[own]])
         follow(following.merging(places) { $1 })
         reason = "renamed the place \(from) to \(path)"
+    }
+
+    /// Forms and files list rules and a person's places with commas, so they would read such a path as two.
+    private func refuseComma(in settings: some Sequence<FactKey>) throws(PlantRefusal) {
+        guard settings.contains(where: { [.receiver, .person].contains(SetupKind(rawValue: $0.kind)) }) else { return }
+        throw .conflict("a receiver or a person has this place, so its path can have no comma: choose another name")
     }
 
     private func check(_ path: String, isFreeFor old: Place, in tree: PlaceTree) throws(PlantRefusal) {

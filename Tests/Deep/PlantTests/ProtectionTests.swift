@@ -82,6 +82,9 @@ extension Serial {
             try act("POST", "/mute", #"{"device_id":"d"}"#, leaves: ["nobody"])
             try act("POST", "/mute", #"{"device_id":"d","for":"1h"}"#, leaves: [])
             try act("PATCH", "/devices/d/metrics/t", #"{"role":"dropped"}"#, leaves: ["idle_limit"])
+            let id = try #require(try node.get("/places").text.firstMatch(of: /"id":"(\w+)"/)).1
+            try act("PATCH", "/places/\(id)", #"{"name":"Priory"}"#, leaves: ["idle_limit"])
+            #expect(try node.get("/protection?place=Abbey").text.contains(#""total":1"#))
         }
     }
 }
