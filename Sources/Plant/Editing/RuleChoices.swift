@@ -2,15 +2,15 @@ import Ports
 import Telemetry
 
 /// The places or devices that a receiver's rule names, as in `night: only place Barn|Shed`.
-struct RuleChoices {
-    enum Subject: String { case place, device }
+package struct RuleChoices {
+    package enum Subject: String { case place, device }
 
     private let original: String
     private let start: String
-    private let choices: [String]
+    package let choices: [String]
 
     /// - Returns: nil for a rule about something else.
-    init?(_ rule: String, of subject: Subject) {
+    package init?(_ rule: String, of subject: Subject) {
         let words = rule.split(whereSeparator: \.isWhitespace).map(String.init)
         guard let only = words.firstIndex(of: "only"), words.dropFirst(only + 1).first == subject.rawValue else {
             return nil

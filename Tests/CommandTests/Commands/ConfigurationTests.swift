@@ -31,6 +31,13 @@ import Testing
         }
     }
 
+    @Test(arguments: [("a", 1), ("a|b", 0), ("c", 0)])
+    func anExportWarnsOfARuleForAReplacedSensor(choices: String, count: Int) throws {
+        var flock = try Configuration(answers: ["devices": .array([["device_id": .text("b"), "replaces": .text("a")]])])
+        flock.receivers = [.init(name: "phone", rules: "only high, only device \(choices)")]
+        #expect(flock.exportWarnings.count == count)
+    }
+
     @Test func anExportHoldsOnlyWhatPeopleCanApply() throws {
         let text = String(decoding: try node().text, as: UTF8.self)
         #expect(text.contains(#"{"name": "phone", "rules": "night: only high"}"#))

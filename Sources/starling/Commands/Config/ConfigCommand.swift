@@ -29,7 +29,11 @@ struct ConfigCommand: ParsableCommand {
         @Option(help: NodeClient.urlHelp)
         var url = NodeClient.defaultURL
 
-        func run() async throws { StandardOutput.put(exactly: try await Configuration.ofNode(at: url).text) }
+        func run() async throws {
+            let configuration = try await Configuration.ofNode(at: url)
+            StandardOutput.put(exactly: configuration.text)
+            for warning in configuration.exportWarnings { StandardError.put("Warning: \(warning).") }
+        }
     }
 
     struct Apply: AsyncParsableCommand {

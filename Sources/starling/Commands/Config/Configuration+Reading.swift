@@ -80,7 +80,7 @@ extension Configuration {
             { item throws(ConfigFault) in try metric(item, of: id) }, identity: \.type.text)
         return Device(
             id: id, name: try text(value["name"], as: .name), place: try text(value["place"], as: .place),
-            labels: try labels(value["labels"]), metrics: metrics ?? [])
+            labels: try labels(value["labels"]), metrics: metrics ?? [], replaces: value.tree["replaces"]?.text)
     }
 
     private static func labels(_ value: ConfigValue?) throws(ConfigFault) -> [LabelKey: String]? {

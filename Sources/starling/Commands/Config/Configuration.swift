@@ -13,6 +13,8 @@ struct Configuration {
         var place: String?
         var labels: [LabelKey: String]?
         var metrics: [OfMetric] = []
+        /// Only a node reports it.
+        var replaces: String?
     }
 
     struct OfMetric {
@@ -53,6 +55,21 @@ struct Configuration {
             if new != old { receivers[index].rules = new.joined(separator: ", ") }
         }
         return moved
+    }
+
+    /// A file holds no replacements, so on another flock a rule that names a replaced sensor would miss its heir.
+    var exportWarnings: [String] {
+        let heirs = Dictionary(devices.compactMap { one in one.replaces.map { ($0, one.id) } }) { $1 }
+        return receivers.filter(\.isStored).flatMap { receiver in
+            let named = receiver.rules.split(separator: ",").flatMap {
+                RuleChoices(String($0), of: .device)?.choices ?? []
+            }
+            return named.compactMap { old -> String? in
+                guard let new = heirs[old], !named.contains(new.text) else { return nil }
+                return "the receiver \(receiver.name) names \(old), which \(new) has replaced: "
+                    + "for another flock, write the id of today's sensor into its rule"
+            }
+        }
     }
 
     /// The file's text. It has one item a line where that fits, so that a change is a small difference.
