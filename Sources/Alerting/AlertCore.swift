@@ -151,7 +151,7 @@ package struct AlertCore: Hashable, Sendable {
     package mutating func note(_ rows: [LiveReading], now: Moment) {
         guard knownCount > 0 else { return }
         let own = LiveReading.rows(rows, of: book.lines.keys.map(\.series)).filter { !$0.metric.isSilent }
-        messenger.note(own)
+        messenger.note(own, at: now)
         FeedIntake.checkRecoveries(in: own, &book, now: now)
     }
 

@@ -157,9 +157,9 @@ struct AlarmBook: Hashable, Sendable {
         taken = Dictionary(alerts.map { ($0.id, $0.episode.series) }) { first, _ in first }
         for var alert in alerts.sorted(by: { $0.episode.isBefore($1.episode) }) {
             if alert.cause == .system { context.causes = context.causes.filter { $0.id != alert.id } + [alert] }
-            let (line, entry) = (
-                AlertLine(alert.episode), AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
-            )
+            let line = AlertLine(alert.episode)
+            var entry = AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
+            entry.isRestored = true
             if line.kind == .fleet {
                 incidents.restore(alert, in: &lines, step)
             } else if let known = lines[line].firstIndex(where: { $0.episode.id == alert.id }) {

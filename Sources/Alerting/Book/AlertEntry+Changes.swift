@@ -122,6 +122,17 @@ extension AlertEntry {
         if falseEnd.take() == .unwatched { episode.ending = episode.ending ?? .unwatched }
     }
 
+    /// Whether a value since the recovery is beyond the same limit, or one on the other side, whose `for` still runs.
+    func isBelied(by row: LatestMetric, heard: Moment, _ context: AlarmContext, _ step: Step) -> Bool {
+        guard let end = episode.end, end <= row.time, alert.what == .limit, episode.ending == nil,
+            row.verdict.priority == nil
+        else { return false }
+        return context.valueLimits.limits(of: episode.series).contains {
+            !$0.holds(row.value) && step.moment.microseconds(since: heard) < $0.patience + context.limits.standsFor
+                && ($0.id == (lastBreach ?? episode.finding).limitID || $0.finding(row.value).side != episode.limitSide)
+        }
+    }
+
     /// Joins the entry with its stored row, which another sender may have written.
     mutating func take(stored row: Alert, _ step: inout Step) {
         if fate == .held { fate = row.fate.entryFate }

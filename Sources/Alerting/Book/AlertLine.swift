@@ -91,6 +91,8 @@ struct AlertEntry: Hashable, Sendable {
     var hasVaried = false
     /// When the live feed last showed the fault of a watched series to last, and with which start.
     var standing: Standing?
+    /// Whether an earlier sender began the alarm.
+    var isRestored = false
     var falseEnd: FalseEnd?
     /// The finding of the newest reading that has broken a bound.
     @IndirectOptional var lastBreach: Finding?
@@ -123,10 +125,18 @@ struct AlertEntry: Hashable, Sendable {
         !isOver && standing.map { now.microseconds(since: $0.at) < limits.standsFor } == true
     }
 
-    /// Whether the owner has seen this broken limit later than `time`.
-    func isSeen(after time: Instant, by now: Instant) -> Bool {
-        guard !isOver, episode.kind == .anomaly else { return false }
-        return standing?.start ?? time > time || episode.limitSince.map { time <= $0 && $0 <= now } == true
+    /// Whether the owner's word weighs more than an end that the store shows.
+    ///
+    /// An end from before that word is probably a reading that the owner knew, with a misleading time. So the word then
+    /// counts until a next owner has had time to repeat it. A stored alarm stands for the word that an earlier sender had.
+    func outlasts(_ end: Instant, _ limits: AlertLimits, _ step: Step) -> Bool {
+        guard !isOver else { return false }
+        let age = step.moment.microseconds(since: standing?.at ?? knownSince)
+        let lead = step.time.advanced(byMicroseconds: -age).microseconds(since: end)
+        if standing != nil, age < (lead > limits.standsFor ? limits.goneAfter : limits.standsFor) { return true }
+        guard episode.kind == .anomaly else { return false }
+        if isRestored, episode.isWatchedFault, lead > limits.goneAfter, age < limits.standsFor { return true }
+        return standing?.start ?? end > end || episode.limitSince.map { end <= $0 && $0 <= step.time } == true
     }
 
     /// Whether the series has recovered at `time` but the off-delay has not elapsed.

@@ -8,7 +8,8 @@ struct StoreIntake {
     let watch: StoreWatch
 
     func take(_ book: inout AlarmBook, _ step: inout Step) {
-        for turn in look.episodes + look.faults where turn.ending != nil { book.take(turn: turn, &step) }
+        for turn in look.episodes + look.faults + look.followed.sorted(by: { $0.key < $1.key }).flatMap(\.value)
+        where turn.ending != nil { book.take(turn: turn, &step) }
         guard watch.hasRestored else { return }
         guard look.request.isFull else { return takeFaults(&book, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.
@@ -35,7 +36,7 @@ struct StoreIntake {
     private func hear(
         _ episode: AnomalyEpisode, _ source: EpisodeSource = .store, _ book: inout AlarmBook, _ step: inout Step
     ) {
-        guard episode.ending == nil else { return book.take(turn: episode, &step) }
+        guard episode.ending == nil else { return }
         let line = AlertLine(episode)
         var episode = episode
         // Readings from before the clock went back end no present fault, and repeat none before their time.
@@ -54,9 +55,7 @@ struct StoreIntake {
             doubtLastWords(about: episode, book, &step)
         }
         if let end = episode.end,
-            book.lines[line].contains(where: {
-                ($0.stands(at: step.moment, book.limits) || $0.isSeen(after: end, by: step.time)) && $0.isSame(episode)
-            })
+            book.lines[line].contains(where: { $0.outlasts(end, book.limits, step) && $0.isSame(episode) })
         {
             book.takeLatePeak(of: episode, in: line, &step)
             // A later fault of the owner's does not make an earlier one last.
@@ -96,7 +95,7 @@ struct StoreIntake {
     /// Hears the faults that no alarm has taken yet, and marks those that one has by now.
     private func takeFaults(_ book: inout AlarmBook, _ step: inout Step) {
         for fault in look.faults.sorted(by: { $0.isBefore($1) }) {
-            if fault.isTurn { book.take(turn: fault, &step) }
+            if fault.isFurther { book.take(turn: fault, &step) }
             guard fault.ending == nil else {
                 step.changes.append(.taken(fault))
                 continue

@@ -4,17 +4,22 @@ import Telemetry
 
 /// Keeps what each target has heard in line with the book. `DeliveryPlan` decides what a target is owed.
 struct Messenger: Hashable, Sendable {
+    private struct Heard: Hashable, Sendable {
+        let row: LatestMetric
+        let at: Moment
+    }
+
     var outbox: Outbox
     /// Lines with an alarm in its off-delay, and when to check them next.
     private(set) var closing: Set<AlertLine> = []
     private(set) var closingAt = Instant.distantFuture
-    private var newest: [Series: LatestMetric] = [:]
+    private var newest: [Series: Heard] = [:]
 
     init(_ outbox: Outbox) { self.outbox = outbox }
 
-    /// Notes the newest values of the series with an alarm, for reminders.
-    mutating func note(_ rows: some Sequence<LiveReading>) {
-        for row in rows { newest[row.series] = row.metric }
+    /// Notes the newest values of the series with an alarm, for reminders and ends.
+    mutating func note(_ rows: some Sequence<LiveReading>, at now: Moment) {
+        for row in rows { newest[row.series] = Heard(row: row.metric, at: now) }
     }
 
     mutating func forget(allBut book: AlarmBook) {
@@ -100,13 +105,21 @@ struct Messenger: Hashable, Sendable {
         let isReplaced = others.contains {
             entry.isReplaced(by: $0, sendingSince: book.context.sendingSince, book.limits)
         }
-        let mayGoOn = entry.isOver && book.lines[line].contains { $0.fate == .held }
+        let mayGoOn =
+            entry.isOver
+            && book.lines[line].contains { $0.fate == .held || (!$0.isOver && $0.episode.id == entry.episode.id) }
+        let waits = newest[line.series].map { entry.isBelied(by: $0.row, heard: $0.at, book.context, step) } == true
         for (target, delay) in tellStarts(plan, of: entry.written(.told), book, &step) {
-            if isReplaced || (entry.alert.hasBeenOver(for: delay, at: step.time) && (delay == 0 || !mayGoOn)) {
+            let mayReturn = waits || (mayGoOn && (delay > 0 || line.kind == .silence))
+            if isReplaced || (entry.alert.hasBeenOver(for: delay, at: step.time) && !mayReturn) {
                 tellEnd(of: entry.written(.told), to: target, book, &step)
             } else if let end = entry.episode.end {
                 closing.insert(line)
-                closingAt = min(closingAt, end.advanced(byMicroseconds: delay))
+                closingAt = min(
+                    closingAt,
+                    max(
+                        end.advanced(byMicroseconds: delay),
+                        step.time.advanced(byMicroseconds: waits ? book.limits.reviewEvery : 0)))
             }
         }
     }
@@ -161,9 +174,7 @@ struct Messenger: Hashable, Sendable {
     /// - Parameter stored: The alert as it is stored. The plan's may describe a later reading.
     /// - Returns: The targets that are owed the alarm's end, each with its off-delay.
     private mutating func tellStarts(_ plan: DeliveryPlan, of stored: Alert, _ book: AlarmBook, _ step: inout Step)
-        -> [(
-            AlertTarget, Int64
-        )]
+        -> [(AlertTarget, Int64)]
     {
         var ends: [(AlertTarget, Int64)] = []
         for target in outbox.targets {
@@ -232,7 +243,7 @@ struct Messenger: Hashable, Sendable {
         return AlertBody.bytes(
             of: own.count < alert.members.count ? alert.part(naming: own.sorted()) : alert, event, on: occasion,
             ending: book.context.alarm(of: alert).ending,
-            present: occasion == .reminder && alert.episode.kind == .anomaly ? newest[alert.episode.series] : nil,
+            present: occasion == .reminder && alert.episode.kind == .anomaly ? newest[alert.episode.series]?.row : nil,
             flock: book.context.settings.flock, node: book.context.settings.node, names: book.context.names,
             members: Set(own),
             also: book.parts.metrics(ledBy: alert, isEnd: event.isEnd), publicURL: book.context.settings.publicURL,

@@ -6,6 +6,7 @@ import Telemetry
 /// shows a further fault (docs/develop/decisions/0067).
 struct AlarmTurn {
     private let series: Series
+    private let value: Double
     private let last: (time: Instant, value: Double, verdict: Verdict)
     /// Why the alarm would end. The state can tell that only before it takes the reading.
     private let supposed: Ending
@@ -13,7 +14,7 @@ struct AlarmTurn {
     /// - Returns: nil for history, which raises no alarm.
     init?(from state: SeriesState, of series: Series, by reading: SeriesState.Arrival, _ models: ModelRegistry) {
         guard let time = state.time, !state.verdict.isLate, !reading.isHistory else { return nil }
-        (self.series, last) = (series, (time, state.heldValue, state.verdict))
+        (self.series, value, last) = (series, reading.value, (time, state.heldValue, state.verdict))
         supposed =
             if state.verdict.priority != nil {
                 Self.breaks(state, models.limits.limits(of: series), at: time) ? .recovered : .unwatched
@@ -44,6 +45,23 @@ struct AlarmTurn {
             faults.append(new)
         }
         faults[faults.count - 1].isFurther = true
+    }
+
+    /// Resets a detector that has learned a broken limit as usual. It would take the repair for a fault, and keep the
+    /// alarm open. Call it when no limit is broken any more.
+    /// - Parameter learned: The detector's verdict on the reading.
+    func unlearn(_ detector: inout DetectorState, _ learned: Verdict, _ models: ModelRegistry) -> Bool {
+        guard last.verdict.priority != nil, learned.model != Detector.errorModel, !detector.isCounter else {
+            return false
+        }
+        var usual = detector.usualValues.flatMap { [$0.lowerBound, $0.upperBound] }
+        if usual.isEmpty, learned.result == .anomaly { usual = [detector.usualMean] }
+        let isFault = models.limits.limits(of: series).contains { limit in
+            limit.states.isEmpty && limit.holds(value) && !usual.isEmpty
+                && usual.allSatisfy { !limit.holds($0) && limit.isAbove($0) == limit.isAbove(usual[0]) }
+        }
+        if isFault { detector = DetectorState() }
+        return isFault
     }
 
     /// Whether the present limits still find fault with the newest value.

@@ -131,9 +131,7 @@ package struct SeriesState: Hashable, Sendable {
         if reading.isHistory || _past.hasValue { followImport(&reading) }
         let wasBreached = limits.isBreached
         let held = wasBreached ? heldValue : value
-        let turn =
-            self.verdict.result == .anomaly
-            ? AlarmTurn(from: self, of: series, by: reading, models) : nil
+        let turn = self.verdict.result == .anomaly ? AlarmTurn(from: self, of: series, by: reading, models) : nil
         var (verdict, isApart) = learnedVerdict(on: reading, of: series, isLate: false, &models)
         var measured = reading
         detector.replaceError(&measured)
@@ -143,8 +141,10 @@ package struct SeriesState: Hashable, Sendable {
             if broken.isNew, !reading.isHistory {
                 watched.faults.append(AnomalyEpisode(broken, in: series, measured.value, at: reading.time, verdict))
             }
-        } else if verdict.result == .learning, let model = modelToEnd(of: series, models.limits) {
-            // The metric has no model yet that could return `normal`, so end the alarm here.
+        } else if turn?.unlearn(&detector, verdict, models) == true || verdict.result == .learning,
+            let model = modelToEnd(of: series, models.limits)
+        {
+            // No model could return `normal` yet, so end the alarm here.
             verdict = Verdict(result: .normal, score: 0, model: model, isLate: verdict.isLate)
         }
         turn?.record(verdict, on: measured, in: &watched.faults)

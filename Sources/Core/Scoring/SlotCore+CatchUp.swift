@@ -49,6 +49,8 @@ extension SlotCore {
         open.series[name]?.keepVigil { $0.isFound = true }
         // A value whose `for` has not been looked at yet must not end its alarm.
         guard !state.verdict.isLate, state.verdict.result == .anomaly || !state.limits.isBreached else { return ended }
+        // An old reading does not show that its device is back.
+        guard open.hearing(of: name.device)?.mayBeSilent(at: wall) != true else { return ended }
         faults.news.rows.append(state.row(of: name, at: newest, isSilent: false))
         return ended
     }

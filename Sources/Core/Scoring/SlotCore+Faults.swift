@@ -112,8 +112,7 @@ extension SlotCore {
             && state.vigil?.silence == nil
         if !state.isSilenceNoticed, !isOutdated,
             !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
-            !state.isAwaited || (isBroken && isBehind)
-                || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
+            !state.isAwaited || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
         {
             faults.news.rows.append(state.row(of: name, at: time, isSilent: false))
         }

@@ -8,6 +8,20 @@ package struct OracleEndsJudge {
     /// When a sender last said of each alarm that it is active, in true seconds.
     private var toldAt: [AlertID: Int] = [:]
 
+    /// Until when an end may wait, because a value is beyond a limit again and its `for` runs.
+    static func wait(for id: AlertID, in world: OracleWorld) -> Int {
+        let series = world.store.alarms[id].flatMap { $0.alert.what == .limit ? $0.alert.episode.series : nil }
+        return world.truth.breaches.filter {
+            world.plant.probes[$0.probe].series == series && $0.span.lowerBound <= world.age
+        }
+        .map {
+            let ranOut = $0.span.lowerBound + $0.patience
+            // In trouble, the sender may have missed the reading that ends the breach, and an owner its start.
+            return world.wellSince < $0.span.lowerBound
+                ? min($0.overAt, ranOut) : min($0.overAt, world.wellSince) + $0.patience + 60
+        }.max() ?? 0
+    }
+
     mutating func check(_ alert: Alert, _ event: AlertDelivery.Event, in world: OracleWorld) {
         let episode = alert.episode
         guard event.isEnd else { return toldAt[alert.id] = episode.end == nil ? world.age : nil }
@@ -20,7 +34,9 @@ package struct OracleEndsJudge {
         if alert.what == .limit {
             let own = world.truth.breaches.filter { $0.probe == probe && ($0.kind == .below) == (episode.value < 0) }
             lasts =
-                own.contains { $0.samples.first?.arrival ?? 0 <= told && $0.span.contains(world.age) }
+                own.contains {
+                    $0.samples.first?.arrival ?? 0 <= told && $0.span.dropFirst($0.patience).contains(world.age)
+                }
                 && !own.contains { (since...told).contains($0.overAt) }
         } else if episode.kind == .silence {
             let heard = world.plant.probes.filter {
