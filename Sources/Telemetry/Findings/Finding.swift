@@ -143,6 +143,12 @@ package struct Finding: Hashable, Sendable {
         return side == .above ? level > bound : level < bound
     }
 
+    /// Takes what the formats of releases say in the model's name.
+    mutating func classify(by model: ModelID) {
+        priority = AlarmLimit.priority(of: model)
+        sign = priority != nil ? .limit : model.name == "device-watch" ? .together : sign
+    }
+
     package func phrase(in language: Language) -> String? {
         guard let translations else { return phrase.map { language(sentences: $0) } }
         return translations[language] ?? phrase

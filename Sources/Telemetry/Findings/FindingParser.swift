@@ -1,42 +1,50 @@
+extension Finding {
+    package init(parsing reason: String, by model: ModelID = .none) { self = FindingParser.parse(reason, by: model) }
+
+    package init(parsingTrouble reason: String) { self = FindingParser.parse(trouble: reason) }
+}
+
 /// The one parser of reasons, those of 0.1 and 0.2 included. It serves the formats of releases, which have no fields.
 /// Each function `of…` returns nil for a text of another form.
-extension Finding {
-    package init(parsing reason: String, by model: ModelID = .none) {
-        self.init(.other, .level, reason)
+private struct FindingParser {
+    /// What the marks before and after the sentence say.
+    private let base: Finding
+
+    static func parse(_ reason: String, by model: ModelID) -> Finding {
+        var base = Finding(.other, .level, reason)
         var text = ReasonScanner(reason)
-        isRate = text.take(ReasonText.ratePrefix)
-        sign = Self.openings.first { text.starts(with: $0.words) }?.sign ?? .level
-        while text.takeLast(ReasonText.deletedSuffix) { isDeleted = true }
-        while text.takeLast(ReasonText.unwatchedSuffix) { isUnwatched = true }
-        while text.takeLast(ReasonText.retiredSuffix) { isRetired = true }
-        readings = text.takeReadingCount()
+        base.isRate = text.take(ReasonText.ratePrefix)
+        base.sign = Self.openings.first { text.starts(with: $0.words) }?.sign ?? .level
+        while text.takeLast(ReasonText.deletedSuffix) { base.isDeleted = true }
+        while text.takeLast(ReasonText.unwatchedSuffix) { base.isUnwatched = true }
+        while text.takeLast(ReasonText.retiredSuffix) { base.isRetired = true }
+        base.readings = text.takeReadingCount()
         let whole = text
-        if var ranges = text.cut(atLast: ReasonText.usualMark) { usual = ranges.ranges() }
-        isUnconfirmed = text.takeLast(ReasonText.unconfirmedMark)
-        if var said = text.cut(atLast: ReasonText.expectedMark) { expected = said.number() }
-        // Device names may hold any of the marks, so a group is read from the whole text.
-        self =
-            ofGroup(whole) ?? ofContext(text) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text)
-            ?? unknown(text)
+        if var ranges = text.cut(atLast: ReasonText.usualMark) { base.usual = ranges.ranges() }
+        base.isUnconfirmed = text.takeLast(ReasonText.unconfirmedMark)
+        if var said = text.cut(atLast: ReasonText.expectedMark) { base.expected = said.number() }
+        var finding = FindingParser(base: base).read(text, whole: whole)
         // The row of a silent series keeps the model of its last verdict.
-        if [.silence, .offline, .expired, .groupSilence].contains(kind) {
-            sign = .silence
+        if [.silence, .offline, .expired, .groupSilence].contains(finding.kind) {
+            finding.sign = .silence
         } else {
-            classify(by: model)
+            finding.classify(by: model)
         }
+        return finding
     }
 
-    package init(parsingTrouble reason: String) {
+    static func parse(trouble reason: String) -> Finding {
         var text = ReasonScanner(reason)
         let node = text.cut(atLast: ReasonText.noticedMark)?.string
-        self.init(phrase: text.string, translations: nil)
-        (self.reason, sign, observer) = (reason, .system, node)
+        var finding = Finding(phrase: text.string, translations: nil)
+        (finding.reason, finding.sign, finding.observer) = (reason, .system, node)
+        return finding
     }
 
-    /// Takes what the formats of releases say in the model's name.
-    mutating func classify(by model: ModelID) {
-        priority = AlarmLimit.priority(of: model)
-        sign = priority != nil ? .limit : model.name == "device-watch" ? .together : sign
+    /// Device names may hold any of the marks, so a group is read from the whole text.
+    private func read(_ text: ReasonScanner, whole: ReasonScanner) -> Finding {
+        ofGroup(whole) ?? ofContext(text) ?? ofSilence(text) ?? ofNumber(text) ?? ofSeries(text) ?? ofDevice(text)
+            ?? unknown(text)
     }
 
     private static let openings: [(words: String, sign: AlarmSign)] = [
@@ -48,8 +56,10 @@ extension Finding {
     /// Words that mark an unknown reason as written for statisticians, not for the person who gets the alarm.
     private static let jargon = ["σ", "score", "confidence", "anomal", "its model", "the limit "]
 
-    private func with(_ kind: Kind, _ fill: (inout Finding) -> Void = { _ in }) -> Finding {
-        var finding = self
+    private func with(_ kind: Finding.Kind, from other: Finding? = nil, _ fill: (inout Finding) -> Void = { _ in })
+        -> Finding
+    {
+        var finding = other ?? base
         finding.kind = kind
         fill(&finding)
         return finding
@@ -65,7 +75,7 @@ extension Finding {
         guard let count = text.count(), text.take(" devices ") else { return nil }
         let isSilence = text.take("fell silent together: ")
         guard isSilence || text.take("became anomalous together: ") else { return nil }
-        var group = Group(count: count, named: [])
+        var group = Finding.Group(count: count, named: [])
         var rest = text
         if var tail = rest.cut(atLast: "; "), let back = tail.count(), tail.take(" of "), let total = tail.count(),
             tail.take(" are back")
@@ -82,7 +92,7 @@ extension Finding {
         while let name = text.cut(atLast: ", ") { group.named.append(DeviceID(unchecked: name.string)) }
         group.named.append(DeviceID(unchecked: text.string))
         group.named.reverse()
-        return (worst ?? self).with(isSilence ? .groupSilence : .groupAnomaly) { ($0.group, $0.usual) = (group, []) }
+        return with(isSilence ? .groupSilence : .groupAnomaly, from: worst) { ($0.group, $0.usual) = (group, []) }
     }
 
     private func ofSilence(_ whole: ReasonScanner) -> Finding? {
@@ -102,7 +112,7 @@ extension Finding {
         var text = whole
         let number = text.number()
         guard number != nil || text.take("inf") || text.take("-inf") || text.take("nan") else { return nil }
-        if text.take(" σ ") { return unexpected(text)?.with(.unexpected) { $0.deviations = number } }
+        if text.take(" σ ") { return unexpected(text, deviations: number) }
         if text.take(" times as restless as usual") { return with(.restless) { $0.times = number } }
         if text.take(" is far from what ") { return with(.unusual) { $0.value = number } }
         guard text.take(" is ") else { return nil }
@@ -120,11 +130,11 @@ extension Finding {
     }
 
     /// `above what was expected`, `below its usual 21:00 value`, `above its usual level`
-    private func unexpected(_ whole: ReasonScanner) -> Finding? {
+    private func unexpected(_ whole: ReasonScanner, deviations: Double? = nil) -> Finding? {
         var text = whole
         guard let side = text.side(), text.take(" what") || text.take(" its usual ") else { return nil }
         let hour = text.count()
-        return with(.unexpected) { ($0.side, $0.hour) = (side, hour) }
+        return with(.unexpected) { ($0.side, $0.hour, $0.deviations) = (side, hour, deviations) }
     }
 
     /// The reasons about one series that begin with words.
@@ -159,7 +169,7 @@ extension Finding {
             guard let distance = text.number(), text.take(" "), let side = text.side() else { return nil }
             return with(.drift) { ($0.distance, $0.side) = (distance, side) }
         }
-        let side: Side? = text.take("above ") ? .above : text.take("not above ") ? .below : nil
+        let side: Finding.Side? = text.take("above ") ? .above : text.take("not above ") ? .below : nil
         guard side != nil || text.take("stuck at "), let value = text.number(), text.take(" for "),
             let seconds = text.seconds()
         else { return nil }
@@ -182,7 +192,8 @@ extension Finding {
     /// `flow is 12`, once `expected` is known.
     private func ofContext(_ whole: ReasonScanner) -> Finding? {
         var text = whole
-        guard let expected, var tail = text.cut(atLast: " is "), let value = tail.number(), tail.isEmpty else {
+        guard let expected = base.expected, var tail = text.cut(atLast: " is "), let value = tail.number(), tail.isEmpty
+        else {
             return nil
         }
         return with(.context) {
