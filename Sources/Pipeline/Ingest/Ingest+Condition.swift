@@ -9,8 +9,7 @@ package import Upkeep
 extension Ingest {
     /// The age of a backlog from which it counts as stalled if none of it is stored, in microseconds.
     private static let stalledAfter: Int64 = 5_000_000
-    /// For how long a failed call counts if no other follows, in microseconds.
-    private static let failedCallKept: Int64 = 600_000_000
+    private static let askingPeriod = Duration.seconds(2)
 
     /// This log's ledger. The node adds `orphaned`, which covers all logs without a live node.
     package var ledger: Ledger { core.ledger }
@@ -40,13 +39,20 @@ extension Ingest {
         condition.isStalled =
             exchange(&lookedAt, with: position) == position && core.ledger.pending > 0 && backlog() > Self.stalledAfter
             && !isTraining
-        let (owners, now) = (core.ring.owners, clock.moment)
-        unanswering = unanswering.filter {
-            owners.contains($0.key) && now.microseconds(since: $0.value) < Self.failedCallKept
-        }
-        condition.unansweringOwners = unanswering.keys.map(\.name)
-        condition.isScoringStalled = core.isScoringStalled(now: now, isTraining: isTraining)
+        ownerWatch.keep(only: core.ring.owners)
+        condition.unansweringOwners = ownerWatch.unanswering.map(\.name)
+        condition.isScoringStalled = core.isScoringStalled(now: clock.moment, isTraining: isTraining)
         return condition
+    }
+
+    /// The call for a sign of life is one that all releases know, and that waits for the scoring role.
+    func askUnansweringOwners() async {
+        while (try? await Task.sleep(for: Self.askingPeriod)) != nil {
+            for owner in ownerWatch.due(now: clock.moment) where core.ring.owners.contains(owner) {
+                guard (try? await scoring(owner).knows(DeviceID(unchecked: "-"))) != nil else { continue }
+                ownerWatch.showedLife(owner, now: clock.moment)
+            }
+        }
     }
 
     /// Whether the log has refused readings for lack of room, and no room has been seen since.

@@ -96,11 +96,7 @@ extension Ingest {
     }
 
     private func called(_ owner: Owner, _ outcome: IngestCore.Event) {
-        if case .callFailed = outcome {
-            unanswering[owner] = clock.moment
-        } else if !unanswering.isEmpty {
-            unanswering[owner] = nil
-        }
+        if case .callFailed = outcome { ownerWatch.failed(owner, now: clock.moment) } else { ownerWatch.judged(owner) }
         step(outcome)
     }
 

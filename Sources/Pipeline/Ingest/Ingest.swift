@@ -46,8 +46,7 @@ package actor Ingest {
     /// The checkpoint's position at the last call of `condition`.
     var lookedAt: LogPosition?
     var training = TrainingWatch()
-    /// The owners whose last call failed, and when.
-    var unanswering: [Owner: Moment] = [:]
+    var ownerWatch = OwnerWatch()
     /// The file in which an embedded store keeps room for a full disk. It is empty while the store uses that room.
     let reserveFile: String?
     /// The log's error while its disk is full.
@@ -106,6 +105,7 @@ package actor Ingest {
         await withDiscardingTaskGroup { group in
             group.addTask { await self.tick() }
             group.addTask { await self.previewAlways() }
+            group.addTask { await self.askUnansweringOwners() }
             group.addTask {
                 for await _ in self.wakes { await self.takeOffers() }
             }
