@@ -109,14 +109,18 @@ extension SQLiteStore {
 
     func faults(where chosen: String, _ values: [SQLValue], _ connection: SQLiteConnection) throws -> [AnomalyEpisode] {
         let tables = ReadingTables(connection, damage: damage)
-        return try connection.select(FaultTable.select(chosen, end: "NULL"), values, FaultTable.row).map { fault in
-            guard let id = try SeriesLookUp.knownID(of: fault.series, connection) else { return fault }
-            var fault = fault
-            fault.end = try tables.first(of: id, after: fault.start.microseconds) { [kind = fault.kind] in
+        var faults = try connection.select(FaultTable.select(chosen, end: "NULL"), values, FaultTable.row)
+        let known = try faults.indices.compactMap { index in
+            try SeriesLookUp.knownID(of: faults[index].series, connection).map { (id: $0, index: index) }
+        }
+        // In the order of the series, a part that many of them share is unpacked once.
+        for (id, index) in known.sorted(by: { $0.id < $1.id }) {
+            let (kind, start) = (faults[index].kind, faults[index].start)
+            faults[index].end = try tables.first(of: id, after: start.microseconds) {
                 kind == .silence || FaultTable.endingResults.contains($0.result)
             }
-            return fault
         }
+        return faults
     }
 
     package func deletePart(of choice: ReadingChoice) async throws(StoreError) -> DeletedPart? {
