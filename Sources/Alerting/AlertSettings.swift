@@ -11,16 +11,8 @@ package struct AlertSettings: Hashable, Sendable {
     package var flock: String
     package var node: String
     package var limits = AlertLimits()
-    package var rules: [AlertRule] = [] {
-        didSet {
-            let receivers = Set(rules.map(\.receiver) + [nil])
-            ownRules = receivers.reduce(into: [:]) { own, name in
-                own[name] = rules.filter { $0.receiver ?? name == name }
-            }
-        }
-    }
-    /// By the names of the receivers; nil stands for one that no rule names.
-    private var ownRules: [String?: [AlertRule]] = [:]
+    package var rules: [AlertRule] = [] { didSet { ruleIndex = RuleIndex(rules) } }
+    private(set) var ruleIndex = RuleIndex([])
     /// See `Audience`.
     package var fallback: String?
     package var removed: [AlertTarget] = []
@@ -50,9 +42,7 @@ package struct AlertSettings: Hashable, Sendable {
         }
     }
 
-    package func rules(of target: AlertTarget) -> [AlertRule] {
-        ownRules[target.name] ?? ownRules[nil] ?? []
-    }
+    package func rules(of target: AlertTarget) -> [AlertRule] { ruleIndex[target].all }
 
     /// Those of an incident's devices that a receiver's rules give it at some hour. The fallback may get any.
     package func part(of incident: Alert, for target: AlertTarget, names: NameCatalogue) -> [DeviceID] {
@@ -65,13 +55,8 @@ package struct AlertSettings: Hashable, Sendable {
     func distinctDevices(of alarm: Alarm, names: NameCatalogue) -> [DeviceID?] {
         guard !alarm.alert.episode.kind.isOfDevice else { return [alarm.alert.episode.series.device] }
         guard !rules.isEmpty else { return [nil] }
-        let selectors = rules.compactMap(\.selector).filter { $0.devices != nil }
-        var found: [Place?: [[Bool]: DeviceID]] = [:]
-        for device in alarm.members ?? alarm.alert.members.keys.sorted() {
-            let subject = selectors.isEmpty ? Selector.Subject(device) : names.subject(ofAlarm: device)
-            found[names.places[device], default: [:]][selectors.map { $0.covers(subject) }] = device
-        }
-        return found.isEmpty ? [nil] : found.values.flatMap(\.values).sorted()
+        let found = alarm.distinctMembers(by: ruleIndex.selectors, names: names)
+        return found.isEmpty ? [nil] : found
     }
 
     package func status(of target: AlertTarget, queue: ReceiverQueue, names: NameCatalogue) -> ReceiverStatus {

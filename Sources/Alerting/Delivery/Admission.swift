@@ -2,7 +2,7 @@ import Ports
 import Telemetry
 
 /// Tells which receivers an alarm is meant for, by its devices, its priority and the hour.
-struct Admission {
+final class Admission {
     private let alert: Alert
     /// The alarm's devices, of which one stands for all that the rules cannot tell apart; nil if they are unknown.
     private let devices: [DeviceID?]
@@ -10,6 +10,8 @@ struct Admission {
     private let settings: AlertSettings
     private let names: NameCatalogue
     private let time: Instant
+    /// The name of the one receiver whose failure the alarm is about.
+    private let failed: String?
 
     init(
         _ alarm: Alarm, conversations: [String: Conversation], settings: AlertSettings, names: NameCatalogue,
@@ -17,12 +19,11 @@ struct Admission {
     ) {
         (alert, devices) = (alarm.alert, settings.distinctDevices(of: alarm, names: names))
         (self.conversations, self.settings, self.names, self.time) = (conversations, settings, names, time)
+        let subject: String? = alarm.alert.part == .receiver ? alarm.alert.subject : nil
+        failed = subject.flatMap { name in settings.targets.count { $0.name == name } == 1 ? name : nil }
     }
 
-    func isAbout(_ target: AlertTarget) -> Bool {
-        alert.part == .receiver && alert.subject == target.name
-            && settings.targets.count { $0.name == target.name } == 1
-    }
+    func isAbout(_ target: AlertTarget) -> Bool { target.name == failed }
 
     /// An incident is admitted if one of its devices is.
     func refusal(of target: AlertTarget, among rules: [AlertRule], at time: Instant?) -> AlertRule? {
@@ -35,10 +36,10 @@ struct Admission {
     }
 
     func rulesInForce(for target: AlertTarget, at time: Instant? = nil) -> [AlertRule] {
-        let rules = settings.rules(of: target)
-        guard rules.contains(where: { $0.hours != .always }) else { return rules }
+        let rules = settings.ruleIndex[target]
+        guard rules.hasHours else { return rules.all }
         let minute = WeekHours.minute(of: time ?? self.time, on: settings.clock)
-        return rules.filter { $0.hours.contains(minute) }
+        return rules.all.filter { $0.hours.contains(minute) }
     }
 
     /// The rule that makes this a receiver of some devices, if the alarm is Starling's own and one of the whole plant hears it.

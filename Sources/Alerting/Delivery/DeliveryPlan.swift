@@ -4,7 +4,8 @@ package import Telemetry
 /// Compares an alarm's state with what a receiver has heard of it (docs/develop/decisions/0041).
 ///
 /// The sender acts on the result, and every node explains it. So the page cannot give another reason than the true one.
-package struct DeliveryPlan {
+/// It is a class, like `Admission`, because unoptimised code would copy so large a struct several times for each receiver.
+package final class DeliveryPlan {
     /// Why a start is sent.
     package enum Occasion: String, Sendable { case first, returned, graver, worse, reminder }
 
@@ -59,9 +60,12 @@ package struct DeliveryPlan {
 
     func owed(to target: AlertTarget) -> Owed {
         guard !admission.isAbout(target) else { return .held(by: .ownFailure) }
-        let conversation = conversations[target.id] ?? Conversation()
+        let mayStart = (!alarm.isOver || isNews) && !settings.removed.contains(target)
+        guard let conversation = conversations[target.id] else {
+            return mayStart ? start(.first, for: target) : .nothing
+        }
         let start = conversation.lastWord(ofAlarmOver: alarm.isOver).flatMap { $0.key.event.isEnd ? nil : $0 }
-        if !alarm.isOver || isNews, !settings.removed.contains(target) {
+        if mayStart {
             if let start {
                 if let occasion = change(since: start) ?? news(since: start, in: conversation)
                     ?? (conversation.mayHaveEnded ? .returned : nil)
@@ -73,14 +77,18 @@ package struct DeliveryPlan {
                 {
                     return .start(.reminder)
                 }
-            } else if let hold = pause ?? obstacle(to: target).map(Hold.rule) {
-                return .held(by: hold)
             } else {
-                return .start(conversation.lastWord == nil ? .first : .returned)
+                return self.start(conversation.lastWord == nil ? .first : .returned, for: target)
             }
         }
         guard alarm.isOver, start != nil else { return .nothing }
         return .end(after: endDelay(in: conversation))
+    }
+
+    private func start(_ occasion: Occasion, for target: AlertTarget) -> Owed {
+        if let pause { return .held(by: pause) }
+        guard let rule = obstacle(to: target) else { return .start(occasion) }
+        return .held(by: .rule(rule))
     }
 
     private func age(of message: AlertDelivery) -> UInt64 {
@@ -192,7 +200,7 @@ package struct DeliveryPlan {
         }
         if let first = told.map(\.created).min() { return first }
         let isAboutToBeTold = settings.targets.contains { target in
-            guard !settings.rules(of: target).contains(where: \.isWait), case .start = owed(to: target) else {
+            guard !settings.ruleIndex[target].hasWait, case .start = owed(to: target) else {
                 return false
             }
             return true
@@ -204,11 +212,12 @@ package struct DeliveryPlan {
 
     /// The first time within a week at which the rules admit the alarm as it is.
     private func release(for target: AlertTarget) -> Instant? {
-        guard settings.rules(of: target).contains(where: { $0.isWait || $0.hours != .always }) else { return nil }
+        let rules = settings.ruleIndex[target]
+        guard rules.hasWait || rules.hasHours else { return nil }
         let minute = WeekHours.minute(of: time, on: settings.clock)
         let whole = time.advanced(byMicroseconds: -(time.microseconds % 60_000_000))
         var times: Set<Instant> = []
-        for rule in settings.rules(of: target) {
+        for rule in rules.all {
             if case .unseen(let wait) = rule.condition { times.insert(unseenSince.advanced(byMicroseconds: wait)) }
             for end in rule.hours == .always ? [] : rule.hours.ends {
                 let ahead = (end - minute + WeekHours.minutesPerWeek) % WeekHours.minutesPerWeek
@@ -238,12 +247,12 @@ package struct DeliveryPlan {
     }
 
     private func status(for target: AlertTarget, _ owed: Owed) -> DeliveryStatus {
-        let (name, conversation) = (target.name, conversations[target.id] ?? Conversation())
-        if let pending = conversation.firstPending {
+        let (name, conversation) = (target.name, conversations[target.id])
+        if let pending = conversation?.firstPending {
             return pending.trouble.isEmpty
                 ? DeliveryStatus(name, .waiting) : DeliveryStatus(name, .failing, at: pending.tried, pending.trouble)
         }
-        if let last = conversation.messages.last, last.state == .givenUp, !last.isWithdrawn {
+        if let last = conversation?.messages.last, last.state == .givenUp, !last.isWithdrawn {
             return DeliveryStatus(name, .failing, at: last.tried, "given up: \(last.trouble)")
         }
         switch owed {
@@ -254,7 +263,7 @@ package struct DeliveryPlan {
                 name, .waiting, at: alert.episode.end?.advanced(byMicroseconds: delay), "its end, unless it comes back")
         case .start, .end, .nothing: break
         }
-        if let last = conversation.lastWord {
+        if let last = conversation?.lastWord {
             return DeliveryStatus(name, .sent, at: last.tried ?? last.created, last.key.event.isEnd ? "its end" : "")
         }
         if alert.fate == .muted { return DeliveryStatus(name, .muted) }

@@ -94,7 +94,7 @@ struct Messenger: Hashable, Sendable {
         guard entry.fate == .told, !outbox.targets.isEmpty else { return }
         let line = AlertLine(entry.episode)
         let others = entries.filter { $0.episode.id != entry.episode.id }
-        var plan = plan(for: presentAlarm(of: entry, beside: others, book), under: pauses, book, step)
+        let plan = plan(for: presentAlarm(of: entry, beside: others, book), under: pauses, book, step)
         (plan.isNews, plan.hasRisen) = (isNews, hasRisen)
         // A sender that died in a store outage may have used the id of the start, for a milder value or an earlier occurrence.
         if entry.hasVaried || entry.alert.times > 1, entry.episode.start < book.context.sendingSince {
@@ -126,7 +126,7 @@ struct Messenger: Hashable, Sendable {
 
     private mutating func follow(incident alert: Alert, isNews: Bool = false, _ book: AlarmBook, _ step: inout Step) {
         guard alert.fate == .told, !outbox.targets.isEmpty else { return }
-        var plan = plan(for: book.context.alarm(of: alert), book, step)
+        let plan = plan(for: book.context.alarm(of: alert), book, step)
         plan.growth = book.incidents.all[alert.id]?.growth ?? plan.growth
         (plan.isNews, plan.hasRisen) = (isNews, true)
         guard !alert.members.isEmpty || book.incidents.all[alert.id]?.isWhole != false else { return }
@@ -134,7 +134,7 @@ struct Messenger: Hashable, Sendable {
     }
 
     private func plan(for alarm: Alarm, under pauses: Pauses? = nil, _ book: AlarmBook, _ step: Step) -> DeliveryPlan {
-        var plan = DeliveryPlan(
+        let plan = DeliveryPlan(
             alarm, conversations: outbox.conversations[alarm.id], settings: book.context.settings,
             names: book.context.names,
             pauses: pauses ?? book.context.pauses, at: step.time)

@@ -34,6 +34,10 @@ package struct Conversation: Hashable, Sendable {
         func isAhead(_ time: Instant) -> Bool { time.microseconds(since: now) > Alert.aheadMax }
         func tried(_ message: AlertDelivery) -> Instant { message.tried ?? message.created }
         var ahead = Set(messages.filter { isAhead(Self.place(of: $0).1) }.map(\.key.alert))
+        guard !ahead.isEmpty else {
+            self.init(messages)
+            return
+        }
         let lasts = Dictionary(grouping: messages, by: \.key.alert).values.compactMap { row in
             row.max { Self.place(of: $0) < Self.place(of: $1) }
         }

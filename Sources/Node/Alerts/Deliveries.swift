@@ -61,7 +61,7 @@ struct Deliveries: DeliveryService {
             let conversations = Dictionary(grouping: messages, by: \.key.target).mapValues {
                 Conversation(ofTwins: $0, at: now)
             }
-            var plan = DeliveryPlan(
+            let plan = DeliveryPlan(
                 alarm, conversations: conversations, settings: alerting, names: names, pauses: pauses, at: now)
             (plan.causes, plan.leader) = (causes, leaders[alarm.id])
             (alarm.deliveries, alarm.isUntaken) = (plan.statuses, plan.isUntaken)

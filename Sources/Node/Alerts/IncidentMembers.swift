@@ -27,7 +27,7 @@ struct IncidentMembers {
         return Dictionary(rows) { $0.joined(with: $1) }
     }
 
-    /// Sets `Alarm.members`: the devices that are still affected, or all once the incident is over.
+    /// Sets `Alarm.members`.
     func added(to alarms: [Alarm]) async -> [Alarm] {
         var (alarms, derivedCount) = (alarms, 0)
         for (index, alarm) in alarms.enumerated() where alarm.alert.episode.kind == .fleet {
@@ -35,7 +35,7 @@ struct IncidentMembers {
             guard alarm.alert.listsAllMembers || derivedCount <= Self.derivedMax,
                 let all = try? await members(of: alarm.alert)
             else { continue }
-            alarms[index].members = all.compactMap { alarm.isOver || $1.end == nil ? $0 : nil }.sorted()
+            alarms[index].list(members: all)
         }
         return alarms
     }

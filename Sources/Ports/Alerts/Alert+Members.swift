@@ -55,6 +55,23 @@ extension Alert {
     }
 }
 
+extension Alarm {
+    /// Sets `members`: the devices that are still affected, or all once the incident is over.
+    package mutating func list(members all: [DeviceID: IncidentMember]) {
+        members = all.compactMap { [isOver] in isOver || $1.end == nil ? $0 : nil }.sorted()
+    }
+
+    /// One member for each place and each way in which the selectors treat them.
+    package func distinctMembers(by selectors: [Selector], names: NameCatalogue) -> [DeviceID] {
+        var found: [Place?: [[Bool]: DeviceID]] = [:]
+        for device in members ?? alert.members.keys.sorted() {
+            let subject = selectors.isEmpty ? Selector.Subject(device) : names.subject(ofAlarm: device)
+            found[names.places[device], default: [:]][selectors.map { $0.covers(subject) }] = device
+        }
+        return found.values.flatMap(\.values).sorted()
+    }
+}
+
 /// Finds the incident of an episode without trying all.
 struct IncidentIndex {
     private let incidents: [Alert]

@@ -1,0 +1,31 @@
+import Ports
+import Telemetry
+
+/// The rules by receiver, with what would otherwise be worked out for each pair of an alarm and a receiver.
+struct RuleIndex: Hashable, Sendable {
+    /// Some rules of one receiver.
+    struct Rules: Hashable, Sendable {
+        let all: [AlertRule]
+        let hasHours: Bool
+        let hasWait: Bool
+
+        init(_ all: [AlertRule]) {
+            (self.all, hasHours, hasWait) = (all, all.contains { $0.hours != .always }, all.contains { $0.isWait })
+        }
+    }
+
+    /// The selectors that name devices.
+    let selectors: [Selector]
+    private let named: [String: Rules]
+    private let common: Rules
+
+    init(_ rules: [AlertRule]) {
+        selectors = rules.compactMap(\.selector).filter { $0.devices != nil }
+        common = Rules(rules.filter { $0.receiver == nil })
+        named = Set(rules.compactMap(\.receiver)).reduce(into: [:]) { named, name in
+            named[name] = Rules(rules.filter { $0.receiver ?? name == name })
+        }
+    }
+
+    subscript(target: AlertTarget) -> Rules { named[target.name] ?? common }
+}
