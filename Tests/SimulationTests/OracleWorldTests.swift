@@ -10,12 +10,7 @@ import Testing
         var duties = 0
         for seed in Depth.seeds(quick: 4, deep: 40) {
             let world = OracleWorld(seed: seed, isTelling: seed == Self.replayed)
-            #expect(world.findings == [], "seed \(seed)")
-            withKnownIssue("an old reading that a new owner finds in the store ends a silence") {
-                #expect(world.ends.findings == [], "seed \(seed)")
-            } when: {
-                seed == 32
-            }
+            #expect(world.findings + world.ends.findings == [], "seed \(seed)")
             duties += world.dutiesCount
             guard seed == Self.replayed else { continue }
             #expect(

@@ -7,59 +7,6 @@ import Testing
 
 /// An owner and a sender together: how an alarm goes on, and why it ends.
 struct TurnTests {
-    private struct Site {
-        var owner = FaultBench(for: 0)
-        var sender = AlertBench.sender { $0.rules = [AlertRule("repeat 30m")].compactMap(\.self) }
-        /// Whether the turns reach the sender only through the store.
-        var dropsTurns = false
-        /// Stands in for the owner's.
-        var verdict: Verdict?
-        var alarm: Alarm?
-        var feed = LiveEpisodes()
-
-        init(_ limits: AlarmLimit..., clockError: Int64 = 0) {
-            owner.offset = sender.time.microseconds / 1_000_000 + clockError
-            owner.models.limits = LimitIndex(limits)
-        }
-
-        /// - Returns: The messages of the seconds that follow the reading.
-        @discardableResult mutating func hear(_ value: Double, for seconds: Int64 = 5) -> [BodyText] {
-            let row = LatestMetric(
-                metric: Metric(unchecked: "t"), value: value, verdict: verdict ?? owner.hear(value) ?? .unscored,
-                time: owner.time(), isSilent: false)
-            let rows = [LiveReading(device: SlotBench.device, metric: row)]
-            owner.wait(1)
-            owner.now += seconds - 1
-            let turns = exchange(&owner.faults, with: []).filter(\.isTurn)
-            if !dropsTurns { sender.give(.turned(turns)) }
-            sender.core.note(rows, now: sender.now)
-            sender.give(.heard(feed.take(rows, at: sender.time)))
-            sender.give(.heard(sender.core.ends(shownBy: rows, now: sender.now)))
-            return [1, 2, seconds - 4, 1].flatMap { pause in
-                sender.wait(Double(pause))
-                let handled = [alarm].compactMap(\.self)
-                sender.answerLook { ($0.faults, $0.handled) = (turns, handled) }
-                for alert in sender.records.flatMap(\.change.alerts) {
-                    alarm = Alarm(alarm?.alert.joined(with: alert) ?? alert, acknowledgement: alarm?.acknowledgement)
-                }
-                sender.recordAll()
-                return sender.answerPosts().map { BodyText($0.body) }
-            }
-        }
-
-        mutating func see() {
-            guard case .done(let seen)? = alarm?.after(AlarmAct(.acknowledge, by: "Anna", at: sender.time)) else {
-                return
-            }
-            alarm = seen
-            sender.wait(1)
-            owner.now += 1
-            sender.answerLook { $0.handled = [seen] }
-        }
-
-        var state: Alarm.State? { alarm?.state(at: sender.time) }
-    }
-
     private static func limit(high: Double? = nil, is states: [String] = [], _ priority: AlarmPriority = .high)
         -> AlarmLimit
     {
@@ -74,7 +21,7 @@ struct TurnTests {
     func onlyAValueWithinTheFormerLimitHasRecovered(
         change: (high: Double?, value: Double, why: Ending), dropsTurns: Bool
     ) {
-        var site = Site(Self.limit(high: 8))
+        var site = SiteBench(Self.limit(high: 8))
         site.dropsTurns = dropsTurns
         #expect(site.hear(9).count == 1)
         site.owner.models.limits = LimitIndex(change.high.map { [Self.limit(high: $0)] } ?? [])
@@ -88,7 +35,7 @@ struct TurnTests {
     }
 
     @Test(arguments: [Ending.recovered, .learned, .accepted]) func aLearnedAlarmSaysWhyItEnds(why: Ending) {
-        var site = Site()
+        var site = SiteBench()
         for index in 0..<40 { site.hear(20 + 0.1 * Double(index % 3)) }
         for _ in 0..<4 { site.hear(60) }
         #expect(site.state == .open)
@@ -115,7 +62,7 @@ struct TurnTests {
     }
 
     @Test(arguments: [false, true]) func anOwnerWithoutItsStateCausesNoRecovery(isRemoved: Bool) {
-        var site = Site(Self.limit(high: 8))
+        var site = SiteBench(Self.limit(high: 8))
         site.hear(9)
         site.see()
         let slow = FaultBench(for: 300).models.limits
@@ -130,7 +77,7 @@ struct TurnTests {
 
     @Test func aLimitThatStillWaitsKeepsNoAlarmOpen() {
         let slow = AlarmLimit(id: "slow", metric: Metric(unchecked: "t"), low: nil, high: 5, patience: 3_600_000_000)
-        var site = Site(Self.limit(high: 8), slow)
+        var site = SiteBench(Self.limit(high: 8), slow)
         site.sender.core.valueLimits = site.owner.models.limits
         site.hear(12)
         #expect(site.hear(6, for: 70).map { $0.has("ended_because", #""recovered""#) } == [true])
@@ -138,7 +85,7 @@ struct TurnTests {
 
     @Test func aRepeatedReadingWithoutItsFindingKeepsTheAlarmsWords() {
         let limit = Self.limit(high: 8)
-        var site = Site(limit)
+        var site = SiteBench(limit)
         site.hear(9)
         site.feed = LiveEpisodes()
         site.verdict = Verdict(result: .anomaly, score: limit.score(9), model: limit.model, isLate: false)
@@ -146,7 +93,7 @@ struct TurnTests {
     }
 
     @Test func droppingASeriesEndsItsAlarm() {
-        var site = Site(Self.limit(high: 8))
+        var site = SiteBench(Self.limit(high: 8))
         site.hear(9)
         site.sender.core.names = NameCatalogue().applying([
             NameEntry(SlotBench.device, .role(Metric(unchecked: "t")), "dropped")
@@ -156,7 +103,7 @@ struct TurnTests {
     }
 
     @Test(arguments: [0, 50]) func aDeletedDeviceThatStaysWarmGetsANewAlarm(clockError: Int64) {
-        var site = Site(Self.limit(high: 8), clockError: clockError)
+        var site = SiteBench(Self.limit(high: 8), clockError: clockError)
         site.hear(9)
         let tombstone = Tombstone(device: SlotBench.device, time: site.sender.time)
         site.sender.wait(40)
@@ -179,7 +126,7 @@ struct TurnTests {
     @Test(arguments: [0, -600], [false, true]) func aLimitThatBreaksAgainBesideAMilderOneRings(
         clockError: Int64, dropsTurns: Bool
     ) {
-        var site = Site(Self.limit(high: 8), Self.limit(high: 6, .low), clockError: clockError)
+        var site = SiteBench(Self.limit(high: 8), Self.limit(high: 6, .low), clockError: clockError)
         site.dropsTurns = dropsTurns
         #expect(site.hear(9).count == 1)
         site.see()
@@ -193,14 +140,14 @@ struct TurnTests {
     }
 
     @Test func aRiseIsOneMessage() {
-        var site = Site(Self.limit(high: 8), Self.limit(high: 6, .low))
+        var site = SiteBench(Self.limit(high: 8), Self.limit(high: 6, .low))
         site.hear(7)
         site.see()
         #expect(site.hear(9, for: 200).map { $0.has("occasion", #""graver""#) } == [true])
     }
 
     @Test(arguments: ["fault", "dirty"], [false, true]) func anotherStateIsNews(next: String, isSeen: Bool) {
-        var site = Site(Self.limit(is: ["blocked", "fault"]), Self.limit(is: ["dirty"], .medium))
+        var site = SiteBench(Self.limit(is: ["blocked", "fault"]), Self.limit(is: ["dirty"], .medium))
         #expect(site.hear(StateWord.code(of: "blocked")).count == 1)
         if isSeen { site.see() }
         #expect(site.hear(StateWord.code(of: next)).map { $0.has("phrase", "\"\(next)\"") } == [true])
@@ -245,7 +192,7 @@ struct TurnTests {
     }
 
     @Test func aReminderGivesThePresentValue() {
-        var site = Site(Self.limit(high: 8))
+        var site = SiteBench(Self.limit(high: 8))
         site.hear(20)
         #expect(
             site.hear(9.5, for: 1_900).map { $0.has("value", "9.5") && $0.text.contains(#""present":{"#) } == [true])

@@ -17,15 +17,7 @@ import Testing
         7749, 7776, 8056, 8434, 8568, 8831, 8833, 8901, 9244, 9432, 9637, 9932, 502_149, 502_294, 502_494, 502_818,
         503_204, 503_281,
     ])
-    func rareTroublesLoseNoFault(seed: UInt64) {
-        let world = OracleWorld(seed: seed, isWide: false)
-        #expect(world.findings == [])
-        withKnownIssue("a new owner or a stepped clock can end an alarm whose fault lasts") {
-            #expect(world.ends.findings == [])
-        } when: {
-            [3874, 3895, 6960, 7749, 8901, 502_818].contains(seed)
-        }
-    }
+    func rareTroublesLoseNoFault(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed, isWide: false)) }
 
     private func expectNoFinding(in world: OracleWorld) { #expect(world.findings + world.ends.findings == []) }
 

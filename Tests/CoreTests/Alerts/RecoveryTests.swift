@@ -1,0 +1,56 @@
+import Alerting
+import Core
+import Detection
+import Ports
+import Telemetry
+import Testing
+
+/// The green tick comes when the fault is gone, and only then.
+struct RecoveryTests {
+    private static func limit(_ id: String = "cold", high: Double = 8, for seconds: Int64 = 0) -> AlarmLimit {
+        AlarmLimit(
+            id: id, metric: Metric(unchecked: "t"), low: 0, high: high, patience: seconds * 1_000_000, priority: .high)
+    }
+
+    private func isRecovery(_ body: BodyText) -> Bool { body.has("ended_because", #""recovered""#) }
+
+    @Test(arguments: [(12, 4), (12, 12), (-5, 4)] as [(Double, Int)])
+    func oneCoolReadingAmongBadOnesSendsNothing(value: Double, count: Int) {
+        var site = SiteBench(Self.limit(for: 300))
+        site.sender.core.valueLimits = site.owner.models.limits
+        site.owner.models.roles =
+            NameCatalogue().applying([NameEntry(SlotBench.device, .role(Metric(unchecked: "t")), "stored")]).roles
+        #expect((0..<9).flatMap { _ in site.hear(12, for: 50) }.count == 1)
+        site.hear(4)
+        #expect((0..<count).flatMap { _ in site.hear(value, for: 50) }.isEmpty)
+        #expect(site.hear(4, for: 70).map(isRecovery) == [true])
+    }
+
+    @Test(arguments: [30, 3_000]) func aRepairIsNoFaultAlthoughTheWarmthHasBecomeUsual(count: Int) {
+        var site = SiteBench(Self.limit())
+        for index in 0..<count {
+            site.owner.hear(12 + 0.1 * Double(index % 3))
+            site.owner.now += 120
+            site.sender.wait(120)
+        }
+        #expect(site.hear(12).count == 1)
+        #expect((0..<4).flatMap { _ in site.hear(4, for: 30) }.map(isRecovery) == [true])
+    }
+
+    @Test func aThawMakesTheDetectorForgetNothing() {
+        var owner = FaultBench(for: 0)
+        for value in (0..<40).map({ 4 + 0.1 * Double($0 % 3) }) + [12, 4, 4] {
+            owner.hear(value)
+            owner.wait(5)
+        }
+        #expect(owner.hear(-40)?.result == .anomaly)
+    }
+
+    @Test(arguments: ["a", "z"]) func aSecondLimitOfEqualPriorityIsNews(id: String) {
+        var site = SiteBench(Self.limit(), Self.limit(id, high: 9))
+        #expect(site.hear(8.5).count == 1)
+        site.see()
+        #expect(site.hear(9.5).map { $0.has("limit_id", "\"\(id)\"") } == [true])
+        #expect(site.hear(9.5, for: 100).isEmpty && site.state == .open)
+    }
+}
