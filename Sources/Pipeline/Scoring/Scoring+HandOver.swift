@@ -12,7 +12,9 @@ import Transport
 extension Scoring {
     /// The slots' queued pulls and offers.
     struct HandOver {
-        var pulls: [Owner: Set<Slot>] = [:]
+        var pulls: [Owner: PullQueue] = [:]
+        /// The peers whose queue a task is working off. Calls side by side would all miss their deadline.
+        var asked: Set<Owner> = []
         var offers: [Owner: SlotSet] = [:]
         var ring: Ring?
         /// Incoming pulls that are waiting for a slot's state.
@@ -32,7 +34,7 @@ extension Scoring {
     }
 
     func order(pull slot: Slot, from owner: Owner) {
-        handOver.pulls[owner, default: []].insert(slot)
+        handOver.pulls[owner, default: PullQueue()].add(slot)
         handOverWakes.yield()
     }
 
@@ -43,9 +45,9 @@ extension Scoring {
 
     /// Sends the queued pulls and offers to all peers concurrently, in calls of bounded size.
     package func handOver(among peers: Peers) async {
-        let pulls = handOver.pulls
+        let givers = Set(handOver.pulls.keys).subtracting(handOver.asked)
         let offers = handOver.offers
-        handOver.pulls = [:]
+        handOver.asked.formUnion(givers)
         handOver.offers = [:]
         // Use the actor's id: an offer may arrive before this node has a ring.
         let me = Owner(name: id.node, incarnation: id.incarnation)
@@ -58,48 +60,30 @@ extension Scoring {
                     }
                 }
             }
-            for (owner, slots) in pulls {
-                group.addTask { await self.whenLocal { await $0.pull(slots.sorted(), from: owner, as: me, peers) } }
+            for owner in givers {
+                group.addTask { await self.whenLocal { await $0.pull(from: owner, as: me, peers) } }
             }
         }
     }
 
     private static let pullDeadline = Duration.microseconds(SlotCore.pullTimeout)
 
-    private func pull(_ slots: [Slot], from owner: Owner, as me: Owner, _ peers: Peers) async {
-        var rest = slots.map { PullCall.Want($0) }
-        var pieces: [Slot: [SlotState]] = [:]
-        for _ in 0..<Self.roundsMax where !rest.isEmpty {
-            let asked = Array(rest.prefix(PullCall.slotsMax))
-            rest.removeFirst(asked.count)
+    private func pull(from owner: Owner, as me: Owner, _ peers: Peers) async {
+        defer { handOver.asked.remove(owner) }
+        for _ in 0..<Self.roundsMax {
+            guard let asked = handOver.pulls[owner]?.next, !asked.isEmpty else { return handOver.pulls[owner] = nil }
             do {
                 let actor = try peers.scoring(of: owner)
                 let reply = try await ClusterActorSystem.$deadline.withValue(Self.pullDeadline) {
                     try await actor.pull(PullCall(by: me, asked))
                 }
-                var whole: [(Slot, SlotCore.SlotTransfer)] = []
-                for gift in reply.gifts {
-                    let all = pieces.removeValue(forKey: gift.slot) ?? []
-                    guard gift.isWhole else {
-                        pieces[gift.slot] = all + gift.pieces
-                        rest.append(PullCall.Want(gift.slot, from: all.count + gift.pieces.count))
-                        continue
-                    }
-                    let state = all + gift.pieces
-                    whole.append(
-                        (
-                            gift.slot,
-                            SlotCore.SlotTransfer(
-                                state: state.isEmpty ? nil : SlotState(joining: state), passedOn: gift.passedOn)
-                        ))
-                }
+                let whole = handOver.pulls[owner]?.take(reply) ?? []
                 await take(whole, from: owner)
             } catch {
-                pullFailed((asked + rest).map(\.slot), from: owner, error)
-                return
+                return pullFailed(from: owner, error)
             }
         }
-        if !rest.isEmpty { pullFailed(rest.map(\.slot), from: owner, nil) }
+        pullFailed(from: owner, nil)
     }
 
     private func take(_ gifts: [(Slot, SlotCore.SlotTransfer)], from owner: Owner) async {
@@ -112,7 +96,8 @@ extension Scoring {
         resumeOpenWaiters()
     }
 
-    private func pullFailed(_ slots: [Slot], from owner: Owner, _ error: (any Error)?) {
+    private func pullFailed(from owner: Owner, _ error: (any Error)?) {
+        let slots = handOver.pulls.removeValue(forKey: owner)?.slots ?? []
         logger.debug(
             "pulling slots failed",
             metadata: [
@@ -159,8 +144,8 @@ extension Scoring {
         return PullReply(
             gifts: tickets.map { want, ticket in
                 defer { isFirst = false }
-                guard let gift = handOver.gifts[ticket].flatMap(\.self) else {
-                    // The slot's state has not arrived here yet; the caller should retry.
+                guard let gift = handOver.gifts[ticket].flatMap(\.self), room > 0 || gift.state == nil else {
+                    // The slot's state has not arrived here yet, or the reply is full; the caller should retry.
                     return PullReply.SlotTransfer(slot: want.slot, pieces: [], isWhole: false, passedOn: nil)
                 }
                 return Self.pack(gift, want, &room, isFirst: isFirst)
@@ -183,8 +168,8 @@ extension Scoring {
             var writer = ByteWriter()
             // A piece that cannot be encoded is not sent; the new owner reads its rows from the store.
             let isSound = (try? piece.encode(into: &writer)) != nil
-            guard writer.count <= room || (isFirst && given.isEmpty) else { break }
             room -= writer.count
+            guard room >= 0 || (isFirst && given.isEmpty) else { break }
             given.append(isSound ? piece : SlotState(awaitsRows: true))
         }
         return PullReply.SlotTransfer(
