@@ -85,6 +85,8 @@ extension Scoring {
             let tombstones = Dictionary(
                 grouping: try await store.tombstones(in: asked, limit: Self.warmTombstonesMax)
             ) { Slot(of: $0.device) }
+            // These rows also answer the slots that have asked again during a long read.
+            toWarm.subtract(asked)
             for slot in asked {
                 for effect in handle(.warmed(rows[slot] ?? [], tombstones[slot] ?? []), in: slot) { perform(effect) }
             }

@@ -151,13 +151,10 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
 
     package func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow] {
         try await read("reading latest rows") { connection in
-            let select = try connection.prepare(SQLiteLatest.ofSlot)
+            let select = try connection.prepare(SQLiteLatest.ofSlots)
+            try select.bind("[" + slots.map { String($0.number) }.joined(separator: ",") + "]", 1)
             var rows: [LatestRow] = []
-            for slot in Set(slots).sorted() {
-                try select.bind(Int64(slot.number), 1)
-                while try select.step() { rows.append(LatestTable.row(select)) }
-                select.reset()
-            }
+            while try select.step() { rows.append(LatestTable.row(select)) }
             return rows
         }
     }

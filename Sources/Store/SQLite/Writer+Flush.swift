@@ -92,13 +92,16 @@ enum SQLiteLatest {
         """
     }
 
-    static let ofSlot = """
+    /// Takes a JSON list of slots. It visits their devices in the order of the file, which halves the time for many slots.
+    static let ofSlots = """
         SELECT \(LatestTable.columns)
-        FROM devices INDEXED BY devices_by_slot
+        FROM devices
         CROSS JOIN series ON series.device = devices.id
         CROSS JOIN latest ON latest.series = series.id
         LEFT JOIN model_ids ON model_ids.id = latest.model
-        WHERE devices.slot = ? AND NOT \(RetiredDevices.isRetired(.sqlite))
+        WHERE devices.id IN (
+            SELECT id FROM devices INDEXED BY devices_by_slot WHERE slot IN (SELECT value FROM json_each(?)))
+        AND NOT \(RetiredDevices.isRetired(.sqlite))
         """
 
     static func bind(_ row: LatestRow, id: Int64, model: Int64, _ upsert: PreparedStatement) throws(StoreError) {
