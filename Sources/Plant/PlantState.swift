@@ -84,12 +84,15 @@ package struct PlantState: Sendable {
         if facts[.sweep] != sweep, isKnown { facts.forgetRemoved(of: NameEntry.kind) }
         var (entries, fitted) = ([NameEntry](), Set<DeviceID>())
         for fact in news {
-            if fact.key.kind == FittingRecord.kind || ReleasedFittings.isSuccessor(fact.key) {
-                fitted.insert(DeviceID(unchecked: fact.key.subject))
+            guard fact.key.kind != NameEntry.kind else {
+                guard let entry = NameEntry(fact.key, fact.value) else { continue }
+                if case .successor = entry.field { fitted.insert(entry.device) }
+                entries.append(entry)
+                continue
             }
-            if fact.key.kind != NameEntry.kind { kindsBesideNames.insert(fact.key.kind) }
+            kindsBesideNames.insert(fact.key.kind)
             switch fact.key.kind {
-            case NameEntry.kind: if let entry = NameEntry(fact.key, fact.value) { entries.append(entry) }
+            case FittingRecord.kind: fitted.insert(DeviceID(unchecked: fact.key.subject))
             case AlarmLimit.kind: take(limit: fact)
             case Mute.kind: mutes[fact.key] = Mute(fact)
             case Work.kind: work[fact.key.subject] = Work(fact)?.effective

@@ -6,7 +6,7 @@ package enum ReleasedFittings {
     /// The member that marks a limit as a copy for 0.3. This release ignores such a limit.
     static let original = "copy_of"
 
-    static func isSuccessor(_ key: FactKey) -> Bool { key.field == "successor" && key.kind == NameEntry.kind }
+    private static func isSuccessor(_ key: FactKey) -> Bool { key.field == "successor" && key.kind == NameEntry.kind }
 
     static func fitting(_ key: FactKey, _ value: FactValue) -> Fitting? {
         guard isSuccessor(key), let entry = NameEntry(key, value) else { return nil }

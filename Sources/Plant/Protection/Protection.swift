@@ -13,6 +13,8 @@ package struct Protection: Sendable {
     let plant: PlantState
     let fittings: Fittings
     private(set) var hearing: any Hearing
+    /// The last cover that each limit gave, and what that was made of. Most of a limit's series share it.
+    private var covers: [String: (bounds: [Watch.Bound], hearers: [Hearer: Week], cover: Cover)] = [:]
 
     package init(_ plant: PlantState, hearing: any Hearing) {
         (self.plant, self.hearing, fittings) = (plant, hearing, plant.names.fittings)
@@ -52,15 +54,22 @@ package struct Protection: Sendable {
     mutating func cover(of series: Series) -> Cover {
         var cover = Cover()
         for limit in plant.limitIndex.limits(of: series) where !isDropped(series) && !series.device.isOfDemo {
-            var hearers = hearing.hearers(of: series, limit.priority, names: plant.names)
-            hearers[.page] = .always
-            for bound in bounds(of: limit, on: series) {
-                for (hearer, hours) in hearers {
-                    cover.hours[Watch(limit: limit.id, bound: bound, hearer: hearer)] = hours
-                }
-            }
+            let hearers = hearing.hearers(of: series, limit.priority, names: plant.names)
+            let own = self.cover(by: limit.id, bounds(of: limit, on: series), hearers)
+            cover = cover.isEmpty ? own : cover.union(own)
         }
         return cover
+    }
+
+    private mutating func cover(by limit: String, _ bounds: [Watch.Bound], _ hearers: [Hearer: Week]) -> Cover {
+        if let last = covers[limit], last.hearers == hearers, last.bounds == bounds { return last.cover }
+        var hours = [Watch: Week](minimumCapacity: bounds.count * (hearers.count + 1))
+        for bound in bounds {
+            for (hearer, own) in hearers { hours[Watch(limit: limit, bound: bound, hearer: hearer)] = own }
+            hours[Watch(limit: limit, bound: bound, hearer: .page)] = .always
+        }
+        covers[limit] = (bounds, hearers, Cover(hours: hours))
+        return Cover(hours: hours)
     }
 
     /// What the series lacks of a former cover, or its replacement once that has taken over.

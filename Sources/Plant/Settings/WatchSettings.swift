@@ -15,8 +15,10 @@ extension NameEntry: PlantSetting {
     /// A removed value gives an entry without a text.
     package init?(_ key: FactKey, _ value: FactValue) {
         guard let field = NameField(metric: key.metric, field: key.field) else { return nil }
-        let member = value.members.first
-        self.init(DeviceID(unchecked: key.subject), field, member?.text ?? "", isDiscovered: member?.name != "text")
+        // Without the optimiser, `first` costs as much as the parsing.
+        let members = value.members
+        let (name, text) = members.count > 0 ? members[0] : ("", "")
+        self.init(DeviceID(unchecked: key.subject), field, text, isDiscovered: name != "text")
     }
 }
 
