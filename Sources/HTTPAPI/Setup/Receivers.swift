@@ -12,7 +12,8 @@ extension Handlers {
     func getReceivers(_ call: Call) async throws -> Answer {
         let receivers = try await receivers()
         var json = JSONWriter()
-        json.array(receivers) { write($1, to: &$0) }
+        let portable = try call.query().flag("portable") ? PortableRules(plant.plant) : nil
+        json.array(receivers) { write($1, portable, to: &$0) }
         return Answer(json: json, headers: [.cacheControl: "no-store"])
     }
 
@@ -74,7 +75,7 @@ extension Handlers {
         !receiver.target.id.isEmpty && settings.setup?.receivers.isFixed(receiver.target.name) != false
     }
 
-    private func write(_ receiver: ReceiverStatus, to json: inout JSONWriter) {
+    private func write(_ receiver: ReceiverStatus, _ portable: PortableRules? = nil, to json: inout JSONWriter) {
         let name = receiver.target.name
         let stored = isFixed(receiver) ? nil : settings.setup?.setup.receivers.first { $0.name == name }
         json.object { json in
@@ -85,8 +86,7 @@ extension Handlers {
             json.value(receiver.queue.waiting)
             json.key("last_error")
             json.value(receiver.queue.trouble)
-            json.key("rules")
-            json.array(receiver.rules) { $0.value($1) }
+            json.member("rules", receiver.rules)
             json.member("source", stored == nil ? "settings" : "store")
             json.key("fallback")
             json.value(plant.plant.fallback == name)
@@ -94,8 +94,8 @@ extension Handlers {
             if !receiver.doubts.isEmpty { json.member("warnings", receiver.doubts) }
             if let via = receiver.via { json.member("via", via) }
             guard let stored else { return }
-            json.key("own_rules")
-            json.array(stored.rules) { $0.value($1) }
+            json.member("own_rules", stored.rules)
+            if let portable { json.member("portable_rules", stored.rules.map(portable.text)) }
         }
     }
 }

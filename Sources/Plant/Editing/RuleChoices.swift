@@ -1,13 +1,13 @@
 import Ports
 import Telemetry
 
-/// The places or devices that a receiver's rule names, as in `night: only place Barn|Shed`.
+/// The places, devices or metrics that a receiver's rule names, as in `night: only place Barn|Shed`.
 package struct RuleChoices {
-    package enum Subject: String { case place, device }
+    package enum Subject: String { case place, device, type }
 
     private let original: String
     private let start: String
-    package let choices: [String]
+    let choices: [String]
 
     /// - Returns: nil for a rule about something else.
     package init?(_ rule: String, of subject: Subject) {
@@ -24,6 +24,14 @@ package struct RuleChoices {
         let new = choices.flatMap(replacing)
         var seen: Set<String> = []
         return new == choices ? original : start + " " + new.filter { seen.insert($0).inserted }.joined(separator: "|")
+    }
+
+    /// The rule with further choices. `*` stands for the characters that a rule cannot spell.
+    func text(adding names: [String]) -> String {
+        let added = Set(names).sorted().map { name in
+            Self.canSpell(name) ? name : String(name.map { $0.isWhitespace || "|,".contains($0) ? "*" : $0 })
+        }
+        return text { $0 == choices.last ? [$0] + added : [$0] }
     }
 
     /// Whether a rule would read the text as one choice that matches nothing else.

@@ -31,11 +31,16 @@ import Testing
         }
     }
 
-    @Test(arguments: [("a", 1), ("a|b", 0), ("c", 0)])
-    func anExportWarnsOfARuleForAReplacedSensor(choices: String, count: Int) throws {
-        var flock = try Configuration(answers: ["devices": .array([["device_id": .text("b"), "replaces": .text("a")]])])
-        flock.receivers = [.init(name: "phone", rules: "only high, only device \(choices)")]
-        #expect(flock.exportWarnings.count == count)
+    @Test(arguments: [("only device a", 0), ("only type a", 1)])
+    func anExportedRuleNamesTheHeirs(rule: String, changesCount: Int) throws {
+        let phone: JSONTree = [
+            "name": .text("phone"), "source": .text("store"), "own_rules": .array([.text(rule)]),
+            "portable_rules": .array([.text(rule + "|b")]),
+        ]
+        let flock = try Configuration(answers: ["receivers": .array([phone])])
+        let file = try Configuration(file: flock.text)
+        #expect(file.receivers.map(\.rules) == [rule + "|b"])
+        #expect(try ConfigPlan(from: flock, to: file).changes.count == changesCount)
     }
 
     @Test func anExportHoldsOnlyWhatPeopleCanApply() throws {

@@ -29,11 +29,7 @@ struct ConfigCommand: ParsableCommand {
         @Option(help: NodeClient.urlHelp)
         var url = NodeClient.defaultURL
 
-        func run() async throws {
-            let configuration = try await Configuration.ofNode(at: url)
-            StandardOutput.put(exactly: configuration.text)
-            for warning in configuration.exportWarnings { StandardError.put("Warning: \(warning).") }
-        }
+        func run() async throws { StandardOutput.put(exactly: try await Configuration.ofNode(at: url).text) }
     }
 
     struct Apply: AsyncParsableCommand {
@@ -161,7 +157,7 @@ extension Configuration {
         }
         let answers: JSONTree = [
             "limits": try await answer("/limits"), "devices": try await answer("/names"),
-            "roles": try await answer("/roles"), "receivers": try await answer("/receivers"),
+            "roles": try await answer("/roles"), "receivers": try await answer("/receivers?portable=true"),
         ]
         do { return try Configuration(answers: answers) } catch {
             throw Failure("cannot read the response from \(url) (\(error)); use the program of that node's version")

@@ -141,7 +141,11 @@ struct ConfigPlan {
                         ? "there is no such receiver; add it on the page first, because a file holds no address"
                         : "the nodes' settings define it; change its rules there")
             }
-            guard rules(old.rules) != rules(receiver.rules) else { continue }
+            // To name an heir changes nothing here. To name its metric does, because other devices may send that too.
+            let alike = old.portableRules.map {
+                zip(rules(old.rules), $0).map { RuleChoices($0, of: .device) == nil ? $0 : $1 }
+            }
+            guard ![rules(old.rules), alike].contains(rules(receiver.rules)) else { continue }
             changes.append(
                 Change(
                     title: "receiver \(receiver.name)", words: [("", Self.words("rules", old.rules, receiver.rules))],

@@ -80,7 +80,7 @@ extension Configuration {
             { item throws(ConfigFault) in try metric(item, of: id) }, identity: \.type.text)
         return Device(
             id: id, name: try text(value["name"], as: .name), place: try text(value["place"], as: .place),
-            labels: try labels(value["labels"]), metrics: metrics ?? [], replaces: value.tree["replaces"]?.text)
+            labels: try labels(value["labels"]), metrics: metrics ?? [])
     }
 
     private static func labels(_ value: ConfigValue?) throws(ConfigFault) -> [LabelKey: String]? {
@@ -166,7 +166,8 @@ extension Configuration {
         guard !parts.contains(nil) else { throw rules.fault("must be a text such as \"night: only high\"") }
         return Receiver(
             name: try value.required("name").text(), rules: parts.compactMap(\.self).joined(separator: ", "),
-            isStored: !value.isFromNode || value.tree["source"]?.text == "store")
+            isStored: !value.isFromNode || value.tree["source"]?.text == "store",
+            portableRules: value.tree["portable_rules"]?.elements.compactMap(\.text))
     }
 
     /// - Returns: nil if the member is absent, and an empty text for `null`.

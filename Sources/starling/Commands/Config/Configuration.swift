@@ -13,8 +13,6 @@ struct Configuration {
         var place: String?
         var labels: [LabelKey: String]?
         var metrics: [OfMetric] = []
-        /// Only a node reports it.
-        var replaces: String?
     }
 
     struct OfMetric {
@@ -32,6 +30,8 @@ struct Configuration {
         var rules: String
         /// False for one from the nodes' settings, which no route changes.
         var isStored = true
+        /// See `PortableRules`. Only a node reports them.
+        var portableRules: [String]?
     }
 
     var limits: [AlarmLimit] = []
@@ -55,21 +55,6 @@ struct Configuration {
             if new != old { receivers[index].rules = new.joined(separator: ", ") }
         }
         return moved
-    }
-
-    /// A file holds no replacements, so on another flock a rule that names a replaced sensor would miss its heir.
-    var exportWarnings: [String] {
-        let heirs = Dictionary(devices.compactMap { one in one.replaces.map { ($0, one.id) } }) { $1 }
-        return receivers.filter(\.isStored).flatMap { receiver in
-            let named = receiver.rules.split(separator: ",").flatMap {
-                RuleChoices(String($0), of: .device)?.choices ?? []
-            }
-            return named.compactMap { old -> String? in
-                guard let new = heirs[old], !named.contains(new.text) else { return nil }
-                return "the receiver \(receiver.name) names \(old), which \(new) has replaced: "
-                    + "for another flock, write the id of today's sensor into its rule"
-            }
-        }
     }
 
     /// The file's text. It has one item a line where that fits, so that a change is a small difference.
@@ -97,7 +82,7 @@ struct Configuration {
             json.array(receivers.filter(\.isStored)) { json, receiver in
                 json.object {
                     $0.member("name", receiver.name)
-                    $0.member("rules", receiver.rules)
+                    $0.member("rules", receiver.portableRules?.joined(separator: ", ") ?? receiver.rules)
                 }
             }
         }
