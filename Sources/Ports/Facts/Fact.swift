@@ -20,6 +20,12 @@ package struct FactKey: Hashable, Comparable, Sendable {
             && ByteOrder.areEqual(one.subject, other.subject) && ByteOrder.areEqual(one.kind, other.kind)
     }
 
+    /// See `ByteText`. It saves a dictionary four rounds of SipHash.
+    package func _rawHashValue(seed: Int) -> Int {
+        func hash(_ text: String, _ seed: Int) -> Int { DeviceID(unchecked: text)._rawHashValue(seed: seed) }
+        return hash(field, hash(metric, hash(subject, hash(kind, seed))))
+    }
+
     package static func < (one: FactKey, other: FactKey) -> Bool {
         one.texts.lexicographicallyPrecedes(other.texts, by: ByteOrder.precedes)
     }

@@ -38,28 +38,37 @@ package struct FactValue: ByteText {
     package var isRemoved: Bool { text.isEmpty }
 
     package var members: [Member] {
-        var members: [Member] = []
-        var (name, bytes, isEscaped): (String?, [UInt8], Bool) = (nil, [], false)
-        bytes.reserveCapacity(text.utf8.count)
-        func taken() -> String {
-            defer { bytes.removeAll(keepingCapacity: true) }
-            return String(decoding: bytes, as: UTF8.self)
+        var text = text
+        return text.withUTF8 { bytes in
+            var members: [Member] = []
+            var (name, start, index): (String?, Int, Int) = (nil, 0, 0)
+            while index < bytes.count {
+                if bytes[index] == Self.feed {
+                    members.append((name.take() ?? "", Self.unescaped(bytes[start..<index])))
+                    start = index + 1
+                } else if bytes[index] == UInt8(ascii: "="), name == nil {
+                    (name, start) = (Self.unescaped(bytes[start..<index]), index + 1)
+                }
+                index += bytes[index] == Self.backslash ? 2 : 1
+            }
+            if let name { members.append((name, Self.unescaped(bytes[start...]))) }
+            return members
         }
-        for byte in text.utf8 {
-            if exchange(&isEscaped, with: false) {
-                bytes.append(Self.escapes.first { $0.letter == byte }?.byte ?? byte)
-            } else if byte == Self.feed {
-                members.append((name.take() ?? "", taken()))
-            } else if byte == UInt8(ascii: "="), name == nil {
-                name = taken()
-            } else if byte == Self.backslash {
-                isEscaped = true
-            } else {
+    }
+
+    private static func unescaped(_ part: Slice<UnsafeBufferPointer<UInt8>>) -> String {
+        guard part.contains(backslash) else {
+            return String(decoding: UnsafeBufferPointer(rebasing: part), as: UTF8.self)
+        }
+        var (bytes, rest) = ([UInt8](), part)
+        while let byte = rest.popFirst() {
+            if byte != backslash {
                 bytes.append(byte)
+            } else if let letter = rest.popFirst() {
+                bytes.append(escapes.first { $0.letter == letter }?.byte ?? letter)
             }
         }
-        if let name { members.append((name, taken())) }
-        return members
+        return String(decoding: bytes, as: UTF8.self)
     }
 
     package subscript(name: String) -> String? { list(name).first }
