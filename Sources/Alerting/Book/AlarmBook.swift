@@ -255,13 +255,13 @@ struct AlarmBook: Hashable, Sendable {
         return true
     }
 
-    /// A logger may send its present reading first. A fault from before a repair then joins an alarm that the repair holds.
+    /// A logger may send its present reading first. A fault from before a pause then joins an alarm that the pause holds.
     mutating func admit(_ fault: AnomalyEpisode, _ step: inout Step) {
         guard fault.kind == .anomaly, !context.isPaused(Alert(fault, fate: .unwanted), at: step.time) else { return }
-        let (line, priority) = (AlertLine(fault), fault.finding.priority ?? .low)
+        let line = AlertLine(fault)
         for (index, entry) in lines[line].enumerated() where entry.isSame(fault) && entry.fate.written != nil {
-            if entry.fate != .told, case .repair? = hold(on: entry, step) { lines[line, index].fate = .told }
-            step.changes.append(.unpaused(lines[line, index], priority, isNews: entry.fate != .told))
+            if entry.fate != .told, hold(on: entry, step)?.fate == .muted { lines[line, index].fate = .told }
+            step.changes.append(.unpaused(lines[line, index], fault, isNews: entry.fate != .told))
         }
     }
 

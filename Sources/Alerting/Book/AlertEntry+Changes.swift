@@ -46,7 +46,8 @@ extension AlertEntry {
         }
         let isLater = new.alert.through > alert.through
         if isLater {
-            (before, lastBreach) = (alert, new.lastBreach ?? new.episode.finding)
+            before = alert
+            if new.episode.limitSide != nil { lastBreach = new.lastBreach ?? new.episode.finding }
             episode.ending = new.episode.ending
             if new.episode.namesState, new.episode.value != (present ?? episode).value {
                 alert.news = Alert.News(start: new.alert.through, heard: step.time)

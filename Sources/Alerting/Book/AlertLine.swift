@@ -18,7 +18,7 @@ struct AlertLine: Hashable, Comparable, Sendable {
     static func ended(by row: LiveReading) -> [AlertLine] {
         let series = row.series
         let silences =
-            row.metric.isSilent ? [] : [AlertLine(series, .silence), AlertLine(series, .silence, .silenceOfSeries)]
+            row.isSignOfLife ? [AlertLine(series, .silence), AlertLine(series, .silence, .silenceOfSeries)] : []
         return row.metric.verdict.result == .normal ? silences + [AlertLine(series, .anomaly)] : silences
     }
 
@@ -127,15 +127,27 @@ struct AlertEntry: Hashable, Sendable {
 
     /// Whether the owner's word weighs more than an end that the store shows.
     ///
-    /// An end from before that word is probably a reading that the owner knew, with a misleading time. So the word then
-    /// counts until a next owner has had time to repeat it. A stored alarm stands for the word that an earlier sender had.
-    func outlasts(_ end: Instant, _ limits: AlertLimits, _ step: Step) -> Bool {
+    /// An end from before that word, or in the future, is probably a reading with a misleading time. The word then counts
+    /// until a next owner has had time to repeat it. A stored alarm stands for the word that an earlier sender had.
+    /// - Parameter informed: Since when the store answers, which a next owner needs.
+    func outlasts(_ end: Instant, informed: Moment, _ limits: AlertLimits, _ step: Step) -> Bool {
         guard !isOver else { return false }
-        let age = step.moment.microseconds(since: standing?.at ?? knownSince)
-        let lead = step.time.advanced(byMicroseconds: -age).microseconds(since: end)
-        if standing != nil, age < (lead > limits.standsFor ? limits.goneAfter : limits.standsFor) { return true }
+        let confirmed = standing?.at ?? knownSince
+        let lead = step.time.advanced(byMicroseconds: confirmed.microseconds(since: step.moment)).microseconds(
+            since: end)
+        let isAhead = end.microseconds(since: step.time) > Alert.aheadMax
+        var patience: Int64 = 0
+        if standing != nil, isAhead || lead > limits.standsFor {
+            patience = limits.goneAfter
+        } else if isRestored, episode.kind == .silence, alert.priority > .low || episode.isWatchedFault {
+            patience = isAhead || end < episode.peak ? limits.goneAfter : 0
+        } else if isRestored, episode.isWatchedFault, isAhead || lead > limits.goneAfter {
+            patience = limits.standsFor
+        }
+        if stands(at: step.moment, limits) || step.moment.microseconds(since: max(confirmed, informed)) < patience {
+            return true
+        }
         guard episode.kind == .anomaly else { return false }
-        if isRestored, episode.isWatchedFault, lead > limits.goneAfter, age < limits.standsFor { return true }
         return standing?.start ?? end > end || episode.limitSince.map { end <= $0 && $0 <= step.time } == true
     }
 

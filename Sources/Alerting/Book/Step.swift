@@ -6,8 +6,8 @@ enum AlarmChange {
     case row(Alert)
     /// An alarm may be sent, or has changed since it was. `DeliveryPlan` explains the flags.
     case alarm(AlertEntry, line: [AlertEntry], isNews: Bool, hasRisen: Bool)
-    /// The alarm has a fault of this priority that no pause covers.
-    case unpaused(AlertEntry, AlarmPriority, isNews: Bool)
+    /// The alarm has this fault, which no pause covers.
+    case unpaused(AlertEntry, AnomalyEpisode, isNews: Bool)
     case begun(AlertEntry, line: [AlertEntry])
     case incident(Alert, isNews: Bool)
     case restored(Alert)

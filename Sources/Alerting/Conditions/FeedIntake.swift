@@ -92,7 +92,7 @@ enum FeedIntake {
                 if isAnomaly, let new = metric.verdict.finding, new.bound != nil, new.bound != entry.lastBreach?.bound {
                     book.mark(at: index, in: line) { $0.lastBreach = new }
                 }
-                guard !isAnomaly || entry.falseEnd != nil else { continue }
+                guard !isAnomaly || metric.verdict.priority == nil || entry.falseEnd != nil else { continue }
                 // A milder limit whose `for` has never run out keeps no alarm open. A new sender cannot tell those.
                 let breach = entry.lastBreach ?? (entry.standing == nil ? nil : entry.episode.finding)
                 let isBack = breach?.isBroken(by: metric.value) == false
@@ -103,9 +103,9 @@ enum FeedIntake {
                 if !isBack, let patience = broken.map(\.patience).min() {
                     guard !isAnomaly else { continue }
                     found = .waiting(until: now.advanced(byMicroseconds: patience + book.limits.standsFor))
-                } else if (entry.present ?? entry.episode).finding.isBroken(by: metric.value) == true {
+                } else if (breach ?? entry.episode.finding).isBroken(by: metric.value) == true {
                     found = .unwatched
-                } else {
+                } else if !isAnomaly {
                     mended.insert(entry.episode.id)
                 }
                 book.mark(at: index, in: line) { $0.falseEnd = found }
@@ -120,10 +120,13 @@ enum FeedIntake {
         return LiveReading.rows(rows, of: book.lines.keys.map(\.series)).flatMap { row in
             AlertLine.ended(by: row).flatMap { book.lines[$0] }.compactMap { entry -> AnomalyEpisode? in
                 let (through, time) = (entry.alert.through, row.metric.time)
+                // An older row may also come from a feed that lags behind the store.
+                let isBehind =
+                    entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin
+                    && (entry.isRestored || now.microseconds(since: entry.knownSince) > book.limits.standsFor)
                 guard !entry.isOver, !entry.stands(at: now, book.limits),
                     entry.episode.isWatchedFault || isWatched(device: entry.episode, book),
-                    time > through
-                        || (entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin)
+                    time > through || isBehind
                 else { return nil }
                 return entry.episode.with(start: through, end: entry.end(notBefore: time))
             }

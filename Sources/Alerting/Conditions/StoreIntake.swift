@@ -40,7 +40,7 @@ struct StoreIntake {
         let line = AlertLine(episode)
         var episode = episode
         // Readings from before the clock went back end no present fault, and repeat none before their time.
-        if episode.isWatchedFault {
+        if episode.isWatchedFault || book.lines[line].contains(where: \.episode.isWatchedFault) {
             let (soon, far) = (ReadingAge.aheadMin, Alert.aheadMax)
             let start = episode.start.microseconds(since: step.time)
             let end = (episode.end ?? episode.start).microseconds(since: step.time)
@@ -55,7 +55,9 @@ struct StoreIntake {
             doubtLastWords(about: episode, book, &step)
         }
         if let end = episode.end,
-            book.lines[line].contains(where: { $0.outlasts(end, book.limits, step) && $0.isSame(episode) })
+            book.lines[line].contains(where: {
+                $0.outlasts(end, informed: watch.answersSince ?? step.moment, book.limits, step) && $0.isSame(episode)
+            })
         {
             book.takeLatePeak(of: episode, in: line, &step)
             // A later fault of the owner's does not make an earlier one last.
@@ -101,6 +103,7 @@ struct StoreIntake {
                 continue
             }
             hear(fault, .store, &book, &step)
+            extendAlarm(backTo: fault, &book, &step)
             book.admit(fault, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
             let alarms = book.lines[AlertLine(fault)].filter {
@@ -112,6 +115,19 @@ struct StoreIntake {
             }
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
         }
+    }
+
+    /// Late and unscored readings show no end, so a fault in them may reach into an alarm that began later.
+    private func extendAlarm(backTo fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let line = AlertLine(fault)
+        let met = book.lines[line].enumerated().filter { $1.isSame(fault) }
+        guard fault.limitSince != nil, fault.end ?? .distantFuture <= step.time,
+            case (let index, var first)? = met.min(by: { $0.element.episode.isBefore($1.element.episode) }),
+            first.fate.written != nil, fault.start < first.episode.start,
+            first.episode.start.microseconds(since: fault.start) < book.limits.sameWithin
+        else { return }
+        first.episode = first.episode.with(start: fault.start, end: first.episode.end)
+        book.keep(first, at: index, &step)
     }
 
     /// Ends the alarms that no reading will end: of deleted and retired devices, and of series that nobody watches.

@@ -37,8 +37,7 @@ struct Messenger: Hashable, Sendable {
             case .row(let alert): outbox.writes.add(alert, book.limits)
             case .alarm(let entry, let line, let isNews, let hasRisen):
                 follow(entry, among: line, isNews: isNews, hasRisen: hasRisen, book, &step)
-            case .unpaused(let entry, let priority, let isNews):
-                follow(entry, upTo: priority, isNews: isNews, book, &step)
+            case .unpaused(let entry, let fault, let isNews): follow(entry, with: fault, isNews: isNews, book, &step)
             case .begun(let entry, let line):
                 guard closing.contains(AlertLine(entry.episode)) else { continue }
                 for old in line where old.isReplaced(by: entry, sendingSince: book.context.sendingSince, book.limits) {
@@ -69,19 +68,23 @@ struct Messenger: Hashable, Sendable {
         closingAt = .distantPast
     }
 
-    /// Sends a fault from before a repair, unless the receivers have heard of the alarm at that priority.
+    /// Sends a fault from before a pause, unless the receivers have heard of it at its priority.
     private mutating func follow(
-        _ entry: AlertEntry, upTo priority: AlarmPriority, isNews: Bool, _ book: AlarmBook, _ step: inout Step
+        _ entry: AlertEntry, with fault: AnomalyEpisode, isNews: Bool, _ book: AlarmBook, _ step: inout Step
     ) {
-        let told = outbox.conversations[entry.episode.id].values.flatMap(\.messages).filter { !$0.key.event.isEnd }
-        let isRise = told.compactMap(\.priority).max() ?? .high < priority
-        let alarm = isRise ? Alarm(entry.alert) : book.context.alarm(of: entry.written(.told))
+        let all = outbox.conversations[entry.episode.id].values
+        let told = all.flatMap(\.messages).filter { !$0.key.event.isEnd }
+        let isReturn =
+            !all.isEmpty && all.compactMap(\.lastWord).allSatisfy { $0.key.event.isEnd && $0.created < fault.start }
+        let isUntold = isReturn || told.compactMap(\.priority).max() ?? .high < fault.finding.priority ?? .low
+        let alarm = isUntold ? Alarm(entry.alert) : book.context.alarm(of: entry.written(.told))
         guard entry.fate == .told,
-            case .repair? = book.context.pauses.hold(on: alarm, isKnown: isRise || isNews, at: step.time)
+            book.context.pauses.hold(on: alarm, isKnown: isUntold || isNews, at: step.time) != nil
         else { return }
         outbox.writes.add(entry.written(.told), book.limits)
         follow(
-            entry, among: book.lines[AlertLine(entry.episode)], isNews: isNews || isRise, under: Pauses(), book, &step)
+            entry, among: book.lines[AlertLine(entry.episode)], isNews: isNews || isUntold, under: Pauses(), book, &step
+        )
     }
 
     /// Queues the messages that the targets are owed about an alarm.

@@ -89,7 +89,9 @@ package struct LiveEpisodes: Hashable, Sendable {
         let metric = row.metric
         guard metric.isSilent else {
             // A new owner repeats the last reading if that broke a limit.
-            if !seriesSilences.isEmpty, let silence = seriesSilences[row.series], silence.start != metric.time {
+            if !seriesSilences.isEmpty, let silence = seriesSilences[row.series], silence.start != metric.time,
+                row.isSignOfLife
+            {
                 seriesSilences[row.series] = nil
                 news.append(silence.with(end: max(metric.time, silence.start.advanced(byMicroseconds: 1))))
             }
@@ -148,9 +150,9 @@ extension LiveReading {
         return rows.filter { wanted.contains($0.series) }
     }
 
-    /// Whether this row repeats the silence, as reported by a new or second owner.
+    /// Whether this row repeats the silence or an old reading, as a new or second owner does.
     fileprivate func continues(_ silence: AnomalyEpisode) -> Bool {
-        metric.isSilent && metric.time <= silence.start
+        metric.isSilent ? metric.time <= silence.start : !isSignOfLife
     }
 }
 

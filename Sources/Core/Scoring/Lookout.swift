@@ -34,7 +34,7 @@ package struct Lookout: Sendable {
         mutating func tell(as name: Series) -> [LiveReading] {
             guard let time = state.time, isBroken || (isAlarming && state.verdict.result == .normal) else { return [] }
             (isAlarming, toldThrough) = (isBroken, time)
-            return [state.row(of: name, at: time, isSilent: false)]
+            return [LiveReading(state, of: name, at: time, isSilent: false)]
         }
     }
 

@@ -38,20 +38,18 @@ extension SlotCore {
         var ended: [SilenceEnd] = []
         for point in old.missed(among: points, known, now, at: wall) {
             open.series[name]?.isAwaited = true
-            let isHistory = wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax
             let arrival = SeriesState.Arrival(
-                time: point.time, value: point.value, receivedAt: point.time, isHistory: isHistory,
-                arrivedAt: point.time)
+                time: point.time, value: point.value, receivedAt: point.time,
+                isHistory: wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax, arrivedAt: point.time)
             _ = judge(Reading(series: name, time: point.time, value: point.value), arrival, &open, &models, &ended, now)
         }
-        guard let state = open.series[name], let newest = state.time, newest != old.time else { return ended }
-        open.series[name]?.isAwaited = true
-        open.series[name]?.keepVigil { $0.isFound = true }
+        guard var state = open.series[name], let newest = state.time, newest != old.time else { return ended }
+        state.isAwaited = true
+        state.keepVigil { $0.isFound = true }
+        open.series[name] = state
         // A value whose `for` has not been looked at yet must not end its alarm.
-        guard !state.verdict.isLate, state.verdict.result == .anomaly || !state.limits.isBreached else { return ended }
-        // An old reading does not show that its device is back.
-        guard open.hearing(of: name.device)?.mayBeSilent(at: wall) != true else { return ended }
-        faults.news.rows.append(state.row(of: name, at: newest, isSilent: false))
+        let isSure = !state.verdict.isLate && (state.verdict.result == .anomaly || !state.limits.isBreached)
+        if isSure { faults.news.rows.append(LiveReading(state, of: name, at: newest, repeatedAt: wall)) }
         return ended
     }
 }

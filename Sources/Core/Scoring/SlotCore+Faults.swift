@@ -112,12 +112,13 @@ extension SlotCore {
             && state.vigil?.silence == nil
         if !state.isSilenceNoticed, !isOutdated,
             !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
-            !state.isAwaited || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
+            !state.isAwaited || (isBroken && isBehind)
+                || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
         {
-            faults.news.rows.append(state.row(of: name, at: time, isSilent: false))
+            faults.news.rows.append(LiveReading(state, of: name, at: time, repeatedAt: noticed))
         }
         if let finding = state.vigil?.silence {
-            if isRound { faults.news.rows.append(state.row(of: name, at: time, silentBecause: finding)) }
+            if isRound { faults.news.rows.append(LiveReading(state, of: name, at: time, silentBecause: finding)) }
             return
         }
         guard !state.isSilenceNoticed, state.rhythm.isKnown || !state.verdict.isLate else { return }
@@ -138,7 +139,7 @@ extension SlotCore {
         open.series[name]?.keepVigil { $0.silence = finding }
         faults.news.faults.append(
             AnomalyEpisode(silenceOf: name, value: state.value, from: time, noticed: noticed, finding: finding))
-        faults.news.rows.append(state.row(of: name, at: time, silentBecause: finding))
+        faults.news.rows.append(LiveReading(state, of: name, at: time, silentBecause: finding))
     }
 }
 
@@ -147,7 +148,9 @@ extension SlotCore.Open {
     fileprivate func silentRows(of device: DeviceID) -> [LiveReading] {
         series.metrics(of: device).compactMap { metric in
             let name = Series(device: device, metric: metric)
-            return series[name].flatMap { state in state.time.map { state.row(of: name, at: $0, isSilent: true) } }
+            return series[name].flatMap { state in
+                state.time.map { LiveReading(state, of: name, at: $0, isSilent: true) }
+            }
         }
     }
 }
@@ -161,16 +164,5 @@ extension SeriesState {
         guard now.microseconds(since: heardAt) >= SlotCore.roundEvery, old < silentAfter else { return }
         rhythm.unheardFor = min(silentAfter, old + listened)
         if rhythm.unheardFor / Self.unheardStep > old / Self.unheardStep { unsaved.noteNews() }
-    }
-
-    fileprivate func row(of series: Series, at time: Instant, silentBecause finding: Finding) -> LiveReading {
-        let shown = Verdict(result: verdict.result, score: verdict.score, model: verdict.model, isLate: false)
-        return row(of: series, at: time, isSilent: true, shown.with(finding))
-    }
-
-    func row(of series: Series, at time: Instant, isSilent: Bool, _ shown: Verdict? = nil) -> LiveReading {
-        let row = LatestMetric(
-            metric: series.metric, value: value, verdict: shown ?? verdict, time: time, isSilent: isSilent)
-        return LiveReading(device: series.device, metric: row)
     }
 }

@@ -62,5 +62,6 @@ package struct Deriving: Sendable {
             owner.waits.wake()
         }
         await keep(owner.deriving.queue.takeLate())
+        owner.deriving.queue.finishLate()
     }
 }

@@ -28,6 +28,13 @@ import Testing
     @Test(arguments: [6, 7, 42, 73])
     func aLastingFaultHasNotRecovered(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
+    /// A new owner finds an old reading, or a stored one has a misleading time.
+    @Test(arguments: [930_004, 930_235, 930_322, 930_509, 930_575, 930_806, 930_833, 931_097, 931_277, 931_292])
+    func anOldReadingIsNoRecovery(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
+    @Test(arguments: [930_610, 930_954, 931_270])
+    func eachFaultOfABacklogIsListedAndTold(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
+
     @Test(arguments: [920_292, 920_496])
     func aCorrectedClockLosesNoDigestAndTeachesNoLevel(seed: UInt64) { expectNoFinding(in: OracleWorld(seed: seed)) }
 
