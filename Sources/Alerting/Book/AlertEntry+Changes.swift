@@ -12,7 +12,7 @@ extension AlertEntry {
         if let end = episode.end, new.episode.start >= end {
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
-                && !episode.isOfOtherSetPoint(than: new.episode)
+                && !episode.isOtherFault(than: new.episode)
         }
         guard let end = new.episode.end, end <= episode.start else { return false }
         return episode.start.microseconds(since: end) < limits.sameWithin && !episode.isOnOtherSide(of: new.episode)
@@ -46,7 +46,7 @@ extension AlertEntry {
         }
         let isLater = new.alert.through > alert.through
         if isLater {
-            before = alert
+            (before, knownSince) = (alert, new.knownSince)
             if new.episode.limitSide != nil { lastBreach = new.lastBreach ?? new.episode.finding }
             episode.ending = new.episode.ending
             if new.episode.namesState, new.episode.value != (present ?? episode).value {
@@ -126,7 +126,7 @@ extension AlertEntry {
     /// Whether a value since the recovery is beyond the same limit, or one on the other side, whose `for` still runs.
     func isBelied(by row: LatestMetric, heard: Moment, _ context: AlarmContext, _ step: Step) -> Bool {
         guard let end = episode.end, end <= row.time, alert.what == .limit, episode.ending == nil,
-            row.verdict.priority == nil
+            row.verdict.result != .anomaly
         else { return false }
         return context.valueLimits.limits(of: episode.series).contains {
             !$0.holds(row.value) && step.moment.microseconds(since: heard) < $0.patience + context.limits.standsFor

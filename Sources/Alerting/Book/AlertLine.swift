@@ -72,7 +72,8 @@ struct AlertEntry: Hashable, Sendable {
     /// The alert as it is stored, except for its fate.
     var alert: Alert
     var fate: Fate
-    let knownSince: Moment
+    /// When the sender learned of the latest occurrence.
+    var knownSince: Moment
     /// When the episode was last seen.
     var touched: Moment
     /// When the episode was first unexpectedly missing from the store.
@@ -120,6 +121,8 @@ struct AlertEntry: Hashable, Sendable {
         episode.end.map { max($0, alert.through).microseconds(since: now) > Alert.aheadMax } == true
     }
 
+    var confirmed: Moment { max(standing?.at ?? knownSince, knownSince) }
+
     /// Whether the owner has just said that the fault lasts.
     func stands(at now: Moment, _ limits: AlertLimits) -> Bool {
         !isOver && standing.map { now.microseconds(since: $0.at) < limits.standsFor } == true
@@ -132,17 +135,17 @@ struct AlertEntry: Hashable, Sendable {
     /// - Parameter informed: Since when the store answers, which a next owner needs.
     func outlasts(_ end: Instant, informed: Moment, _ limits: AlertLimits, _ step: Step) -> Bool {
         guard !isOver else { return false }
-        let confirmed = standing?.at ?? knownSince
+
         let lead = step.time.advanced(byMicroseconds: confirmed.microseconds(since: step.moment)).microseconds(
             since: end)
         let isAhead = end.microseconds(since: step.time) > Alert.aheadMax
         var patience: Int64 = 0
         if standing != nil, isAhead || lead > limits.standsFor {
             patience = limits.goneAfter
-        } else if isRestored, episode.kind == .silence, alert.priority > .low || episode.isWatchedFault {
-            patience = isAhead || end < episode.peak ? limits.goneAfter : 0
-        } else if isRestored, episode.isWatchedFault, isAhead || lead > limits.goneAfter {
-            patience = limits.standsFor
+        } else if isRestored, episode.isWatchedFault || (episode.kind == .silence && alert.priority > .low) {
+            if isAhead || lead > limits.goneAfter { patience = limits.standsFor }
+            // An owner takes longer to notice a silence again.
+            if episode.kind == .silence, isAhead || end < episode.peak { patience = limits.goneAfter }
         }
         if stands(at: step.moment, limits) || step.moment.microseconds(since: max(confirmed, informed)) < patience {
             return true

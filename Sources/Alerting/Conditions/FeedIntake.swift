@@ -13,7 +13,9 @@ enum FeedIntake {
         let entries = book.lines[line]
         let open = entries.last { !$0.isOver && !$0.episode.isOnOtherSide(of: episode) }
         if let end = episode.end {
-            guard let open, open.standing?.start == episode.start, !open.isSame(episode) || open.isPast(episode) else {
+            guard let open, open.standing?.start == episode.start,
+                !open.isSame(episode) || open.isPast(episode) || end < episode.start
+            else {
                 return book.hear(episode, .live, &step)
             }
             let through = open.alert.through

@@ -80,7 +80,7 @@ struct StoreIntake {
     private func isDisowned(_ episode: AnomalyEpisode, _ book: AlarmBook, _ step: Step) -> Bool {
         book.lines[AlertLine(episode)].contains {
             !$0.isOver && $0.isSame(episode)
-                && step.moment.microseconds(since: $0.standing?.at ?? $0.knownSince) >= 2 * book.limits.standsFor
+                && step.moment.microseconds(since: $0.confirmed) >= 2 * book.limits.standsFor
         }
     }
 

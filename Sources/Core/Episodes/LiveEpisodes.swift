@@ -34,7 +34,7 @@ package struct LiveEpisodes: Hashable, Sendable {
                 silent[device] = silences[device]
                 continue
             }
-            if let silence = silences[device], !reading.continues(silence) {
+            if let silence = silences[device], reading.isSignOfLife {
                 silences[device] = nil
                 silent[device] = nil
                 ended.append(silence.with(end: max(silence.start, reading.metric.time)))
@@ -150,10 +150,6 @@ extension LiveReading {
         return rows.filter { wanted.contains($0.series) }
     }
 
-    /// Whether this row repeats the silence or an old reading, as a new or second owner does.
-    fileprivate func continues(_ silence: AnomalyEpisode) -> Bool {
-        metric.isSilent ? metric.time <= silence.start : !isSignOfLife
-    }
 }
 
 extension AnomalyEpisode {

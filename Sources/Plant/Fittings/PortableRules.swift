@@ -23,7 +23,10 @@ package struct PortableRules {
         let lines = heirs.flatMap { heir in
             fittings.lineage(of: heir).flatMap(\.matches.all).compactMap(\.new).map { fittings.names(of: $0, of: heir) }
         }
-        return own.text(adding: Self.admitted(among: lines) { selector.covers($0) })
+        let added = Set(Self.admitted(among: lines) { selector.covers($0) })
+        // A metric's name also admits its series of states.
+        return own.text(
+            adding: added.filter { !added.contains(StateWord.origin(of: Metric(unchecked: $0))?.text ?? "") })
     }
 
     /// The names that a rule admits only by a former one.

@@ -67,6 +67,6 @@ extension AnomalyEpisode {
         guard let end else { return true }
         if later.start < end { return true }
         return later.begins(within: Self.sameWithin, after: end) && !later.isMuchWorse(than: score)
-            && !isOfOtherSetPoint(than: later)
+            && !isOtherFault(than: later)
     }
 }

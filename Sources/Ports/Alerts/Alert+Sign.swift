@@ -56,8 +56,12 @@ extension AnomalyEpisode {
         kind == .silence ? start.advanced(byMicroseconds: max(0, peak.microseconds(since: start)) / 3) : start
     }
 
-    /// Whether the episodes deviated from different set-points, as when an operator accepted a new value in between.
-    package func isOfOtherSetPoint(than other: AnomalyEpisode) -> Bool {
+    /// Whether a later episode is only unusual where this one broke a limit, or has left another set-point, as when an
+    /// operator accepted a new value in between.
+    package func isOtherFault(than other: AnomalyEpisode) -> Bool {
+        if limitSide != nil, !other.isWatchedFault, ending != nil || finding.isBroken(by: other.value) != true {
+            return true
+        }
         guard let own = usual.first, let others = other.usual.first else { return false }
         return !own.overlaps(others)
     }

@@ -18,8 +18,7 @@ struct RecoveryTests {
     func oneCoolReadingAmongBadOnesSendsNothing(value: Double, count: Int) {
         var site = SiteBench(Self.limit(for: 300))
         site.sender.core.valueLimits = site.owner.models.limits
-        site.owner.models.roles =
-            NameCatalogue().applying([NameEntry(SlotBench.device, .role(Metric(unchecked: "t")), "stored")]).roles
+
         #expect((0..<9).flatMap { _ in site.hear(12, for: 50) }.count == 1)
         site.hear(4)
         #expect((0..<count).flatMap { _ in site.hear(value, for: 50) }.isEmpty)
@@ -37,13 +36,24 @@ struct RecoveryTests {
         #expect((0..<4).flatMap { _ in site.hear(4, for: 30) }.map(isRecovery) == [true])
     }
 
+    @Test func anUnusualValueWithinTheLimitDoesNotBringItsAlarmBack() {
+        var site = SiteBench(Self.limit())
+        site.hear(12)
+        #expect(site.hear(4, for: 70).map(isRecovery) == [true])
+        site.verdict = Verdict(result: .anomaly, score: 0.9, model: ModelID(name: "t", version: 1), isLate: false)
+        #expect(site.hear(6).map { $0.has("priority", #""low""#) && $0.has("occasion", #""first""#) } == [true])
+    }
+
     @Test func aThawMakesTheDetectorForgetNothing() {
         var owner = FaultBench(for: 0)
+        let start = owner.time()
         for value in (0..<40).map({ 4 + 0.1 * Double($0 % 3) }) + [12, 4, 4] {
             owner.hear(value)
             owner.wait(5)
         }
-        #expect(owner.hear(-40)?.result == .anomaly)
+        #expect(
+            owner.slot.series?[Series(device: SlotBench.device, metric: Metric(unchecked: "t"))]?.detector.learnsSince
+                == start)
     }
 
     @Test(arguments: ["a", "z"]) func aSecondLimitOfEqualPriorityIsNews(id: String) {

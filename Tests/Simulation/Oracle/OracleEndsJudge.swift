@@ -8,8 +8,8 @@ package struct OracleEndsJudge {
     /// When a sender last said of each alarm that it is active, in true seconds.
     private var toldAt: [AlertID: Int] = [:]
 
-    /// Until when an end may wait, because a value is beyond a limit again and its `for` runs.
-    static func wait(for id: AlertID, in world: OracleWorld) -> Int {
+    /// Until when an end may wait: for the alarm's first message, and while the `for` of a new breach runs.
+    static func wait(_ id: AlertID, _ receiver: OracleReceiver, in world: OracleWorld) -> Int {
         let series = world.store.alarms[id].flatMap { $0.alert.what == .limit ? $0.alert.episode.series : nil }
         return world.truth.breaches.filter {
             world.plant.probes[$0.probe].series == series && $0.span.lowerBound <= world.age
@@ -19,7 +19,7 @@ package struct OracleEndsJudge {
             // In trouble, the sender may have missed the reading that ends the breach, and an owner its start.
             return world.wellSince < $0.span.lowerBound
                 ? min($0.overAt, ranOut) : min($0.overAt, world.wellSince) + $0.patience + 60
-        }.max() ?? 0
+        }.reduce(receiver.log.first { $0.key.alert == id }?.at ?? 0, max)
     }
 
     mutating func check(_ alert: Alert, _ event: AlertDelivery.Event, in world: OracleWorld) {

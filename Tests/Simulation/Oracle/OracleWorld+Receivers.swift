@@ -139,7 +139,7 @@ extension OracleWorld {
                 $0.key.event.isEnd && $0.key.alert == id && $0.key.target == message.key.target
             }
             let over = max(notes.turnedAt[id]?.at ?? message.at, weather.clockSteps.last { $0 <= age } ?? 0)
-            let due = max(over + max(offDelay, ends >= 3 ? 600 : 60), OracleEndsJudge.wait(for: id, in: self))
+            let due = max(over + max(offDelay, ends >= 3 ? 600 : 60), OracleEndsJudge.wait(id, receiver, in: self))
             return age >= deadline(from: due, receiver, isUrgent: false)
                 && !notes.forgotten.contains { $0.alert == id && $0.target == message.key.target }
         }
