@@ -89,11 +89,11 @@ import Testing
     private static let longTypes = Ratchet(
         limit: 800,
         exceptions: [
-            "Handlers": 2_808,
+            "Handlers": 2_799,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_040,
-            "SeriesState": 994,
+            "Scoring": 1_024,
+            "SeriesState": 983,
             "SlotCore": 928,
             "World": 1_512,
         ])
