@@ -145,7 +145,7 @@ struct AlertEntry: Hashable, Sendable {
         } else if isRestored, episode.isWatchedFault || (episode.kind == .silence && alert.priority > .low) {
             if isAhead || lead > limits.goneAfter { patience = limits.standsFor }
             // An owner takes longer to notice a silence again.
-            if episode.kind == .silence, isAhead || end < episode.peak { patience = limits.goneAfter }
+            if episode.kind == .silence, patience > 0 || end < episode.peak { patience = limits.goneAfter }
         }
         if stands(at: step.moment, limits) || step.moment.microseconds(since: max(confirmed, informed)) < patience {
             return true
