@@ -13,8 +13,9 @@ import random
 from live.node import Node, temporary_node
 from live.waiting import wait_until
 
-EXAMPLES = """example:
+EXAMPLES = """examples:
   cluster/tools/bench_reading.py --program .build/release/starling --former .build/released/starling
+  cluster/tools/bench_reading.py --program .build/release/starling --former .build/released/starling --rounds 200
 """
 DEVICES, WARM_ROUNDS, ROUNDS_PER_WAIT = 2_000, 100, 25
 
