@@ -32,11 +32,16 @@ extension SlotCore {
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))
             if isCut { faults.news.quiet[name] = open.series[name]?.recheckAfter }
         }
+        if let latest = open.series[name].flatMap({ MissedReadings(of: $0, at: wall).latestBeforeStep(among: points) })
+        {
+            open.series[name]?.keepVigil { $0.timeBeforeStep = latest }
+            open.series[name]?.unsaved.noteNews()
+        }
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
-            after <= old.searchAfter(at: wall)
+            case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter
         else { return [] }
         var ended: [SilenceEnd] = []
-        for point in old.missed(among: points, known, now, at: wall) {
+        for point in missed.among(points, known, now) {
             open.series[name]?.isAwaited = true
             let arrival = SeriesState.Arrival(
                 time: point.time, value: point.value, receivedAt: point.time,
@@ -51,44 +56,5 @@ extension SlotCore {
         let isSure = !state.verdict.isLate && (state.verdict.result == .anomaly || !state.limits.isBreached)
         if isSure { faults.news.rows.append(LiveReading(state, of: name, at: newest, repeatedAt: wall)) }
         return ended
-    }
-}
-
-extension SeriesState {
-    /// The time after which the store may have readings that this owner has missed.
-    func searchAfter(at wall: Instant) -> Instant {
-        guard let time, isBeforeStep(at: wall) else { return newestTime }
-        return time > wall ? vigil?.searchFloor ?? wall : time
-    }
-
-    /// The latest time of a reading that this state has seen.
-    private var newestTime: Instant { max(time ?? .distantPast, vigil?.timeBeforeStep ?? .distantPast) }
-
-    /// The stored readings that came after this state's newest, in the order in which they came.
-    fileprivate func missed(
-        among points: [HistoryPoint], _ known: [AlarmLimit], _ now: Moment, at wall: Instant
-    ) -> [HistoryPoint] {
-        let later = points.filter { $0.time > newestTime }
-        // Another owner can have scored only readings from before this one took the state, and only until it hears the
-        // series. Any other later reading with a verdict dates from before the clock went back.
-        let takenAgo = max(0, now.microseconds(since: heardAt))
-        let scoredUntil = isAwaited ? wall.advanced(byMicroseconds: Alert.aheadMax - takenAgo) : .distantPast
-        guard isBeforeStep(at: wall) else {
-            return later.filter { $0.time < wall && ($0.time <= scoredUntil || $0.result == .unscored) }
-        }
-        let beforeStep = later.filter { time ?? wall > wall && (isAwaited || $0.result == .unscored) }
-        let present = points.prefix { $0.time <= wall }
-        guard let last = present.last, last.time > searchAfter(at: wall), present.count < SlotCore.pointsMax else {
-            return beforeStep
-        }
-        // A reading that another follows soon is probably from the clock's first pass. So may be any with a verdict, which
-        // therefore counts only if it can raise an alarm.
-        let pause = points.dropFirst(present.count).first?.time.microseconds(since: wall) ?? .max
-        let isMissed =
-            last.result == .unscored
-            ? !rhythm.isRegular || pause > silentAfter
-            : isAwaited && last.time <= scoredUntil && pause > Self.firstLookBack
-                && known.contains { !$0.holds(last.value) }
-        return isMissed ? beforeStep + [last] : beforeStep
     }
 }

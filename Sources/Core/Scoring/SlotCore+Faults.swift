@@ -101,7 +101,7 @@ extension SlotCore {
         else { return }
         faults.take(watched)
         let isQuiet = now.microseconds(since: state.heardAt) >= SeriesState.backlogGrace
-        if isRound, isQuiet { faults.news.quiet[name] = state.searchAfter(at: noticed) }
+        if isRound, isQuiet { faults.news.quiet[name] = MissedReadings(of: state, at: noticed).searchAfter }
         if isRound, let after = state.recheckAfter { faults.news.quiet[name] = after }
         // The row of a silent device would tell the feed that the device is back.
         let isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate

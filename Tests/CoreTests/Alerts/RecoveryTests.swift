@@ -54,6 +54,11 @@ struct RecoveryTests {
         #expect(
             owner.slot.series?[Series(device: SlotBench.device, metric: Metric(unchecked: "t"))]?.detector.learnsSince
                 == start)
+        // On its first day, a series without a model needs two readings to show a leap.
+        owner.hear(-40)
+        owner.wait(5)
+        #expect(owner.hear(-40.1)?.result == .anomaly)
+
     }
 
     @Test(arguments: ["a", "z"]) func aSecondLimitOfEqualPriorityIsNews(id: String) {
