@@ -1,4 +1,5 @@
 package import Ports
+package import Telemetry
 
 /// The sessions of people, and the keys that were made on the page.
 package protocol Grants: Sendable {
@@ -6,6 +7,8 @@ package protocol Grants: Sendable {
     func key(with digest: KeyDigest) -> AccessKey?
     /// What a person may do, whoever has signed them in.
     func key(ofPerson name: String) -> AccessKey?
+    /// The keys, without the sessions.
+    var senderKeys: [AccessKey] { get }
 }
 
 /// Checks the key that a client presents, over any protocol.
@@ -48,6 +51,14 @@ package struct Gatekeeper: Sendable {
         guard let key = grants?.key(ofPerson: name) else { throw .unknownPerson }
         if let scope, !key.allows(scope) { throw .missingScope(scope) }
         return .holder(key)
+    }
+
+    /// Whether a key of the old sensor would refuse the new one, for which nobody has made another.
+    package func needsKey(_ new: DeviceID, inPlaceOf old: DeviceID) -> Bool {
+        let bound = ((keys?.all ?? []) + (grants?.senderKeys ?? [])).filter {
+            $0.allows(.ingest) && $0.allows(old) != $0.allows(new)
+        }
+        return !bound.isEmpty && !bound.contains { $0.allows(new) }
     }
 
     /// False once the caller's key is revoked or has other scopes. Long-lived connections check this before they send.

@@ -14,6 +14,8 @@ package final class KeyRegistry: Sendable {
         keys.withLock { $0 = new }
     }
 
+    var all: [AccessKey] { keys.withLock { $0 } }
+
     package func holds(_ key: AccessKey) -> Bool { keys.withLock { $0.contains(key) } }
 
     /// Looks up a presented key, returning nil if it is unknown.

@@ -110,6 +110,8 @@ package final class SetupBook: Grants, Service, CustomStringConvertible {
         return setup.index(ofPerson: name).map { AccessKey(setup.people[$0], digest: []) }
     }
 
+    package var senderKeys: [AccessKey] { state.withLock { $0.grants }.values.map(\.key).filter { !$0.isOfPerson } }
+
     /// Makes a key that may send readings.
     /// - Returns: The key, which is not kept.
     package func addKey(_ name: String, devices: [String], by author: String) async throws(SetupError) -> String {

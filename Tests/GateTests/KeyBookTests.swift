@@ -37,6 +37,16 @@ import Testing
         #expect(Scope.allCases.filter(reader.allows) == [.read])
     }
 
+    @Test(arguments: [
+        ("ingest:a", false), ("ingest@tank-*:a", false), ("ingest@vat:a", false), ("ingest@tank-1:a", true),
+        ("ingest@tank-1:a,ingest@tank-*:b,admin:c", true), ("ingest@tank-1:a,ingest@tank-2:b", false),
+    ])
+    func aNewSensorNeedsAKeyIfTheOldOneIsBound(keys: String, isNeeded: Bool) throws {
+        let gatekeeper = Gatekeeper(keys: KeyRegistry(try KeyEntry.parseList(keys)), grants: nil)
+        #expect(
+            gatekeeper.needsKey(DeviceID(unchecked: "tank-2"), inPlaceOf: DeviceID(unchecked: "tank-1")) == isNeeded)
+    }
+
     @Test func newKeysTakeTheOldOnesPlace() throws {
         let book = KeyRegistry(try KeyEntry.parseList("read:old"))
         let old = try #require(book.find("old"))

@@ -1,3 +1,4 @@
+import Gate
 import HTTPServer
 import NIOCore
 import Plant
@@ -13,6 +14,7 @@ struct LossReport: Sendable {
     private var names = NameCatalogue()
     private var isWhole = true
     private var borrowed: [DeviceID] = []
+    private var keyless: [DeviceID] = []
 
     init() {}
 
@@ -21,6 +23,8 @@ struct LossReport: Sendable {
         let inventory = await Self.inventory(of: search.devices, handlers)
         (losses, names, isWhole) = (search.find(in: inventory), draft.before.names, inventory.isWhole)
         borrowed = draft.borrowedSensors
+        let gatekeeper = handlers.authenticator.gatekeeper
+        keyless = draft.enteredFittings.filter { gatekeeper.needsKey($0.new, inPlaceOf: $0.old) }.map(\.new)
     }
 
     init(without device: DeviceID, _ handlers: Handlers) async {
@@ -48,6 +52,7 @@ struct LossReport: Sendable {
             json.key("loses_total")
             json.value(cuts.count)
             if !borrowed.isEmpty { json.member("borrows", borrowed.map(\.text)) }
+            if !keyless.isEmpty { json.member("needs_key", keyless.map(\.text)) }
             guard !isWhole else { return }
             json.key("loses_partial")
             json.value(true)

@@ -174,6 +174,11 @@ extension PlantDraft {
         }
     }
 
+    package var enteredFittings: [Fitting] {
+        keys.filter { $0.kind == FittingRecord.kind && before.record(of: $0) == nil }.compactMap(plant.record).map(
+            \.fitting)
+    }
+
     /// The fitting that this change takes back.
     package var withdrawnFitting: Fitting? {
         keys.filter { $0.kind == FittingRecord.kind }.compactMap(plant.record).first { $0.withdrawal?.at == time }?

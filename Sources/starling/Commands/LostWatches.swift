@@ -16,6 +16,7 @@ struct LostWatches: Decodable {
     let loses_total: Int
     let loses_partial: Bool?
     let borrows: [String]?
+    let needs_key: [String]?
 
     var lines: [String] {
         var lines = loses.prefix(Self.shownMax).map { cut in
@@ -29,6 +30,11 @@ struct LostWatches: Decodable {
         for id in borrows ?? [] {
             lines.append(
                 "The sensor \(id) no longer watches what it has measured so far, and those readings leave the log.")
+        }
+        for id in needs_key ?? [] {
+            lines.append(
+                "The key of the old sensor cannot send for \(id). "
+                    + "An administrator must make a new key, or its readings are refused.")
         }
         if loses_partial == true {
             lines.append("Some devices could not be checked for lost watches: run 'starling status' later.")

@@ -178,6 +178,16 @@ extension Serial {
             #expect(try dairy.run("config", "apply", file) == "Nothing to change.\n")
         }
 
+        @Test func aReplacementWarnsOfAKeyForTheOldID() throws {
+            let dairy = try Dairy()
+            try dairy.report("old", -20)
+            try dairy.wait("the device") { try dairy.node.get("/devices/old").status == 200 }
+            try SetupClient(port: dairy.node.port).must("POST", "/keys", #"{"name":"probe","devices":["old"]}"#)
+            let keys = try dairy.node.get("/keys").text
+            #expect(try dairy.run("devices", "replace", "old", "new", "--json").contains(#""needs_key":["new"]"#))
+            #expect(try dairy.node.get("/keys").text == keys)
+        }
+
         @Test func aRunningNodeRefusesARevokedKey() throws {
             let folder = try TemporaryFolder()
             let keys = [
