@@ -17,6 +17,7 @@ package struct PlantState: Sendable {
     private var work: [String: JournalEntry] = [:]
     private var kindsBesideNames: Set<String> = []
     private(set) var census = PlaceCensus()
+    package private(set) var endedFormulas = EndedFormulas()
 
     /// The plant of a node that has heard of it from nowhere yet.
     package init() {}
@@ -81,12 +82,18 @@ package struct PlantState: Sendable {
     package mutating func merge(_ offered: [Fact]) -> [Fact] {
         let sweep = facts[.sweep]
         let news = facts.merge(offered)
-        if facts[.sweep] != sweep, isKnown { facts.forgetRemoved(of: NameEntry.kind) }
+        if facts[.sweep] != sweep, isKnown {
+            facts.forgetRemoved(of: NameEntry.kind)
+            endedFormulas.forget(missingIn: facts)
+        }
         var (entries, fitted) = ([NameEntry](), Set<DeviceID>())
         for fact in news {
             guard fact.key.kind != NameEntry.kind else {
                 guard let entry = NameEntry(fact.key, fact.value) else { continue }
                 if case .successor = entry.field { fitted.insert(entry.device) }
+                if case .formula(let metric) = entry.field {
+                    endedFormulas.take(entry, of: metric, version: fact.version)
+                }
                 entries.append(entry)
                 continue
             }

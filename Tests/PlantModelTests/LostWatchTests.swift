@@ -64,6 +64,31 @@ import Testing
         #expect(shop.request { $0.name(.formula(Self.air), "") } == ["idle_limit cold"])
     }
 
+    @Test(arguments: [false, true], [false, true])
+    func aRemovedFormulaLeavesItsLimitIdleUntilItIsFed(isUndone: Bool, isSent: Bool) throws {
+        var shop = ProtectedShop()
+        func faults() -> [Bool] {
+            Protection(shop.plant, hearing: shop.hearing(shop.plant)).gaps(in: shop.inventory) { _ in true }.map(
+                \.isFault)
+        }
+        let formula = try #require(Formula(.sum, of: [Metric(unchecked: "raw")]))
+        let entry = NameEntry(ProtectedShop.chest, .formula(Self.air), formula.text)
+        shop.write { $0.set(entry) }
+        shop.wait()
+        #expect(faults() == [])
+        shop.request { if isUndone { _ = $0.remove(entry.key) } else { $0.name(entry.field, "") } }
+        shop.report("chest")
+        shop.plant = PlantState(shop.plant.facts.all)
+        #expect(faults() == [true], "a result that was under way proves nothing")
+        #expect(shop.wait() == [])
+        if isSent {
+            shop.inventory.add(ProtectedShop.chest, [Self.air], lastHeard: Instant(microseconds: 600_000_000))
+        } else {
+            shop.write { $0.set(entry) }
+        }
+        #expect(faults() == [])
+    }
+
     @Test func aFirstAnnouncementNeedsNoInventory() {
         var shop = ProtectedShop()
         let draft = shop.write { $0.label(["box"], [.name: "Box", .place: "Yard", .unit(Self.air): "K"]) }

@@ -1,4 +1,5 @@
 import HTTPServer
+import Plant
 import Ports
 import Telemetry
 
@@ -42,7 +43,9 @@ struct NamePatch {
         let sent =
             try await handlers.asking { () async throws(StoreError) in try await node.fleet.device(device) }?.metrics
             ?? []
-        guard node.names.formulas[device]?[metric] != nil || !sent.contains(metric) else {
+        if node.names.formulas[device]?[metric] == nil, sent.contains(metric),
+            !handlers.plant.plant.endedFormulas.contains(series, in: await LossReport.inventory(of: [device], handlers))
+        {
             throw JSONObject.bad("formula", "needs a metric of its own: this one has readings already")
         }
         return formula.operands.filter { !sent.contains($0) }

@@ -85,12 +85,12 @@ package struct Protection: Sendable {
         return loss
     }
 
-    /// A sensor that was taken out has none.
+    /// Those that can still get readings. A sensor that was taken out has none.
     func series(of device: DeviceID, in inventory: Inventory) -> [Series] {
         guard let (metrics, time) = inventory.devices[device], !fittings.isTakenOut(device, lastHeard: time) else {
             return []
         }
-        return metrics.map { Series(device: device, metric: $0) }
+        return plant.endedFormulas.removed(from: metrics.map { Series(device: device, metric: $0) }, in: inventory)
     }
 
     func heir(of series: Series) -> Series { fittings.heir(of: series, isPresumed: true) }

@@ -188,6 +188,24 @@ extension Serial {
             #expect(try dairy.node.get("/keys").text == keys)
         }
 
+        @Test func aRemovedFormulaIsAGapAndCanBeSetAgain() throws {
+            let dairy = try Dairy()
+            let client = SetupClient(port: dairy.node.port)
+            let (path, formula) = ("/devices/vat/metrics/twice", #"{"formula":{"of":["t"],"scale":2}}"#)
+            try dairy.report("vat", 1)
+            try dairy.wait("the device") { try dairy.node.get("/devices/vat").status == 200 }
+            try client.must("PATCH", path, formula)
+            try client.must("PUT", "/limits/warm", #"{"type":"twice","high":9}"#)
+            try dairy.wait("a result") {
+                try dairy.report("vat", 2)
+                return try dairy.node.get("/history?device_id=vat&type=twice").status == 200
+            }
+            try client.must("PATCH", path, #"{"formula":null}"#)
+            #expect(try dairy.node.get("/protection").text.contains("idle_limit"))
+            try client.must("PATCH", path, formula)
+            #expect(try !dairy.node.get("/protection").text.contains("idle_limit"))
+        }
+
         @Test func aRunningNodeRefusesARevokedKey() throws {
             let folder = try TemporaryFolder()
             let keys = [
