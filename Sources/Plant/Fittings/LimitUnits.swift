@@ -123,11 +123,10 @@ extension PlantState {
         for fitting in records.map(\.fitting).sorted(by: { $0.entered > $1.entered }) {
             for match in fitting.matches.all where match.forward != nil {
                 let series = names.fittings.heir(of: Series(device: fitting.old, metric: match.old), from: fitting)
-                for own in limitIndex.limits(of: series, isForRecord: true)
-                where own.device == nil && own != limit(own.id) {
-                    guard !fitting.unconvertedLimits.contains(own.id) else { continue }
-                    warnings[own.id] =
-                        "its numbers are taken as \(match.oldUnit), and converted for \(series.device): "
+                for own in limitIndex.fitted(to: series, isForRecord: true) where own.written.device == nil {
+                    guard let unit = own.conversion?.writtenUnit else { continue }
+                    warnings[own.written.id] =
+                        "its numbers are taken as \(unit), and converted for \(series.device): "
                         + "to write them in that sensor's own unit, set a limit for its id"
                 }
             }

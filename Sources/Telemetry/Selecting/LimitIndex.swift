@@ -20,7 +20,8 @@ package struct LimitIndex: Hashable, Sendable {
     package func limits(of series: Series, isForRecord: Bool = false) -> [AlarmLimit] {
         guard !isEmpty else { return [] }
         var found =
-            fittings[series.device].isEmpty ? spelled(for: series, at: series.device) : fitted(series, isForRecord)
+            fittings[series.device].isEmpty
+            ? spelled(for: series, at: series.device) : fitted(to: series, isForRecord: isForRecord).map(\.held)
         if found.count > 1 { found.sort { ($1.priority, $0.id) < ($0.priority, $1.id) } }
         return found
     }
@@ -32,24 +33,25 @@ package struct LimitIndex: Hashable, Sendable {
         return found
     }
 
-    private func fitted(_ series: Series, _ isForRecord: Bool) -> [AlarmLimit] {
+    /// The same limits as `limits(of:)` gives, with their conversions and in no order.
+    package func fitted(to series: Series, isForRecord: Bool = false) -> [FittedLimit] {
         let (device, lineage) = (series.device, fittings.lineage(of: series.device))
-        var found = inherited(by: series, through: lineage[...], at: device).map(\.converted)
+        var found = inherited(by: series, through: lineage[...], at: device)
         if !isForRecord, let entry = lineage.first, entry.isSpare, entry.takenOver == nil {
-            return found.filter { entry.ownLimits.contains($0.id) }
+            return found.filter { entry.ownLimits.contains($0.written.id) }
         }
         // A limit that names the new sensor guards the old one too: the new one may be reporting from a bench.
-        var (metric, conversions) = (series.metric, [UnitConversion?]())
+        var (metric, matches) = (series.metric, [MetricMatches.Match]())
         for fitting in fittings.onward(from: fittings.exit(of: device)) {
             let match = fitting.matches[old: metric]
             guard let next = match.new else { break }
             if fitting.dating == .release, fitting.takenOver != nil, match.isLive { return [] }
-            (metric, conversions) = (next, [match.backward] + conversions)
+            (metric, matches) = (next, [match] + matches)
             for limit in spelled(for: Series(device: fitting.new, metric: metric), at: device)
             where limit.device != nil && !fitting.ownLimits.contains(limit.id)
-                && !isLeft(limit, before: fitting.entered) && !found.contains(where: { $0.id == limit.id })
+                && !isLeft(limit, before: fitting.entered) && !found.contains(where: { $0.written.id == limit.id })
             {
-                found.append(conversions.reduce(limit) { $0.converted($1) })
+                found.append(matches.reduce(FittedLimit(limit)) { $0.passed(through: $1, isBack: true) })
             }
         }
         return found
@@ -58,20 +60,20 @@ package struct LimitIndex: Hashable, Sendable {
     /// A limit that covers several sensors of a chain is in the unit of the oldest, unless a fitting says otherwise.
     private func inherited(
         by series: Series, through lineage: ArraySlice<Fitting>, at device: DeviceID, until exit: Fitting? = nil
-    ) -> [(written: AlarmLimit, converted: AlarmLimit)] {
+    ) -> [FittedLimit] {
         let own = spelled(for: series, at: device).filter { limit in
             guard limit.device != nil else { return true }
             guard lineage.first?.leftLimits.contains(limit.id) != true else { return false }
             let carrier = fittings.carrier(of: limit)
             return exit.map { $0.entered == carrier?.entered } ?? (carrier?.reused == nil)
-        }.map { (written: $0, converted: $0) }
+        }.map(FittedLimit.init)
         guard let fitting = lineage.first, let match = fitting.matches[new: series.metric] else { return own }
         let older = inherited(
             by: Series(device: fitting.old, metric: match.old), through: lineage.dropFirst(), at: device, until: fitting
         )
-        let passed = older.map { written, converted in
-            let isAsWritten = written.device == nil && fitting.unconvertedLimits.contains(written.id)
-            return (written: written, converted: isAsWritten ? written : converted.converted(match.forward))
+        let passed = older.map { limit in
+            let isAsWritten = limit.written.device == nil && fitting.unconvertedLimits.contains(limit.written.id)
+            return isAsWritten ? FittedLimit(limit.written) : limit.passed(through: match)
         }
         return passed + own.filter { limit in !older.contains { $0.written.id == limit.written.id } }
     }
