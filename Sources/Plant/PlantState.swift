@@ -14,7 +14,7 @@ package struct PlantState: Sendable {
     private(set) var mutes: [FactKey: Mute] = [:]
     /// The mutes that recent changes have lifted, replaced or cleared away, each with its true end.
     private var pastMutes: [Mute] = []
-    private var work: [String: JournalEntry] = [:]
+    private var work = WorkCalendar()
     private var kindsBesideNames: Set<String> = []
     private(set) var census = PlaceCensus()
     package private(set) var endedFormulas = EndedFormulas()
@@ -62,13 +62,14 @@ package struct PlantState: Sendable {
 
     /// What planned work holds back at this time.
     package func shelvings(at time: Instant) -> [Shelving] {
-        work.values.filter { $0.withdrawal == nil && $0.span.contains(time) }.sorted { $0.id < $1.id }.shelvings(
-            at: time, names)
+        work.recent(at: time).filter { $0.withdrawal == nil && $0.span.contains(time) }.sorted { $0.id < $1.id }
+            .shelvings(
+                at: time, names)
     }
 
     /// What past work has held back. Its readings may still be on their way.
     package func shelvings(endedIn span: ClosedRange<Instant>) -> [Shelving] {
-        work.values.filter { span.contains($0.span.upperBound) }.flatMap {
+        work.recent(at: span.lowerBound).filter { span.contains($0.span.upperBound) }.flatMap {
             [$0].shelvings(at: $0.span.lowerBound, names)
         }
     }
@@ -102,7 +103,7 @@ package struct PlantState: Sendable {
             case FittingRecord.kind: fitted.insert(DeviceID(unchecked: fact.key.subject))
             case AlarmLimit.kind: take(limit: fact)
             case Mute.kind: mutes[fact.key] = Mute(fact)
-            case Work.kind: work[fact.key.subject] = Work(fact)?.effective
+            case Work.kind: work.set(Work(fact), as: fact.key.subject)
             default: break
             }
         }

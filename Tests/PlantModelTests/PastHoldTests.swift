@@ -28,6 +28,23 @@ import Testing
         #expect(plant.mutes(upTo: time(35)).count == 2, "a clock that is behind revives no mute")
     }
 
+    @Test func workThatIsLongOverOrWithdrawnIsNotSearched() {
+        func day(_ number: Int64) -> Instant { time(number * CalendarUnit.day.length) }
+        var calendar = WorkCalendar()
+        var entry = JournalEntry(.work, Alarm.Remark(by: "anna", at: .epoch, note: ""))
+        let all: [(String, Int64, Int64, Int64?)] = [
+            ("over", 1, 2, nil), ("cut short", 1, 99, 2), ("called off", 60, 99, 50), ("running", 1, 99, nil),
+        ]
+        for (id, from, until, withdrawn) in all {
+            (entry.id, entry.span, entry.withdrawal) = (id, day(from)..<day(until), nil)
+            calendar.set(Work(entry), as: id)
+            entry.withdrawal = withdrawn.map { Alarm.Remark(by: "anna", at: day($0), note: "") }
+            calendar.set(Work(entry), as: id)
+        }
+        #expect(calendar.recent(at: day(50)).map(\.id) == ["running"])
+        #expect(calendar.recent(at: day(2)).count == 3)
+    }
+
     @Test(arguments: [(5, []), (15, [15]), (25, [20])] as [(Int64, [Int64])])
     func workCountsUntilItIsWithdrawn(withdrawn: Int64, ends: [Int64]) {
         var entry = JournalEntry(.work, Alarm.Remark(by: "anna", at: .epoch, note: ""))
