@@ -26,6 +26,7 @@ import Testing
             try await browser.wait(until: "page.firstChild")
             for script in [
                 Self.banner, Self.deliveries, Self.urgent, Self.seriesSilence, Self.limits, Self.system, Self.changes,
+                Self.warnings,
             ] {
                 #expect(try await browser.failedChecks(of: Self.helpers + script) == [])
                 #expect(try await browser.audit() == [])
@@ -153,6 +154,24 @@ import Testing
         location.hash = '#/protection';
         await until(() => text('.explore [data-gap=nobody] a').includes('nas'));
         """#
+
+    private static let warnings = """
+        const { reachTrouble } = await import(folder + 'alarms/banner.js');
+        for (const [state, words] of [['held', 'Nobody was told.'], ['sent', 'The fallback was told.']]) {
+            await show([alarm('a', { untaken: true, deliveries: [{ receiver: 'phone', state, at: at('07:55'), detail: '' }] })]);
+            const said = reachTrouble({ receivers: [phone], mutes: [] }).text;
+            check(said, said.startsWith('No receiver takes the high alarm') && said.endsWith(words));
+        }
+        await show([]);
+        const { sendEdit } = await import(folder + 'live/edits.js');
+        const asked = [];
+        const edit = sendEdit('/devices/a/replace', async path => (asked.push(path), Response.json({ loses: [], loses_total: 0, needs_key: ['b'] })));
+        await until(() => text('dialog[open]').includes('must make a new key'));
+        same(asked.length, 1);
+        find('dialog[open] [value=yes]').click();
+        await edit;
+        same(asked.length, 2);
+        """
 
     private static let system = """
         routes['/protection?limit=200'] = { total: 2, gaps: [
