@@ -16,6 +16,8 @@ struct Deriver: Sendable {
     static let triesMax = 40
     private static let retryPause = Duration.milliseconds(250)
     private static let noRoom = "was not derived, because the node's log had no room"
+    private static let unkept =
+        "may stay wrong after a crash, because neither disk nor store took note of late readings"
 
     func log(_ queue: DerivedQueue.Unlogged) async {
         for (judged, isHistory) in [(queue.history, true), (queue.live, false)] {
@@ -62,6 +64,7 @@ struct Deriver: Sendable {
         let records: any JournalService
         let eraser: Eraser
         let localCopy: LocalCopy?
+        let store: any RecordStore
         let clock = SystemClock()
     }
 
@@ -73,7 +76,9 @@ struct Deriver: Sendable {
         let (scoring, join) = (node.scoring, LateJoin(deriver, on: node))
         guard let orders = await scoring.whenLocal({ $0.deriving.orders.stream }) else { return }
         await scoring.whenLocal { $0.deriving.page = join.page }
-        let book = await LateBook(node.localCopy)
+        let book = await LateBook(LateBook.File(in: node.localCopy), node.store, node: node.settings.name) {
+            for series in $0 { join.warn(series, unkept) }
+        }
         async let joining: Void = join.run(book, for: scoring)
         async let collecting: Void? = scoring.whenLocal { await Deriving.keepLateRows(on: $0) { await book.add($0) } }
         for await _ in orders {

@@ -40,6 +40,7 @@ struct LateJoin: Sendable {
     func run(_ book: LateBook, for scoring: Scoring) async {
         while (try? await Task.sleep(for: Self.period)) != nil {
             guard let seams = await scoring.whenLocal({ $0.deriving.queue.takeSeams() }) else { return }
+            if !names().formulas.isEmpty { await book.readStore() }
             let undone = await derive(book.take(), seams)
             // A stop may have kept rows out of the log.
             if !Task.isCancelled { await book.finish(leaving: undone) }
@@ -66,7 +67,7 @@ struct LateJoin: Sendable {
         return undone
     }
 
-    private func warn(_ series: Series, _ reason: String, _ sample: String) {
+    func warn(_ series: Series, _ reason: String, _ sample: String = "") {
         deriver.reject([
             Rejection(.warning, of: series.device, field: series.metric.text, reason: reason, sample: sample)
         ])

@@ -191,7 +191,7 @@ package final class Node: Service, SourceNode {
         let deriving = Deriver.Surroundings(
             settings: settings, ingest: ingest, scoring: scoring, peers: peers, plantKeeper: plantKeeper,
             intake: intake, archive: archive, records: records, eraser: Eraser(store, drivers.storeGuard),
-            localCopy: drivers.localCopy)
+            localCopy: drivers.localCopy, store: store)
         let fitter = Fitter(
             standing: standing, store: store, plantKeeper: plantKeeper, fleet: fleet, actions: actions,
             errands: FittingErrands(self))

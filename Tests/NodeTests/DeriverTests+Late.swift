@@ -53,20 +53,36 @@ extension DeriverTests {
         #expect(bench.sums.last?.time == last?.time)
     }
 
-    @Test func anAnswerWaitsUntilItsLateRowsAreKept() async throws {
+    private static func lateCall(to owner: isolated Scoring) -> ScoreCall {
         let slot = Slot(of: Self.sum.device)
+        owner.use(Self.names)
+        for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] { _ = owner.handle(event, in: slot) }
+        var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))
+        for one in Self.readings("a", [9]) + Self.readings("b", [1]) {
+            let series = call.add(series: [one.series])
+            call.append(
+                slot: slot, series: series, time: one.time, value: 1, receivedAt: one.time, position: .start)
+        }
+        return call
+    }
+
+    @Test func aCallFailsOnceNobodyKeepsItsLateRows() async {
+        await #expect(throws: ScoringError.stopped) {
+            try await Self.scoring().whenLocal { owner in
+                let node = Task { await Deriving.keepLateRows(on: owner) { _ in } }
+                node.cancel()
+                await node.value
+                _ = try await owner.score(Self.lateCall(to: owner))
+            }
+        }
+    }
+
+    @Test func anAnswerWaitsUntilItsLateRowsAreKept() async throws {
         let kept = Mutex(LateRows())
         let store = MemoryStore()
         store.content.withLock { $0.readings[Self.held[0]] = .learning }
         try await Self.scoring(on: store).whenLocal { owner in
-            owner.use(Self.names)
-            for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] { _ = owner.handle(event, in: slot) }
-            var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))
-            for one in Self.readings("a", [9]) + Self.readings("b", [1]) {
-                let series = call.add(series: [one.series])
-                call.append(
-                    slot: slot, series: series, time: one.time, value: 1, receivedAt: one.time, position: .start)
-            }
+            let call = Self.lateCall(to: owner)
             // The actor runs this task once the call waits.
             let node = Task {
                 await owner.flush()
@@ -95,7 +111,7 @@ extension NodeTests {
             let roles = Deriver.Surroundings(
                 settings: settings, ingest: drivers.ingest, scoring: drivers.scoring, peers: drivers.peers,
                 plantKeeper: node.plantKeeper, intake: node.intake, archive: node.archive, records: node.records,
-                eraser: Eraser(store, drivers.storeGuard), localCopy: nil)
+                eraser: Eraser(store, drivers.storeGuard), localCopy: nil, store: store)
             let soon = node.receiptTime().advanced(byMicroseconds: 600_000_000)
             store.content.withLock { $0.isJournalFull = true }
             await #expect(throws: StoreError.self) { try await LateJoin.erase(past, on: roles) }

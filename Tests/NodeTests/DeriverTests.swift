@@ -194,7 +194,7 @@ import Transport
 
     @Test func waitingRowsOutlastACrash() async throws {
         let folder = try TemporaryFolder()
-        func start() async -> LateBook { await LateBook(LocalCopy(folder: folder.path, logger: Logger(label: "test"))) }
+        func start() async -> LateBook { await LateBookTests().start(in: folder.path) }
         let crashed = await start()
         await crashed.add(Self.late)
         _ = await crashed.take()

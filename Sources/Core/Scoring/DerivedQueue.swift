@@ -78,7 +78,7 @@ package struct DerivedQueue: Sendable {
     package mutating func finish(_ taken: Unlogged) { doneCount += taken.count }
     package mutating func takeSeams() -> [Series: DerivedSeam] { exchange(&seams, with: [:]) }
 
-    /// Call `finishLate` once the rows are on disk.
+    /// Call `finishLate` once the rows are saved, or reported as unsaved.
     package mutating func takeLate() -> LateRows {
         rounds.begun += 1
         return exchange(&late, with: LateRows())

@@ -56,12 +56,15 @@ actor LocalCopy {
         return lateRows
     }
 
-    func keep(_ rows: LateRows) {
-        guard rows != lateRows else { return }
+    /// - Returns: Whether the file has them.
+    func keep(_ rows: LateRows) -> Bool {
+        // A write that failed may still have replaced the file.
+        guard rows != lateRows || failing.contains("late-rows") else { return true }
         saving("late-rows") {
             try write("late-rows") { LateBook.write(rows, to: &$0) }
             lateRows = rows
         }
+        return !failing.contains("late-rows")
     }
 
     func readPaces() -> [[DiskWatch.Pace]] { read("disks", Self.paces) ?? [] }

@@ -17,6 +17,8 @@ package struct Deriving: Sendable {
     package let orders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     /// The same for the queue's late rows, which go to disk.
     private let lateOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    /// Whether `keepLateRows` has ended.
+    private var isClosed = false
 
     static func score(_ call: ScoreCall, on owner: isolated Scoring) async throws -> ScoreAnswer {
         var stored = StoredOperands(for: call, owner.names)
@@ -43,6 +45,8 @@ package struct Deriving: Sendable {
         while owner.deriving.queue.holdsAnswer(through: count, since: since, now: clock.moment)
             || !owner.deriving.queue.hasKept(round: round)
         {
+            // Without an answer, the origin keeps the readings for the next owner.
+            if owner.deriving.isClosed, !owner.deriving.queue.hasKept(round: round) { throw ScoringError.stopped }
             try await owner.pause()
         }
         return answer
@@ -55,6 +59,7 @@ package struct Deriving: Sendable {
     }
 
     /// Hands late rows to `keep` until the task is cancelled, and releases the answers that have waited for them.
+    /// - Parameter keep: Must limit its own wait, as `LateBook` does.
     package static func keepLateRows(on owner: isolated Scoring, _ keep: @Sendable (LateRows) async -> Void) async {
         for await _ in owner.deriving.lateOrders.stream {
             await keep(owner.deriving.queue.takeLate())
@@ -63,5 +68,7 @@ package struct Deriving: Sendable {
         }
         await keep(owner.deriving.queue.takeLate())
         owner.deriving.queue.finishLate()
+        owner.deriving.isClosed = true
+        owner.waits.wake()
     }
 }

@@ -44,7 +44,7 @@ package struct Reach: Sendable {
 /// Returns nil if the question is for another node.
 package typealias SourceAnswerer = @Sendable (_ question: String) async -> String?
 
-/// Keeps what a source must know when another node takes it over.
+/// Keeps what a source must know when another node takes it over, and the late rows that a node's disk has refused.
 package protocol RecordStore: Sendable {
     func sourceRecords() async throws(StoreError) -> [SourceRecord.Key: String]
 
