@@ -1,9 +1,9 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
 /// The rows that an owner gives to the live feed while no reading comes.
 extension LiveReading {
-    init(_ state: SeriesState, of series: Series, at time: Instant, isSilent: Bool) {
+    package init(_ state: SeriesState, of series: Series, at time: Instant, isSilent: Bool) {
         let row = LatestMetric(
             metric: series.metric, value: state.value, verdict: state.verdict, time: time, isSilent: isSilent)
         self.init(device: series.device, metric: row)

@@ -75,10 +75,8 @@ extension SeriesStates {
     /// - Parameter finding: replaces that of the verdict, and becomes that of the silence's alarm.
     fileprivate func row(of series: Series, isSilent: Bool, because finding: Finding? = nil) -> LiveReading? {
         guard let state = self[series], let time = state.time else { return nil }
-        let verdict = state.verdict.with(finding)
-        return LiveReading(
-            device: series.device,
-            metric: LatestMetric(
-                metric: series.metric, value: state.value, verdict: verdict, time: time, isSilent: isSilent))
+        var row = LiveReading(state, of: series, at: time, isSilent: isSilent)
+        row.metric.verdict = state.verdict.with(finding)
+        return row
     }
 }
