@@ -61,10 +61,11 @@ struct Publisher: FeedService {
                 defer { news = [] }
                 return news
             }
-            let news = episodes.take(readings, at: now) + incidents
+            let turns = answers.given.flatMap(\.answer.turns)
+            let news = episodes.take(turns: turns) + episodes.take(readings, at: now) + incidents
             live.publish(
                 readings: LiveReading.newest(of: readings), anomalies: news, lasting: episodes.lasting,
-                turns: answers.given.flatMap(\.answer.turns), at: now)
+                turns: turns, at: now)
         }
     }
 

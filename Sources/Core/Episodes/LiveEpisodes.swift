@@ -81,6 +81,13 @@ package struct LiveEpisodes: Hashable, Sendable {
         return (ended + changed.values + silent.values).sorted { ($0.start, $0.id) < ($1.start, $1.id) }
     }
 
+    /// Ends the episodes whose readings an owner has taken back. Call it before `take` for the same batch.
+    package mutating func take(turns: [AnomalyEpisode]) -> [AnomalyEpisode] {
+        turns.filter { $0.ending == .deleted }.compactMap { turn in
+            open.removeValue(forKey: turn.series)?.with(end: turn.start.advanced(byMicroseconds: 1))
+        }
+    }
+
     /// Follows the silences of single series, which the next reading of that series ends.
     /// - Returns: Whether the row reports such a silence, and so says nothing else.
     private mutating func takeSilence(ofSeries row: LiveReading, at now: Instant, _ news: inout [AnomalyEpisode])

@@ -21,6 +21,8 @@ package struct Retraction: Hashable, Sendable {
         guard !slot.awaitsRows, var open = slot.takeOpen() else { return false }
         defer { slot.state = .open(open) }
         guard var state = open.series[series], let time = state.time, time <= through else { return true }
+        let former = state
+        defer { slot.faults.take(end(of: former, at: time, leaving: open.series[series])) }
         guard let remaining else {
             open.series = SeriesStates(open.series.filter { $0.key != series })
             open.indexPanels()
@@ -40,5 +42,20 @@ package struct Retraction: Hashable, Sendable {
         let present = Reading(series: series, time: remaining.time, value: remaining.value)
         Replacement(present, verdict).apply(to: &open, &slot.faults, models)
         return true
+    }
+
+    /// Records the end of the former result's alarm, unless the one that stays has the same fault. An older result shows
+    /// no recovery.
+    private func end(of former: SeriesState, at time: Instant, leaving state: SeriesState?) -> SeriesState.Watched {
+        guard former.verdict.result == .anomaly, !former.verdict.isLate else { return .init() }
+        var end = AnomalyEpisode(in: series, former.value, at: time, former.verdict)
+        if let state, state.verdict.result == .anomaly, state.verdict.priority != nil || former.verdict.priority == nil,
+            !end.isOnOtherSide(of: AnomalyEpisode(in: series, state.value, at: time, state.verdict))
+        {
+            return .init()
+        }
+        end = end.with(id: end.id.with("end"), end: nil)
+        end.ending = .deleted
+        return .init(faults: [end])
     }
 }

@@ -52,6 +52,15 @@ package struct Deriving: Sendable {
         return answer
     }
 
+    static func retract(_ retraction: Retraction, on owner: isolated Scoring) async -> Bool {
+        let slot = Int(Slot(of: retraction.series.device).number)
+        guard retraction.apply(to: &owner.slots[slot], &owner.models) else { return false }
+        owner.noteChange(in: slot)
+        // The end of an alarm must reach the store before the state that no longer shows the alarm.
+        owner.noticeFaults(in: slot)
+        return await owner.settle()
+    }
+
     /// Releases the answers that have waited for these readings.
     package static func finish(_ taken: DerivedQueue.Unlogged, on owner: isolated Scoring) {
         owner.deriving.queue.finish(taken)

@@ -95,10 +95,7 @@ extension Scoring {
 
     /// - Returns: Whether this node has the series' slot, and has saved it.
     package distributed func retract(_ call: RetractionCall) async throws -> Flag {
-        let slot = Int(Slot(of: call.retraction.series.device).number)
-        guard call.retraction.apply(to: &slots[slot], &models) else { return Flag(false) }
-        noteChange(in: slot)
-        return Flag(await settle())
+        Flag(await Deriving.retract(call.retraction, on: self))
     }
 
     package distributed func news(_ call: LiveCall) async throws -> LiveNews {
