@@ -170,7 +170,7 @@ package struct AlertCore: Hashable, Sendable {
         case .sending(let isSender): send(isSender, step)
         case .receivers(let audience): take(audience, step)
         case .heard(let episodes): for one in episodes where isSender { FeedIntake.take(one, &book, &step) }
-        case .turned(let turns): for turn in turns where isSender { book.take(turn: turn, &step) }
+        case .turned(let turns): for turn in turns where isSender { FeedIntake.take(turn: turn, &book, &step) }
         case .examined(let health):
             let reports = TroubleReports(health, messenger.outbox, settings, step)
             take(reports, &step)

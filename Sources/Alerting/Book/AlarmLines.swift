@@ -13,7 +13,7 @@ struct AlarmLines: Hashable, Sendable {
     private var lines: [AlertLine: [AlertEntry]] = [:]
     private var reported: [AnomalyEpisode.Strand: Set<AlertLine>] = [:]
     /// Each line's latest records of ends without a recovery. They may come before those ends.
-    private var endings: [AlertLine: [AnomalyEpisode]] = [:]
+    private(set) var endings: [AlertLine: [AnomalyEpisode]] = [:]
     private(set) var devices: [DeviceID: OfDevice] = [:]
     /// In the order in which they are due.
     private(set) var held: [HeldEpisode] = []

@@ -59,6 +59,21 @@ enum FeedIntake {
         }
     }
 
+    /// No reading follows one that its owner has taken back, so that turn itself ends the alarm.
+    static func take(turn: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        let line = AlertLine(turn)
+        for entry in book.lines[line]
+        where turn.ending == .deleted && !entry.isOver && entry.alert.through <= turn.start
+            && !entry.episode.isOnOtherSide(of: turn)
+        {
+            // After a clock went back, an old turn seems to lie in a present fault.
+            let isKnown = book.lines.endings[line]?.contains { $0.id == turn.id } == true
+            if isKnown, entry.stands(at: step.moment, book.limits) { continue }
+            book.end(entry, at: turn.start.advanced(byMicroseconds: 1), because: .deleted, saying: .deletion, &step)
+        }
+        book.take(turn: turn, &step)
+    }
+
     private static func isWatched(device silence: AnomalyEpisode, _ book: AlarmBook) -> Bool {
         silence.kind == .silence
             && ([silence.series.metric] + silence.types).contains {

@@ -9,7 +9,7 @@ struct StoreIntake {
 
     func take(_ book: inout AlarmBook, _ step: inout Step) {
         for turn in look.episodes + look.faults + look.followed.sorted(by: { $0.key < $1.key }).flatMap(\.value)
-        where turn.ending != nil { book.take(turn: turn, &step) }
+        where turn.ending != nil { FeedIntake.take(turn: turn, &book, &step) }
         guard watch.hasRestored else { return }
         guard look.request.isFull else { return takeFaults(&book, &step) }
         // Do this first, so that incident members are not mistaken for separate episodes.

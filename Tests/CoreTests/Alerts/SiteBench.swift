@@ -25,13 +25,16 @@ struct SiteBench {
         let row = LatestMetric(
             metric: Metric(unchecked: "t"), value: value, verdict: verdict ?? owner.hear(value) ?? .unscored,
             time: owner.time(), isSilent: false)
-        let rows = [LiveReading(device: SlotBench.device, metric: row)]
+        return pass([LiveReading(device: SlotBench.device, metric: row)], for: seconds)
+    }
+
+    mutating func pass(_ rows: [LiveReading] = [], for seconds: Int64) -> [BodyText] {
         owner.wait(1)
         owner.now += seconds - 1
         let turns = exchange(&owner.faults, with: []).filter(\.isTurn)
         if !dropsTurns { sender.give(.turned(turns)) }
         sender.core.note(rows, now: sender.now)
-        sender.give(.heard(feed.take(rows, at: sender.time)))
+        sender.give(.heard(feed.take(turns: dropsTurns ? [] : turns) + feed.take(rows, at: sender.time)))
         sender.give(.heard(sender.core.ends(shownBy: rows, now: sender.now)))
         return [1, 2, seconds - 4, 1].flatMap { pause in
             sender.wait(Double(pause))

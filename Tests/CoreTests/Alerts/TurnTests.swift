@@ -155,6 +155,22 @@ struct TurnTests {
         #expect(site.alarm?.alert.episode.finding.phrase == (next == "fault" ? next : "blocked"), "the gravest")
     }
 
+    @Test(arguments: [nil, 4, 9] as [Double?], [false, true])
+    func aRetractedResultHasNotRecovered(remaining: Double?, dropsTurns: Bool) {
+        var site = SiteBench(Self.limit(high: 8))
+        site.dropsTurns = dropsTurns
+        let left = remaining.map { ReadingChoice.Key(time: site.owner.time(), value: $0) }
+        for value in [remaining, 12, 12].compactMap(\.self) { site.hear(value) }
+        let series = Series(device: SlotBench.device, metric: Metric(unchecked: "t"))
+        var models = site.owner.models
+        _ = Retraction(of: series, through: site.owner.time(), remaining: left).apply(to: &site.owner.slot, &models)
+        let ends = site.pass(for: 70).map { $0.has("ended_because", #""deleted""#) }
+        guard remaining != 9 else { return #expect(ends == [] && site.state == .open) }
+        #expect(ends == [true] && site.alarm?.ending == .deleted)
+        guard !dropsTurns else { return }
+        #expect(site.hear(9.5).map { $0.has("value", "9.5") } == [true], "the next fault is an alarm of its own")
+    }
+
     @Test func eachEndInABacklogKeepsItsReason() {
         var bench = AlertBench.sender()
         bench.give(.heard([AlertBench.episode("d", 0)]))
