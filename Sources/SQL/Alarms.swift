@@ -157,13 +157,13 @@ private enum AlarmTable {
     static func row(_ row: some SQLRow) -> Alarm? {
         guard let alert = AlertTable.row(row) else { return nil }
         var alarm = Alarm(
-            alert, shelved: remark(row, at: 27, by: 32), shelvedUntil: row.timeIfAny(28), rev: row.int64(29))
-        if let by = row.textIfAny(23), let at = row.timeIfAny(24), !row.isNull(26),
-            let priority: AlarmPriority = row.enumeration(26)
+            alert, shelved: remark(row, at: 28, by: 33), shelvedUntil: row.timeIfAny(29), rev: row.int64(30))
+        if let by = row.textIfAny(24), let at = row.timeIfAny(25), !row.isNull(27),
+            let priority: AlarmPriority = row.enumeration(27)
         {
             alarm.acknowledgement = Alarm.Acknowledgement(
-                by: by, at: at, note: row.text(25), priority: priority, value: row.double(30),
-                acceptedThrough: row.timeIfAny(31))
+                by: by, at: at, note: row.text(26), priority: priority, value: row.double(31),
+                acceptedThrough: row.timeIfAny(32))
         }
         return alarm
     }

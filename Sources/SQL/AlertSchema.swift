@@ -65,4 +65,13 @@ extension SQLDialect {
             """
         return ("faults", "finding", script)
     }
+
+    /// The addition for limits that were broken before a pause.
+    package var pauseColumns: (table: String, column: String, script: String) {
+        let script = """
+            ALTER TABLE alerts ADD COLUMN predates_pause smallint NOT NULL DEFAULT 0;
+            ALTER TABLE faults ADD COLUMN other_since \(timeType);
+            """
+        return ("faults", "other_since", script)
+    }
 }

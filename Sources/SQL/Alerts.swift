@@ -37,7 +37,7 @@ extension SQLStore {
 package enum AlertTable {
     package static let columns = """
         id, kind, cause, device, metric, start, through, peak, ended, score, value, reason, model, model_version, devices,
-        fate, times, priority, limit_since, ending, news_start, news_heard, finding
+        fate, times, priority, limit_since, ending, news_start, news_heard, finding, predates_pause
         """
 
     /// Incidents and system alarms have the device `*`, which a real device may be called too.
@@ -101,6 +101,7 @@ package enum AlertTable {
             episode, cause: cause, through: row.time(6), devices: Int(clamping: row.int64(14)), fate: fate,
             times: Int(clamping: row.int64(16)), priority: priority)
         alert.news = row.timeIfAny(20).map { Alert.News(start: $0, heard: row.time(21)) }
+        alert.predatesPause = row.int64(23) != 0
         return alert
     }
 }

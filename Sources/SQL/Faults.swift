@@ -8,11 +8,11 @@ extension SQLStore {
     package func note(faults: [AnomalyEpisode]) async throws(StoreError) {
         let sql = """
             INSERT INTO faults (\(FaultTable.columns))
-            SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15
+            SELECT $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16
             WHERE NOT EXISTS (SELECT 1 FROM tombstones WHERE device = $3 AND time >= $5)
             ON CONFLICT (id) DO UPDATE SET limit_since = excluded.limit_since, score = excluded.score,
                 value = excluded.value, reason = excluded.reason, model = excluded.model,
-                further = excluded.further, finding = excluded.finding, taken = 0
+                further = excluded.further, finding = excluded.finding, other_since = excluded.other_since, taken = 0
             WHERE excluded.score > faults.score
             """
         try await write("writing faults") { connection in
@@ -24,7 +24,7 @@ extension SQLStore {
                         .text(one.series.metric.text), .time(one.start), .time(one.peak), .time(one.limitSince),
                         .double(one.score), .double(one.value), .text(one.reason), .text(one.model.name),
                         .int64(Int64(one.model.version)), .int64(Int64(one.ending?.rawValue ?? 0)),
-                        .int64(one.isFurther ? 1 : 0), .bytes(one.fields),
+                        .int64(one.isFurther ? 1 : 0), .bytes(one.fields), .time(one.otherSince),
                     ])
             }
         }
@@ -70,8 +70,10 @@ extension SQLStore {
 }
 
 package enum FaultTable {
-    static let columns =
-        "id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version, ending, further, finding"
+    static let columns = """
+        id, kind, device, metric, start, peak, limit_since, score, value, reason, model, model_version, ending, further,
+        finding, other_since
+        """
 
     /// Any reading ends a silence. A broken limit ends with one that was scored and is no anomaly.
     package static let endingResults: [ScoreResult] = [.normal, .learning]
@@ -85,9 +87,9 @@ package enum FaultTable {
         guard let kind = AnomalyEpisode.Kind(rawValue: row.text(1)) else { return nil }
         var fault = AnomalyEpisode(
             id: AlertID(row.text(0)), kind: kind, series: row.series(2, 3), start: row.time(4), peak: row.time(5),
-            end: row.timeIfAny(15), score: row.double(7), value: row.double(8), reason: row.text(9),
+            end: row.timeIfAny(16), score: row.double(7), value: row.double(8), reason: row.text(9),
             model: row.model(10, 11), fields: row.bytes(14))
-        fault.limitSince = row.timeIfAny(6)
+        (fault.limitSince, fault.otherSince) = (row.timeIfAny(6), row.timeIfAny(15))
         (fault.ending, fault.isFurther) = (AlertTable.ending(row, 12), row.int64(13) != 0)
         return fault
     }

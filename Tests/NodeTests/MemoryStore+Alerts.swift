@@ -128,7 +128,7 @@ extension MemoryStore {
             var ended = AnomalyEpisode(
                 id: fault.id, kind: fault.kind, series: fault.series, start: fault.start, peak: fault.peak, end: end,
                 score: fault.score, value: fault.value, finding: fault.finding, model: fault.model)
-            ended.limitSince = fault.limitSince
+            (ended.limitSince, ended.otherSince) = (fault.limitSince, fault.otherSince)
             return ended
         }
     }

@@ -105,6 +105,7 @@ struct StoreIntake {
             hear(fault, .store, &book, &step)
             extendAlarm(backTo: fault, &book, &step)
             book.admit(fault, &step)
+            noteBeginning(of: fault, &book, &step)
             // A fault whose end is not stored yet only seems to reach into the later alarms of its series.
             let alarms = book.lines[AlertLine(fault)].filter {
                 let later = $0.episode.start.microseconds(since: fault.start)
@@ -114,6 +115,18 @@ struct StoreIntake {
                 $0.fate != .held && $0.incident.flatMap { book.incidents.all[$0] }?.tellAt == nil
             }
             if !alarms.isEmpty, isWritten { step.changes.append(.taken(fault)) }
+        }
+    }
+
+    /// An alarm's `limitSince` moves on with each further limit, so only the record shows how the fault began.
+    private func noteBeginning(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
+        for (index, var entry) in book.lines[AlertLine(fault)].enumerated() {
+            if entry.fate == .muted, !entry.alert.predatesPause, entry.isSame(fault),
+                book.context.pauses.interrupt(fault)
+            {
+                entry.alert.predatesPause = true
+                book.keep(entry, at: index, &step)
+            }
         }
     }
 

@@ -46,15 +46,27 @@ package struct Pauses: Hashable, Sendable {
             && pause(around: entry.written(.muted), through: end) == nil
     }
 
+    /// Whether an owner's record lies in a pause, and its value was beyond a limit before that.
+    func interrupt(_ fault: AnomalyEpisode) -> Bool {
+        guard let since = fault.otherSince ?? fault.limitSince, since < fault.start else { return false }
+        let pauses = all(of: fault)
+        return last(of: pauses, from: fault.start, through: fault.start) != nil
+            && last(of: pauses, from: since, through: fault.start) == nil
+    }
+
     private typealias Pause = (since: Instant, until: Instant, hold: Hold)
 
     /// The last of the pauses that cover a fault without a gap. A limit's fault begins before its `for` runs out.
     private func pause(around alert: Alert, through end: Instant) -> Pause? {
         let (pauses, first) = (all(of: alert.episode), alert.episode.start)
-        guard pauses.contains(where: { $0.since <= first && first < $0.until }) else { return nil }
+        guard !alert.predatesPause, last(of: pauses, from: first, through: first) != nil else { return nil }
         // A muted alarm takes up only recurrences that are paused too, so the gaps between them do not count.
         let start = alert.fate == .muted ? alert.through : first
-        var covered = min(start, alert.episode.limitSince ?? start)
+        return last(of: pauses, from: min(start, alert.episode.limitSince ?? start), through: end)
+    }
+
+    private func last(of pauses: [Pause], from start: Instant, through end: Instant) -> Pause? {
+        var covered = start
         for pause in pauses where pause.since <= covered && covered < pause.until {
             if end <= pause.until { return pause }
             covered = pause.until

@@ -83,7 +83,7 @@ extension AnomalyEpisode {
             id: id ?? self.id, kind: kind, series: series, start: start ?? self.start, peak: peak.peak, end: end,
             score: peak.score, value: peak.value, finding: peak.finding, model: peak.model)
         episode.types = types.isEmpty ? peak.types : types
-        episode.hasSeveralReadings = hasSeveralReadings
+        (episode.hasSeveralReadings, episode.otherSince) = (hasSeveralReadings, otherSince)
         episode.ending = end == nil ? nil : ending
         episode.limitSince = [limitSince, peak.limitSince].compactMap(\.self).max()
         return episode

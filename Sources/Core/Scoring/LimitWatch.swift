@@ -30,6 +30,8 @@ struct LimitWatch: Hashable, Sendable {
         let since: Instant
         /// Whether the `for` ran out just now.
         var isNew: Bool
+        /// See `AnomalyEpisode.otherSince`.
+        var otherSince: Instant?
     }
 
     /// Checks a value of a series against its limits.
@@ -60,6 +62,7 @@ struct LimitWatch: Hashable, Sendable {
             left.append(breach)
         }
         breaches = left
+        if let since = gravest?.since { gravest?.otherSince = left.lazy.map(\.since).filter { $0 < since }.min() }
         return gravest
     }
 

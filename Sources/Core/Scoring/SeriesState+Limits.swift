@@ -231,7 +231,7 @@ extension AnomalyEpisode {
     /// The fault of a broken limit. It starts with the reading during which the `for` ran out.
     init(_ broken: LimitWatch.Broken, in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {
         self.init(in: series, value, at: time, verdict)
-        limitSince = broken.since
+        (limitSince, otherSince) = (broken.since, broken.otherSince)
     }
 
     init(in series: Series, _ value: Double, at time: Instant, _ verdict: Verdict) {

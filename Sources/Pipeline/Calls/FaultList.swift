@@ -2,7 +2,7 @@ package import Ports
 package import Telemetry
 import Transport
 
-/// An owner's faults, for the live feed and the data folder. Nothing may follow them, because their last part is optional.
+/// An owner's faults, for the live feed and the data folder. Nothing may follow them, because their last parts are optional.
 package struct FaultList: Hashable, Sendable, WireValue {
     package internal(set) var faults: [AnomalyEpisode]
 
@@ -16,8 +16,10 @@ package struct FaultList: Hashable, Sendable, WireValue {
             one.encodeHead(into: &writer)
             writer.write((one.limitSince ?? one.start).microseconds)
         }
-        guard faults.contains(where: \.isTurn) else { return }
+        let hasOthers = faults.contains { $0.otherSince != nil }
+        guard hasOthers || faults.contains(where: \.isTurn) else { return }
         for one in faults { writer.write(bytes: [one.ending?.rawValue ?? 0, one.isFurther ? 1 : 0]) }
+        for one in faults where hasOthers { writer.write((one.otherSince ?? one.start).microseconds) }
     }
 
     package init(decoding reader: inout ByteReader) throws(FormatError) {
@@ -33,6 +35,10 @@ package struct FaultList: Hashable, Sendable, WireValue {
                 (faults[index].ending, faults[index].limitSince) = (ending, nil)
             }
             faults[index].isFurther = try reader.readUInt8() != 0
+        }
+        for index in reader.isAtEnd ? 0..<0 : faults.indices {
+            let since = Instant(microseconds: try reader.readInt64())
+            faults[index].otherSince = since < faults[index].start ? since : nil
         }
         self.faults = faults
     }

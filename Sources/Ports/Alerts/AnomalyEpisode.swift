@@ -26,6 +26,8 @@ package struct AnomalyEpisode: Hashable, Sendable {
     package var hasSeveralReadings = false
     /// The time of the reading that last broke a limit, if an owner has recorded that fault.
     package var limitSince: Instant?
+    /// In an owner's record, since when the value is beyond another limit, if that is earlier. Its `for` may still run.
+    package var otherSince: Instant?
     /// Why it has ended, unless it has recovered. An owner records that as a fault of the last anomalous reading.
     package var ending: Ending?
     /// Whether this fault began while its series had another.

@@ -8,7 +8,7 @@ enum SQLiteAlerts {
     /// deletion does not recreate its alarms.
     static let upsert = """
         INSERT INTO alerts (\(AlertTable.columns))
-        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
+        SELECT ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?
         WHERE ?2 IN ('fleet', 'system') OR NOT EXISTS (SELECT 1 FROM tombstones WHERE device = ?4 AND time >= ?7)
         ON CONFLICT (id) DO UPDATE SET
             start = min(alerts.start, excluded.start), through = max(alerts.through, excluded.through),
@@ -19,6 +19,7 @@ enum SQLiteAlerts {
             \(AlertTable.peak),
             devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
             priority = max(alerts.priority, excluded.priority),
+            predates_pause = max(alerts.predates_pause, excluded.predates_pause),
             \(AlertTable.limitSince), \(AlertTable.turns),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                 THEN excluded.fate ELSE alerts.fate END,
@@ -69,5 +70,6 @@ enum SQLiteAlerts {
         try statement.bind(orNull: alert.news?.start.microseconds, 21)
         try statement.bind(orNull: alert.news?.heard.microseconds, 22)
         try statement.bind(episode.fields, 23)
+        try statement.bind(Int64(alert.predatesPause ? 1 : 0), 24)
     }
 }

@@ -293,6 +293,6 @@ enum SQLiteMigrations {
         MemberTable.addition(.sqlite),
         StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
         SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite), SQLDialect.sqlite.receiptColumns,
-        SQLDialect.sqlite.findingColumns, MemberTable.endings,
+        SQLDialect.sqlite.findingColumns, MemberTable.endings, SQLDialect.sqlite.pauseColumns,
     ]
 }

@@ -89,9 +89,9 @@ import Testing
 
     /// Answers a poll with holds over these seconds.
     private static func hold(
-        _ spans: [Range<Double>], isMute: Bool, faults: [AnomalyEpisode] = [], _ bench: inout AlertBench
+        _ spans: [Range<Double>], of device: DeviceID = DeviceID(unchecked: "d"), isMute: Bool,
+        faults: [AnomalyEpisode] = [], _ bench: inout AlertBench
     ) {
-        let device = DeviceID(unchecked: "d")
         bench.answerLook { look in
             look.faults = faults
             for (since, until) in spans.map({ (episode($0.lowerBound).start, episode($0.upperBound).start) }) {
@@ -119,6 +119,32 @@ import Testing
             bench.wait(10_000)
         }
         #expect(counts == (until == 600 ? [2, 0, 0, 0, 0] : [0, 0, 0, 2, 0]))
+    }
+
+    /// The hold begins at second 0. A milder limit is broken at `first`, and a graver one 200 seconds later.
+    @Test(arguments: [false, true], [(-1, 100), (-1, 300), (1, 100), (1, 300)] as [(Int64, Int64)])
+    func aSecondLimitHidesNoThawFromBeforeAHold(isMute: Bool, mild: (first: Int64, wait: Int64)) {
+        var (bench, owner) = (AlertBench.sender(), FaultBench(for: 0))
+        let warning = AlarmLimit(
+            id: "w", metric: Metric(unchecked: "t"), low: nil, high: 6, patience: mild.wait * 1_000_000, priority: .low)
+        owner.models.limits = LimitIndex([Self.limit, warning])
+        owner.offset = bench.time.microseconds / 1_000_000 + mild.first
+        for value in [7.0, 7, 7, 7, 9, 9, 9, 9] {
+            owner.hear(value)
+            owner.wait(1)
+            owner.now += 49
+        }
+        let faults = owner.faults.map { $0.with(end: owner.time()) }
+        bench.wait(500)
+        Self.hold([0..<600], of: SlotBench.device, isMute: isMute, faults: faults, &bench)
+        bench.wait(90)
+        #expect(!faults.isEmpty && bench.deliverAll() == [])
+        bench.wait(7_200)
+        for _ in 0..<2 {
+            Self.hold([0..<600], of: SlotBench.device, isMute: isMute, &bench)
+            bench.wait(60)
+        }
+        #expect(bench.deliverAll().count == (mild.first < 0 ? 2 : 0))
     }
 
     @Test(arguments: [false, true], [(500, 0), (700, 2), (nil, 1)] as [(Double?, Int)])

@@ -285,6 +285,6 @@ enum PostgresMigrations {
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
         ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
         ActTable.addition(.postgres), SQLDialect.postgres.receiptColumns,
-        SQLDialect.postgres.findingColumns, MemberTable.endings,
+        SQLDialect.postgres.findingColumns, MemberTable.endings, SQLDialect.postgres.pauseColumns,
     ]
 }
