@@ -132,6 +132,7 @@ package struct AlertMessage: Sendable {
             return say(
                 "\(subject) is no longer watched for this fault, which ends its alarm. The fault may still be there.")
         }
+        if endedBecause == .swung { return say("\(subject) has gone beyond the opposite limit, which is a new alarm.") }
         if endedBecause == .learned {
             return say("\(subject) has not come back. Starling now takes its behaviour as usual, which ends the alarm.")
                 + also

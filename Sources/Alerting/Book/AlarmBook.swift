@@ -85,7 +85,7 @@ struct AlarmBook: Hashable, Sendable {
         let (old, priority) = (entry.episode, entry.alert.priority)
         entry.grow(by: episode, mayRename: mayRename, limits, step)
         lines.explain(&entry)
-        entry.checkEnd(at: step.moment)
+        entry.checkEnd(at: step.moment, among: lines[line])
         let new = entry.episode
         if new.start < old.start { lines.moveHeld(in: line, from: old.start, to: new.start) }
         if new.score > old.score { incidents.takePeak(of: entry, context, &step) }

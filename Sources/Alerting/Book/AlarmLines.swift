@@ -41,6 +41,9 @@ struct AlarmLines: Hashable, Sendable {
 
     mutating func add(_ entry: AlertEntry, _ limits: AlertLimits, _ step: inout Step) {
         let line = AlertLine(entry.episode)
+        for position in self[line].indices where !entry.isRestored && entry.episode.limitSide != nil {
+            if lines[line]?[position].swing(to: entry.alert) == true { step.store(self[line, position]) }
+        }
         lines[line, default: []].append(entry)
         count += 1
         if !line.strand.isInReadings { reported[line.strand, default: []].insert(line) }

@@ -117,10 +117,25 @@ extension AlertEntry {
     }
 
     /// Takes back a recovery that the readings contradict, or gives it its true reason.
-    mutating func checkEnd(at now: Moment) {
+    mutating func checkEnd(at now: Moment, among line: [AlertEntry]) {
         guard isOver else { return }
         if episode.ending == nil, case .waiting(let until) = falseEnd, now < until { return episode.end = nil }
         if falseEnd.take() == .unwatched { episode.ending = episode.ending ?? .unwatched }
+        for other in line { _ = swing(to: other.alert) }
+    }
+
+    /// Takes back a recovery if the other side's fault began within the off-delay.
+    /// - Returns: Whether it did.
+    mutating func swing(to other: Alert) -> Bool {
+        guard let end = episode.end, episode.ending == nil, episode.isOnOtherSide(of: other.episode),
+            alert.through < other.through, end < other.episode.end ?? .distantFuture
+        else { return false }
+        let starts = [other.through, other.episode.limitSince, oppositeSince].compactMap(\.self)
+        guard starts.contains(where: { alert.through < $0 && $0.microseconds(since: end) < alert.offDelay }) else {
+            return false
+        }
+        episode.ending = .swung
+        return true
     }
 
     /// Whether a value since the recovery is beyond the same limit, or one on the other side, whose `for` still runs.

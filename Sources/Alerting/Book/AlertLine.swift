@@ -95,6 +95,8 @@ struct AlertEntry: Hashable, Sendable {
     /// Whether an earlier sender began the alarm.
     var isRestored = false
     var falseEnd: FalseEnd?
+    /// Since when the live readings are beyond a limit on the other side.
+    var oppositeSince: Instant?
     /// The finding of the newest reading that has broken a bound.
     @IndirectOptional var lastBreach: Finding?
     /// Whether the latest occurrence has more than one anomalous reading.

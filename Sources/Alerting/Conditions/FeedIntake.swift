@@ -100,6 +100,7 @@ enum FeedIntake {
         var mended: Set<AlertID> = []
         for row in rows where row.metric.verdict.model != Detector.errorModel {
             let (line, metric) = (AlertLine(row.series, .anomaly), row.metric)
+            noteSide(of: metric, in: line, &book)
             let isAnomaly = metric.verdict.result == .anomaly
             for (index, entry) in book.lines[line].enumerated()
             where !entry.isOver && entry.episode.isWatchedFault
@@ -127,6 +128,17 @@ enum FeedIntake {
                 }
                 book.mark(at: index, in: line) { $0.falseEnd = found }
             }
+        }
+    }
+
+    private static func noteSide(of row: LatestMetric, in line: AlertLine, _ book: inout AlarmBook) {
+        for (index, entry) in book.lines[line].enumerated() {
+            guard let side = entry.episode.limitSide else { continue }
+            let isOpposite = book.context.valueLimits.limits(of: line.series).contains {
+                !$0.holds(row.value) && $0.isAbove(row.value) != (side == .above)
+            }
+            guard isOpposite != (entry.oppositeSince != nil) else { continue }
+            book.mark(at: index, in: line) { $0.oppositeSince = isOpposite ? row.time : nil }
         }
     }
 

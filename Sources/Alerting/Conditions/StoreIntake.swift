@@ -118,15 +118,17 @@ struct StoreIntake {
         }
     }
 
-    /// An alarm's `limitSince` moves on with each further limit, so only the record shows how the fault began.
+    /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.
     private func noteBeginning(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         for (index, var entry) in book.lines[AlertLine(fault)].enumerated() {
             if entry.fate == .muted, !entry.alert.predatesPause, entry.isSame(fault),
                 book.context.pauses.interrupt(fault)
             {
                 entry.alert.predatesPause = true
-                book.keep(entry, at: index, &step)
+            } else if !entry.swing(to: Alert(fault, fate: .unwanted)) {
+                continue
             }
+            book.keep(entry, at: index, &step)
         }
     }
 

@@ -54,7 +54,7 @@ export const isLimitLater = ({ limit_since, start }) => Date.parse(limit_since ?
  * @param {Alarm | null} alarm
  */
 export function endingOf(alarm) {
-  const words = { recovered: "", learned: t("learned as usual"), accepted: t("accepted by a person"), unwatched: t("no longer watched"), deleted: t("readings deleted") }[alarm?.ended_because ?? "recovered"];
+  const words = { recovered: "", learned: t("learned as usual"), accepted: t("accepted by a person"), unwatched: t("no longer watched"), deleted: t("readings deleted"), swung: t("beyond the opposite limit") }[alarm?.ended_because ?? "recovered"];
   return words ? `, ${words}` : "";
 }
 /** @param {Alarm} alarm */

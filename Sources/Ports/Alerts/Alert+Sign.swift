@@ -59,7 +59,8 @@ extension AnomalyEpisode {
     /// Whether a later episode is only unusual where this one broke a limit, or has left another set-point, as when an
     /// operator accepted a new value in between.
     package func isOtherFault(than other: AnomalyEpisode) -> Bool {
-        if limitSide != nil, !other.isWatchedFault, ending != nil || finding.isBroken(by: other.value) != true {
+        let isLimitGone = ending != nil && ending != .swung
+        if limitSide != nil, !other.isWatchedFault, isLimitGone || finding.isBroken(by: other.value) != true {
             return true
         }
         guard let own = usual.first, let others = other.usual.first else { return false }

@@ -8,6 +8,8 @@ package enum Ending: UInt8, Comparable, CaseIterable, Sendable {
     /// Nothing looks for the fault any more.
     case unwatched = 3
     case deleted = 4
+    /// The value has gone on to break a limit on the other side.
+    case swung = 5
 
     /// The value of `ended_because`.
     package var name: String {
@@ -17,6 +19,7 @@ package enum Ending: UInt8, Comparable, CaseIterable, Sendable {
         case .accepted: "accepted"
         case .unwatched: "unwatched"
         case .deleted: "deleted"
+        case .swung: "swung"
         }
     }
 
@@ -28,6 +31,7 @@ package enum Ending: UInt8, Comparable, CaseIterable, Sendable {
         case .accepted: say("accepted by a person")
         case .unwatched: say("no longer watched")
         case .deleted: say("readings deleted")
+        case .swung: say("beyond the opposite limit")
         }
     }
 

@@ -24,6 +24,9 @@ extension Language {
         "learned as usual": "als üblich gelernt",
         "accepted by a person": "von einer Person akzeptiert",
         "no longer watched": "nicht mehr überwacht",
+        "beyond the opposite limit": "jenseits des anderen Grenzwerts",
+        "{} has gone beyond the opposite limit, which is a new alarm.":
+            "{} hat den anderen Grenzwert verletzt. Das ist ein neuer Alarm.",
         "readings deleted": "Messwerte gelöscht",
         "The alarm ends without a recovery ({}). It said: {}.": "Der Alarm endet ohne Entwarnung ({}). Er lautete: {}.",
         "{} has not come back. Starling now takes its behaviour as usual, which ends the alarm.":

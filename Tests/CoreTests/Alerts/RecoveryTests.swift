@@ -25,6 +25,16 @@ struct RecoveryTests {
         #expect(site.hear(4, for: 70).map(isRecovery) == [true])
     }
 
+    @Test(arguments: [0, 300], [(0, .swung), (1, .swung), (4, .recovered)] as [(Int, Ending)])
+    func aSwingIsNoRecovery(wait: Int64, between: (count: Int, why: Ending)) {
+        var site = SiteBench(Self.limit(for: wait))
+        site.sender.core.valueLimits = site.owner.models.limits
+        for _ in 0..<9 { site.hear(12, for: 50) }
+        let values = Array(repeating: 4.0, count: between.count) + Array(repeating: -5.0, count: 9)
+        let told = values.flatMap { site.hear($0, for: 50) }
+        #expect(told.map { $0.has("ended_because", "\"\(between.why.name)\"") } == [true, false])
+    }
+
     @Test(arguments: [30, 3_000]) func aRepairIsNoFaultAlthoughTheWarmthHasBecomeUsual(count: Int) {
         var site = SiteBench(Self.limit())
         for index in 0..<count {

@@ -163,7 +163,7 @@ interface Alarm extends SeriesNames {
   reason: string;
   finding?: Finding;
   limit_since?: string | null;
-  ended_because?: "recovered" | "accepted" | "learned" | "unwatched" | "deleted";
+  ended_because?: "recovered" | "accepted" | "learned" | "unwatched" | "deleted" | "swung";
   deliveries?: Delivery[];
   untaken?: boolean;
   peak: string;

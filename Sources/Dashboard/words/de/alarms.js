@@ -38,6 +38,7 @@ export const alarms = {
   "ended": "beendet",
   "learned as usual": "als üblich gelernt",
   "accepted by a person": "von einer Person akzeptiert",
+  "beyond the opposite limit": "jenseits des anderen Grenzwerts",
   "no longer watched": "nicht mehr überwacht",
   "readings deleted": "Messwerte gelöscht",
   "just ended": "gerade beendet",
