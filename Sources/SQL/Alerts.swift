@@ -81,6 +81,17 @@ package enum AlertTable {
             OR coalesce(excluded.news_start > alerts.news_start, excluded.news_start IS NOT NULL) THEN 1 ELSE 0 END
         """
 
+    /// Follows `Alert.removedFrom`, after the upsert. A node's copy may have brought the row back since the deletion.
+    package static func removals(of alerts: some Sequence<Alert>) -> [SQLStatement] {
+        let sql = """
+            DELETE FROM alerts WHERE id = $1 AND through = $2 AND \(isOfDevice)
+                AND EXISTS (SELECT 1 FROM tombstones WHERE tombstones.device = alerts.device AND time >= $3)
+            """
+        return alerts.filter { $0.removedFrom < $0.through }.map {
+            (sql, [.text($0.id.text), .time($0.through), .time($0.removedFrom)])
+        }
+    }
+
     static func ending(_ row: some SQLRow, _ column: Int32) -> Ending? {
         row.int64(column) == Ending.recovered.rawValue ? nil : row.enumeration(column)
     }

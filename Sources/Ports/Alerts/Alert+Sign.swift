@@ -31,6 +31,12 @@ extension Alert {
         return delay == 0 || time >= delay || time < -Self.aheadMax
     }
 
+    /// A deletion of its device from this time on removes the alarm. By a fast clock, one that a deletion has ended seems to
+    /// have begun after it.
+    package var removedFrom: Instant {
+        through.advanced(byMicroseconds: episode.ending == .deleted ? -Self.aheadMax : 0)
+    }
+
     /// How far a reading's time may be ahead of the clock, in microseconds.
     package static let aheadMax: Int64 = 300_000_000
 }

@@ -12,6 +12,7 @@ extension Writer {
                 try SQLiteAlerts.bind(alert, upsert)
                 try upsert.run()
             }
+            for (sql, values) in AlertTable.removals(of: change.alerts) { try connection.run(sql, values) }
             for (sql, values) in MemberTable.upserts(of: change.alerts, .sqlite) { try connection.run(sql, values) }
             let insert = try connection.statement(SQLiteDeliveries.insert)
             let update = try connection.statement(SQLiteDeliveries.update)

@@ -271,6 +271,10 @@ extension ConformanceCase {
         }
         _ = try await store.record(AlertChange(alerts: alerts))
         #expect(try await all(store).map(\.alert) == [alerts[1]])
+        var fast = alerts[1]
+        (fast.episode.end, fast.episode.ending) = (fast.through.advanced(byMicroseconds: 1), .deleted)
+        try await record(store, fast)
+        #expect(try await all(store).isEmpty, "the sender knows that the device's clock was ahead")
     }
 
     private static func actsAtOnce(_ place: StorePlace) async throws {

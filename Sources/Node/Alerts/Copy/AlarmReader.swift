@@ -65,7 +65,7 @@ struct AlarmReader: AlarmSource {
         let slots = Array(Set(missing.map { Slot(of: $0.episode.series.device) }))
         let tombstones = try await store.tombstones(in: slots, limit: AlarmCopy.rowsMax)
         let times = Dictionary(tombstones.map { ($0.device, $0.time) }, uniquingKeysWith: max)
-        let deleted = missing.filter { $0.through <= times[$0.episode.series.device] ?? .distantPast }
+        let deleted = missing.filter { $0.removedFrom <= times[$0.episode.series.device] ?? .distantPast }
         if home.copy.withLock({ $0.forget(deleted: deleted.map(\.id)) }) { await home.save(anew: true) }
         return (rows, Set(deleted.map(\.id)))
     }

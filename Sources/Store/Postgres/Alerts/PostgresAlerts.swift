@@ -12,13 +12,14 @@ enum PostgresAlerts {
         }
         let deliveries = change.deliveries.sorted { $0.key < $1.key }
         let members = MemberTable.upserts(of: alerts.values, .postgres).map { Link.Statement(shared: $0) }
+        let removals = AlertTable.removals(of: alerts.values).map { Link.Statement(shared: $0) }
         return try link.transaction { link throws(Failure) in
             let answers = try link.pipeline(
                 [
                     DeletionLock.keepOut, upsert(alerts.values.sorted { $0.id < $1.id }),
                     PostgresDeliveries.insert(deliveries.filter { !change.known.contains($0.key) }),
                     PostgresDeliveries.update(deliveries), PostgresDeliveries.forgetSuperseded(by: deliveries),
-                ] + members + forgetOld)
+                ] + members + removals + forgetOld)
             return Set(try answers[2].decoded(DeliveryTable.key))
         }
     }
