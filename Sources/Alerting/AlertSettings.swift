@@ -107,11 +107,10 @@ package struct AlertLimits: Hashable, Sendable {
     package var farIsMediumAfter: Int64 = 120_000_000
     /// A rise to medium priority so soon after the first message is not sent: that message is still fresh.
     package var riseIsNewsAfter: Int64 = 600_000_000
-    /// An alarm is told again when its value is this many times as far outside as its last message said: usually, while
-    /// that message is fresh and the alarm no broken limit, and after an acknowledgement.
+    /// An alarm is told again when its value is this many times as far outside as its last message said: usually, and while
+    /// that message is fresh and the alarm no broken limit. See also `Alarm.worseTimesSeen`.
     package var worseTimes = 3.0
     package var worseTimesFresh = 10.0
-    package var worseTimesSeen = 2.0
     /// The least off-delay of an alarm that has returned, and of one whose end was told `flappingEnds` times.
     package var returnedEndsAfter: Int64 = 60_000_000
     package var flappingEndsAfter: Int64 = 600_000_000

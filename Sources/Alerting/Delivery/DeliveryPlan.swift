@@ -120,7 +120,7 @@ package final class DeliveryPlan {
         let wasSeen = alarm.acknowledgement != nil
         let times =
             wasSeen
-            ? limits.worseTimesSeen : isFresh && alert.what != .limit ? limits.worseTimesFresh : limits.worseTimes
+            ? Alarm.worseTimesSeen : isFresh && alert.what != .limit ? limits.worseTimesFresh : limits.worseTimes
         return isUnseen && alert.episode.isWorse(than: told, times: times) ? .worse : nil
     }
 

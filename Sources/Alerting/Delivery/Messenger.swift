@@ -157,7 +157,7 @@ struct Messenger: Hashable, Sendable {
         }
         // The operator saw the worst reading of all. A milder present one is no move.
         if let seen = own.acknowledgement, let value = seen.value, !entry.episode.hasGoneFurther(than: value),
-            !isWorseThanTold(entry, book)
+            !isWorseThanTold(entry)
         {
             own.acknowledgement = Alarm.Acknowledgement(
                 by: seen.by, at: seen.at, note: seen.note, priority: seen.priority,
@@ -167,10 +167,10 @@ struct Messenger: Hashable, Sendable {
     }
 
     /// Whether a worse value has a lower score than the alarm's, as under a less urgent limit, and is still news to a target.
-    private func isWorseThanTold(_ entry: AlertEntry, _ book: AlarmBook) -> Bool {
+    private func isWorseThanTold(_ entry: AlertEntry) -> Bool {
         guard let present = entry.present, present.isWorse(than: entry.episode.value, times: 1) else { return false }
         return outbox.conversations[entry.episode.id].values.contains {
-            $0.lastWord?.value.map { present.isWorse(than: $0, times: book.limits.worseTimesSeen) } == true
+            $0.lastWord?.value.map { present.isWorse(than: $0, times: Alarm.worseTimesSeen) } == true
         }
     }
 

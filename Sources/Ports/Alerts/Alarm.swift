@@ -107,6 +107,9 @@ package struct Alarm: Hashable, Sendable {
         return isAccepted || alert.isEndSure(at: now) ? end : nil
     }
 
+    /// A value is news to a person who has seen one, if it is so many times as far outside.
+    package static let worseTimesSeen = 2.0
+
     /// How long an unacknowledged alarm stays listed after it ends, in microseconds.
     package static let unseenFor: Int64 = 7 * 86_400_000_000
 

@@ -22,9 +22,6 @@ package struct SeenLink: Hashable, Sendable {
     package var messages: [AlertDelivery] = []
     private let told: Told?
 
-    /// A value is much worse if it is so many times as far outside.
-    private static let worseTimes = 2.0
-
     package init(alarm: AlertID, priority: AlarmPriority, receiver: String, told: Told? = nil) {
         self.told = told
         self.alarm = alarm
@@ -37,7 +34,7 @@ package struct SeenLink: Hashable, Sendable {
         guard let told else { return false }
         let starts = messages.filter { !$0.key.event.isEnd }.sorted { $0.created < $1.created }
         let values = starts[(starts.lastIndex { $0.created <= told.time } ?? 0)...].compactMap(\.value)
-        if Set(values).count > 1, alert.episode.isWorse(than: values[0], times: Self.worseTimes) { return true }
+        if Set(values).count > 1, alert.episode.isWorse(than: values[0], times: Alarm.worseTimesSeen) { return true }
         return alert.news?.came(after: told.time, by: .distantFuture) == true
             || (told.devices > 0 && told.devices < alert.devices)
     }
