@@ -1,5 +1,6 @@
 import Alerting
 import Core
+import Detection
 import Ports
 import Telemetry
 import Testing

@@ -82,7 +82,9 @@ extension ConformanceCase {
     }
 
     private static func faultsEnd(_ store: any Store) async throws {
-        let (limit, silence) = (fault("t", .anomaly), fault("t", .silence, score: 0.4))
+        var limit = fault("t", .anomaly)
+        limit.otherSince = Make.time(2)
+        let silence = fault("t", .silence, score: 0.4)
         let everything = AnomalyQuery(from: .epoch, to: .distantFuture, limit: 10)
         try await store.note(faults: [limit, silence])
         #expect(try await store.newFaults(limit: 10) == [limit, silence])
