@@ -41,7 +41,7 @@ struct AlarmLines: Hashable, Sendable {
 
     mutating func add(_ entry: AlertEntry, _ limits: AlertLimits, _ step: inout Step) {
         let line = AlertLine(entry.episode)
-        for position in self[line].indices where !entry.isRestored && entry.episode.limitSide != nil {
+        for position in self[line].indices where !entry.isRestored {
             if lines[line]?[position].swing(to: entry.alert) == true { step.store(self[line, position]) }
         }
         lines[line, default: []].append(entry)

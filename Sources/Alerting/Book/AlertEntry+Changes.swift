@@ -124,10 +124,12 @@ extension AlertEntry {
         for other in line { _ = swing(to: other.alert) }
     }
 
-    /// Takes back a recovery if the other side's fault began within the off-delay.
+    /// Takes back a recovery if the other side's fault began within the off-delay. While its `for` runs, the
+    /// detector may raise its alarm.
     /// - Returns: Whether it did.
     mutating func swing(to other: Alert) -> Bool {
-        guard let end = episode.end, episode.ending == nil, episode.isOnOtherSide(of: other.episode),
+        guard let end = episode.end, episode.ending == nil,
+            other.episode.isWatchedFault ? episode.isOnOtherSide(of: other.episode) : oppositeSince != nil,
             alert.through < other.through, end < other.episode.end ?? .distantFuture
         else { return false }
         let starts = [other.through, other.episode.limitSince, oppositeSince].compactMap(\.self)

@@ -32,7 +32,17 @@ struct RecoveryTests {
         for _ in 0..<9 { site.hear(12, for: 50) }
         let values = Array(repeating: 4.0, count: between.count) + Array(repeating: -5.0, count: 9)
         let told = values.flatMap { site.hear($0, for: 50) }
-        #expect(told.map { $0.has("ended_because", "\"\(between.why.name)\"") } == [true, false])
+        #expect(told.first?.has("ended_because", "\"\(between.why.name)\"") == true)
+        #expect(told.last?.has("priority", #""high""#) == true && !told.dropFirst().contains(where: isRecovery))
+    }
+
+    @Test func aSwingThatTheDetectorSeesFirstIsNoRecovery() {
+        var site = SiteBench(Self.limit(for: 300))
+        site.sender.core.valueLimits = site.owner.models.limits
+        for _ in 0..<9 { site.hear(12, for: 50) }
+        site.hear(4)
+        site.verdict = Verdict(result: .anomaly, score: 0.9, model: ModelID(name: "t", version: 1), isLate: false)
+        #expect(site.hear(-5).first?.has("ended_because", #""swung""#) == true)
     }
 
     @Test(arguments: [30, 3_000]) func aRepairIsNoFaultAlthoughTheWarmthHasBecomeUsual(count: Int) {
