@@ -40,13 +40,18 @@ actor LocalCopy {
 
     func readFaults() -> [AnomalyEpisode] {
         faults = read("faults", FaultList.init(decoding:))?.faults ?? []
+        // Release 0.3 changes only the first file, which outdates the second.
+        if let whole = read("faults-whole", FaultList.init(decoding:)), whole.released.faults == faults {
+            faults = whole.faults
+        }
         return faults
     }
 
     func keep(faults: [AnomalyEpisode]) {
         guard faults != self.faults else { return }
         saving("faults") {
-            try write("faults") { FaultList(faults).encode(into: &$0) }
+            try write("faults") { FaultList(faults).released.encode(into: &$0) }
+            try write("faults-whole") { FaultList(faults).encode(into: &$0) }
             self.faults = faults
         }
     }

@@ -10,6 +10,13 @@ package struct FaultList: Hashable, Sendable, WireValue {
 
     package init(_ faults: [AnomalyEpisode]) { self.faults = faults }
 
+    /// The list without the optional parts, which release 0.3 cannot read.
+    package var released: FaultList {
+        var plain = faults.filter { $0.ending == nil }
+        for index in plain.indices { (plain[index].isFurther, plain[index].otherSince) = (false, nil) }
+        return FaultList(plain)
+    }
+
     package func encode(into writer: inout ByteWriter) {
         writer.writeVarint(faults.count)
         for one in faults {
