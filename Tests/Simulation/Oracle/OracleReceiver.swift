@@ -33,6 +33,7 @@ struct OracleReceiver {
         let priority: AlarmPriority
         let value: Double
         let occasion: Substring?
+        /// A swing counts too, as in `OracleTruth.recoveries`.
         let isRecovery: Bool
         let kind: OracleTruth.Kind?
         /// The parts of the alarm's id.
@@ -111,7 +112,10 @@ struct OracleReceiver {
         } else if isTaken, !log.contains(where: { $0.key == delivery.key }) {
             let message = Message(
                 key: delivery.key, at: time, priority: delivery.priority ?? .low, value: delivery.value ?? 0,
-                occasion: delivery.occasion, isRecovery: delivery.body.suffix(12).elementsEqual(#""recovered"}"#.utf8),
+                occasion: delivery.occasion,
+                isRecovery: [#""recovered"}"#, #""swung"}"#].contains {
+                    delivery.body.suffix($0.count).elementsEqual($0.utf8)
+                },
                 kind: delivery.key.alert.kind,
                 parts: delivery.key.alert.text.split(separator: "/").map(String.init))
             log.append(message)
