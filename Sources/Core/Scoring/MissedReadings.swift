@@ -21,14 +21,6 @@ struct MissedReadings {
     /// Whether the state's newest reading came after the clock went back.
     private var isBehindStep: Bool { state.time.map { $0 < newestTime } == true }
 
-    /// The time of the last reading that a crashed owner scored before the clock went back, if the state lacks it.
-    /// Once the clock is right again, that reading would pass for the present one.
-    func latestBeforeStep(among points: [HistoryPoint]) -> Instant? {
-        guard isBehindStep, state.isBeforeStep(at: wall) else { return nil }
-        let end = newestTime.advanced(byMicroseconds: SeriesState.firstLookBack)
-        return points.last { $0.result != .unscored && $0.time > newestTime && $0.time <= end }?.time
-    }
-
     /// The stored readings that came after the state's newest, in the order in which they came.
     func among(_ points: [HistoryPoint], _ known: [AlarmLimit], _ now: Moment) -> [HistoryPoint] {
         let (later, isAwaited) = (points.filter { $0.time > newestTime }, state.isAwaited)

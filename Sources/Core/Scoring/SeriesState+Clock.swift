@@ -70,6 +70,18 @@ extension SeriesState {
         if vigil != old { unsaved.noteNews() }
     }
 
+    /// Notes the last readings that a crashed owner scored before the clock went back. Once the clock is right again,
+    /// they would pass for present ones.
+    mutating func extendTimeBeforeStep(by points: [HistoryPoint], at wall: Instant) {
+        guard let time, let known = vigil?.timeBeforeStep, time < known, isBeforeStep(at: wall) else { return }
+        let end = known.advanced(byMicroseconds: Self.firstLookBack)
+        guard let last = points.last(where: { $0.result != .unscored && $0.time <= end }), last.time > known else {
+            return
+        }
+        keepVigil { $0.timeBeforeStep = last.time }
+        unsaved.noteNews()
+    }
+
     /// Takes what a stored state knows and this one lacks, because it began while the store was away.
     mutating func complete(from stored: SeriesState) {
         if !rhythm.isKnown, stored.rhythm.isKnown {

@@ -24,19 +24,14 @@ extension SlotCore {
         let known = models.limits.limits(of: name)
         if open.series[name]?.recheckAfter == after {
             let isCut = points.count >= Self.pointsMax
-            let breaches = open.series[name]?.limits
-            let valid = models.roles.validRange(of: name)
+            let (breaches, valid) = (open.series[name]?.limits, models.roles.validRange(of: name))
             let found = open.series[name]?.recheck(points, isCut: isCut, in: name, known, valid: valid, now)
             // A due timer has the whole slot checked, which must not happen for each of its series.
             let due = open.series[name]?.limits == breaches ? nil : now
             faults.take(SeriesState.Watched(faults: found ?? [], due: due))
             if isCut { faults.news.quiet[name] = open.series[name]?.recheckAfter }
         }
-        if let latest = open.series[name].flatMap({ MissedReadings(of: $0, at: wall).latestBeforeStep(among: points) })
-        {
-            open.series[name]?.keepVigil { $0.timeBeforeStep = latest }
-            open.series[name]?.unsaved.noteNews()
-        }
+        open.series[name]?.extendTimeBeforeStep(by: points, at: wall)
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
             case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter
         else { return [] }
