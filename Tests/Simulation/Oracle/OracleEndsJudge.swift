@@ -10,16 +10,19 @@ package struct OracleEndsJudge {
 
     /// Until when an end may wait: for the alarm's first message, and while the `for` of a new breach runs.
     static func wait(_ id: AlertID, _ receiver: OracleReceiver, in world: OracleWorld) -> Int {
-        let series = world.store.alarms[id].flatMap { $0.alert.what == .limit ? $0.alert.episode.series : nil }
-        return world.truth.breaches.filter {
-            world.plant.probes[$0.probe].series == series && $0.span.lowerBound <= world.age
+        let episode = world.store.alarms[id].flatMap { $0.alert.what == .limit ? $0.alert.episode : nil }
+        let own = world.truth.breaches.filter {
+            world.plant.probes[$0.probe].series == episode?.series && $0.span.lowerBound <= world.age
         }
-        .map {
-            let ranOut = $0.span.lowerBound + $0.patience
-            // In trouble, the sender may have missed the reading that ends the breach, and an owner its start.
-            return world.wellSince < $0.span.lowerBound
-                ? min($0.overAt, ranOut) : min($0.overAt, world.wellSince) + $0.patience + 60
-        }.reduce(receiver.log.first { $0.key.alert == id }?.at ?? 0, max)
+        // A limit on the alarm's side delays nothing unless it has been a fault.
+        let broken = Set(own.filter { $0.isBlurred || $0.span.count >= $0.patience }.map(\.limit.id))
+        return own.filter { broken.contains($0.limit.id) || ($0.kind == .below) != (episode?.limitSide == .below) }
+            .map {
+                let ranOut = $0.span.lowerBound + $0.patience
+                // In trouble, the sender may have missed the reading that ends the breach, and an owner its start.
+                return world.wellSince < $0.span.lowerBound
+                    ? min($0.overAt, ranOut) : min($0.overAt, world.wellSince) + $0.patience + 60
+            }.reduce(receiver.log.first { $0.key.alert == id }?.at ?? 0, max)
     }
 
     mutating func check(_ alert: Alert, _ event: AlertDelivery.Event, in world: OracleWorld) {
