@@ -1,6 +1,6 @@
 import Telemetry
 
-/// Reads the fields of a detector state with `ByteReader` and checks their bounds. A missing or out-of-bounds field
+/// Reads the fields of a detector state and checks their bounds. A missing or out-of-bounds field
 /// clears `isSound`, which the caller checks once at the end.
 struct StateReader {
     private let bytes: [UInt8]
@@ -24,12 +24,13 @@ struct StateReader {
     mutating func readWord<Word: FixedWidthInteger & UnsignedInteger & BitwiseCopyable>(_: Word.Type = Word.self)
         -> Word
     {
-        let word: Word? = bytes.withUnsafeBytes { all in
-            var reader = ByteReader(UnsafeRawBufferPointer(rebasing: all[place...]))
-            return try? reader.readInteger()
+        guard MemoryLayout<Word>.size <= bytes.count - place else {
+            isSound = false
+            return 0
         }
-        if word == nil { isSound = false } else { place += MemoryLayout<Word>.size }
-        return word ?? 0
+        defer { place += MemoryLayout<Word>.size }
+        return Word(
+            littleEndian: bytes.withUnsafeBytes { [place] in $0.loadUnaligned(fromByteOffset: place, as: Word.self) })
     }
 
     mutating func readInstant() -> Instant { Instant(microseconds: Int64(bitPattern: readWord())) }

@@ -26,6 +26,17 @@ package typealias DeviceMap<Value: Hashable & Sendable> = SplitMap<DeviceID, Val
         }
     }
 
+    /// Changes a value without copying it, and adds it first if it is missing.
+    @inlinable package mutating func update<Result>(
+        _ key: Key, default missing: @autoclosure () -> Value, _ change: (inout Value) -> Result
+    ) -> Result {
+        if parts.count <= 1 { makeRoom() }
+        let number = part(of: key)
+        count -= parts[number].count
+        defer { count += parts[number].count }
+        return change(&parts[number][key, default: missing()])
+    }
+
     @inlinable package mutating func removeValue(forKey key: Key) -> Value? {
         guard !isEmpty, let old = parts[part(of: key)].removeValue(forKey: key) else { return nil }
         count -= 1

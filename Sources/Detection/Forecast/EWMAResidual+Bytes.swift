@@ -25,18 +25,13 @@ extension EWMAResidual {
 
     /// - Returns: nil unless the bytes are a state of a known version with values that this type can hold.
     package init?(decoding bytes: some Collection<UInt8>) {
-        let bytes = Array(bytes)
-        guard bytes.count == Self.encodedCount, bytes[0] == Self.version else { return nil }
-        var place = 1
-        func next(_ count: Int) -> UInt64 {
-            defer { place += count }
-            return (0..<count).reduce(0) { $0 | UInt64(bytes[place + $1]) << (8 * UInt64($1)) }
-        }
-        func double() -> Double { Double(bitPattern: next(8)) }
-        func float() -> Float { Float(bitPattern: UInt32(next(4))) }
+        guard bytes.count == Self.encodedCount, bytes.first == Self.version else { return nil }
+        var reader = StateReader(bytes.dropFirst())
+        func double() -> Double { Double(bitPattern: reader.readWord()) }
+        func float() -> Float { Float(bitPattern: reader.readWord()) }
         self.init(
-            levels: (double(), double(), double()), lastTime: Instant(microseconds: Int64(bitPattern: next(8))),
+            levels: (double(), double(), double()), lastTime: reader.readInstant(),
             trend: float(), deviations: (float(), float(), float()), interval: float(), before: float(),
-            readings: UInt16(next(2)), burden: UInt8(next(1)), resolution: UInt8(next(1)))
+            readings: reader.readWord(), burden: reader.readWord(), resolution: reader.readWord())
     }
 }

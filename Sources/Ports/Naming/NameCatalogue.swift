@@ -82,8 +82,10 @@ package struct NameCatalogue: Hashable, Sendable {
         var rules = Dictionary(roles.rules.map { ([$0.devices.text, $0.metrics.text], $0) }) { first, _ in first }
         var parsed: [String: Place] = [:]
         for entry in entries {
-            var names = next.devices.removeValue(forKey: entry.device) ?? DeviceNames()
-            let old = names.set(entry.field, to: entry.value.isEmpty ? nil : entry.value)
+            let (old, names) = next.devices.update(entry.device, default: DeviceNames()) {
+                ($0.set(entry.field, to: entry.value.isEmpty ? nil : entry.value), $0)
+            }
+
             next.digest &+= entry.digest &- NameEntry(entry.device, entry.field, old ?? "").digest
             let growth = (entry.value.isEmpty ? 0 : 1) - (old == nil ? 0 : 1)
             next.count += growth
@@ -111,7 +113,7 @@ package struct NameCatalogue: Hashable, Sendable {
                 }
             default: break
             }
-            if !names.isEmpty { next.devices[entry.device] = names }
+            if names.isEmpty { next.devices[entry.device] = nil }
         }
         next.roles.rules = rules.values.sorted(by: RoleRule.precedes)
         return next
