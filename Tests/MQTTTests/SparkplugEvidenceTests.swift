@@ -108,14 +108,27 @@ struct SparkplugEvidenceTests {
         #expect(struck(&bench, .disputed, .unconfirmed) == (fault == "absence and data" ? both : ["all 100-4000"]))
     }
 
-    @Test(arguments: [(50, nil), (100, "door")] as [(Int64, String?)])
-    func otherAliasesStrikeNothingAfterAQueueOrDataByName(sent: Int64, name: String?) throws {
+    @Test(arguments: [(15, nil), (50, nil), (100, "door")] as [(Int64, String?)])
+    func otherAliasesStrikeNothingAfterAnEarlyQueueOrDataByName(sent: Int64, name: String?) throws {
         var bench = try quiet(for: 10)
+        for _ in 0..<20 { bench.send("NDATA", stamp(10), metric(nil, 1, 0)) }
         try bench.changeReader(after: 90)
         bench.send("NDATA", stamp(sent), metric(name, 1, 1))
         bench.wait(40)
         bench.send("NBIRTH", stamp(140), metric("door", 2, 1), metric("leak", 1, 0))
-        #expect(struck(&bench, .disputed) == [])
+        #expect(struck(&bench, .disputed) == (sent == 50 ? ["door 50-130", "leak 50-130"] : []))
+    }
+
+    @Test(arguments: [nil, "door"]) func aBirthThatShowsNothingLeavesANoteOnDataByAlias(name: String?) throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(100), metric(name, 1, 1))
+        bench.send("NBIRTH", stamp(101), metric("door", 1, 1), metric("leak", 2, 0))
+        #expect(bench.reader.sparkplug.unsavedDoubts().count { $0.kind == .disputed } == (name == nil ? 2 : 0))
+        bench.wait(0)
+        #expect(bench.reader.sparkplug.unsavedDoubts().isEmpty)
+        try bench.changeReader(after: 1)
+        #expect(struck(&bench, .disputed, .unverified) == (name == nil ? ["all 100-100"] : []))
     }
 
     @Test(arguments: [false, true]) func aLongCrashOrAnUnknownAliasEndsTheAliases(isCrash: Bool) throws {

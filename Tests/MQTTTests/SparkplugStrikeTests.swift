@@ -95,11 +95,12 @@ struct SparkplugStrikeTests {
         #expect(struck(&bench) == (born == 2 ? [] : [30...900]))
     }
 
-    @Test(arguments: [150, 200] as [Int64]) func aLongAbsenceStrikesUnlessTheBrokerQueues(sent: Int64) throws {
+    @Test(arguments: [150, 200] as [Int64])
+    func aQueueCannotRuleOutABirthBeforeItsFirstMessage(sent: Int64) throws {
         var bench = try steady(for: 100)
         try bench.changeReader(after: 100)
         bench.send("NDATA", value(3, at: sent))
-        #expect(struck(&bench) == (sent == 150 ? [] : [30...90]))
+        #expect(struck(&bench) == [30...90])
     }
 
     @Test(

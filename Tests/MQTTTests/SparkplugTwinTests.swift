@@ -59,6 +59,7 @@ struct SparkplugTwinTests {
 
         /// Whether no node reads from second 10 to 200.
         var hasAbsence: Bool { self != .lostChange && self != .lostChangeAndReversal }
+        var getsNote: Bool { hasAbsence && self != .hiddenBirth }
     }
 
     private func history(_ blindness: Blindness, isTwin: Bool) -> History {
@@ -100,7 +101,7 @@ struct SparkplugTwinTests {
     @Test(arguments: Blindness.allCases) func twoHistoriesLookTheSame(blindness: Blindness) throws {
         let (ordinary, twin) = (history(blindness, isTwin: false), history(blindness, isTwin: true))
         #expect(ordinary.arrivals == twin.arrivals)
-        var (bench, samples, strikes) = (try SparkplugTests.Bench(), [Sample](), [SparkplugCorrection]())
+        var (bench, samples, marks) = (try SparkplugTests.Bench(), [Sample](), [SparkplugCorrection]())
         while bench.seconds < 300 {
             if bench.seconds == 10, blindness.hasAbsence { try bench.changeReader(after: 190) }
             for arrival in ordinary.arrivals where arrival.time == bench.seconds {
@@ -111,16 +112,18 @@ struct SparkplugTwinTests {
             bench.wait(0)
             bench.seconds += 1
             samples += bench.reader.sparkplug.chores(mayCommand: false, at: bench.time, bench.now).values.samples
-            strikes = bench.reader.sparkplug.corrections(bench.now).filter { $0.kind != .shifted }
+            marks = bench.reader.sparkplug.corrections(bench.now)
         }
-        func isTrue(in history: History) -> Bool {
+        let strikes = marks.filter { $0.kind == .strike || $0.kind == .disputed }
+        func isTrue(in history: History, outside marks: [SparkplugCorrection]) -> Bool {
             samples.filter { $0.series.metric.text == "leak" }.allSatisfy { sample in
-                guard let time = sample.time, !strikes.contains(where: { $0.span.contains(time) }) else { return true }
+                guard let time = sample.time, !marks.contains(where: { $0.span.contains(time) }) else { return true }
                 let second = time.microseconds(since: Interpreter.receivedAt) / 1_000_000
                 return sample.value == Double(history.leak(at: second))
             }
         }
-        #expect(isTrue(in: ordinary))
-        #expect(!isTrue(in: twin))
+        #expect(isTrue(in: ordinary, outside: strikes))
+        #expect(!isTrue(in: twin, outside: strikes))
+        #expect(isTrue(in: twin, outside: marks) == blindness.getsNote)
     }
 }

@@ -43,7 +43,7 @@ function spanOf(...ends) {
  */
 export function textOf({ kind, type, to, text, note, reason }) {
   if (kind === "strike" && !type) return t("Sparkplug messages may have been lost or late, so these values may have been outdated");
-  if (reason === "A Sparkplug birth may have been missed, so these values may be outdated or of another metric") {
+  if ((reason ?? text) === "A Sparkplug birth may have been missed, so these values may be outdated or of another metric") {
     return t("A Sparkplug birth may have been missed, so these values may be outdated or of another metric");
   }
   if (to && text === "The clock of the edge node seems to have changed, so readings in this span may have wrong times") {

@@ -171,7 +171,7 @@ extension Sparkplug {
     }
 
     /// Call this when the store has the state that `takeRecords` gave last for an edge node.
-    mutating func endSave(of name: String) { edges[name]?.timeline.unsaved.endSave() }
+    mutating func endSave(of name: String) { edges[name]?.timeline.endSave() }
 
     /// Replaces what this reader knows by what another one has stored, but for the edge nodes with unsaved news.
     mutating func adopt(_ stored: Stored) {

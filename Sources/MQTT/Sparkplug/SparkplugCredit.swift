@@ -10,6 +10,10 @@ struct SparkplugCredit: Sendable {
         var carried: SparkplugMarks = [:]
         var absences = SparkplugAbsences()
         var hasUsedAliases = false
+        var hasRepeated = false
+
+        /// Whether a missed birth would have left a reading outdated or under another name.
+        var isUsed: Bool { hasUsedAliases || hasRepeated }
     }
 
     /// A forfeited span ends up to these microseconds late, about 8 s. Otherwise each reading would cost a sync.
@@ -17,11 +21,13 @@ struct SparkplugCredit: Sendable {
 
     private var accounts: [DeviceID: Account] = [:]
     private(set) var due: Set<SparkplugCorrection> = []
+    /// What the accounts that births have closed would forfeit, until the store has their absences.
+    private var forfeits: Set<SparkplugCorrection> = []
 
     init() {}
 
     var hasCorrections: Bool { !due.isEmpty }
-    var isEmpty: Bool { accounts.isEmpty && due.isEmpty }
+    var isEmpty: Bool { accounts.isEmpty && due.isEmpty && forfeits.isEmpty }
 
     /// Call this before the message is read.
     /// - Returns: Whether it shows that a birth was missed.
@@ -36,7 +42,9 @@ struct SparkplugCredit: Sendable {
 
     /// - Returns: false if too many metrics wait for a birth or for the journal.
     mutating func give(to devices: SparkplugDevices, unheard: SparkplugRun, session: UInt64?) -> Bool {
-        let size = accounts.values.reduce(due.count) { $0 + max($1.birth.definitions.count, $1.carried.count) }
+        let size = accounts.values.reduce(due.count + forfeits.count) {
+            $0 + max($1.birth.definitions.count, $1.carried.count)
+        }
         guard size < Sparkplug.sizeMax else { return false }
         for (id, device) in devices where device.hasMetrics {
             let marks = device.marks
@@ -64,7 +72,10 @@ struct SparkplugCredit: Sendable {
     }
 
     /// Call this for the times at which a reader has or may have repeated the device's values.
-    mutating func note(_ run: SparkplugRun, of id: DeviceID) { accounts[id]?.absences.include(run) }
+    mutating func note(_ run: SparkplugRun, of id: DeviceID) {
+        accounts[id]?.absences.include(run)
+        accounts[id]?.hasRepeated = true
+    }
 
     /// A reader that has crashed may have stored anything since its last save.
     mutating func noteCrash(from start: Instant, to end: Instant, among devices: SparkplugDevices) {
@@ -95,20 +106,31 @@ struct SparkplugCredit: Sendable {
         }
         for name in device.birth.redefinedNames(since: account.birth) { starts[name] = times.first }
         doubt(from: starts, of: device.id, account.absences, changes: changes)
+        // Aliases may have moved and moved back, and data may have replaced an outdated value.
+        if account.isUsed, account.birth.seriesNames.contains(where: { starts[$0] != times.first }) {
+            due.insert(.init(kind: .unverified, device: device.id, span: times.span))
+        }
     }
 
     /// What the journal must say if no birth will settle the credit given since that time. Any difference is then possible.
     func forfeited(since time: Instant) -> Set<SparkplugCorrection> {
-        var lost = self
-        for (id, var account) in accounts {
-            account.absences.forget(before: time)
-            guard let times = account.absences.readings else { continue }
-            let end = Instant(microseconds: times.last.microseconds | Self.forfeitSlack)
-            account.absences.include(SparkplugRun(at: end))
-            let names = account.hasUsedAliases ? account.birth.seriesNames : Array(account.carried.keys)
-            let starts = Dictionary(names.map { ($0, times.first) }) { $1 }
-            lost.doubt(from: starts, of: id, account.absences, changes: [])
-        }
+        accounts.keys.reduce(into: due.union(forfeits)) { $0.formUnion(forfeit(of: $1, since: time)) }
+    }
+
+    /// Call this before a birth settles credit that the store lacks. The next reader would know of neither.
+    mutating func keepForfeit(of id: DeviceID, since time: Instant) { forfeits.formUnion(forfeit(of: id, since: time)) }
+
+    /// Call this when the store has all absences.
+    mutating func dropForfeits() { forfeits = [] }
+
+    private func forfeit(of id: DeviceID, since time: Instant) -> Set<SparkplugCorrection> {
+        guard var account = accounts[id], account.isUsed else { return [] }
+        account.absences.forget(before: time)
+        guard let times = account.absences.readings else { return [] }
+        account.absences.include(SparkplugRun(at: Instant(microseconds: times.last.microseconds | Self.forfeitSlack)))
+        let starts = Dictionary(account.birth.seriesNames.map { ($0, times.first) }) { $1 }
+        var lost = Self()
+        lost.doubt(from: starts, of: id, account.absences, changes: [])
         return lost.due
     }
 
@@ -149,6 +171,7 @@ struct SparkplugCredit: Sendable {
             [
                 "id": .text(id.text), "birth": one.birth.tree, "carried": one.carried.marksTree,
                 "absences": one.absences.tree, "aliases": .boolean(one.hasUsedAliases),
+                "repeated": .boolean(one.hasRepeated),
             ]
         }
         return ["accounts": .array(accounts), "due": .array(due.map(Self.tree(of:)))]
@@ -158,6 +181,7 @@ struct SparkplugCredit: Sendable {
         [
             "id": .text(one.device.text), "name": one.metric.map { .text($0.text) },
             "first": .whole(one.span.lowerBound.microseconds), "last": .whole(one.span.upperBound.microseconds),
+            "unverified": one.kind == .unverified ? .boolean(true) : nil,
         ]
     }
 
@@ -166,11 +190,16 @@ struct SparkplugCredit: Sendable {
             guard let id = one["id"]?.text.flatMap({ DeviceID($0) }) else { continue }
             accounts[id] = Account(
                 birth: SparkplugBirth(one["birth"] ?? .null), carried: SparkplugMarks(marks: one["carried"]),
-                absences: SparkplugAbsences(one["absences"]), hasUsedAliases: one["aliases"] == .boolean(true))
+                absences: SparkplugAbsences(one["absences"]), hasUsedAliases: one["aliases"] == .boolean(true),
+                hasRepeated: one["repeated"] != .boolean(false))
         }
         for one in tree?["due"]?.elements ?? [] {
             guard let id = one["id"]?.text.flatMap({ DeviceID($0) }), let run = SparkplugRun(one) else { continue }
-            add(run.span, of: id, striking: one["name"]?.text.flatMap { Metric($0) })
+            if one["unverified"] == .boolean(true) {
+                due.insert(.init(kind: .unverified, device: id, span: run.span))
+            } else {
+                add(run.span, of: id, striking: one["name"]?.text.flatMap { Metric($0) })
+            }
         }
     }
 }

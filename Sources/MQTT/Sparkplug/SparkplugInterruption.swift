@@ -22,7 +22,7 @@ struct SparkplugInterruption: Sendable {
     private var long: (start: Instant, doubt: Doubt)?
     /// How old a queued message and any other may be to show that the broker has dropped nothing after it.
     private var oldest: (queued: Instant, other: Instant)?
-    /// For how long messages can have passed unseen: in all, and if the broker has queued during the last absence.
+    /// For how long messages can have passed unseen: in all, and at least if the broker has queued during the last absence.
     private var unseen: (all: Int64?, despiteQueue: Int64?)
 
     init() {}
@@ -49,10 +49,14 @@ struct SparkplugInterruption: Sendable {
     }
 
     /// How many messages a quiet edge node can have sent unseen, besides births; nil if not even a birth can have passed.
-    /// - Parameter queuedAt: When a message from the broker's queue was sent. The queue of a later stall proves nothing.
-    func room(queuedAt: Instant?) -> Int? {
+    /// - Parameters:
+    ///   - queuedAt: When a message from the broker's queue was sent. The queue of a later stall proves nothing.
+    ///   - pause: The time since the message before. A reader that saved nothing may have emptied the queue in it.
+    func room(queuedAt: Instant?, after pause: Int64?) -> Int? {
+        guard let all = unseen.all else { return nil }
         let isQueued = queuedAt ?? .distantFuture < oldest?.other ?? .distantPast
-        return (isQueued ? unseen.despiteQueue : unseen.all).map { Int(($0 + Self.pauseMin - 1) / Self.pauseMin) }
+        let span = isQueued ? max(unseen.despiteQueue ?? 0, min(pause ?? all, all)) : all
+        return Int((span + Self.pauseMin - 1) / Self.pauseMin)
     }
 
     /// Call this for each message in its turn. Only the first after an interruption can be in doubt.

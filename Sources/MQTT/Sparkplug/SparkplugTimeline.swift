@@ -24,12 +24,12 @@ struct SparkplugTimeline: Sendable {
         before message: SparkplugMessage, sentAt time: Instant, _ order: SparkplugOrder, among devices: SparkplugDevices
     ) -> Bool {
         let isQueued = clock.isMeasured && message.hasBeenQueued(since: time)
-        guard let room = interruption.room(queuedAt: isQueued ? time : nil) else { return false }
+        let pause = clock.isMeasured ? lastTime.map { time.microseconds(since: $0) } : nil
+        guard let room = interruption.room(queuedAt: isQueued ? time : nil, after: pause) else { return false }
         guard order.isCounting, let seq = message.payload.seq else { return true }
         // The births of a new session come at once, so only its other messages take time.
         let needed = (seq == 0 ? SparkplugOrder.cycle : Int(seq)) - max(devices.count, unsaved.seen.count + 1)
         guard needed <= room || order.mayHaveSent(needed, by: time) else { return false }
-        let pause = clock.isMeasured ? lastTime.map { time.microseconds(since: $0) } : nil
         if !(0...SparkplugUnsaved.spanMin).contains(pause ?? .max) { unproven.doubtAll(unlessReborn: true) }
         return true
     }
@@ -104,6 +104,7 @@ struct SparkplugTimeline: Sendable {
         device.read(message, at: time, by: clock, into: &values, now)
         if message.topic.kind == .birth {
             if let time { unproven.noteBirth(of: device, at: time) }
+            if let since = unsaved.absence.stored { credit.keepForfeit(of: device.id, since: since) }
             credit.note(birth: message, at: time, of: device)
         } else {
             credit.note(data: message, readBy: device.birth, as: values.samples[start...])
@@ -200,12 +201,17 @@ struct SparkplugTimeline: Sendable {
         credit.settle(correction)
         switch correction.kind {
         case .strike, .unconfirmed: unproven.settle(correction)
-        case .disputed: break
+        case .disputed, .unverified: break
         case .shifted: unchecked.settle(correction)
         }
     }
 
     // MARK: In the store
+
+    mutating func endSave() {
+        unsaved.endSave()
+        if unsaved.absence.stored == nil { credit.dropForfeits() }
+    }
 
     var tree: JSONTree {
         [

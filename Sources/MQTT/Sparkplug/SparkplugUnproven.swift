@@ -10,6 +10,8 @@ struct SparkplugCorrection: Hashable, Sendable {
         case disputed
         /// A note says that values stay although nothing has proved them.
         case unconfirmed
+        /// A note says that a birth may have been missed, although the next one shows no trace of that.
+        case unverified
         /// A note says that times may be wrong.
         case shifted
     }

@@ -16,10 +16,10 @@ struct SparkplugJudge {
         /// A birth is missing, and `seq` goes on as if it were not. The interruption must have a warning.
         /// The device has no further birth in the run.
         case unseenBirth
-        /// The same, but the next birth moves no alias that was in use, and data has replaced the value before it.
-        case tracelessBirth
-        /// The clock was set back while no node read, so a fresh message looks queued. A warning must name the span.
-        case seemedQueued
+        /// A note in the journal covers the reading. That is enough in two cases. The birth after a missing one moves no
+        /// alias that was in use, and data has replaced the value before it. Or the clock was set back while no node read,
+        /// so a fresh message looks queued.
+        case underNote
     }
 
     struct Verdict {
@@ -58,6 +58,7 @@ struct SparkplugJudge {
     private var hearingSince: Int?
     private var heardMinutes: [ClosedRange<Int>] = []
     private var strikes: [JournalEntry] = []
+    private var notes: [SparkplugCorrection] = []
     private var signs = SparkplugSigns()
     private var seemingQueue = SparkplugSeemingQueue()
     private var evidence = SparkplugEvidence()
@@ -145,6 +146,7 @@ struct SparkplugJudge {
     }
 
     mutating func note(_ corrections: [SparkplugCorrection]) {
+        notes += corrections.filter { $0.kind == .unverified || $0.kind == .shifted }
         for one in corrections where one.kind == .strike || one.kind == .disputed {
             var entry = JournalEntry(.strike, Alarm.Remark(by: "", at: .epoch, note: ""))
             (entry.device, entry.span) = (
@@ -153,6 +155,11 @@ struct SparkplugJudge {
             entry.metric = one.metric
             strikes.append(entry)
         }
+    }
+
+    private func hasNote(_ kind: SparkplugCorrection.Kind, on reading: Reading) -> Bool {
+        let time = Instant(microseconds: reading.time)
+        return notes.contains { $0.kind == kind && $0.span.contains(time) && reading.series.hasPrefix("\($0.device) ") }
     }
 
     private func isStruck(_ reading: Reading) -> Bool {
@@ -181,7 +188,7 @@ struct SparkplugJudge {
                 && isCalledOutdated(reading, since: truth.until)
             let isShifted = isNamed && !isClockRight && error <= reading.clockChange
             let birth = excuseByBirth(reading, isStruck: isStruck, stored: stored)
-            let queue = isNamed && isCalledShifted(reading, from: truth, by: error) ? Excuse.seemedQueued : nil
+            let queue = isNamed && isCalledShifted(reading, from: truth, by: error) ? Excuse.underNote : nil
             // A strike mends only what the reader could not know, because limits have seen the reading by then.
             let isLast = isUnseen && last?.number ?? 0 < reading.hidden?.number ?? 0
             if isUnseen, isStruck { continue }
@@ -214,7 +221,7 @@ struct SparkplugJudge {
         else {
             return .unseenBirth
         }
-        return next.movesAliases || next.changesValue ? nil : .tracelessBirth
+        return next.movesAliases || next.changesValue || !hasNote(.unverified, on: reading) ? nil : .underNote
     }
 
     /// A value that holds needs a reading each minute, also after a change of readers.
@@ -243,7 +250,8 @@ struct SparkplugJudge {
             return false
         }
         let end = seemingQueue.proof(after: reading.storedAt).map(signs.deadline) ?? .max
-        return signs.hasSpan(around: reading.seconds...truth.from, reading.series, from: reading.storedAt, to: end)
+        return hasNote(.shifted, on: reading)
+            && signs.hasSpan(around: reading.seconds...truth.from, reading.series, from: reading.storedAt, to: end)
     }
 
     /// A value that is not stored needs a sign on its own device, once its message or a later one has arrived.
