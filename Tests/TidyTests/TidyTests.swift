@@ -92,8 +92,8 @@ import Testing
             "Handlers": 2_799,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_024,
-            "SeriesState": 983,
+            "Scoring": 1_021,
+            "SeriesState": 957,
             "SlotCore": 928,
             "World": 1_512,
         ])
