@@ -38,8 +38,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("ingest:a", false), ("ingest@tank-*:a", false), ("ingest@vat:a", false), ("ingest@tank-1:a", true),
-        ("ingest@tank-1:a,ingest@tank-*:b,admin:c", true), ("ingest@tank-1:a,ingest@tank-2:b", false),
+        ("ingest:one", false), ("ingest@tank-*:one", false), ("ingest@vat:one", false), ("ingest@tank-1:one", true),
+        ("ingest@tank-1:one,ingest@tank-*:two,admin:three", true), ("ingest@tank-1:one,ingest@tank-2:two", false),
     ])
     func aNewSensorNeedsAKeyIfTheOldOneIsBound(keys: String, isNeeded: Bool) throws {
         let gatekeeper = Gatekeeper(keys: KeyRegistry(try KeyEntry.parseList(keys)), grants: nil)

@@ -74,10 +74,16 @@ struct RecoveryTests {
         #expect(
             owner.slot.series?[Series(device: SlotBench.device, metric: Metric(unchecked: "t"))]?.detector.learnsSince
                 == start)
-        // On its first day, a series without a model needs two readings to show a leap.
-        owner.hear(-40)
-        owner.wait(5)
-        #expect(owner.hear(-40.1)?.result == .anomaly)
+    }
+
+    /// On its first day, a series is left to its limit.
+    @Test func aLeapAfterAThawIsFoundFromTheSecondDayOn() {
+        var owner = FaultBench(for: 0)
+        for value in (0..<200).map({ 4 + 0.1 * Double($0 % 3) }) + [12, 4, 4.1, 4.2] {
+            owner.hear(value)
+            owner.now += 600
+        }
+        #expect(owner.hear(-40)?.result == .anomaly)
 
     }
 
