@@ -65,8 +65,12 @@ struct LimitUnits {
             }
             for (metric, entry) in own.metrics where selector.covers(metric) {
                 if let change = changes.last(where: { $0.match.new == metric }) {
-                    let isConverted = plant.record(of: change.key)?.convertedLimits.contains(limit.id) == true
-                    if isConverted { units.insert(change.match.oldUnit) }
+                    guard plant.record(of: change.key)?.convertedLimits.contains(limit.id) == true else { continue }
+                    // Only the whole chain shows the written unit: its replacements may have changed it there and back.
+                    let fitted = plant.limitIndex.fitted(to: Series(device: device, metric: metric), isForRecord: true)
+                    let conversion = fitted.first { $0.written.id == limit.id }?.conversion
+                    units.insert(conversion?.writtenUnit ?? change.match.newUnit)
+
                 } else {
                     units.insert(entry.unit ?? "")
                 }
