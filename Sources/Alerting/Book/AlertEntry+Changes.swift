@@ -204,7 +204,16 @@ extension AlertEntry {
         guard !endsInFuture(step.time) || new.endsInFuture(step.time) || episode.id == new.episode.id else {
             return false
         }
-        guard isContinued(by: new, context.limits) else { return false }
+        // An unusual value beyond a milder limit on the same side is no other fault, although that `for` still runs.
+        var former = self
+        for limit in new.episode.isWatchedFault ? [] : context.valueLimits.limits(of: episode.series)
+        where limit.states.isEmpty && !limit.holds(new.episode.value)
+            && limit.finding(new.episode.value).side == episode.limitSide
+        {
+            former.episode.finding = limit.finding(new.episode.value)
+        }
+        guard former.isContinued(by: new, context.limits) else { return false }
+
         // A lasting fault must not vanish in an ended alarm, unless another sender has seen the end of that very fault.
         var joined = self
         joined.take(new, step)

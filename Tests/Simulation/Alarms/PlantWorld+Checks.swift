@@ -46,8 +46,8 @@ extension PlantWorld {
         for tank in tanks {
             let device = tank.series.device
             let own = all.filter { $0.alert.episode.series == tank.series }
-            let activeCount = own.count { $0.end(at: time) == nil }
-            expect(activeCount <= 1, "two alarms are active", of: device)
+            let active = own.filter { $0.end(at: time) == nil }.map(\.alert)
+            expect(areOfOtherFaults(active, of: tank), "two alarms are active", of: device)
             guard isSteady else { continue }
             let recent = time.advanced(byMicroseconds: -Self.settled)..<time.advanced(byMicroseconds: 1)
             if tank.spell(at: time)?.span.contains(recent.lowerBound) == true {
@@ -98,6 +98,19 @@ extension PlantWorld {
             }
         }
         // All faults lie within an hour of each other.
-        expect(alerts.count == 1, "one fault is two alarms", of: device)
+        expect(areOfOtherFaults(alerts, of: tank), "one fault is two alarms", of: device)
     }
+
+    /// A further alarm is right in one case: a broken limit has ended, and the next spell is within all limits.
+    private func areOfOtherFaults(_ alerts: [Alert], of tank: Tank) -> Bool {
+        let own = LimitIndex(limits).limits(of: tank.series)
+        let episodes = alerts.map(\.episode).sorted { $0.start < $1.start }
+        return zip(episodes, episodes.dropFirst()).allSatisfy { earlier, later in
+            guard let end = earlier.end, end <= later.start, let spell = tank.spell(at: later.start) else {
+                return false
+            }
+            return !own.allSatisfy { $0.holds(earlier.value) } && own.allSatisfy { $0.holds(spell.value) }
+        }
+    }
+
 }
