@@ -68,6 +68,11 @@ import Testing
             Step(.boot, 294, 423, 441), Step(.passMonth, 457, 361, 516), Step(.fitSpare, 153, 473, 687),
             Step(.boot, 351, 195, 167), Step(.movePlace, 567, 134, 783),
         ],
+        "a room that moves beside a sensor with two changes of unit": [
+            Step(.enterReplacement, 354, 570, 656), Step(.setLimit, 554, 485, 428),
+            Step(.enterReplacement, 613, 11, 587), Step(.fit, 281, 509, 368), Step(.enterReplacement, 819, 414, 726),
+            Step(.fit, 798, 240, 152), Step(.fit, 264, 413, 451), Step(.movePlace, 675, 757, 286),
+        ],
         "states that reach nobody": [Step(.setPhone, 1, 4), Step(.setLimit, 11, 4), Step(.boot, 2)],
         "a limit that only follows its place": [Step(.setLimit, 0, 0, 1), Step(.movePlace, 0, 1, 1)],
         "a former limit for a reused sensor": [Step(.fitSpare, 2), Step(.fitSpare, 1, 1), Step(.setLimit, 1, 2, 1)],
