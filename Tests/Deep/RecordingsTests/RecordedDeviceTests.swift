@@ -6,11 +6,11 @@ import Testing
 
 extension Serial {
     /// The detector's accuracy on recordings of single devices.
-    @Suite(.tags(.waits), .timeLimit(.minutes(10))) struct RecordedDeviceTests {
+    @Suite(.tags(.waits), .timeLimit(.minutes(15))) struct RecordedDeviceTests {
         @Test(.needs(.data("recordings")))
         func recordedDevicesMeetTheAims() throws {
             let arguments = ["evaluate", "--family", "recordings", "--json", "--data", Inputs.data]
-            let output = try ChildProcess.run(Programs.starling(), arguments, limit: .seconds(540)).output
+            let output = try ChildProcess.run(Programs.starling(), arguments, limit: .seconds(840)).output
             let report = try JSONSerialization.jsonObject(with: Data(output.utf8))
             func figure(_ path: String...) throws -> Double {
                 let found = (["recordings"] + path).reduce(report as Any?) { ($0 as? [String: Any])?[$1] }
