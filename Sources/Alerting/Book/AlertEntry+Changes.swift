@@ -5,24 +5,33 @@ import Telemetry
 /// How an alarm takes up what is heard of it (docs/develop/decisions/0027).
 extension AlertEntry {
     /// Whether `new` starts soon after this alarm and is not much worse, or arrived late and ended soon before it.
-    func isContinued(by new: AlertEntry, _ limits: AlertLimits) -> Bool {
+    func isContinued(by new: AlertEntry, _ context: AlarmContext) -> Bool {
+        let limits = context.limits
         guard !isVoid, !new.isApart, episode.ending != .deleted else { return false }
         // Another sender has reported it in the meantime.
         if isSame(new.episode) { return true }
         if let end = episode.end, new.episode.start >= end {
             return !episode.isOnOtherSide(of: new.episode) && new.episode.begins(within: limits.sameWithin, after: end)
                 && !new.episode.isMuchWorse(than: knownScore ?? episode.score, by: limits.worseBy)
-                && !episode.isOtherFault(than: new.episode)
+                && (!episode.isOtherFault(than: new.episode) || breaksMilderLimit(new.episode, context))
         }
         guard let end = new.episode.end, end <= episode.start else { return false }
         return episode.start.microseconds(since: end) < limits.sameWithin && !episode.isOnOtherSide(of: new.episode)
     }
 
-    /// Whether `new` is an alarm of its own that began after this one had ended, and is active.
-    /// - Parameter sendingSince: If `new` was active before this time, an earlier sender may have told of this one's end.
-    func isReplaced(by new: AlertEntry, sendingSince: Instant, _ limits: AlertLimits) -> Bool {
-        (!new.isOver || new.episode.start < sendingSince) && episode.end.map { $0 <= new.episode.start } == true
-            && !isContinued(by: new, limits)
+    /// Whether an unusual value is beyond another limit on this alarm's side, whose `for` still runs.
+    private func breaksMilderLimit(_ new: AnomalyEpisode, _ context: AlarmContext) -> Bool {
+        guard !new.isWatchedFault, episode.ending == nil || episode.ending == .swung else { return false }
+        return context.valueLimits.limits(of: episode.series).contains {
+            $0.states.isEmpty && !$0.holds(new.value) && $0.finding(new.value).side == episode.limitSide
+        }
+    }
+
+    /// Whether `new` is an alarm of its own that began after this one had ended, and is active. If it was active under an
+    /// earlier sender, that one may have told of this one's end.
+    func isReplaced(by new: AlertEntry, _ context: AlarmContext) -> Bool {
+        (!new.isOver || new.episode.start < context.sendingSince) && episode.end.map { $0 <= new.episode.start } == true
+            && !isContinued(by: new, context)
     }
 
     /// Whether this fault began before an ended alarm and lasts by its owner's word, as after the clock went back.
@@ -204,16 +213,7 @@ extension AlertEntry {
         guard !endsInFuture(step.time) || new.endsInFuture(step.time) || episode.id == new.episode.id else {
             return false
         }
-        // An unusual value beyond a milder limit on the same side is no other fault, although that `for` still runs.
-        var former = self
-        for limit in new.episode.isWatchedFault ? [] : context.valueLimits.limits(of: episode.series)
-        where limit.states.isEmpty && !limit.holds(new.episode.value)
-            && limit.finding(new.episode.value).side == episode.limitSide
-        {
-            former.episode.finding = limit.finding(new.episode.value)
-        }
-        guard former.isContinued(by: new, context.limits) else { return false }
-
+        guard isContinued(by: new, context) else { return false }
         // A lasting fault must not vanish in an ended alarm, unless another sender has seen the end of that very fault.
         var joined = self
         joined.take(new, step)

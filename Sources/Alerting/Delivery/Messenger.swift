@@ -40,7 +40,7 @@ struct Messenger: Hashable, Sendable {
             case .unpaused(let entry, let fault, let isNews): follow(entry, with: fault, isNews: isNews, book, &step)
             case .begun(let entry, let line):
                 guard closing.contains(AlertLine(entry.episode)) else { continue }
-                for old in line where old.isReplaced(by: entry, sendingSince: book.context.sendingSince, book.limits) {
+                for old in line where old.isReplaced(by: entry, book.context) {
                     follow(old, among: line, book, &step)
                 }
             case .incident(let alert, let isNews): follow(incident: alert, isNews: isNews, book, &step)
@@ -105,9 +105,7 @@ struct Messenger: Hashable, Sendable {
         }
         // The end comes before the start of an alarm that replaces this one, or the series' last word would be "over".
         // Any other held episode may continue this one.
-        let isReplaced = others.contains {
-            entry.isReplaced(by: $0, sendingSince: book.context.sendingSince, book.limits)
-        }
+        let isReplaced = others.contains { entry.isReplaced(by: $0, book.context) }
         let mayGoOn =
             entry.isOver
             && book.lines[line].contains { $0.fate == .held || (!$0.isOver && $0.episode.id == entry.episode.id) }

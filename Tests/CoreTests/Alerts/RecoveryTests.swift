@@ -64,6 +64,15 @@ struct RecoveryTests {
         #expect(site.hear(6).map { $0.has("priority", #""low""#) && $0.has("occasion", #""first""#) } == [true])
     }
 
+    @Test func anUnusualValueBeyondAMilderLimitSendsNoEnd() {
+        var site = SiteBench(Self.limit(), Self.limit("mild", high: 5, for: 3_000))
+        site.sender.core.valueLimits = site.owner.models.limits
+        site.hear(12)
+        site.hear(4)
+        site.verdict = Verdict(result: .anomaly, score: 0.9, model: ModelID(name: "t", version: 1), isLate: false)
+        #expect(site.hear(6).isEmpty)
+    }
+
     @Test func aThawMakesTheDetectorForgetNothing() {
         var owner = FaultBench(for: 0)
         let start = owner.time()
@@ -84,7 +93,6 @@ struct RecoveryTests {
             owner.now += 600
         }
         #expect(owner.hear(-40)?.result == .anomaly)
-
     }
 
     @Test(arguments: ["a", "z"]) func aSecondLimitOfEqualPriorityIsNews(id: String) {
