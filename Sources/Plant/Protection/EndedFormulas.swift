@@ -4,7 +4,7 @@ package import Telemetry
 /// The series whose formula was removed. They keep their history, so they are still listed, but get no more readings.
 package struct EndedFormulas: Sendable {
     /// How far the time of the last result can be after the removal, in microseconds. A sender's clock may be ahead.
-    private static let lagMax: Int64 = 360_000_000
+    private static let lagMax: Int64 = Alert.aheadMax + 60_000_000
 
     private var ends: [Series: Instant] = [:]
 
