@@ -29,17 +29,36 @@ def place(number: int, options: argparse.Namespace) -> str:
     return f"Region {number % options.places % 10}/Shop {number % options.places}"
 
 
+def limit(number: int, high: float, options: argparse.Namespace) -> dict[str, str | float]:
+    return {"type": "t", "place": place(number, options), "high": high}
+
+
 def put_limit(node: Node, number: int, high: float, options: argparse.Namespace) -> None:
-    limit = {"type": "t", "place": place(number, options), "high": high}
-    node.ask("PUT", f"/limits/l{number}", json.dumps(limit).encode())
+    node.ask("PUT", f"/limits/l{number}", json.dumps(limit(number, high, options)).encode())
+
+
+def add_limits(node: Node, options: argparse.Namespace) -> None:
+    if not options.as_file:
+        for number in range(options.limits):
+            put_limit(node, number, 8, options)
+        return
+    for first in range(0, options.limits, BATCH):
+        numbers = range(first, min(first + BATCH, options.limits))
+        edits = [{"what": "limit", "id": f"l{number}", "set": limit(number, 8, options)} for number in numbers]
+        node.ask("POST", "/changes", json.dumps({"edits": edits}).encode())
+
+
+def put_receiver(node: Node, name: str, rules: list[str]) -> None:
+    receiver = {"address": f"{node.url}/nowhere/{name}", "rules": rules}
+    node.ask("PUT", f"/receivers/{name}", json.dumps(receiver).encode())
 
 
 def fill(node: Node, options: argparse.Namespace) -> None:
-    node.ask("PUT", "/receivers/phone", json.dumps({"address": node.url + "/nowhere"}).encode())
+    put_receiver(node, "phone", [])
+    put_receiver(node, "shop", [f"only place {place(0, options)}"])
     if options.devices_first:
         add_devices(node, options)
-    for number in range(options.limits):
-        put_limit(node, number, 8, options)
+    add_limits(node, options)
     if not options.devices_first:
         add_devices(node, options)
 
@@ -88,6 +107,17 @@ def edit_limit(node: Node, other: Node, high: float, options: argparse.Namespace
     wait_until("the other node has the limit", lambda: str(high).encode() in other.ask("GET", "/limits?device_id=d0"))
 
 
+def edit_rule(node: Node, other: Node, hour: int, options: argparse.Namespace) -> None:
+    rule = f"00:00-0{hour}:00: only high"
+    put_receiver(node, "shop", [f"only place {place(0, options)}", rule])
+    wait_until("the other node has the rule", lambda: rule.encode() in other.ask("GET", "/receivers"))
+
+
+def edit_common_limit(node: Node, other: Node, high: float) -> None:
+    node.ask("PUT", "/limits/all", json.dumps({"type": "t", "high": high}).encode())
+    wait_until("the other node has the limit", lambda: str(high).encode() in other.ask("GET", "/limits?device_id=d0"))
+
+
 def report(what: str, times: list[float]) -> None:
     print(f"{what}: on both nodes in {statistics.median(times):.2f} s, at most {max(times):.2f} s")
 
@@ -95,6 +125,8 @@ def report(what: str, times: list[float]) -> None:
 def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
     times = [seconds(functools.partial(edit_limit, node, other, 8.5 + n, options)) for n in range(EDITS)]
     report("a limit is changed", times)
+    times = [seconds(functools.partial(edit_rule, node, other, 1 + n, options)) for n in range(EDITS)]
+    report("a shop's phone gets another rule", times)
     home = place(0, options)
     home_id = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == home)
     for what, path, member, text in (
@@ -106,6 +138,8 @@ def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
     for path in "/changes?device_id=d1", "/changes", "/limits", "/protection", "/places":
         times = [seconds(functools.partial(node.ask, "GET", path)) for _ in range(EDITS)]
         print(f"GET {path}: {statistics.median(times):.3f} s")
+    times = [seconds(functools.partial(edit_common_limit, node, other, 30.5 + n)) for n in range(EDITS)]
+    report("a limit for all devices is set or changed", times)
 
 
 def main() -> None:
@@ -116,6 +150,7 @@ def main() -> None:
     for name, count in ("devices", 100_000), ("places", 5_000), ("limits", 5_000), ("changes", 1_000_000):
         parser.add_argument(f"--{name}", type=int, default=count, help=f"their number (default: {count})")
     parser.add_argument("--devices-first", action="store_true", help="enter the devices before the limits")
+    parser.add_argument("--as-file", action="store_true", help="enter many limits in one change, as a file does")
     options = parser.parse_args()
     gossip = f"127.0.0.1:{free_port()}"
     with temporary_node(options.program, [f"--gossip={gossip}"], None) as node:

@@ -39,12 +39,36 @@ package struct RuleHearing: Hearing {
         return found
     }
 
+    /// A receiver loses alarms only if it goes or gets a further rule, and then only among those that it had.
+    package func selectors(endangeredBy later: any Hearing) -> [Selector] {
+        guard revision != later.revision else { return [] }
+        guard let later = later as? RuleHearing, audience.filter == later.audience.filter,
+            later.hasFallback || !hasFallback
+        else { return [Selector()] }
+        let kept = Set(later.audience.targets.map(\.name))
+        return audience.targets.map(\.name).compactMap { name in
+            let own = obstacles(of: name)
+            if kept.contains(name), Set(own).isSuperset(of: later.obstacles(of: name)) { return nil }
+            return own.filter { $0.hours == .always }.compactMap(\.deviceSelector).last ?? Selector()
+        }
+    }
+
+    private var hasFallback: Bool { audience.targets.contains { $0.name == audience.fallback } }
+
+    private func positions(of name: String) -> [Int] { positions[nil, default: []] + positions[name, default: []] }
+
+    /// A receiver's rules that can keep an alarm from it.
+    private func obstacles(of name: String) -> [AlertRule] {
+        positions(of: name).filter { position in
+            AlarmPriority.allCases.contains { refuses(position, Standing(priority: $0)) }
+        }.map { audience.rules[$0] }
+    }
+
     private func hearers(_ standing: Standing) -> [Hearer: Week] {
         var found: [Hearer: Week] = [:]
         for name in audience.targets.map(\.name) {
             if name == audience.fallback, standing.priority == .high { found[.anybody] = .always }
-            let own = positions[nil, default: []] + positions[name, default: []]
-            let closed = own.filter { refuses($0, standing) }.map { audience.rules[$0].hours }
+            let closed = positions(of: name).filter { refuses($0, standing) }.map { audience.rules[$0].hours }
             guard !closed.contains(.always) else { continue }
             let open = closed.reduce(Week.always) { $0.subtracting($1.week) }
             guard !open.isEmpty else { continue }

@@ -21,11 +21,24 @@ package struct DraftLosses: Sendable {
         after = Protection(draft.plant, hearing: hearing(draft.plant))
         edited = Set(draft.ownKeys)
         guard !draft.before.limitIndex.isEmpty else { return }
-        devices = Set(borrowed)
-        if before.hearing.revision != after.hearing.revision { devices = nil }
-        for key in draft.keys where devices != nil {
-            if let named = devices(of: key)?.flatMap(relatives) { devices?.formUnion(named) } else { devices = nil }
+        let endangered = draft.before.devices(heardUnder: before.hearing.selectors(endangeredBy: after.hearing))
+        devices = endangered.map { Set($0.flatMap(relatives) + borrowed) }
+        if devices != nil { add(devices(underEditedLimitsOf: draft)) }
+        for key in draft.keys where devices != nil { add(devices(of: key)) }
+    }
+
+    private mutating func add(_ more: [DeviceID]?) {
+        if let named = more?.flatMap(relatives) { devices?.formUnion(named) } else { devices = nil }
+    }
+
+    /// A bound that only gets another value can end a watch in one way: by leaving a series' valid range.
+    private func devices(underEditedLimitsOf draft: PlantDraft) -> [DeviceID]? {
+        var (moved, narrowed) = ([AlarmLimit](), [AlarmLimit]())
+        for key in draft.keys where key.kind == AlarmLimit.kind {
+            guard let old = draft.before.limit(key.subject) else { continue }
+            if draft.plant.limit(old.id)?.hasReach(of: old) == true { moved.append(old) } else { narrowed.append(old) }
         }
+        return draft.before.devices(under: narrowed).map { $0 + draft.before.devices(withValidRangesUnder: moved) }
     }
 
     private func devices(of key: FactKey) -> [DeviceID]? {
@@ -35,14 +48,11 @@ package struct DraftLosses: Sendable {
             if case .roleRule = field { return nil }
             return field.canEndWatches(from: before.plant[key], to: after.plant[key])
                 ? [DeviceID(unchecked: key.subject)] : []
-        case AlarmLimit.kind:
-            guard let old = before.plant.limit(key.subject) else { return [] }
-            return before.plant.devices(under: [old]).map(Array.init)
         case Mute.kind:
             guard let mute = after.plant.mutes[key], mute.until == nil else { return [] }
             return mute.scope.device.map { [$0] }
         case FittingRecord.kind: return [DeviceID(unchecked: key.subject)]
-        case Work.kind, MovedPlace.kind, Fallback.kind, FactKey.sweep.kind: return []
+        case AlarmLimit.kind, Work.kind, MovedPlace.kind, Fallback.kind, FactKey.sweep.kind: return []
         default: return SetupKind(rawValue: key.kind) == nil ? nil : []
         }
     }
@@ -113,6 +123,13 @@ package struct DraftLosses: Sendable {
             edited.contains(FactKey(AlarmLimit.kind, limit)) && (!isFromFile || after.plant.limit(limit) == nil)
         }
         return loss.cover.filter { isMeant($0.limit) || isEdited($0.hearer) }
+    }
+}
+
+extension AlarmLimit {
+    fileprivate func hasReach(of old: AlarmLimit) -> Bool {
+        selector == old.selector && priority == old.priority && (low != nil || old.low == nil)
+            && (high != nil || old.high == nil)
     }
 }
 

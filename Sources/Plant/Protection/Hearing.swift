@@ -8,6 +8,15 @@ package protocol Hearing: Sendable {
 
     /// Who gets such an alarm, and when. Those who never do are left out.
     mutating func hearers(of series: Series, _ priority: AlarmPriority, names: NameCatalogue) -> [Hearer: Week]
+
+    /// Covers at least the devices that can lose a hearer if `later` takes this one's place.
+    func selectors(endangeredBy later: any Hearing) -> [Selector]
+}
+
+extension Hearing {
+    package func selectors(endangeredBy later: any Hearing) -> [Selector] {
+        revision == later.revision ? [] : [Selector()]
+    }
 }
 
 package enum Hearer: Hashable, Comparable, Sendable {
