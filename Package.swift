@@ -49,12 +49,12 @@ let testedInside: Set = [
 /// The targets that do no work for each reading, and Modbus, whose machines answer slowly. The scripts in `cluster` build
 /// them without the optimiser, except for packages (decision 39).
 let besideReadings: Set = [
-    "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Plant", "Reports", "SQL", "Setup", "Upkeep",
-    "starling",
+    "HTTPAPI", "HTTPClient", "Lease", "Messages", "Modbus", "Node", "Reports", "SQL", "Setup", "Upkeep", "starling",
 ]
 /// The targets that mostly hand on whole batches. Those scripts build them with less inlining, which saves a fifth of the time.
 let aroundReadings: Set = [
-    "Alerting", "Evaluation", "HTTPServer", "InputFiles", "MQTT", "MQTTCore", "Pipeline", "Ports", "Store", "Transport",
+    "Alerting", "Evaluation", "HTTPServer", "InputFiles", "MQTT", "MQTTCore", "Pipeline", "Plant", "Ports", "Store",
+    "Transport",
 ]
 /// The fuzzers reach little of these large targets. For a brief run, the optimiser would cost far more than it saves.
 let brieflyFuzzed: Set = Context.environment["STARLING_FUZZ"] == "brief" ? ["Detection", "Ports", "Core"] : []

@@ -107,10 +107,9 @@ def edit_limit(node: Node, other: Node, high: float, options: argparse.Namespace
     wait_until("the other node has the limit", lambda: str(high).encode() in other.ask("GET", "/limits?device_id=d0"))
 
 
-def edit_rule(node: Node, other: Node, hour: int, options: argparse.Namespace) -> None:
-    rule = f"00:00-0{hour}:00: only high"
-    put_receiver(node, "shop", [f"only place {place(0, options)}", rule])
-    wait_until("the other node has the rule", lambda: rule.encode() in other.ask("GET", "/receivers"))
+def edit_rules(node: Node, other: Node, name: str, rules: list[str]) -> None:
+    put_receiver(node, name, rules)
+    wait_until("the other node has the rule", lambda: rules[-1].encode() in other.ask("GET", "/receivers"))
 
 
 def edit_common_limit(node: Node, other: Node, high: float) -> None:
@@ -125,9 +124,10 @@ def report(what: str, times: list[float]) -> None:
 def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
     times = [seconds(functools.partial(edit_limit, node, other, 8.5 + n, options)) for n in range(EDITS)]
     report("a limit is changed", times)
-    times = [seconds(functools.partial(edit_rule, node, other, 1 + n, options)) for n in range(EDITS)]
-    report("a shop's phone gets another rule", times)
     home = place(0, options)
+    rules = [[f"only place {home}", f"00:00-0{1 + n}:00: only high"] for n in range(EDITS)]
+    times = [seconds(functools.partial(edit_rules, node, other, "shop", one)) for one in rules]
+    report("a shop's phone gets another rule", times)
     home_id = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == home)
     for what, path, member, text in (
         ("a device is moved", "/devices/d0", "place", f"{home}/Corner"),
@@ -138,6 +138,13 @@ def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
     for path in "/changes?device_id=d1", "/changes", "/limits", "/protection", "/places":
         times = [seconds(functools.partial(node.ask, "GET", path)) for _ in range(EDITS)]
         print(f"GET {path}: {statistics.median(times):.3f} s")
+
+
+def measure_wide_edits(node: Node, other: Node) -> None:
+    """Each of these concerns a tenth of the devices, or all."""
+    region = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == "Region 0")
+    report("a region is renamed", [seconds(lambda: edit(node, other, f"/places/{region}", {"name": "North"}))])
+    report("all devices lose a phone at night", [seconds(lambda: edit_rules(node, other, "phone", ["night: nothing"]))])
     times = [seconds(functools.partial(edit_common_limit, node, other, 30.5 + n)) for n in range(EDITS)]
     report("a limit for all devices is set or changed", times)
 
@@ -165,6 +172,7 @@ def main() -> None:
         flags = ["--name=other", f"--join={gossip}", f"--store=sqlite:{store}", f"--lease=file:{node.folder}/lease"]
         with temporary_node(options.program, flags, None) as other:
             measure_edits(node, other, options)
+            measure_wide_edits(node, other)
 
 
 if __name__ == "__main__":

@@ -63,7 +63,7 @@ package struct DraftLosses: Sendable {
     }
 
     package mutating func find(in inventory: Inventory) -> [Loss] {
-        var losses: [Loss] = []
+        var (losses, meant) = ([Loss](), Memo<Cover, Cover>())
         let mutes =
             edited.contains { $0.kind == Mute.kind }
             ? (old: EndlessMutes(before.plant), new: EndlessMutes(after.plant)) : nil
@@ -84,7 +84,7 @@ package struct DraftLosses: Sendable {
                 if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
                 // The old sensor may still guard, but it is known already that the new one will not.
                 if loss.isUnfed, !loss.handedOver.isEmpty { loss.cover = former }
-                loss.intended = intended(of: loss)
+                loss.intended = intended(of: loss, &meant)
                 if let mutes, mutes.new.cover(series), !mutes.old.cover(series) {
                     let muted = former.filter { $0.hearer != .page }.subtracting(loss.cover)
                     (loss.cover, loss.intended) = (loss.cover.union(muted), loss.intended.union(muted))
@@ -104,7 +104,7 @@ package struct DraftLosses: Sendable {
         return Loss(old, loss.cover.subtracting(after.cover(of: old)), isUnfed: false)
     }
 
-    private func intended(of loss: Loss) -> Cover {
+    private func intended(of loss: Loss, _ meant: inout Memo<Cover, Cover>) -> Cover {
         guard !loss.cover.isEmpty else { return loss.cover }
         let series = loss.origin
         // A replacement may edit limits, but its purpose is to keep them.
@@ -122,7 +122,7 @@ package struct DraftLosses: Sendable {
         func isMeant(_ limit: String) -> Bool {
             edited.contains(FactKey(AlarmLimit.kind, limit)) && (!isFromFile || after.plant.limit(limit) == nil)
         }
-        return loss.cover.filter { isMeant($0.limit) || isEdited($0.hearer) }
+        return meant(loss.cover) { loss.cover.filter { isMeant($0.limit) || isEdited($0.hearer) } }
     }
 }
 

@@ -13,8 +13,8 @@ package struct Protection: Sendable {
     let plant: PlantState
     let fittings: Fittings
     private(set) var hearing: any Hearing
-    /// The last cover that each limit gave, and what that was made of. Most of a limit's series share it.
-    private var covers: [String: (bounds: [Watch.Bound], hearers: [Hearer: Week], cover: Cover)] = [:]
+    private var covers = Memo<[Guard], Cover>()
+    private var differences = Memo<[Cover], Cover>()
 
     package init(_ plant: PlantState, hearing: any Hearing) {
         (self.plant, self.hearing, fittings) = (plant, hearing, plant.names.fittings)
@@ -27,6 +27,7 @@ package struct Protection: Sendable {
     package func gaps(in inventory: Inventory, where isWanted: (Place?) -> Bool) -> [Gap] {
         var (hearing, working, gaps) = (hearing, Set<String>(), [Gap]())
         let (names, mutes, fallback) = (plant.names, EndlessMutes(plant), plant.fallback)
+        var unheard = Memo<[Week], Week>()
         for device in inventory.sortedDevices {
             let isListed = !device.isOfDemo && isWanted(names.places[device])
             for series in series(of: device, in: inventory) where !isDropped(series) {
@@ -40,7 +41,7 @@ package struct Protection: Sendable {
                 var hearers = mutes.cover(series) ? [:] : hearing.hearers(of: series, limit.priority, names: names)
                 guard !hearers.contains(where: { $0.key != .anybody && $0.value == .always }) else { continue }
                 let isCaught = hearers.removeValue(forKey: .anybody) == .always
-                let hours = hearers.values.reduce(Week.always) { $0.subtracting($1) }
+                let hours = unheard(Array(hearers.values)) { hearers.values.reduce(.always) { $0.subtracting($1) } }
                 if !hours.isEmpty {
                     gaps.append(.nobody(series, limit, hours: hours, fallback: isCaught ? fallback : nil))
                 }
@@ -52,31 +53,20 @@ package struct Protection: Sendable {
 
     /// Mutes do not count here, so that what a series loses while it is muted is noticed too.
     mutating func cover(of series: Series) -> Cover {
-        var cover = Cover()
-        for limit in plant.limitIndex.limits(of: series) where !isDropped(series) && !series.device.isOfDemo {
-            let hearers = hearing.hearers(of: series, limit.priority, names: plant.names)
-            let own = self.cover(by: limit.id, bounds(of: limit, on: series), hearers)
-            cover = cover.isEmpty ? own : cover.union(own)
+        guard !isDropped(series), !series.device.isOfDemo else { return Cover() }
+        let guards = plant.limitIndex.limits(of: series).map {
+            let hearers = hearing.hearers(of: series, $0.priority, names: plant.names)
+            return Guard(limit: $0.id, bounds: bounds(of: $0, on: series), hearers: hearers)
         }
-        return cover
-    }
-
-    private mutating func cover(by limit: String, _ bounds: [Watch.Bound], _ hearers: [Hearer: Week]) -> Cover {
-        if let last = covers[limit], last.hearers == hearers, last.bounds == bounds { return last.cover }
-        var hours = [Watch: Week](minimumCapacity: bounds.count * (hearers.count + 1))
-        for bound in bounds {
-            for (hearer, own) in hearers { hours[Watch(limit: limit, bound: bound, hearer: hearer)] = own }
-            hours[Watch(limit: limit, bound: bound, hearer: .page)] = .always
-        }
-        covers[limit] = (bounds, hearers, Cover(hours: hours))
-        return Cover(hours: hours)
+        return covers(guards) { guards.reduce(Cover()) { $0.union($1.cover) } }
     }
 
     /// What the series lacks of a former cover, or its replacement once that has taken over.
     mutating func loss(of former: Cover, by series: Series, in inventory: Inventory) -> Loss {
         let heir = heir(of: series)
         guard heir != series else {
-            return Loss(series, former.subtracting(cover(of: series)), isUnfed: isDropped(series))
+            let left = cover(of: series)
+            return Loss(series, differences([former, left]) { former.subtracting(left) }, isUnfed: isDropped(series))
         }
         let isInService = self.series(of: series.device, in: inventory).contains(series)
         let left = isInService ? cover(of: series) : inventory.misses(heir) ? Cover() : cover(of: heir)
@@ -112,6 +102,27 @@ package struct Protection: Sendable {
         if let low = limit.low, low > valid?.low ?? -.infinity { bounds.append(.low) }
         if let high = limit.high, high < valid?.high ?? .infinity { bounds.append(.high) }
         return bounds
+    }
+}
+
+/// What one limit gives to a series.
+private struct Guard: Hashable, Sendable {
+    let limit: String
+    let bounds: [Watch.Bound]
+    let hearers: [Hearer: Week]
+
+    var cover: Cover {
+        var cover = Cover()
+        for bound in bounds {
+            for (hearer, hours) in hearers { cover.hours[Watch(limit: limit, bound: bound, hearer: hearer)] = hours }
+            cover.hours[Watch(limit: limit, bound: bound, hearer: .page)] = .always
+        }
+        return cover
+    }
+
+    func hash(into hasher: inout Hasher) {
+        hasher.combine(limit)
+        hasher.combine(hearers.keys.reduce(0) { $0 &+ $1.hashValue })
     }
 }
 

@@ -24,6 +24,7 @@ struct WatchPage: PlantSetting, Equatable {
     /// Each member `lost` begins an entry. Its watches follow, and then the series that share it.
     var factValue: FactValue {
         var members: [(name: String, text: String?)] = []
+        var texts = Memo<Week, String>()
         let groups = Dictionary(grouping: entries.keys.sorted()) { entries[$0] ?? Entry() }
         for (entry, all) in groups.sorted(by: { $0.value.lexicographicallyPrecedes($1.value) }) {
             members.append(("lost", entry.lostAt?.member ?? ""))
@@ -31,10 +32,11 @@ struct WatchPage: PlantSetting, Equatable {
             for (watch, hours) in entry.cover.hours.sorted(by: { $0.key < $1.key }) {
                 if watch.limit != last?.limit { members.append(("limit", watch.limit)) }
                 if watch.bound != last?.bound { members.append(("bound", watch.bound.rawValue)) }
+                let text = texts(hours) { hours.stored }
                 switch watch.hearer {
-                case .page: members.append(("page", hours.stored))
-                case .receiver(let name): members += [("receiver", name), ("hours", hours.stored)]
-                case .anybody: members.append(("anybody", hours.stored))
+                case .page: members.append(("page", text))
+                case .receiver(let name): members += [("receiver", name), ("hours", text)]
+                case .anybody: members.append(("anybody", text))
                 }
                 last = watch
             }
@@ -47,7 +49,7 @@ struct WatchPage: PlantSetting, Equatable {
         self.key = key
         var (entry, device) = (Entry(), DeviceID(unchecked: ""))
         var watch = Watch(limit: "", bound: .high, hearer: .page)
-        let always = Week.always.stored
+        var weeks = Memo<String, Week>()
         for (name, text) in value.members {
             switch name {
             case "lost": entry = Entry(lostAt: Int64(text).map(Instant.init(microseconds:)))
@@ -56,7 +58,7 @@ struct WatchPage: PlantSetting, Equatable {
             case "receiver": watch.hearer = .receiver(text)
             case "page", "anybody", "hours":
                 if name != "hours" { watch.hearer = name == "page" ? .page : .anybody }
-                entry.cover.hours[watch] = text == always ? .always : Week(stored: text)
+                entry.cover.hours[watch] = weeks(text) { text == Week.always.stored ? .always : Week(stored: text) }
             case "device_id": device = DeviceID(unchecked: text)
             case "type": entries[Series(device: device, metric: Metric(unchecked: text))] = entry
             default: break
@@ -69,12 +71,15 @@ extension PlantDraft {
     /// Takes the losses that have their author's consent off the record, and puts the others on it, in case they were too
     /// young to be there.
     package mutating func settle(_ losses: [Loss], areAccepted: Bool) {
+        var settled = Memo<[Cover], Cover>()
         for (key, own) in Dictionary(grouping: losses, by: { WatchPage.key(of: $0.origin.device) }) {
             var page = WatchPage(key, plant[key])
             for loss in own {
                 var entry = page.entries[loss.origin] ?? WatchPage.Entry()
-                entry.cover = entry.cover.union(loss.cover).union(loss.handedOver)
-                    .subtracting(areAccepted ? loss.cover.union(loss.intended) : loss.intended)
+                entry.cover = settled([entry.cover, loss.cover, loss.handedOver, loss.intended]) {
+                    entry.cover.union(loss.cover).union(loss.handedOver)
+                        .subtracting(areAccepted ? loss.cover.union(loss.intended) : loss.intended)
+                }
                 page.entries[loss.origin] = entry.cover.isEmpty ? nil : entry
             }
             set(page)
