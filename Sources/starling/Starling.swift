@@ -18,7 +18,7 @@ struct Starling: AsyncParsableCommand {
               starling export "Milk tank 3" > tank.csv       a device's readings
               starling config export > plant.json            limits, names and roles
               starling cluster                               list the members
-              starling backup monday.backup                  copy the store while the flock runs
+              starling backup monday.backup                  copy the store of a live flock
               starling evaluate --data ./data                measure detector accuracy
               cluster/up                                     build and start a cluster
             """,
