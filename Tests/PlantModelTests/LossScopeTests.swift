@@ -56,6 +56,16 @@ struct LossScopeTests {
         #expect(compared { $0.phone("phone", "only low") } == ["Big box", "box"])
     }
 
+    @Test func oneListStandsInForQuestionsThatFail() async {
+        struct Busy: LatestService {
+            func latest(_ query: LatestQuery) async -> LatestAnswer {
+                LatestAnswer(devices: [], missing: query.device == nil ? [] : ["other"])
+            }
+        }
+        let answers = await SeriesListing.answers(for: [ProtectedShop.chest, DeviceID(unchecked: "box")], from: Busy())
+        #expect(answers.map(\.missing) == [[]])
+    }
+
     @Test mutating func aNewBoundConcernsThoseWithAValidRange() throws {
         let wider = AlarmLimit(id: "all", metric: ProtectedShop.air, low: -30, high: 90, priority: .high)
         #expect(compared { $0.set(wider) } == [])
