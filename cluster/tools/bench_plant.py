@@ -145,6 +145,8 @@ def measure_wide_edits(node: Node, other: Node) -> None:
     region = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == "Region 0")
     report("a region is renamed", [seconds(lambda: edit(node, other, f"/places/{region}", {"name": "North"}))])
     report("all devices lose a phone at night", [seconds(lambda: edit_rules(node, other, "phone", ["night: nothing"]))])
+    # The plant may have as many limits as a node allows.
+    node.ask("DELETE", "/limits/l0")
     times = [seconds(functools.partial(edit_common_limit, node, other, 30.5 + n)) for n in range(EDITS)]
     report("a limit for all devices is set or changed", times)
 
