@@ -208,9 +208,8 @@ struct AlarmBook: Hashable, Sendable {
     }
 
     private func noteMuted(_ entry: AlertEntry, _ step: inout Step) {
-        let alert = entry.written(.muted)
-        step.store(alert)
-        step.effects.append(.note(.muted(alert)))
+        step.store(entry.written(.muted))
+        step.effects.append(.note(.muted(entry.written(.muted))))
     }
 
     /// Merges the unreported episode with this start into the alarm that it continues, if there is one.
@@ -284,8 +283,9 @@ struct AlarmBook: Hashable, Sendable {
                     keep(entry, at: index, &step)
                     continue
                 }
+                let isNews = entry.isOver && entry.fate != .told
                 if admit(&entry, &step) { lines[line, index] = entry }
-                follow(entry, isNews: entry.isOver, &step)
+                follow(entry, isNews: isNews, &step)
             }
         }
         if !isRating { incidents.review(context, &step) }

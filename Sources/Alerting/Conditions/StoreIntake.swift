@@ -121,7 +121,8 @@ struct StoreIntake {
     /// Only its record shows whether a fault began before a pause, or as the alarm of the other side ended.
     private func noteBeginning(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         for (index, var entry) in book.lines[AlertLine(fault)].enumerated() {
-            if entry.fate == .muted, !entry.alert.predatesPause, entry.isSame(fault),
+            let mayBeUntold = entry.fate == .muted || (entry.fate == .told && entry.alert.times > 1)
+            if mayBeUntold, !entry.alert.predatesPause, entry.isSame(fault),
                 book.context.pauses.interrupt(fault)
             {
                 entry.alert.predatesPause = true

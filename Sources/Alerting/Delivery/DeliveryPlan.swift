@@ -60,7 +60,7 @@ package final class DeliveryPlan {
 
     func owed(to target: AlertTarget) -> Owed {
         guard !admission.isAbout(target) else { return .held(by: .ownFailure) }
-        let mayStart = (!alarm.isOver || isNews) && !settings.removed.contains(target)
+        let mayStart = (!alarm.isOver || isNews || hasMissedReturn(target)) && !settings.removed.contains(target)
         guard let conversation = conversations[target.id] else {
             return mayStart ? start(.first, for: target) : .nothing
         }
@@ -83,6 +83,12 @@ package final class DeliveryPlan {
         }
         guard alarm.isOver, start != nil else { return .nothing }
         return .end(after: endDelay(in: conversation))
+    }
+
+    /// Whether the alarm came back just before a pause, and the target has heard nothing since its former end.
+    private func hasMissedReturn(_ target: AlertTarget) -> Bool {
+        guard alert.predatesPause, let last = conversations[target.id]?.messages.last else { return false }
+        return last.key.event.isEnd && last.created < alert.through && alert.through <= time
     }
 
     private func start(_ occasion: Occasion, for target: AlertTarget) -> Owed {

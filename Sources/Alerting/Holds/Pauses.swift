@@ -38,10 +38,11 @@ package struct Pauses: Hashable, Sendable {
         return pause(around: alert, through: episode.peak).flatMap { $0.until <= heard ? $0.hold : nil }
     }
 
-    /// Whether a muted alarm must be sent although it is over, because its limit was also broken outside its pauses.
+    /// Whether an alarm may have to be sent although it is over, because its limit was also broken outside its pauses.
     /// - Parameter time: Up to when the pause that muted it may have begun, if later than its end.
     func owes(_ entry: AlertEntry, by time: Instant? = nil) -> Bool {
-        guard entry.fate == .muted, entry.episode.isBreach, let end = entry.episode.end else { return false }
+        guard entry.fate == .muted || entry.alert.predatesPause, entry.episode.isBreach, let end = entry.episode.end
+        else { return false }
         return all(of: entry.episode).contains { $0.since <= time ?? end && entry.episode.start < $0.until }
             && pause(around: entry.written(.muted), through: end) == nil
     }

@@ -153,6 +153,27 @@ struct FleetIncident: Hashable, Sendable {
         alert.members[member.line.series.device] = IncidentMember(start: row.start, end: end, ending: ending)
     }
 
+    /// The entries of the members that have ended.
+    private func ended(in lines: AlarmLines) -> some Sequence<AlertEntry> {
+        alert.members.lazy.flatMap { [alert] device, row in
+            lines[AlertLine(Series(device: device, metric: alert.episode.series.metric), alert.cause)].filter {
+                $0.isOver && $0.episode.end == row.end
+            }
+        }
+    }
+
+    /// Whether a member is beyond its opposite limit, whose `for` has yet to show if that is a fault.
+    func maySwing(in lines: AlarmLines) -> Bool {
+        ended(in: lines).contains { $0.oppositeSince != nil && $0.episode.ending == nil }
+    }
+
+    /// The reason for a member's end can become known after that end.
+    mutating func takeEndings(from lines: AlarmLines) {
+        for episode in ended(in: lines).map(\.episode) where episode.ending != nil {
+            alert.members[episode.series.device]?.ending = episode.ending
+        }
+    }
+
     mutating func bury(_ device: DeviceID, at time: Instant) {
         guard let row = alert.members[device], row.start < time, row.end ?? time >= time else { return }
         alert.members[device] = IncidentMember(start: row.start, end: time, ending: .deleted)

@@ -210,7 +210,10 @@ struct IncidentBook: Hashable, Sendable {
                 if fleet.alert.fate == .muted { step.effects.append(.note(.muted(fleet.alert))) }
             }
             let (left, count) = (fleet.open.count, fleet.alert.devices)
-            if fleet.tellAt == nil, let end = fleet.endsAt(context.limits), end <= step.moment {
+            if fleet.tellAt == nil, let end = fleet.endsAt(context.limits), end <= step.moment,
+                !fleet.maySwing(in: lines)
+            {
+                fleet.takeEndings(from: lines)
                 if left > 0 { fleet.alert.episode.finding.add(left: left, of: count) }
                 dismiss(fleet.open, of: id, in: &lines, step)
                 fleet.open = []

@@ -122,6 +122,24 @@ import Testing
         #expect(counts == (until == 600 ? [2, 0, 0, 0, 0] : [0, 0, 0, 2, 0]))
     }
 
+    @Test(arguments: [false, true], [(999, 2), (1_001, 0)] as [(Double, Int)])
+    func aReturnJustBeforeAHoldIsSentAfterIt(isMute: Bool, back: (since: Double, messages: Int)) {
+        var bench = AlertBench.sender()
+        #expect(Self.sent(&bench, [Self.episode(0, 10, value: 9)], wait: 200).count == 2)
+        bench.wait(1_400)
+        Self.hold([1_000..<15_000], isMute: isMute, &bench)
+        var thaw = Self.episode(1_100, 1_500, value: 9)
+        #expect(Self.sent(&bench, [thaw]) == [])
+        thaw.limitSince = Self.episode(back.since).start
+        var counts: [Int] = []
+        for round in 0..<4 {
+            Self.hold([1_000..<15_000], isMute: isMute, faults: round == 0 ? [thaw] : [], &bench)
+            counts.append(bench.deliverAll().count)
+            bench.wait(10_000)
+        }
+        #expect(counts == [0, 0, back.messages, 0])
+    }
+
     /// The hold begins at second 0. A milder limit is broken at `first`, and a graver one 200 seconds later.
     @Test(arguments: [false, true], [(-1, 100), (-1, 300), (1, 100), (1, 300)] as [(Int64, Int64)])
     func aSecondLimitHidesNoThawFromBeforeAHold(isMute: Bool, mild: (first: Int64, wait: Int64)) {

@@ -45,6 +45,27 @@ struct RecoveryTests {
         #expect(site.hear(-5).first?.has("ended_because", #""swung""#) == true)
     }
 
+    @Test(arguments: [(-5, .swung), (4, .recovered)] as [(Double, Ending)])
+    func anIncidentWaitsForItsMembersSwing(last: Double, why: Ending) {
+        var (bench, feed, limit) = (AlertBench.sender(activeDevices: 5), LiveEpisodes(), Self.limit(for: 300))
+        bench.core.valueLimits = LimitIndex([limit])
+        func hear(_ value: Double, isFault: Bool) -> [BodyText] {
+            let verdict = Verdict(result: isFault ? .anomaly : .normal, score: 0.9, model: limit.model, isLate: false)
+            let row = LatestMetric(
+                metric: limit.metric, value: value, verdict: isFault ? verdict.with(limit.finding(value)) : verdict,
+                time: bench.time, isSilent: false)
+            let rows = (0..<5).map { LiveReading(device: DeviceID(unchecked: "d\($0)"), metric: row) }
+            bench.core.note(rows, now: bench.now)
+            bench.give(.heard(feed.take(rows, at: bench.time)))
+            bench.wait(300)
+            bench.recordAll()
+            return bench.answerPosts().map { BodyText($0.body) }
+        }
+        #expect(hear(12, isFault: true).count == 1)
+        #expect(hear(-5, isFault: false).isEmpty)
+        #expect(hear(last, isFault: why == .swung).contains { $0.has("ended_because", "\"\(why.name)\"") })
+    }
+
     @Test(arguments: [30, 3_000]) func aRepairIsNoFaultAlthoughTheWarmthHasBecomeUsual(count: Int) {
         var site = SiteBench(Self.limit())
         for index in 0..<count {
