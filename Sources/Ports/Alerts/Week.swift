@@ -5,22 +5,46 @@ package struct Week: Hashable, Sendable {
     package static let always = Week([0..<7 * minutesPerDay])
     package static let never = Week([])
 
-    private let minutes: RangeSet<Int>
+    /// Ascending. None is empty or touches another. A `RangeSet` is never specialised, and so many times slower.
+    private var spans: [Range<Int>] = []
 
-    package init(_ spans: [Range<Int>]) { minutes = RangeSet(spans) }
-    private init(minutes: RangeSet<Int>) { self.minutes = minutes }
+    package init(_ spans: [Range<Int>]) {
+        self.spans.reserveCapacity(spans.count)
+        for span in spans.sorted(by: { $0.lowerBound < $1.lowerBound }) { append(span.lowerBound, span.upperBound) }
+    }
 
-    package var isEmpty: Bool { minutes.isEmpty }
+    /// The start must not be before that of the last span.
+    private mutating func append(_ start: Int, _ end: Int) {
+        guard start < end else { return }
+        guard let last = spans.last, start <= last.upperBound else { return spans.append(start..<end) }
+        spans[spans.count - 1] = last.lowerBound..<max(last.upperBound, end)
+    }
 
-    package func union(_ other: Week) -> Week { Week(minutes: minutes.union(other.minutes)) }
-    package func subtracting(_ other: Week) -> Week { Week(minutes: minutes.subtracting(other.minutes)) }
+    package var isEmpty: Bool { spans.isEmpty }
+
+    package func union(_ other: Week) -> Week { Week(spans + other.spans) }
+
+    package func subtracting(_ other: Week) -> Week {
+        var rest = Week.never
+        for span in spans {
+            var start = span.lowerBound
+            for cut in other.spans where cut.overlaps(span) {
+                rest.append(start, cut.lowerBound)
+                start = cut.upperBound
+            }
+            rest.append(start, span.upperBound)
+        }
+        return rest
+    }
+
+    package func hash(into hasher: inout Hasher) { spans.withUnsafeBytes { hasher.combine(bytes: $0) } }
 
     /// Spelled as in rules: `sat|sun 00:00-06:00`. It cuts the hours at midnight, and joins days that are alike.
     package var texts: [String] {
         var daysByHours: [String: [String]] = [:]
         for (day, name) in Self.dayNames.enumerated() {
             let start = day * Self.minutesPerDay
-            for span in minutes.intersection(RangeSet(start..<start + Self.minutesPerDay)).ranges {
+            for span in spans.map({ $0.clamped(to: start..<start + Self.minutesPerDay) }) where !span.isEmpty {
                 let ends = [span.lowerBound, span.upperBound].map { Self.text(ofMinute: $0 - start) }
                 daysByHours[ends.joined(separator: "-"), default: []].append(name)
             }
@@ -33,10 +57,43 @@ package struct Week: Hashable, Sendable {
     }
 
     /// Such as `0-360 1320-1800`.
-    package var stored: String { minutes.ranges.map { "\($0.lowerBound)-\($0.upperBound)" }.joined(separator: " ") }
+    package var stored: String {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(spans.count * "10080-10080 ".utf8.count)
+        for span in spans {
+            if !bytes.isEmpty { bytes.append(UInt8(ascii: " ")) }
+            Self.write(span.lowerBound.magnitude, to: &bytes)
+            bytes.append(UInt8(ascii: "-"))
+            Self.write(span.upperBound.magnitude, to: &bytes)
+        }
+        return String(decoding: bytes, as: UTF8.self)
+    }
 
+    private static func write(_ number: UInt, to bytes: inout [UInt8]) {
+        if number >= 10 { write(number / 10, to: &bytes) }
+        bytes.append(UInt8(ascii: "0") + UInt8(number % 10))
+    }
+
+    /// Leaves out the words that are no span.
     package init(stored: String) {
-        let pairs = stored.split(separator: " ").map { $0.split(separator: "-").compactMap { Int($0) } }
-        self.init(pairs.compactMap { $0.count == 2 && $0[0] < $0[1] ? $0[0]..<$0[1] : nil })
+        var (text, spans) = (stored, [Range<Int>]())
+        text.withUTF8 { bytes in
+            for word in bytes.split(separator: UInt8(ascii: " ")) {
+                guard let dash = word.firstIndex(of: UInt8(ascii: "-")), let start = Self.number(word[..<dash]),
+                    let end = Self.number(word[(dash + 1)...]), start < end
+                else { continue }
+                spans.append(start..<end)
+            }
+        }
+        self.init(spans)
+    }
+
+    private static func number(_ digits: Slice<UnsafeBufferPointer<UInt8>>) -> Int? {
+        var number = 0
+        for byte in digits {
+            guard case let digit = Int(byte &- UInt8(ascii: "0")), digit < 10, number < .max / 10 else { return nil }
+            number = number * 10 + digit
+        }
+        return digits.isEmpty ? nil : number
     }
 }
