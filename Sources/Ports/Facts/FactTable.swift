@@ -13,8 +13,17 @@ package struct FactTable: Sendable {
     package func count(of kind: String) -> (present: Int, removed: Int) { kinds[kind]?.count ?? (0, 0) }
 
     /// All lists include the removed facts, and have no order.
-    package var all: [Fact] { kinds.keys.flatMap(all(of:)) }
-    package func all(of kind: String) -> [Fact] { kinds[kind]?.facts.flatMap(\.value.values) ?? [] }
+    package var all: [Fact] { Self.facts(of: Array(kinds.values)) }
+    package func all(of kind: String) -> [Fact] { kinds[kind].map { Self.facts(of: [$0]) } ?? [] }
+
+    private static func facts(of kinds: [Kind]) -> [Fact] {
+        var all: [Fact] = []
+        all.reserveCapacity(kinds.reduce(0) { $0 + $1.count.present + $1.count.removed })
+        for kind in kinds {
+            for (_, own) in kind.facts { all += own.values }
+        }
+        return all
+    }
 
     package func all(of kind: String, about subject: String) -> [Fact] {
         kinds[kind]?.facts[DeviceID(unchecked: subject)].map { Array($0.values) } ?? []
@@ -25,7 +34,10 @@ package struct FactTable: Sendable {
     /// - Returns: The facts that were news.
     @discardableResult
     package mutating func merge(_ facts: [Fact]) -> [Fact] {
-        facts.filter { kinds[$0.key.kind, default: Kind()].merge($0) }
+        var news: [Fact] = []
+        news.reserveCapacity(facts.count)
+        for fact in facts where kinds[fact.key.kind, default: Kind()].merge(fact) { news.append(fact) }
+        return news
     }
 
     package mutating func forgetRemoved(of kind: String) {
@@ -42,9 +54,14 @@ private struct Kind: Sendable {
     /// - Returns: Whether the fact was news.
     mutating func merge(_ fact: Fact) -> Bool {
         let subject = DeviceID(unchecked: fact.key.subject)
-        let old = facts[subject]?[fact.key]
-        guard fact.outdates(old) else { return false }
-        facts.update(subject, default: [:]) { $0[fact.key] = fact }
+        // Most subjects are devices with a name and a place, and a dictionary that grows hashes its keys again.
+        let (old, isNews): (Fact?, Bool) = facts.update(subject, default: .init(minimumCapacity: 2)) {
+            let old = $0[fact.key]
+            guard fact.outdates(old) else { return (old, false) }
+            $0[fact.key] = fact
+            return (old, true)
+        }
+        guard isNews else { return false }
         if let old { count(old, times: -1) }
         count(fact, times: 1)
         return true

@@ -22,17 +22,22 @@ package struct FactValue: ByteText {
     /// Leaves out the members without a text.
     package init(_ members: [(name: String, text: String?)]) {
         var bytes: [UInt8] = []
-        for case (let name, let text?) in members {
+        for case (let name, var text?) in members {
             if !bytes.isEmpty { bytes.append(Self.feed) }
             bytes += name.utf8
             bytes.append(UInt8(ascii: "="))
-            for byte in text.utf8 {
-                let letter = Self.escapes.first { $0.byte == byte }?.letter
-                if letter != nil { bytes.append(Self.backslash) }
-                bytes.append(letter ?? byte)
-            }
+            text.withUTF8 { Self.escape($0, into: &bytes) }
         }
         text = String(decoding: bytes, as: UTF8.self)
+    }
+
+    private static func escape(_ text: UnsafeBufferPointer<UInt8>, into bytes: inout [UInt8]) {
+        guard text.contains(where: { $0 <= feed || $0 == backslash }) else { return bytes += text }
+        for byte in text {
+            let letter = escapes.first { $0.byte == byte }?.letter
+            if letter != nil { bytes.append(backslash) }
+            bytes.append(letter ?? byte)
+        }
     }
 
     package var isRemoved: Bool { text.isEmpty }

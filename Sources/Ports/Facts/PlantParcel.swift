@@ -15,20 +15,25 @@ package struct PlantParcel: Sendable {
     package var isEmpty: Bool { facts.isEmpty && changes.isEmpty }
 
     package func encode(into writer: inout ByteWriter) {
-        func write(_ texts: [String]) { for text in texts { writer.write(string: text) } }
+        func write(_ key: FactKey, _ value: FactValue) {
+            for text in [key.kind, key.subject, key.metric, key.field, value.text] { writer.write(string: text) }
+        }
         writer.write(sequence)
         writer.writeVarint(facts.count)
         for fact in facts {
-            write(fact.key.texts + [fact.value.text])
+            write(fact.key, fact.value)
             writer.write(fact.version)
         }
         writer.writeVarint(changes.count)
         for change in changes {
             for number in [change.id, change.at.microseconds] { writer.write(number) }
-            write([change.by, change.reason])
+            for text in [change.by, change.reason] { writer.write(string: text) }
             for number in [change.since.microseconds, change.undoes ?? 0] { writer.write(number) }
             writer.writeVarint(change.edits.count)
-            for edit in change.edits { write(edit.key.texts + [edit.old.text, edit.new.text]) }
+            for edit in change.edits {
+                write(edit.key, edit.old)
+                writer.write(string: edit.new.text)
+            }
         }
     }
 
