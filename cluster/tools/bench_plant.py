@@ -33,14 +33,14 @@ def limit(number: int, high: float, options: argparse.Namespace) -> dict[str, st
     return {"type": "t", "place": place(number, options), "high": high}
 
 
-def put_limit(node: Node, number: int, high: float, options: argparse.Namespace) -> None:
-    node.ask("PUT", f"/limits/l{number}", json.dumps(limit(number, high, options)).encode())
+def put_limit(node: Node, name: str, body: dict[str, str | float]) -> None:
+    node.ask("PUT", f"/limits/{name}", json.dumps(body).encode())
 
 
 def add_limits(node: Node, options: argparse.Namespace) -> None:
     if not options.as_file:
         for number in range(options.limits):
-            put_limit(node, number, 8, options)
+            put_limit(node, f"l{number}", limit(number, 8, options))
         return
     for first in range(0, options.limits, BATCH):
         numbers = range(first, min(first + BATCH, options.limits))
@@ -101,10 +101,11 @@ def edit(node: Node, other: Node, path: str, body: dict[str, str]) -> None:
     wait_until("the other node has the edit", lambda: text in other.ask("GET", "/devices/d0"))
 
 
-def edit_limit(node: Node, other: Node, high: float, options: argparse.Namespace) -> None:
+def edit_limit(node: Node, other: Node, name: str, body: dict[str, str | float]) -> None:
     """The other node reads the store for this question, so the time lacks the wait for its poll: up to 0.5 s."""
-    put_limit(node, 0, high, options)
-    wait_until("the other node has the limit", lambda: str(high).encode() in other.ask("GET", "/limits?device_id=d0"))
+    put_limit(node, name, body)
+    high = str(body["high"]).encode()
+    wait_until("the other node has the limit", lambda: high in other.ask("GET", "/limits?device_id=d0"))
 
 
 def edit_rules(node: Node, other: Node, name: str, rules: list[str]) -> None:
@@ -112,17 +113,13 @@ def edit_rules(node: Node, other: Node, name: str, rules: list[str]) -> None:
     wait_until("the other node has the rule", lambda: rules[-1].encode() in other.ask("GET", "/receivers"))
 
 
-def edit_common_limit(node: Node, other: Node, high: float) -> None:
-    node.ask("PUT", "/limits/all", json.dumps({"type": "t", "high": high}).encode())
-    wait_until("the other node has the limit", lambda: str(high).encode() in other.ask("GET", "/limits?device_id=d0"))
-
-
 def report(what: str, times: list[float]) -> None:
     print(f"{what}: on both nodes in {statistics.median(times):.2f} s, at most {max(times):.2f} s")
 
 
 def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
-    times = [seconds(functools.partial(edit_limit, node, other, 8.5 + n, options)) for n in range(EDITS)]
+    limits = [limit(0, 8.5 + n, options) for n in range(EDITS)]
+    times = [seconds(functools.partial(edit_limit, node, other, "l0", one)) for one in limits]
     report("a limit is changed", times)
     home = place(0, options)
     rules = [[f"only place {home}", f"00:00-0{1 + n}:00: only high"] for n in range(EDITS)]
@@ -147,7 +144,8 @@ def measure_wide_edits(node: Node, other: Node) -> None:
     report("all devices lose a phone at night", [seconds(lambda: edit_rules(node, other, "phone", ["night: nothing"]))])
     # The plant may have as many limits as a node allows.
     node.ask("DELETE", "/limits/l0")
-    times = [seconds(functools.partial(edit_common_limit, node, other, 30.5 + n)) for n in range(EDITS)]
+    limits: list[dict[str, str | float]] = [{"type": "t", "high": 30.5 + n} for n in range(EDITS)]
+    times = [seconds(functools.partial(edit_limit, node, other, "all", one)) for one in limits]
     report("a limit for all devices is set or changed", times)
 
 
