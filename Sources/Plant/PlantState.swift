@@ -7,6 +7,7 @@ package struct PlantState: Sendable {
     package private(set) var names = NameCatalogue()
     package private(set) var limitIndex = LimitIndex()
     private(set) var limitsByID = SplitMap<String, AlarmLimit>()
+    private(set) var limitPatterns = DevicePatterns()
     /// The limits that only nodes of 0.3 read.
     private(set) var copiedLimits: Set<FactKey> = []
     /// By their old sensors, with those that were withdrawn.
@@ -88,6 +89,7 @@ package struct PlantState: Sendable {
             endedFormulas.forget(missingIn: facts)
         }
         var (entries, fitted) = ([NameEntry](), Set<DeviceID>())
+        entries.reserveCapacity(news.count)
         for fact in news {
             guard fact.key.kind != NameEntry.kind else {
                 guard let entry = NameEntry(fact.key, fact.value) else { continue }
@@ -123,8 +125,13 @@ package struct PlantState: Sendable {
         let isCopy = fact.value[ReleasedFittings.original] != nil
         if isCopy { copiedLimits.insert(fact.key) } else { copiedLimits.remove(fact.key) }
         let (id, limit) = (fact.key.subject, isCopy ? nil : AlarmLimit(fact))
-        if let old = exchange(&limitsByID[id], with: limit) { limitIndex.remove(old) }
-        if let limit { limitIndex.add(limit) }
+        if let old = exchange(&limitsByID[id], with: limit) {
+            limitIndex.remove(old)
+            limitPatterns.count(old.devices, times: -1)
+        }
+        guard let limit else { return }
+        limitIndex.add(limit)
+        limitPatterns.count(limit.devices, times: 1)
     }
 
     private mutating func take(_ entries: [NameEntry]) {

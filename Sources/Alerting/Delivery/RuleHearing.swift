@@ -14,15 +14,21 @@ package struct RuleHearing: Hearing {
     private let audience: Audience
     package let revision: Int
     private var selecting = SelectorIndex<Int>()
+    /// The selectors that ask for more than a place and a metric.
+    private var singling = SelectorIndex<Selector>()
     /// The positions of the rules, by the name of their receiver.
     private let positions: [String?: [Int]]
-    private var known: [Standing: [Hearer: Week]] = [:]
+    private var known = Memo<Standing, [Hearer: Week]>()
 
     package init(_ audience: Audience) {
         (self.audience, revision) = (audience, audience.hashValue)
         positions = Dictionary(grouping: audience.rules.indices) { audience.rules[$0].receiver }
         for (position, rule) in audience.rules.enumerated() {
             if let selector = rule.selector { selecting.add(position, for: selector) }
+        }
+        for selector in audience.rules.compactMap(\.selector) + [Selector(devices: audience.filter.devices)]
+        where selector.devices?.contains(.all) == false || !selector.labels.isEmpty {
+            singling.add(selector, for: selector)
         }
     }
 
@@ -33,10 +39,14 @@ package struct RuleHearing: Hearing {
         guard audience.filter.refusal(of: subject, metrics, knowsPlaces: true) == nil else { return [:] }
         var standing = Standing(priority: priority)
         for metric in metrics { selecting.forEach(covering: metric, of: subject) { standing.coveredBy.insert($0) } }
-        if let found = known[standing] { return found }
-        let found = hearers(standing)
-        known[standing] = found
-        return found
+        return known[standing] ?? known.keep(hearers(standing), for: standing)
+    }
+
+    package func singlesOut(_ series: Series, names: NameCatalogue) -> Bool {
+        guard !singling.isEmpty else { return false }
+        var isSingled = false
+        singling.forEach(covering: series.metric, of: names.subject(ofAlarm: series.device)) { _ in isSingled = true }
+        return isSingled
     }
 
     /// A receiver loses alarms only if it goes or gets a further rule, and then only among those that it had.

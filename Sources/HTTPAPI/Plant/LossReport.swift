@@ -44,11 +44,10 @@ struct LossReport: Sendable {
     /// Adds the members to a body that is a JSON object.
     func add(to answer: inout Answer, for view: PlaceView?) {
         guard case .buffer(var body) = answer.body, body.readableBytesView.last == UInt8(ascii: "}") else { return }
-        let own = losses.filter { view?.has(names.places[$0.origin.device]) ?? true }
-        let cuts = own.flatMap { loss in loss.cuts.map { (series: loss.origin, cut: $0) } }
+        let cuts = losses.cuts(listedMax: Self.listedMax) { view?.has(names.places[$0]) ?? true }
         let members = JSONWriter.object { json in
             json.key("loses")
-            json.array(cuts.prefix(Self.listedMax)) { write($1.cut, of: $1.series, to: &$0) }
+            json.array(cuts.listed) { write($1.cut, of: $1.series, to: &$0) }
             json.key("loses_total")
             json.value(cuts.count)
             if !borrowed.isEmpty { json.member("borrows", borrowed.map(\.text)) }

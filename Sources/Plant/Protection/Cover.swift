@@ -10,30 +10,51 @@ struct Watch: Hashable, Comparable, Sendable {
     var hearer: Hearer
 
     static func < (one: Watch, other: Watch) -> Bool {
-        (one.hearer, one.limit, one.bound.rawValue) < (other.hearer, other.limit, other.bound.rawValue)
+        guard one.hearer == other.hearer else { return one.hearer < other.hearer }
+        return one.limit == other.limit ? one.bound.rawValue < other.bound.rawValue : one.limit < other.limit
     }
 }
 
 /// The watches of one series, each with its hours.
 struct Cover: Hashable, Sendable {
-    var hours: [Watch: Week] = [:]
-
-    var isEmpty: Bool { hours.isEmpty }
-
-    func union(_ other: Cover) -> Cover { Cover(hours: hours.merging(other.hours) { $0 == $1 ? $0 : $0.union($1) }) }
-
-    func filter(_ isKept: (Watch) -> Bool) -> Cover { Cover(hours: hours.filter { isKept($0.key) }) }
-
-    func subtracting(_ other: Cover) -> Cover {
-        guard self != other else { return Cover() }
-        var rest = Cover()
-        for (watch, own) in hours where own != other.hours[watch] {
-            let left = other.hours[watch].map(own.subtracting) ?? own
-            if !left.isEmpty { rest.hours[watch] = left }
-        }
-        return rest
+    struct Part: Hashable, Sendable {
+        let watch: Watch
+        var hours: Week
     }
 
-    /// Leaves out the hours, which are slow to hash and seldom the only difference.
-    func hash(into hasher: inout Hasher) { hasher.combine(hours.keys.reduce(0) { $0 &+ $1.hashValue }) }
+    /// Many series share a cover, and each looks it up in a `Memo`.
+    private var digest = 0
+    /// In the order of their watches, with one for each.
+    private(set) var parts: [Part] = []
+
+    init() {}
+
+    init(_ given: [Part]) {
+        guard !given.isEmpty else { return }
+        if given.indices.dropFirst().allSatisfy({ given[$0 - 1].watch < given[$0].watch }) {
+            parts = given
+        } else {
+            let hours = Dictionary(given.map { ($0.watch, $0.hours) }) { $0.union($1) }
+            parts = hours.sorted { $0.key < $1.key }.map { Part(watch: $0.key, hours: $0.value) }
+        }
+        digest = parts.hashValue
+    }
+
+    var isEmpty: Bool { parts.isEmpty }
+
+    func union(_ other: Cover) -> Cover { Cover(parts + other.parts) }
+
+    func filter(_ isKept: (Watch) -> Bool) -> Cover { Cover(parts.filter { isKept($0.watch) }) }
+
+    func subtracting(_ other: Cover) -> Cover {
+        var (rest, theirs) = ([Part](), other.parts[...])
+        for var part in parts {
+            theirs = theirs.drop { $0.watch < part.watch }
+            if let same = theirs.first, same.watch == part.watch { part.hours = part.hours.subtracting(same.hours) }
+            if !part.hours.isEmpty { rest.append(part) }
+        }
+        return Cover(rest)
+    }
+
+    func hash(into hasher: inout Hasher) { hasher.combine(digest) }
 }

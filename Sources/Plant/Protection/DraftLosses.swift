@@ -116,7 +116,7 @@ package struct DraftLosses: Sendable {
             case .receiver(let name): edited.contains(FactKey(SetupKind.receiver.rawValue, name))
             case .anybody:
                 edited.contains(Fallback.key) || before.plant.fallback.map { isEdited(.receiver($0)) } == true
-                    || loss.cover.hours.keys.contains { $0.hearer != .anybody && isEdited($0.hearer) }
+                    || loss.cover.parts.contains { $0.watch.hearer != .anybody && isEdited($0.watch.hearer) }
             }
         }
         func isMeant(_ limit: String) -> Bool {

@@ -9,11 +9,16 @@ package protocol Hearing: Sendable {
     /// Who gets such an alarm, and when. Those who never do are left out.
     mutating func hearers(of series: Series, _ priority: AlarmPriority, names: NameCatalogue) -> [Hearer: Week]
 
+    /// If false, the hearers of a series without fittings follow from its place and metric alone.
+    func singlesOut(_ series: Series, names: NameCatalogue) -> Bool
+
     /// Covers at least the devices that can lose a hearer if `later` takes this one's place.
     func selectors(endangeredBy later: any Hearing) -> [Selector]
 }
 
 extension Hearing {
+    package func singlesOut(_: Series, names _: NameCatalogue) -> Bool { true }
+
     package func selectors(endangeredBy later: any Hearing) -> [Selector] {
         revision == later.revision ? [] : [Selector()]
     }

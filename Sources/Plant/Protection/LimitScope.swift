@@ -26,7 +26,7 @@ extension PlantState {
     func devices(heardUnder selectors: [Selector]) -> Set<DeviceID>? {
         var (texts, places) = (Set<String>(), Set<Place>())
         for selector in selectors {
-            if let patterns = selector.devices, !patterns.contains(where: { $0.text.contains("*") }) {
+            if let patterns = selector.devices, patterns.allSatisfy(\.isLiteral) {
                 texts.formUnion(patterns.map(\.unescaped))
             } else {
                 places.formUnion(selector.places ?? [.whole])

@@ -37,8 +37,9 @@ package struct Loss: Sendable {
     /// A lost limit stands for its receivers too.
     package var cuts: [Cut] {
         var (cuts, gone, named) = ([Cut](), Set<String>(), Set<String>())
-        for watch in cover.hours.keys.sorted() where !gone.contains(watch.limit) {
-            var cut = Cut(what: .nobody, limit: watch.limit, hours: cover.hours[watch])
+        for part in cover.parts where !gone.contains(part.watch.limit) {
+            let watch = part.watch
+            var cut = Cut(what: .nobody, limit: watch.limit, hours: part.hours)
             switch watch.hearer {
             case .page:
                 cut = Cut(what: isUnfed ? .idleLimit : .noLimit, limit: watch.limit)
@@ -51,6 +52,20 @@ package struct Loss: Sendable {
             if cut != cuts.last { cuts.append(cut) }
         }
         return cuts
+    }
+}
+
+extension [Loss] {
+    /// The first cuts of the wanted devices, and the number of all of theirs.
+    package func cuts(listedMax: Int, where isWanted: (DeviceID) -> Bool)
+        -> (listed: [(series: Series, cut: Loss.Cut)], count: Int)
+    {
+        var (listed, count, counts) = ([(series: Series, cut: Loss.Cut)](), 0, Memo<Cover, Int>())
+        for loss in self where isWanted(loss.origin.device) {
+            if count < listedMax { listed += loss.cuts.prefix(listedMax - count).map { (loss.origin, $0) } }
+            count += counts(loss.cover) { loss.cuts.count }
+        }
+        return (listed, count)
     }
 }
 

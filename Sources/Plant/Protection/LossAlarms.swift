@@ -48,7 +48,7 @@ struct LossAlarms: Sendable {
         return groups.sorted { $0.key < $1.key }.map { start, all in
             var (first, limits) = ([Loss](), Set<String>())
             for (loss, _) in all {
-                for watch in loss.cover.hours.keys { limits.insert(watch.limit) }
+                for part in loss.cover.parts { limits.insert(part.watch.limit) }
                 first.insert(loss, at: first.lastIndex { $0.origin < loss.origin }.map { $0 + 1 } ?? 0)
                 if first.count > Self.namedMax { first.removeLast() }
             }

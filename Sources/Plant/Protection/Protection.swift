@@ -14,6 +14,7 @@ package struct Protection: Sendable {
     let fittings: Fittings
     private(set) var hearing: any Hearing
     private var covers = Memo<[Guard], Cover>()
+    private var alike = Memo<Likeness, Cover>()
     private var differences = Memo<[Cover], Cover>()
 
     package init(_ plant: PlantState, hearing: any Hearing) {
@@ -27,7 +28,6 @@ package struct Protection: Sendable {
     package func gaps(in inventory: Inventory, where isWanted: (Place?) -> Bool) -> [Gap] {
         var (hearing, working, gaps) = (hearing, Set<String>(), [Gap]())
         let (names, mutes, fallback) = (plant.names, EndlessMutes(plant), plant.fallback)
-        var unheard = Memo<[Week], Week>()
         for device in inventory.sortedDevices {
             let isListed = !device.isOfDemo && isWanted(names.places[device])
             for series in series(of: device, in: inventory) where !isDropped(series) {
@@ -41,7 +41,7 @@ package struct Protection: Sendable {
                 var hearers = mutes.cover(series) ? [:] : hearing.hearers(of: series, limit.priority, names: names)
                 guard !hearers.contains(where: { $0.key != .anybody && $0.value == .always }) else { continue }
                 let isCaught = hearers.removeValue(forKey: .anybody) == .always
-                let hours = unheard(Array(hearers.values)) { hearers.values.reduce(.always) { $0.subtracting($1) } }
+                let hours = hearers.values.reduce(Week.always) { $0.subtracting($1) }
                 if !hours.isEmpty {
                     gaps.append(.nobody(series, limit, hours: hours, fallback: isCaught ? fallback : nil))
                 }
@@ -53,12 +53,26 @@ package struct Protection: Sendable {
 
     /// Mutes do not count here, so that what a series loses while it is muted is noticed too.
     mutating func cover(of series: Series) -> Cover {
-        guard !isDropped(series), !series.device.isOfDemo else { return Cover() }
+        guard !plant.limitIndex.isEmpty, !series.device.isOfDemo else { return Cover() }
+        let cover = sharedCover(of: series) ?? ownCover(of: series)
+        return cover.isEmpty || isDropped(series) ? Cover() : cover
+    }
+
+    /// - Returns: nil if a fitting or a receiver's rule sets the series apart from its like.
+    private mutating func sharedCover(of series: Series) -> Cover? {
+        guard fittings[series.device].isEmpty, !hearing.singlesOut(series, names: plant.names) else { return nil }
+        let likeness = Likeness(
+            place: plant.names.places[series.device], metric: series.metric,
+            patterns: plant.limitPatterns.fitting(series), valid: plant.names.roles.validRange(of: series))
+        return alike[likeness] ?? alike.keep(ownCover(of: series), for: likeness)
+    }
+
+    private mutating func ownCover(of series: Series) -> Cover {
         let guards = plant.limitIndex.limits(of: series).map {
             let hearers = hearing.hearers(of: series, $0.priority, names: plant.names)
             return Guard(limit: $0.id, bounds: bounds(of: $0, on: series), hearers: hearers)
         }
-        return covers(guards) { guards.reduce(Cover()) { $0.union($1.cover) } }
+        return covers(guards) { Cover(guards.flatMap(\.parts)) }
     }
 
     /// What the series lacks of a former cover, or its replacement once that has taken over.
@@ -105,19 +119,24 @@ package struct Protection: Sendable {
     }
 }
 
+/// All that decides which bounds guard a series without fittings. Whatever else a limit may select by belongs here too.
+private struct Likeness: Hashable, Sendable {
+    let place: Place?
+    let metric: Metric
+    let patterns: [GlobPattern]
+    let valid: ValidRange?
+}
+
 /// What one limit gives to a series.
 private struct Guard: Hashable, Sendable {
     let limit: String
     let bounds: [Watch.Bound]
     let hearers: [Hearer: Week]
 
-    var cover: Cover {
-        var cover = Cover()
-        for bound in bounds {
-            for (hearer, hours) in hearers { cover.hours[Watch(limit: limit, bound: bound, hearer: hearer)] = hours }
-            cover.hours[Watch(limit: limit, bound: bound, hearer: .page)] = .always
+    var parts: [Cover.Part] {
+        (Array(hearers) + [(.page, .always)]).flatMap { hearer, hours in
+            bounds.map { Cover.Part(watch: Watch(limit: limit, bound: $0, hearer: hearer), hours: hours) }
         }
-        return cover
     }
 
     func hash(into hasher: inout Hasher) {

@@ -21,18 +21,31 @@ struct WatchPage: PlantSetting, Equatable {
         FactKey(kind, "\(SeededGenerator.mixed(FNV1a.hash(device.text, seed: 0)) % count)")
     }
 
+    /// The series that share each entry, all in the order of the series.
+    private var groups: [(entry: Entry, series: [Series])] {
+        var (groups, positions) = ([(entry: Entry, series: [Series])](), [Entry: Int](minimumCapacity: entries.count))
+        for series in entries.keys.sorted() {
+            guard let entry = entries[series] else { continue }
+            if let position = positions[entry] {
+                groups[position].series.append(series)
+            } else {
+                positions[entry] = groups.count
+                groups.append((entry, [series]))
+            }
+        }
+        return groups
+    }
+
     /// Each member `lost` begins an entry. Its watches follow, and then the series that share it.
     var factValue: FactValue {
         var members: [(name: String, text: String?)] = []
-        var texts = Memo<Week, String>()
-        let groups = Dictionary(grouping: entries.keys.sorted()) { entries[$0] ?? Entry() }
-        for (entry, all) in groups.sorted(by: { $0.value.lexicographicallyPrecedes($1.value) }) {
+        for (entry, all) in groups {
             members.append(("lost", entry.lostAt?.member ?? ""))
             var last: Watch?
-            for (watch, hours) in entry.cover.hours.sorted(by: { $0.key < $1.key }) {
+            for part in entry.cover.parts {
+                let (watch, text) = (part.watch, part.hours.stored)
                 if watch.limit != last?.limit { members.append(("limit", watch.limit)) }
                 if watch.bound != last?.bound { members.append(("bound", watch.bound.rawValue)) }
-                let text = texts(hours) { hours.stored }
                 switch watch.hearer {
                 case .page: members.append(("page", text))
                 case .receiver(let name): members += [("receiver", name), ("hours", text)]
@@ -47,20 +60,21 @@ struct WatchPage: PlantSetting, Equatable {
 
     init(_ key: FactKey, _ value: FactValue) {
         self.key = key
-        var (entry, device) = (Entry(), DeviceID(unchecked: ""))
+        var (entry, parts, device) = (Entry(), [Cover.Part](), DeviceID(unchecked: ""))
         var watch = Watch(limit: "", bound: .high, hearer: .page)
-        var weeks = Memo<String, Week>()
         for (name, text) in value.members {
             switch name {
-            case "lost": entry = Entry(lostAt: Int64(text).map(Instant.init(microseconds:)))
+            case "lost": (entry, parts) = (Entry(lostAt: Int64(text).map(Instant.init(microseconds:))), [])
             case "limit": watch.limit = text
             case "bound": watch.bound = Watch.Bound(rawValue: text) ?? watch.bound
             case "receiver": watch.hearer = .receiver(text)
             case "page", "anybody", "hours":
                 if name != "hours" { watch.hearer = name == "page" ? .page : .anybody }
-                entry.cover.hours[watch] = weeks(text) { text == Week.always.stored ? .always : Week(stored: text) }
+                parts.append(Cover.Part(watch: watch, hours: Week(stored: text)))
             case "device_id": device = DeviceID(unchecked: text)
-            case "type": entries[Series(device: device, metric: Metric(unchecked: text))] = entry
+            case "type":
+                if entry.cover.isEmpty { entry.cover = Cover(parts) }
+                entries[Series(device: device, metric: Metric(unchecked: text))] = entry
             default: break
             }
         }

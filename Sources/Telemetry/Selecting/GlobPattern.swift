@@ -40,7 +40,7 @@ package struct GlobPattern: Hashable, Sendable {
     var ends: (start: [UInt8], end: [UInt8]) { (parts.first ?? [], parts.last ?? []) }
 
     /// Whether it matches only one name.
-    var isLiteral: Bool { parts.count == 1 }
+    package var isLiteral: Bool { parts.count == 1 }
 
     /// The text without its escapes.
     package var unescaped: String { parts.map { String(decoding: $0, as: UTF8.self) }.joined(separator: "*") }
