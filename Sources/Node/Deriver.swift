@@ -68,7 +68,7 @@ struct Deriver: Sendable {
         let clock = SystemClock()
     }
 
-    static func run(on node: Surroundings) async {
+    static func run(on node: Surroundings, board: CareBoard) async {
         let deriver = Deriver(
             accept: { try await node.ingest.accept($0, verdicts: $1) }, receipt: { node.intake.receiptTime() },
             pause: { (try? await Task.sleep(for: retryPause)) != nil },
@@ -79,6 +79,8 @@ struct Deriver: Sendable {
         let book = await LateBook(LateBook.File(in: node.localCopy), node.store, node: node.settings.name) {
             for series in $0 { join.warn(series, unkept) }
         }
+        board.watch(book.unkept)
+        async let trying: Void = book.keepTrying()
         async let joining: Void = join.run(book, for: scoring)
         async let collecting: Void? = scoring.whenLocal { await Deriving.keepLateRows(on: $0) { await book.add($0) } }
         for await _ in orders {
@@ -86,7 +88,7 @@ struct Deriver: Sendable {
             await deriver.log(taken)
             await scoring.whenLocal { Deriving.finish(taken, on: $0) }
         }
-        _ = await (joining, collecting)
+        _ = await (trying, joining, collecting)
         await scoring.whenLocal { $0.deriving.page = nil }
     }
 }

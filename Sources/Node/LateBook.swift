@@ -20,9 +20,11 @@ actor LateBook {
     /// The file rounds each span's end up by at most these microseconds, about a minute. An operand that always lags
     /// would otherwise cost a sync for each reading.
     static let slack: Int64 = 1 << 26 - 1
+    private static let retryPause = Duration.seconds(1)
     private static let seriesMax = 10_000_000
     private static let nameBytesMax = 1_024
 
+    let unkept: UnkeptRows
     private let file: File
     private let store: any RecordStore
     private let patience: Patience
@@ -38,6 +40,7 @@ actor LateBook {
     private var inherited: Set<SourceRecord.Key> = []
     /// What this run's record holds; nil after a write that may have failed.
     private var recorded: LateRows? = LateRows()
+    private var warned = LateRows()
     private var saving: Task<Void, Never>?
 
     /// - Parameter warn: Takes the series whose rows are in neither place.
@@ -46,6 +49,7 @@ actor LateBook {
         warn: @escaping @Sendable (Set<Series>) -> Void
     ) async {
         (self.file, self.store, self.patience, self.warn) = (file, store, patience, warn)
+        unkept = UnkeptRows(node: node)
         key = SourceRecord.Key(scope: "late-rows/" + node, topic: "\(UInt64.random(in: 0 ... .max))")
         await readFile()
     }
@@ -85,6 +89,13 @@ actor LateBook {
         await save()
     }
 
+    /// Runs until it is cancelled. `LateJoin` may wait for the store for an hour before it saves again.
+    func keepTrying() async {
+        while (try? await Task.sleep(for: Self.retryPause)) != nil {
+            if !unkept.isEmpty { await save() }
+        }
+    }
+
     /// Saves take turns, so that no older one overwrites a newer. They go on while the node stops.
     private func save() async {
         saving = Task { [saving] in
@@ -96,9 +107,9 @@ actor LateBook {
     }
 
     private func write(_ rows: LateRows, replacing old: Set<SourceRecord.Key>) async {
-        let isOnDisk = hasRead.file ? try? await diskCalls.wait(patience.disk) { await self.file.keep(rows) } : false
+        let isOnDisk = hasRead.file ? try? await diskCalls.wait(patience.disk) { await self.file.keep(rows) } : nil
         let rest = isOnDisk == true ? LateRows() : rows
-        guard rest != recorded || !old.isEmpty else { return }
+        guard rest != recorded || !old.isEmpty else { return unkept.clear() }
         var writer = ByteWriter()
         if rest != LateRows() { Self.write(rest, to: &writer) }
         let text = writer.withUnsafeBytes { HexText.text(of: $0) }
@@ -107,9 +118,12 @@ actor LateBook {
             try await storeCalls.wait(patience.store) { try await self.store.put(sourceRecords: records) }
             recorded = rest
             inherited.subtract(old)
+            unkept.clear()
         } catch {
             recorded = nil
-            warn(rest.series)
+            if unkept.isEmpty || rest != warned { warn(rest.series) }
+            warned = rest
+            unkept.note(rest, isRefused: isOnDisk == false)
         }
     }
 

@@ -209,7 +209,7 @@ package final class Node: Service, SourceNode {
         group.addTask { await lifecycle.run() }
         group.addTask { await chores.run() }
         group.addTask { await comparisons.run() }
-        group.addTask { await Deriver.run(on: deriving) }
+        group.addTask { await Deriver.run(on: deriving, board: drivers.board) }
         group.addTask { await fitter.run() }
         group.addTask { await self.publisher.publishLive() }
         group.addTask { await self.publisher.watchIncidents() }

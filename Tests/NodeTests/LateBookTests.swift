@@ -64,6 +64,24 @@ import Testing
         #expect(recordsCount == 0 && warnings == [])
     }
 
+    @Test func rowsWithoutAPlaceAreAnAlarmUntilTheBookFindsOne() async throws {
+        store.content.withLock { $0.isAway = true }
+        let book = await start(refusing)
+        await book.add(late)
+        let unkept = await book.unkept
+        let trouble = try #require(unkept.troubles(at: .epoch).first)
+        #expect(trouble.key.text == "disk[loss derived n0]" && trouble.patience == 0)
+        #expect(trouble.words.contains("since \(DeriverTests.time(1))") && trouble.words.hasSuffix(" sum"))
+
+        // The join has taken the rows, and waits for the store's backlog.
+        _ = await book.take()
+        store.content.withLock { $0.isAway = false }
+        let trying = Task { await book.keepTrying() }
+        defer { trying.cancel() }
+        try await until { unkept.isEmpty }
+        #expect(await start(refusing).take().series == late.series)
+    }
+
     @Test func rowsWithoutAPlaceAreReportedAndSavedLater() async {
         await start(refusing).add(late)
         store.content.withLock { $0.isAway = true }

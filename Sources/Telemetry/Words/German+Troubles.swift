@@ -32,6 +32,11 @@ extension Language {
             "Knoten {} kommt mit dem Prüfen seiner Messwerte nicht nach, daher kommen Alarme verspätet",
         "Check the load and the memory of its machine, and restart the node if this lasts":
             "Prüfen Sie Last und Arbeitsspeicher seines Rechners, und starten Sie den Knoten neu, wenn es so bleibt",
+        "Node {} has late readings to derive from, and can note that neither on its disk nor in the store":
+            "Knoten {} muss aus verspäteten Messwerten noch Werte ableiten und kann das weder auf seinem Datenträger noch in der Datenbank vermerken",
+        "If it stops before one of them works again, derived values since {} may stay missing or wrong":
+            "Stoppt er, bevor eines von beiden wieder arbeitet, können abgeleitete Werte seit {} fehlen oder falsch bleiben",
+        "It concerns {}": "Es betrifft {}",
         "Start the store": "Starten Sie die Datenbank",
         "The store is damaged: {}": "Die Datenbank ist beschädigt: {}",
         "The ingest log of node {} is full, so it refuses readings":
