@@ -74,20 +74,15 @@ final class LatestReader: LatestService {
         if cold.isEmpty {
             return (LatestAnswer(gathering: parts, missing: [], limit: query.limit), missing.isEmpty)
         }
-        if let filled = await stored(query, in: cold) {
-            parts.append(filled)
-            return (LatestAnswer(gathering: parts, missing: [], limit: query.limit), false)
-        }
+        let fill = await fills.rows(in: cold, within: Self.fillPatience)
+        if let fill { parts.append(devices(of: fill.rows, query)) }
         let ring = standing.ring
-        let owners = Set(cold.map { ring.owner(of: $0)?.name ?? standing.owner.name })
-        return (
-            LatestAnswer(gathering: parts, missing: Array(owners.union(missing.map(\.name))), limit: query.limit), false
-        )
+        var owners = Set((fill?.lacking ?? cold).map { ring.owner(of: $0)?.name ?? standing.owner.name })
+        if fill == nil { owners.formUnion(missing.map(\.name)) }
+        return (LatestAnswer(gathering: parts, missing: Array(owners), limit: query.limit), false)
     }
 
-    /// The stored `latest` rows of slots that no owner covered; nil if the store times out too.
-    private func stored(_ query: LatestQuery, in slots: [Slot]) async -> [LatestDevice]? {
-        guard let rows = await fills.rows(in: slots, within: Self.fillPatience) else { return nil }
+    private func devices(of rows: [LatestRow], _ query: LatestQuery) -> [LatestDevice] {
         let states = SeriesStates(rows.lazy.map { (key: $0.series, value: SeriesState($0)) })
         let builder = LatestBuilder(
             query: query, now: clock.instant, inactiveAfter: inactiveAfter.microseconds)

@@ -31,6 +31,7 @@ struct ScoringChores {
             group.addTask { await self.trainModels() }
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepFaults() }
+            group.addTask { await self.scoring.whenLocal { await StraySearch.run(on: $0) } }
         }
     }
 

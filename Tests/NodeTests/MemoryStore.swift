@@ -135,6 +135,16 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         return try access { $0.latest.values.filter { wanted.contains(Slot(of: $0.series.device)) } }
     }
 
+    func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries] {
+        let wanted = Set(slots)
+        return try access { Set($0.readings.keys.map(\.series)) }.filter { wanted.contains(Slot(of: $0.device)) }
+            .map { ListedSeries($0, firstSeen: .epoch, lastHeard: .epoch) }
+    }
+
+    func seriesCounts(in slots: [Slot]) async throws(StoreError) -> [Slot: Int] {
+        try await series(in: slots).reduce(into: [:]) { $0[Slot(of: $1.series.device), default: 0] += 1 }
+    }
+
     func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]] {
         try access { $0.latest.filter { series.contains($0.key) }.mapValues(\.state) }
     }

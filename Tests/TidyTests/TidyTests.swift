@@ -94,7 +94,7 @@ import Testing
             "MembershipCore": 820,
             "Scoring": 1_021,
             "SeriesState": 957,
-            "SlotCore": 928,
+            "SlotCore": 914,
             "World": 1_512,
         ])
 

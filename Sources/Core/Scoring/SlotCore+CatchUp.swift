@@ -35,21 +35,7 @@ extension SlotCore {
         guard let old = open.series[name], now.microseconds(since: old.heardAt) >= SeriesState.backlogGrace,
             case let missed = MissedReadings(of: old, at: wall), after <= missed.searchAfter
         else { return [] }
-        var ended: [SilenceEnd] = []
-        for point in missed.among(points, known, now) {
-            open.series[name]?.isAwaited = true
-            let arrival = SeriesState.Arrival(
-                time: point.time, value: point.value, receivedAt: point.time,
-                isHistory: wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax, arrivedAt: point.time)
-            _ = judge(Reading(series: name, time: point.time, value: point.value), arrival, &open, &models, &ended, now)
-        }
-        guard var state = open.series[name], let newest = state.time, newest != old.time else { return ended }
-        state.isAwaited = true
-        state.keepVigil { $0.isFound = true }
-        open.series[name] = state
-        // A value whose `for` has not been looked at yet must not end its alarm.
-        let isSure = !state.verdict.isLate && (state.verdict.result == .anomaly || !state.limits.isBreached)
-        if isSure { faults.news.rows.append(LiveReading(state, of: name, at: newest, repeatedAt: wall)) }
-        return ended
+        let found = FoundReadings(name: name, points: missed.among(points, known, now))
+        return found.judge(in: &self, &open, &models, now, at: wall)
     }
 }

@@ -60,6 +60,12 @@ package protocol ReadingStore: Sendable {
     /// The `latest` rows of these slots, from which a new owner warms up. Retired devices have none.
     func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow]
 
+    /// The series of these slots, with or without a `latest` row. Retired devices have none.
+    func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries]
+
+    /// Their number in each slot that has any.
+    func seriesCounts(in slots: [Slot]) async throws(StoreError) -> [Slot: Int]
+
     /// The `LatestRow.state` of each of these series that has one.
     func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]]
 

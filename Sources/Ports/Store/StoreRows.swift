@@ -133,3 +133,14 @@ package struct DeviceRow: Hashable, Sendable {
         self.readings = readings
     }
 }
+
+/// A stored series, with the times of its device by the store's clock.
+package struct ListedSeries: Hashable, Sendable {
+    package let series: Series
+    package let firstSeen: Instant
+    package let lastHeard: Instant
+
+    package init(_ series: Series, firstSeen: Instant, lastHeard: Instant) {
+        (self.series, self.firstSeen, self.lastHeard) = (series, firstSeen, lastHeard)
+    }
+}

@@ -16,6 +16,7 @@ extension ConformanceCase {
         .init("a device that is restored counts as heard", restored),
         .init("a kept device is not pruned until it is released or has reported", keptFromPruner),
         .init("the states of many series are read at once", statesOfSeries),
+        .init("the series of slots are listed and counted without a state too", seriesOfSlots),
     ]
 
     /// Makes devices report at strictly increasing times and returns those times.
@@ -99,6 +100,16 @@ extension ConformanceCase {
         let found = try await store.states(of: all.dropFirst() + [Make.series("unknown"), all[1]])
         #expect(found.count == 149)
         for index in 1..<150 { #expect(found[all[index]] == [UInt8(index)]) }
+    }
+
+    private static func seriesOfSlots(_ store: any Store) async throws {
+        let all = [Make.series("a", "x"), Make.series("a", "y"), Make.series("b"), Make.series("unasked")]
+        try await store.append(all.map { Make.reading($0, 0) })
+        try await store.flush(latest: [Make.latest(all[0], 0)])
+        let slots = ["a", "b", "unknown"].map { Slot(of: DeviceID(unchecked: $0)) }
+        #expect(try await store.seriesCounts(in: slots) == [slots[0]: 2, slots[1]: 1])
+        #expect(try await store.series(in: slots).map(\.series).sorted() == Array(all.prefix(3)))
+        #expect(try await store.seriesCounts(in: []) == [:])
     }
 
     private static func byRhythm(_ store: any Store) async throws {

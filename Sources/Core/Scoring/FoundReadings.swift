@@ -1,0 +1,37 @@
+import Detection
+import Ports
+import Telemetry
+
+/// Stored readings of one series that its owner has missed, and scores now.
+struct FoundReadings {
+    let name: Series
+    let points: [HistoryPoint]
+    /// The store keeps no times of receipt. A reading counts as received at its own time, within these bounds.
+    var received = Instant.distantPast...Instant.distantFuture
+
+    /// - Returns: The silences that ended.
+    func judge(
+        in slot: inout SlotCore, _ open: inout SlotCore.Open, _ models: inout ModelRegistry, _ now: Moment,
+        at wall: Instant
+    ) -> [SilenceEnd] {
+        let before = open.series[name]?.time
+        var ended: [SilenceEnd] = []
+        for point in points {
+            open.series[name]?.isAwaited = true
+            let receipt = min(max(point.time, received.lowerBound), received.upperBound)
+            let arrival = SeriesState.Arrival(
+                time: point.time, value: point.value, receivedAt: receipt,
+                isHistory: wall.microseconds(since: point.time) > ReadingBatch.bufferedAgeMax, arrivedAt: receipt)
+            let reading = Reading(series: name, time: point.time, value: point.value)
+            _ = slot.judge(reading, arrival, &open, &models, &ended, now)
+        }
+        guard var state = open.series[name], let newest = state.time, newest != before else { return ended }
+        state.isAwaited = true
+        state.keepVigil { $0.isFound = true }
+        open.series[name] = state
+        // A value whose `for` has not been looked at yet must not end its alarm.
+        let isSure = !state.verdict.isLate && (state.verdict.result == .anomaly || !state.limits.isBreached)
+        if isSure { slot.faults.news.rows.append(LiveReading(state, of: name, at: newest, repeatedAt: wall)) }
+        return ended
+    }
+}
