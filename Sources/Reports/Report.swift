@@ -86,15 +86,24 @@ package struct ReportWriter: Sendable {
         (asked.from, asked.withWithdrawn) = (
             min(month.lowerBound, report.alarms.first?.alert.episode.start ?? time), true
         )
+        // The entries of other places must not use up the rows.
+        asked.limit = JournalEntry.countMax
         let (entries, listed) = (try await records.journal(asked), Set(report.alarms.map(\.id.address)))
         report.entries = entries.reversed().filter {
             ($0.span.upperBound >= month.lowerBound && $0.concerns(area, names)) || listed.contains($0.link ?? "")
         }
+        // The spans that a source has noted give way to all other entries.
+        var excess = report.entries.count - Report.rowsMax
+        report.entries = report.entries.filter {
+            guard excess > 0, $0.kind == .note, !$0.span.isEmpty else { return true }
+            excess -= 1
+            return false
+        }.suffix(Report.rowsMax)
         let changes = try await LimitChanges(since: month.lowerBound, limit: Report.rowsMax, from: plant)
         report.limitChanges = changes.rows(
             of: report.series.map(\.series), audit: try await fleet.audit(limit: Report.rowsMax))
         report.isCut =
-            all.count > Report.seriesMax || max(alarmsCount, entries.count, changes.count) >= Report.rowsMax
+            all.count > Report.seriesMax || max(alarmsCount, report.entries.count, changes.count) >= Report.rowsMax
         return report
     }
 

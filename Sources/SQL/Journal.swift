@@ -50,6 +50,16 @@ package enum JournalTable {
             ])
     }
 
+    /// - Returns: Whether the table has the note.
+    static func widen(_ note: JournalEntry, _ connection: some SQLConnection) throws -> Bool {
+        try connection.run(
+            """
+            UPDATE journal SET start = CASE WHEN start < $2 THEN start ELSE $2 END,
+                finish = CASE WHEN finish > $3 THEN finish ELSE $3 END
+            WHERE id = $1 AND kind = 'note'
+            """, [.text(note.id), .time(note.span.lowerBound), .time(note.span.upperBound)]) > 0
+    }
+
     static func selection(_ query: JournalQuery) -> (text: String, values: [SQLValue]) {
         var values: [SQLValue] = [.time(query.from), .time(query.to), .limit(query.limit), .int64(Int64(query.offset))]
         let kinds = query.kinds.map { "'\($0.rawValue)'" }.sorted().joined(separator: ", ")
@@ -93,6 +103,7 @@ extension SQLStore {
 
     package func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
         try await write("writing into the journal") { connection in
+            if entry.kind == .note, try JournalTable.widen(entry, connection) { return true }
             guard try connection.int64("SELECT count(*) FROM journal") ?? 0 < JournalEntry.countMax else {
                 return false
             }

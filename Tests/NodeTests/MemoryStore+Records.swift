@@ -32,6 +32,15 @@ extension MemoryStore: JournalStore {
     }
 
     func add(_ entry: JournalEntry) async throws(StoreError) -> Bool {
+        let isWidened = try access { content in
+            guard let index = content.journal.firstIndex(where: { $0.kind == .note && $0.id == entry.id }) else {
+                return false
+            }
+            let (old, new) = (content.journal[index].span, entry.span)
+            content.journal[index].span = min(old.lowerBound, new.lowerBound)..<max(old.upperBound, new.upperBound)
+            return true
+        }
+        if isWidened { return true }
         guard try !access({ $0.isJournalFull }) else { return false }
         try access { $0.journal.insert(entry, at: 0) }
         return true

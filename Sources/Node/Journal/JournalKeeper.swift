@@ -31,7 +31,7 @@ struct JournalKeeper: JournalService {
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry? {
         var entry = entry
         var random = SystemRandomNumberGenerator()
-        entry.id = JournalEntry.id(using: &random)
+        if entry.kind != .note || entry.id.isEmpty { entry.id = JournalEntry.id(using: &random) }
         guard try await store.add(entry) else { return nil }
         try await restudy(after: entry)
         return entry

@@ -115,6 +115,7 @@ package protocol JournalStore: Sendable {
     /// Latest start first.
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry]
 
+    /// A note with the id of a stored one widens its span.
     /// - Returns: false if the journal is full.
     func add(_ entry: JournalEntry) async throws(StoreError) -> Bool
 
@@ -127,6 +128,7 @@ package protocol JournalService: Sendable {
     func journal(_ query: JournalQuery) async throws(StoreError) -> [JournalEntry]
 
     /// Gives the entry an id and stores it. A struck series learns anew what is usual.
+    /// A note that has the id of a stored one widens its span.
     /// - Returns: nil if the journal is full.
     func add(_ entry: JournalEntry) async throws(StoreError) -> JournalEntry?
 

@@ -32,6 +32,20 @@ extension Serial {
             try withExtendedLifetime(server) { try check(store: server.address(try server.database())) }
         }
 
+        @Test func theNotesOfASourcePushNobodyOut() throws {
+            let node = try NodeProcess.ready(at: Nodes.place(in: TemporaryFolder(), ["--time-zone", "Europe/Berlin"]))
+            let time = (Self.start + Self.day) * 1_000_000
+            try Database(node.place.database).execute(
+                """
+                WITH RECURSIVE n(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM n WHERE i < 10001)
+                INSERT INTO journal (id, kind, start, finish, author, written, words)
+                SELECT i, 'note', \(time) + i, \(time) + 2 * i, 'Bo', \(time), iif(i = 0, 'Loose plug', 'doubt') FROM n
+                """)
+            let isListed = try node.get("/report?month=2025-03&format=html").text.contains("Loose plug")
+            let isCut = try node.get("/report?month=2025-03").text.contains(#""incomplete":true"#)
+            #expect(isListed && isCut)
+        }
+
         private func check(store: String?) throws {
             var place = try Nodes.place(in: TemporaryFolder(), ["--time-zone", "Europe/Berlin"])
             if let store { place.store = store }

@@ -6,6 +6,7 @@ extension ConformanceCase {
     static let journal: [ConformanceCase] = [
         .init("an entry of the journal stays on record when it is withdrawn", entriesAreKept),
         .init("the journal selects by series, author and offset", entriesAreSelected),
+        .init("a note that is added again only grows", notesGrow),
         .init("a log gets each reading of its window once, in order", logIsFilled),
     ]
 
@@ -27,6 +28,17 @@ extension ConformanceCase {
         #expect(try await store.journal(query) == [])
         (query.withWithdrawn, query.device, strike.withdrawal) = (true, strike.device, withdrawal)
         #expect(try await store.journal(query) == [strike])
+    }
+
+    private static func notesGrow(_ store: any Store) async throws {
+        var note = JournalEntry(.note, Alarm.Remark(by: "Bo", at: Make.time(0), note: "doubt"))
+        note.id = "n"
+        for (start, end): (Int64, Int64) in [(0, 10), (5, 30), (-5, 20)] {
+            note.span = Make.time(start)..<Make.time(end)
+            #expect(try await store.add(note))
+        }
+        note.span = Make.time(-5)..<Make.time(30)
+        #expect(try await store.journal(JournalQuery(.note)) == [note])
     }
 
     private static func entriesAreSelected(_ store: any Store) async throws {
