@@ -227,6 +227,22 @@ struct SparkplugEvidenceTests {
         #expect(struck(&bench, .disputed) == ["door 99-101", "leak 99-101"])
     }
 
+    @Test func aNoteCoversADoubtFromItsStartAndGrowsUntilTheBirth() throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        bench.send("NDATA", stamp(100), metric(nil, 1, 1))
+        #expect(struck(&bench, .unverified) == ["all 100-130"])
+        bench.wait(190)
+        bench.send("NDATA", stamp(300), metric(nil, 1, 0))
+        try bench.changeReader(after: 0)
+        #expect(struck(&bench, .unverified) == ["all 100-400"])
+        try bench.changeReader(after: 0)
+        #expect(struck(&bench, .unverified) == [])
+        bench.send("NBIRTH", stamp(320), metric("door", 1, 0), metric("leak", 2, 0))
+        bench.wait(200)
+        #expect(struck(&bench, .unverified) == ["all 100-300"])
+    }
+
     @Test func anOldLossNeedsNoEvidence() throws {
         var bench = try quiet(for: 910)
         bench.send("NDEATH")

@@ -41,9 +41,11 @@ struct SparkplugStrikeTests {
         #expect(struck(&bench) == (lost == 0 ? [] : [30...(changesReader ? 101 : 90)]))
     }
 
-    @Test(arguments: [2, 3] as [UInt64]) func aBirthWithTheSameValuesConfirmsThem(born: UInt64) throws {
+    @Test(arguments: [2, 3] as [UInt64]) func aBirthWithTheSameValuesLeavesOnlyANote(born: UInt64) throws {
         var bench = try steady(for: 100)
         bench.send("NBIRTH", value(born, at: 100))
+        var copy = bench
+        #expect(struck(&copy, .unconfirmed) == (born == 2 ? [30...90] : []))
         #expect(struck(&bench) == (born == 2 ? [] : [30...90]))
     }
 
@@ -215,6 +217,17 @@ struct SparkplugStrikeTests {
         bench.seq += lost
         bench.send("NDATA", value(3, at: back))
         #expect(struck(&bench) == (lost == 0 && back == 25 ? [] : [6...back]))
+    }
+
+    @Test(arguments: [-20, 8, 100] as [Int64], [false, true])
+    func onlyALargeStepOfTheClockLeavesANote(step: Int64, changesReader: Bool) throws {
+        var bench = try steady(for: 0)
+        for count in 1...30 {
+            bench.wait(10)
+            bench.send("NDATA", value(3, at: bench.seconds + (count < 10 ? 0 : step)))
+        }
+        if changesReader { try bench.changeReader(after: 1) }
+        #expect(struck(&bench, .shifted) == (step == 100 ? [50...140] : []))
     }
 
     @Test func theNoteOfWrongTimesOutlastsTheReader() throws {

@@ -54,18 +54,30 @@ struct SparkplugTwinTests {
 
     enum Blindness: CaseIterable {
         case lostChange, lostChangeAndReversal
-        case clockInQueue, seemingQueue
+        case clockInQueue, seemingQueue, clockInDelay, seemingPrompt
         case hiddenBirth, aliasesMovedBack, valueReplaced, wholeCycle
 
         /// Whether no node reads from second 10 to 200.
-        var hasAbsence: Bool { self != .lostChange && self != .lostChangeAndReversal }
-        var getsNote: Bool { hasAbsence && self != .hiddenBirth }
+        var hasAbsence: Bool { ![.lostChange, .lostChangeAndReversal, .clockInDelay, .seemingPrompt].contains(self) }
     }
 
     private func history(_ blindness: Blindness, isTwin: Bool) -> History {
         var edge = History()
         switch blindness {
-        case .lostChange: if isTwin { edge.set("leak", to: 1, at: 5, arriving: nil) }
+        case .lostChange:
+            edge.set("leak", to: 1, at: isTwin ? 5 : 280, arriving: nil)
+            edge.set("door", to: 1, at: 280, arriving: 280)
+        case .clockInDelay:
+            edge.set("door", to: 1, at: 20, arriving: 200)
+            edge.clockLead = isTwin ? -100 : 0
+            edge.set("leak", to: 1, at: isTwin ? 150 : 50, arriving: 200)
+            edge.clockLead = -100
+            edge.set("door", to: 0, at: 230, arriving: 230)
+        case .seemingPrompt:
+            edge.clockLead = isTwin ? 100 : 0
+            edge.set("leak", to: 1, at: isTwin ? 100 : 200, arriving: 200)
+            edge.clockLead = 100
+            edge.set("door", to: 1, at: 230, arriving: 230)
         case .lostChangeAndReversal:
             if isTwin {
                 edge.set("leak", to: 1, at: 5, arriving: nil)
@@ -116,14 +128,17 @@ struct SparkplugTwinTests {
         }
         let strikes = marks.filter { $0.kind == .strike || $0.kind == .disputed }
         func isTrue(in history: History, outside marks: [SparkplugCorrection]) -> Bool {
-            samples.filter { $0.series.metric.text == "leak" }.allSatisfy { sample in
-                guard let time = sample.time, !marks.contains(where: { $0.span.contains(time) }) else { return true }
+            var record = SparkplugRecord()
+            record.write(marks)
+            return samples.filter { $0.series.metric.text == "leak" }.allSatisfy { sample in
+                guard let time = sample.time, record.marks(on: sample.series, at: time).isEmpty else { return true }
                 let second = time.microseconds(since: Interpreter.receivedAt) / 1_000_000
                 return sample.value == Double(history.leak(at: second))
             }
         }
         #expect(isTrue(in: ordinary, outside: strikes))
-        #expect(!isTrue(in: twin, outside: strikes))
-        #expect(isTrue(in: twin, outside: marks) == blindness.getsNote)
+        #expect(!isTrue(in: twin, outside: []))
+        #expect(isTrue(in: twin, outside: strikes) == (blindness == .lostChange))
+        #expect(isTrue(in: twin, outside: marks))
     }
 }

@@ -101,6 +101,8 @@ extension Sparkplug {
         for name in Array(edges.keys) {
             edges[name]?.timeline.collect(into: &corrections, limit: Self.correctionsMax, now)
         }
+        // These come again and again, so they must not hold up the others.
+        for edge in edges.values { edge.timeline.credit.collectOpen(into: &corrections, limit: Self.correctionsMax) }
         return corrections
     }
 

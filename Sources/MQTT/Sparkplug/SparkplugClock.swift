@@ -33,7 +33,7 @@ struct SparkplugClock: Sendable {
     private static let jitter: Int64 = 1_000_000
 
     /// How far the clock was ahead when it was last measured.
-    private var lead: Int64?
+    private(set) var lead: Int64?
     /// The sender's time of its last message.
     private(set) var last: Instant?
     /// The time of the last message whose stamp was believed. No later message was sent before it.

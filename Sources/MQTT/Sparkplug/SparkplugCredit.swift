@@ -2,7 +2,7 @@ import Formats
 import Telemetry
 
 /// The aliases and values that the reader goes on using although it may have missed a birth. Each device's next birth
-/// decides which of its readings stay (docs/develop/decisions/0059).
+/// decides which of its readings stay, and a note covers them from the start (docs/develop/decisions/0059).
 struct SparkplugCredit: Sendable {
     private struct Account {
         let birth: SparkplugBirth
@@ -11,9 +11,14 @@ struct SparkplugCredit: Sendable {
         var absences = SparkplugAbsences()
         var hasUsedAliases = false
         var hasRepeated = false
+        /// What the journal's note covers.
+        var noted: SparkplugRun?
 
         /// Whether a missed birth would have left a reading outdated or under another name.
         var isUsed: Bool { hasUsedAliases || hasRepeated }
+
+        /// The span that the note needs; nil while it covers all readings.
+        var dueNote: ClosedRange<Instant>? { isUsed ? absences.readings?.note(beyond: noted) : nil }
     }
 
     /// A forfeited span ends up to these microseconds late, about 8 s. Otherwise each reading would cost a sync.
@@ -26,7 +31,7 @@ struct SparkplugCredit: Sendable {
 
     init() {}
 
-    var hasCorrections: Bool { !due.isEmpty }
+    var hasCorrections: Bool { !due.isEmpty || accounts.values.contains { $0.dueNote != nil } }
     var isEmpty: Bool { accounts.isEmpty && due.isEmpty && forfeits.isEmpty }
 
     /// Call this before the message is read.
@@ -162,7 +167,17 @@ struct SparkplugCredit: Sendable {
         corrections += due.prefix(max(0, limit - corrections.count))
     }
 
-    mutating func settle(_ correction: SparkplugCorrection) { due.remove(correction) }
+    /// Adds the notes on readings that still wait for a birth.
+    func collectOpen(into corrections: inout [SparkplugCorrection], limit: Int) {
+        for (id, account) in accounts where corrections.count < limit {
+            if let span = account.dueNote { corrections.append(.init(kind: .unverified, device: id, span: span)) }
+        }
+    }
+
+    mutating func settle(_ correction: SparkplugCorrection) {
+        guard due.remove(correction) == nil, correction.kind == .unverified else { return }
+        accounts[correction.device]?.noted = SparkplugRun(over: correction.span)
+    }
 
     // MARK: In the store
 
@@ -171,7 +186,7 @@ struct SparkplugCredit: Sendable {
             [
                 "id": .text(id.text), "birth": one.birth.tree, "carried": one.carried.marksTree,
                 "absences": one.absences.tree, "aliases": .boolean(one.hasUsedAliases),
-                "repeated": .boolean(one.hasRepeated),
+                "repeated": .boolean(one.hasRepeated), "noted": one.noted?.tree,
             ]
         }
         return ["accounts": .array(accounts), "due": .array(due.map(Self.tree(of:)))]
@@ -191,7 +206,7 @@ struct SparkplugCredit: Sendable {
             accounts[id] = Account(
                 birth: SparkplugBirth(one["birth"] ?? .null), carried: SparkplugMarks(marks: one["carried"]),
                 absences: SparkplugAbsences(one["absences"]), hasUsedAliases: one["aliases"] == .boolean(true),
-                hasRepeated: one["repeated"] != .boolean(false))
+                hasRepeated: one["repeated"] != .boolean(false), noted: SparkplugRun(one["noted"]))
         }
         for one in tree?["due"]?.elements ?? [] {
             guard let id = one["id"]?.text.flatMap({ DeviceID($0) }), let run = SparkplugRun(one) else { continue }

@@ -2,11 +2,13 @@ import Formats
 import Ports
 import Telemetry
 
-/// The times that one strike covers: a single one, or all in a span at which values can have been presumed.
+/// The times that one note or strike covers. A strike has a single one, or all in a span at which values can have been presumed.
 struct SparkplugRun: Sendable {
     private static let step = JournalEntry.strikeStep
     /// How many microseconds before a full second a presumed value stands. Sparkplug's own times are whole milliseconds.
     private static let lead: Int64 = 500
+    /// A note reaches ahead by half its length, within these microseconds. Otherwise each reading would cost a write.
+    private static let noteReach: (min: Int64, max: Int64) = (30_000_000, 3_600_000_000)
 
     private(set) var first: Instant
     private(set) var last: Instant
@@ -17,6 +19,8 @@ struct SparkplugRun: Sendable {
     }
 
     init(at time: Instant) { (first, last) = (time, time) }
+
+    init(over span: ClosedRange<Instant>) { (first, last) = (span.lowerBound, span.upperBound) }
 
     init?(after start: Instant, until end: Instant) {
         (first, last) = (Self.time(at: start).advanced(byMicroseconds: Self.step), Self.time(at: end))
@@ -34,6 +38,13 @@ struct SparkplugRun: Sendable {
         guard var whole = one, let other else { return one ?? other }
         whole.join(other)
         return whole
+    }
+
+    /// The span for a note on a run that still grows; nil if the former note covers it.
+    func note(beyond noted: Self?) -> ClosedRange<Instant>? {
+        if let noted, noted.first <= first, last <= noted.last { return nil }
+        let reach = min(max(last.microseconds(since: first) / 2, Self.noteReach.min), Self.noteReach.max)
+        return first...last.advanced(byMicroseconds: reach)
     }
 
     func part(after time: Instant) -> Self? {

@@ -80,6 +80,8 @@ struct SparkplugTimeline: Sendable {
             if let since, !isDelayed { unproven.prove(until: since) }
             unchecked.check(
                 message, at: time, clock.finding(after: former), of: devices.keys, withValues: unsaved.seen, &news)
+            unchecked.checkRecent(
+                message, at: time, by: clock, after: former, of: devices.keys, withValues: unsaved.seen)
         } else if let time {
             unproven.prove(until: time)
         }

@@ -6,10 +6,11 @@ import Telemetry
 /// A fresh message from a clock that was set back looks like a queued one. Only later messages tell the two apart.
 struct SparkplugUncheckedTimes: Sendable {
     /// How many devices are remembered, so that they get the warning even if they have gone by then.
-    private static let devicesMax = 10_000
+    static let devicesMax = 10_000
 
     private var span: ClosedRange<Instant>?
     private var devices: Set<DeviceID> = []
+    private var recent: SparkplugRecentTimes?
     /// The spans that a message has contradicted, until the journal has their notes.
     private var shifted: [DeviceID: ClosedRange<Instant>] = [:]
 
@@ -35,13 +36,32 @@ struct SparkplugUncheckedTimes: Sendable {
         if devices.count < Self.devicesMax { devices.insert(message.device) }
         if finding == .changed {
             news.warn(.shifted, of: devices.union(present), after: span.lowerBound, until: span.upperBound)
-            for id in devices.union(present).intersection(withValues)
-            where shifted.count < Self.devicesMax || shifted[id] != nil {
-                let old = shifted[id] ?? span
-                shifted[id] = min(old.lowerBound, span.lowerBound)...max(old.upperBound, span.upperBound)
-            }
+            note(span, on: devices.union(present).intersection(withValues))
         }
         if finding == .changed || finding == .fits && message.backlog == nil { (self.span, devices) = (nil, []) }
+    }
+
+    /// Notes the times of the latest messages if this one shows that a delay can have hidden a change of the clock.
+    mutating func checkRecent(
+        _ message: SparkplugMessage, at time: Instant?, by clock: SparkplugClock, after former: SparkplugClock,
+        of present: some Collection<DeviceID>, withValues: Set<DeviceID>
+    ) {
+        let finding = clock.finding(after: former)
+        if let time, let lead = clock.lead, recent?.isConfirmed(by: message, finding) ?? true {
+            var run = SparkplugRun(at: time)
+            run.join(SparkplugRun(at: former.earliest ?? time))
+            recent = SparkplugRecentTimes(run, of: present, lead: lead, at: message.receivedAt)
+        }
+        guard recent?.add(message, at: time, finding, by: clock) == true, let span = recent?.takeNote(), let recent
+        else { return }
+        note(span, on: recent.devices.intersection(withValues))
+    }
+
+    private mutating func note(_ span: ClosedRange<Instant>, on devices: Set<DeviceID>) {
+        for id in devices where shifted.count < Self.devicesMax || shifted[id] != nil {
+            let old = shifted[id] ?? span
+            shifted[id] = min(old.lowerBound, span.lowerBound)...max(old.upperBound, span.upperBound)
+        }
     }
 
     func collect(into notes: inout [SparkplugCorrection], limit: Int) {
@@ -65,7 +85,7 @@ struct SparkplugUncheckedTimes: Sendable {
         }
         return [
             "from": .whole(span?.lowerBound.microseconds), "to": .whole(span?.upperBound.microseconds),
-            "devices": .array(devices.map { .text($0.text) }), "shifted": .array(notes),
+            "devices": .array(devices.map { .text($0.text) }), "shifted": .array(notes), "recent": recent?.tree,
         ]
     }
 
@@ -77,6 +97,7 @@ struct SparkplugUncheckedTimes: Sendable {
         for one in (tree?["shifted"]?.elements ?? []).prefix(Self.devicesMax) {
             if let id = one["id"]?.text.flatMap({ DeviceID($0) }) { shifted[id] = read(one) }
         }
+        recent = SparkplugRecentTimes(tree?["recent"])
         let names = (tree?["devices"]?.elements ?? []).prefix(Self.devicesMax)
         (span, devices) = (read(tree), Set(names.compactMap { $0.text.flatMap { DeviceID($0) } }))
     }

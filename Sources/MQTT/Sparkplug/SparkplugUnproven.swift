@@ -10,7 +10,7 @@ struct SparkplugCorrection: Hashable, Sendable {
         case disputed
         /// A note says that values stay although nothing has proved them.
         case unconfirmed
-        /// A note says that a birth may have been missed, although the next one shows no trace of that.
+        /// A note says that a birth may have been missed, although nothing has shown that.
         case unverified
         /// A note says that times may be wrong.
         case shifted
@@ -22,14 +22,14 @@ struct SparkplugCorrection: Hashable, Sendable {
     var metric: Metric?
 }
 
-/// The readings of one edge node that no `seq` has proved yet. Each ends up proved or struck out
+/// The readings of one edge node that no `seq` has proved yet. Each ends up proved, struck out or noted
 /// (docs/develop/decisions/0059). Spans are in microseconds.
 struct SparkplugUnproven: Sendable {
     private struct Readings {
         var runs: [SparkplugRun] = []
-        /// The span of the readings beyond the limits, which get a note and no strike.
+        /// The span of the readings that get a note and no strike: those beyond the limits, or spared by a birth.
         var noted: SparkplugRun?
-        /// A hash of the values. A birth that has the same ones confirms the readings.
+        /// A hash of the values. A birth that has the same ones spares the readings.
         var digest: UInt64?
         var doubtedAt: Moment?
 
@@ -108,7 +108,7 @@ struct SparkplugUnproven: Sendable {
             (id, readings.digest) = (DeviceID(unchecked: Sparkplug.edge(of: device.text)), nil)
         }
         var all = doubted[id] ?? Readings()
-        (all.digest, all.doubtedAt) = (unlessReborn && all.isEmpty ? readings.digest : nil, nil)
+        (all.digest, all.doubtedAt) = (unlessReborn && all.runs.isEmpty ? readings.digest : nil, nil)
         for run in readings.runs { all.add(run) }
         all.note(readings.noted)
         doubted[id] = all
@@ -133,10 +133,14 @@ struct SparkplugUnproven: Sendable {
         for id in id.map({ [$0] }) ?? Array(doubted.keys) { doubted[id]?.digest = nil }
     }
 
-    /// Call this when the device has read its birth.
+    /// Call this when the device has read its birth. The same values leave a note, because a change and its reversal
+    /// can both be lost.
     mutating func noteBirth(of device: SparkplugDevice, at time: Instant) {
         guard let digest = doubted[device.id]?.digest.take(), digest == device.valuesDigest else { return }
-        doubted[device.id] = doubted[device.id]?.part(after: time.advanced(byMicroseconds: SparkplugClock.tolerance))
+        let end = time.advanced(byMicroseconds: SparkplugClock.tolerance)
+        let runs = doubted[device.id]?.runs ?? []
+        for run in runs where run.first <= end { doubted[device.id]?.note(run) }
+        doubted[device.id]?.runs = runs.compactMap { $0.part(after: end) }
     }
 
     /// Adds the corrections that are due, until there are `limit`. They stay due until they are settled.

@@ -7,21 +7,6 @@ import Telemetry
 
 /// Compares what a reader has stored with the true state of the edge node. It sees nothing of the reader's own state.
 struct SparkplugJudge {
-    /// The reasons for which a reader gets the same messages as from an edge node for which the reading is true.
-    enum Excuse: String {
-        /// A change is lost or stuck before the broker, and no later message comes until the run ends.
-        case unseenChange
-        /// The clock has changed since the last prompt messages, and this one was delayed too.
-        case unseenClock
-        /// A birth is missing, and `seq` goes on as if it were not. The interruption must have a warning.
-        /// The device has no further birth in the run.
-        case unseenBirth
-        /// A note in the journal covers the reading. That is enough in two cases. The birth after a missing one moves no
-        /// alias that was in use, and data has replaced the value before it. Or the clock was set back while no node read,
-        /// so a fresh message looks queued.
-        case underNote
-    }
-
     struct Verdict {
         var faults: [String] = []
         var counts: [String: Int] = [:]
@@ -31,16 +16,21 @@ struct SparkplugJudge {
     private typealias MissedBirth = (at: Int, place: Int)
 
     private struct Reading {
+        let id: Series
         let series: String
         let value: Int
         let time: Int64
         let storedAt: Int
+        let round: Int
         /// The oldest message that the reader cannot know to be missing.
         let hidden: SimulatedEdge.Sent?
         let missedBirth: MissedBirth?
         let place: Int
         /// By how much the clock has changed unseen.
         let clockChange: Int
+        var marks: [SparkplugCorrection.Kind: Int] = [:]
+
+        var isStruck: Bool { marks[.strike] != nil || marks[.disputed] != nil }
 
         /// A presumed value stands half a millisecond before its second.
         var seconds: Int { Int((time + 500) / 1_000_000) - SimulatedEdge.start }
@@ -48,6 +38,8 @@ struct SparkplugJudge {
 
     /// By how many seconds a time may be off. The clock's tolerance and the age of a scan come on top of the half minute.
     private static let slack = (rightClock: 12, wrongClock: 37)
+    /// Within how many seconds with a journal a reading needs its mark, if a birth was missed before it.
+    private static let markPatience = 2
 
     private var sent: [SimulatedEdge.Sent] = []
     private var hidden: [SimulatedEdge.Sent] = []
@@ -57,8 +49,7 @@ struct SparkplugJudge {
     /// The start of the minute in which a reader is hearing the edge node, and the whole minutes so far.
     private var hearingSince: Int?
     private var heardMinutes: [ClosedRange<Int>] = []
-    private var strikes: [JournalEntry] = []
-    private var notes: [SparkplugCorrection] = []
+    var record = SparkplugRecord()
     private var signs = SparkplugSigns()
     private var seemingQueue = SparkplugSeemingQueue()
     private var evidence = SparkplugEvidence()
@@ -72,6 +63,9 @@ struct SparkplugJudge {
     private var leads: Set<Int> = [0]
     private var saved: (last: SimulatedEdge.Sent?, leads: Set<Int>, missedBirth: MissedBirth?) = (nil, [], nil)
     private var (hasSession, hasReturned) = (true, false)
+
+    /// Whether a message is lost or stuck, and no later one has arrived.
+    var awaitsMessage: Bool { !hidden.isEmpty }
 
     mutating func note(_ message: SimulatedEdge.Sent, isHidden: Bool) {
         sent.append(message)
@@ -125,8 +119,9 @@ struct SparkplugJudge {
         for sample in values.samples where sample.series.metric.text != "sparkplug_online" {
             readings.append(
                 Reading(
-                    series: "\(sample.series.device) \(sample.series.metric)", value: Int(sample.value),
-                    time: sample.time?.microseconds ?? 0, storedAt: now,
+                    id: sample.series, series: "\(sample.series.device) \(sample.series.metric)",
+                    value: Int(sample.value),
+                    time: sample.time?.microseconds ?? 0, storedAt: now, round: record.round,
                     hidden: isBlameless ? hidden.first : nil,
                     missedBirth: missedBirth, place: evidence.place, clockChange: clockChange))
         }
@@ -145,34 +140,10 @@ struct SparkplugJudge {
         (last, leads, missedBirth) = (saved.last, leads.union(saved.leads), saved.missedBirth)
     }
 
-    mutating func note(_ corrections: [SparkplugCorrection]) {
-        notes += corrections.filter { $0.kind == .unverified || $0.kind == .shifted }
-        for one in corrections where one.kind == .strike || one.kind == .disputed {
-            var entry = JournalEntry(.strike, Alarm.Remark(by: "", at: .epoch, note: ""))
-            (entry.device, entry.span) = (
-                one.device, one.span.lowerBound..<one.span.upperBound.advanced(byMicroseconds: 1)
-            )
-            entry.metric = one.metric
-            strikes.append(entry)
+    mutating func verdict(on edge: SimulatedEdge, isHarmless: Bool, isClockRight: Bool) -> Verdict {
+        for (index, one) in readings.enumerated() {
+            readings[index].marks = record.marks(on: one.id, at: Instant(microseconds: one.time))
         }
-    }
-
-    private func hasNote(_ kind: SparkplugCorrection.Kind, on reading: Reading) -> Bool {
-        let time = Instant(microseconds: reading.time)
-        return notes.contains { $0.kind == kind && $0.span.contains(time) && reading.series.hasPrefix("\($0.device) ") }
-    }
-
-    private func isStruck(_ reading: Reading) -> Bool {
-        let (metric, time) = (
-            Metric(unchecked: String(reading.series.drop { $0 != " " }.dropFirst())),
-            Instant(microseconds: reading.time)
-        )
-        return strikes.contains {
-            $0.strikes(metric, at: time) && reading.series.hasPrefix("\($0.device?.text ?? "") ")
-        }
-    }
-
-    func verdict(on edge: SimulatedEdge, isHarmless: Bool, isClockRight: Bool) -> Verdict {
         var verdict = Verdict(counts: ["readings": readings.count, "values": edge.truths.count])
         let slack = isClockRight ? Self.slack.rightClock : Self.slack.wrongClock
         let stored = Set(readings.map(\.value))
@@ -180,24 +151,22 @@ struct SparkplugJudge {
             let truth = edge.truths[reading.value]
             let isNamed = truth.series == reading.series
             let error = max(truth.from - reading.seconds, reading.seconds - truth.until) - slack
-            let (isTrue, isStruck) = (isNamed && error <= 0, isStruck(reading))
+            let (isTrue, isStruck) = (isNamed && error <= 0, reading.isStruck)
             if isStruck { verdict.counts[isTrue ? "struckThoughTrue" : "struckAndWrong", default: 0] += 1 }
+            if !isStruck, !reading.marks.isEmpty {
+                verdict.counts[isTrue ? "notedThoughTrue" : "notedAndWrong", default: 0] += 1
+            }
             if isTrue { continue }
             let isUnseen =
                 isNamed && reading.seconds > truth.until && reading.hidden?.at ?? .max <= truth.until
                 && isCalledOutdated(reading, since: truth.until)
             let isShifted = isNamed && !isClockRight && error <= reading.clockChange
-            let birth = excuseByBirth(reading, isStruck: isStruck, stored: stored)
-            let queue = isNamed && isCalledShifted(reading, from: truth, by: error) ? Excuse.underNote : nil
-            // A strike mends only what the reader could not know, because limits have seen the reading by then.
-            let isLast = isUnseen && last?.number ?? 0 < reading.hidden?.number ?? 0
-            if isUnseen, isStruck { continue }
-            if let excuse = isLast ? .unseenChange : isShifted ? .unseenClock : birth ?? queue {
-                if !isStruck { verdict.counts[excuse.rawValue, default: 0] += 1 }
-            } else {
-                verdict.faults.append(
-                    "at \(reading.storedAt): \(reading.series) is stored for \(reading.seconds) with \(truth)")
-            }
+            // A mark mends only what the reader could not know, because limits have seen the reading by then.
+            if isUnseen && isStruck || isShifted && (isStruck || reading.marks[.shifted] != nil) { continue }
+            if isMarkedForMissedBirth(reading, stored: stored) { continue }
+            if isNamed, isCalledShifted(reading, from: truth, by: error) { continue }
+            verdict.faults.append(
+                "at \(reading.storedAt): \(reading.series) is stored for \(reading.seconds) with \(truth)")
         }
         findMissing(of: edge.truths, isHarmless: isHarmless, &verdict)
         if isHarmless { verdict.faults += pauses(of: edge.truths) }
@@ -212,16 +181,15 @@ struct SparkplugJudge {
         return verdict
     }
 
-    private func excuseByBirth(_ reading: Reading, isStruck: Bool, stored: Set<Int>) -> Excuse? {
+    /// A note is enough until the next birth moves an alias that was in use, or changes a value that no data has replaced.
+    private func isMarkedForMissedBirth(_ reading: Reading, stored: Set<Int>) -> Bool {
         guard let birth = reading.missedBirth,
-            signs.has(.outdated, reading.series, from: birth.at, to: reading.storedAt)
-        else { return nil }
-        guard !isStruck,
-            let next = evidence.around(reading.place, of: reading.series, stored: stored, since: birth.place)
-        else {
-            return .unseenBirth
-        }
-        return next.movesAliases || next.changesValue || !hasNote(.unverified, on: reading) ? nil : .underNote
+            signs.has(.outdated, reading.series, from: birth.at, to: reading.storedAt),
+            reading.marks.values.contains(where: { $0 <= reading.round + Self.markPatience })
+        else { return false }
+        if reading.isStruck { return true }
+        let next = evidence.around(reading.place, of: reading.series, stored: stored, since: birth.place)
+        return reading.marks[.unverified] != nil && next?.movesAliases != true && next?.changesValue != true
     }
 
     /// A value that holds needs a reading each minute, also after a change of readers.
@@ -250,7 +218,7 @@ struct SparkplugJudge {
             return false
         }
         let end = seemingQueue.proof(after: reading.storedAt).map(signs.deadline) ?? .max
-        return hasNote(.shifted, on: reading)
+        return reading.marks[.shifted] != nil
             && signs.hasSpan(around: reading.seconds...truth.from, reading.series, from: reading.storedAt, to: end)
     }
 
@@ -258,7 +226,7 @@ struct SparkplugJudge {
     private func findMissing(of truths: [SimulatedEdge.Truth], isHarmless: Bool, _ verdict: inout Verdict) {
         let stored = Set(readings.map(\.value))
         // A strike is its own sign.
-        let struck = stored.subtracting(readings.filter { !isStruck($0) }.map(\.value))
+        let struck = stored.subtracting(readings.filter { !$0.isStruck }.map(\.value))
         verdict.counts["missingByStrike"] = struck.count
         // A restart with other aliases at the next birth gives the same messages as a birth that the restart has hidden.
         for reading in readings where isHarmless && struck.contains(reading.value) {

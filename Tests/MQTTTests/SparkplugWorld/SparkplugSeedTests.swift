@@ -18,6 +18,22 @@ import Testing
             counts.map { "\($0) \($1)" }.sorted().joined(separator: ", "))
     }
 
+    @Test func aDelayThatHidesAChangedClockLeavesAMark() throws {
+        for seed in Depth.seeds(quick: 1, deep: 100) {
+            var world = try SparkplugWorld(seed: seed, only: [.delay, .clockStep, .copy])
+            let verdict = try world.run()
+            if let first = verdict.faults.first { Issue.record("seed \(seed): \(first)") }
+        }
+    }
+
+    @Test func aHealthyPlantGetsNoMark() throws {
+        for seed in Depth.seeds(quick: 1, deep: 20) {
+            var world = try SparkplugWorld(seed: seed, only: [.copy, .stall, .deviceBirth])
+            let (verdict, isUnmarked) = (try world.run(), world.judge.record.isEmpty)
+            #expect(verdict.faults == [] && isUnmarked, "seed \(seed)")
+        }
+    }
+
     @Test(
         arguments: Depth.choose(
             quick: [834_114],

@@ -24,7 +24,7 @@ struct SparkplugWorld {
     private var edge: SimulatedEdge
     private var reader: Interpreter
     private var stored = Sparkplug.Stored()
-    private var judge = SparkplugJudge()
+    private(set) var judge = SparkplugJudge()
     private var way: [(sent: SimulatedEdge.Sent, due: Int)] = []
     private var queue: [SimulatedEdge.Sent] = []
     private var (now, wayOpensAt, edgeReturnsAt) = (0, 0, 0)
@@ -39,12 +39,12 @@ struct SparkplugWorld {
     private let hidesBirths: Bool
     private var lastRead: (seq: UInt8?, at: Int) = (nil, 0)
 
-    init(seed: UInt64, losesStore: Bool = false, hidesBirths: Bool = false) throws {
+    init(seed: UInt64, losesStore: Bool = false, hidesBirths: Bool = false, only: [Fault]? = nil) throws {
         (self.losesStore, self.hidesBirths) = (losesStore, hidesBirths)
         var random = SeededGenerator(seed: seed)
         let drawn = seed.isMultiple(of: 4) ? Fault.harmless : Fault.allCases.filter { _ in random.draw(below: 2) == 0 }
         faults =
-            (hidesBirths ? Fault.harmless + [.unqueuedRestart, .unqueuedRestart] : drawn)
+            (hidesBirths ? Fault.harmless + [.unqueuedRestart, .unqueuedRestart] : only ?? drawn)
             + (losesStore ? [.crash, .loss] : [])
         (mayAsk, changeEvery) = (random.draw(below: 2) == 0, [1, 3, 10, 60][random.draw(below: 4)])
         edge = SimulatedEdge(seed: random.next(), usesAliases: random.draw(below: 4) > 0)
@@ -69,13 +69,15 @@ struct SparkplugWorld {
             }
             if let outage = storeOutage, outage.upperBound == now {
                 (storeOutage, absence) = (nil, (.crash, min(now + span(), Self.length - 200)))
-                judge.note(Array(reader.sparkplug.unsavedDoubts()))
+                judge.record.write(Array(reader.sparkplug.unsavedDoubts()))
                 judge.noteLostState(since: outage.lowerBound, at: now)
             }
             if !edge.isAlive, now >= edgeReturnsAt { edge.sendBirths() }
             if edge.isAlive, random.draw(below: changeEvery) == 0 || now == Self.length - 100, now < Self.length - 60 {
                 edge.change()
             }
+            // Only a further message or the death can show a loss.
+            if edge.isAlive, now == Self.length - 70, judge.awaitsMessage { edge.change() }
             if hidesBirths, edge.isAlive, absence?.fault == .unqueuedRestart, absence?.until == now,
                 let seq = lastRead.seq, seq >= 2, Int(seq) < now - lastRead.at
             {
@@ -149,7 +151,7 @@ struct SparkplugWorld {
         let chores = reader.sparkplug.chores(mayCommand: mayAsk, at: time, moment)
         judge.note(chores.values, silent: chores.silent, at: now)
         let corrections = storeOutage == nil ? reader.sparkplug.corrections(moment) : []
-        judge.note(corrections)
+        if storeOutage == nil { judge.record.write(corrections) }
         reader.sparkplug.settle(corrections)
         // Not every request is answered.
         if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 { edge.sendBirths() }
