@@ -9,7 +9,7 @@ struct SparkplugRecord {
     /// For how many seconds a reader could write to the journal.
     private(set) var round = 0
 
-    var isEmpty: Bool { marks.isEmpty }
+    var all: [SparkplugCorrection] { marks.map(\.correction) }
 
     mutating func write(_ corrections: [SparkplugCorrection]) {
         round += 1

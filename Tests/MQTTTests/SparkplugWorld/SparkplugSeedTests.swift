@@ -1,6 +1,8 @@
 import Depth
 import Testing
 
+@testable import MQTT
+
 @Suite(.tags(.seeded)) struct SparkplugSeedTests {
     @Test(arguments: [false, true], [false, true])
     func aValueMayBeMissingWithASignButIsNeverWrong(losesStore: Bool, hidesBirths: Bool) throws {
@@ -26,11 +28,12 @@ import Testing
         }
     }
 
-    @Test func aHealthyPlantGetsNoMark() throws {
+    @Test func copiesStallsAndDeviceBirthsLeaveNoNote() throws {
         for seed in Depth.seeds(quick: 1, deep: 20) {
             var world = try SparkplugWorld(seed: seed, only: [.copy, .stall, .deviceBirth])
-            let (verdict, isUnmarked) = (try world.run(), world.judge.record.isEmpty)
-            #expect(verdict.faults == [] && isUnmarked, "seed \(seed)")
+            let (verdict, marks) = (try world.run(), world.judge.record.all)
+            // A short stall makes a change late, which strikes the repetition after it.
+            #expect(verdict.faults == [] && marks.allSatisfy { $0.kind == .strike }, "seed \(seed): \(marks)")
         }
     }
 
