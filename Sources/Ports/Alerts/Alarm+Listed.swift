@@ -23,9 +23,22 @@ extension Alarm {
             for line in lines { last[line] = place ?? listed.count }
             if let place { listed[place] = listed[place].joined(with: alarm) } else { listed.append(alarm) }
         }
+        markReplaced(in: &listed)
         // The first devices of an outage raise individual alarms before there are enough for an incident.
         let outages = IncidentIndex(listed.filter { !$0.isOver && Line($0.alert).series == nil }.map(\.alert))
         return listed.filter { outages.incident(of: $0.alert.episode) == nil }
+    }
+
+    /// - Parameter alarms: In the order of their starts.
+    private static func markReplaced(in alarms: inout [Alarm]) {
+        var last: [Series: Int] = [:]
+        for index in alarms.indices {
+            let new = alarms[index].alert.episode
+            guard new.kind == .anomaly, new.strand == .main, let old = last.updateValue(index, forKey: new.series),
+                let end = alarms[old].alert.episode.end
+            else { continue }
+            alarms[old].isReplaced = new.start.microseconds(since: end) < alarms[old].alert.offDelay
+        }
     }
 
     private mutating func extendShelving(to until: Instant, _ remark: Remark?) {

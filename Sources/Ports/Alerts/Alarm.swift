@@ -73,6 +73,8 @@ package struct Alarm: Hashable, Sendable {
     package var deliveries: [DeliveryStatus] = []
     /// The other rows that are listed as part of this alarm.
     package var twins: [AlertID] = []
+    /// Whether another alarm of its series began in its off-delay, which ends that. `listed` sets it.
+    var isReplaced = false
     /// The device's other alarms that this one speaks for. `folded` adds them.
     package var parts: [Alarm] = []
 
@@ -104,7 +106,7 @@ package struct Alarm: Hashable, Sendable {
     /// The time of the first normal reading, once the off-delay has elapsed; nil while the alarm is active.
     package func end(at now: Instant) -> Instant? {
         guard let end = alert.episode.end else { return nil }
-        return isAccepted || alert.isEndSure(at: now) ? end : nil
+        return isAccepted || isReplaced || alert.isEndSure(at: now) ? end : nil
     }
 
     /// A value is news to a person who has seen one, if it is so many times as far outside.

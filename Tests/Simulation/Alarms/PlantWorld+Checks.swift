@@ -46,8 +46,7 @@ extension PlantWorld {
         for tank in tanks {
             let device = tank.series.device
             let own = all.filter { $0.alert.episode.series == tank.series }
-            let active = own.filter { $0.end(at: time) == nil }.map(\.alert)
-            expect(areOfOtherFaults(active, of: tank), "two alarms are active", of: device)
+            expect(own.count { $0.end(at: time) == nil } <= 1, "two alarms are active", of: device)
             guard isSteady else { continue }
             let recent = time.advanced(byMicroseconds: -Self.settled)..<time.advanced(byMicroseconds: 1)
             if tank.spell(at: time)?.span.contains(recent.lowerBound) == true {
