@@ -32,6 +32,8 @@ struct FleetIncident: Hashable, Sendable {
     var tellAt: Moment?
     /// When the last member joined, by this node's clock.
     var joinedAt: Moment
+    /// When to look again whether a member swings.
+    private var waitsUntil = Moment(microseconds: .min)
     /// Whether the filter accepts any member.
     var isWanted = false
     /// Whether all members are known. Initially false for an incident restored from another sender.
@@ -66,7 +68,7 @@ struct FleetIncident: Hashable, Sendable {
     func endsAt(_ limits: AlertLimits) -> Moment? {
         let isKnown = isWhole || (alert.listsAllMembers && alert.members.values.allSatisfy { $0.end != nil })
         return !isOver && isKnown && open.count <= alert.devices / limits.fleetLeftOneIn
-            ? joinedAt.advanced(byMicroseconds: limits.fleetJoinWindow) : nil
+            ? max(waitsUntil, joinedAt.advanced(byMicroseconds: limits.fleetJoinWindow)) : nil
     }
 
     /// Whether the episode is a silence that could have begun at the same moment as all the members.
@@ -163,14 +165,20 @@ struct FleetIncident: Hashable, Sendable {
     }
 
     /// Whether a member is beyond its opposite limit, whose `for` has yet to show if that is a fault.
-    func maySwing(in lines: AlarmLines) -> Bool {
-        ended(in: lines).contains { $0.oppositeSince != nil && $0.episode.ending == nil }
+    mutating func awaitsSwing(in lines: AlarmLines, _ limits: AlertLimits, now: Moment) -> Bool {
+        guard ended(in: lines).contains(where: { $0.oppositeSince != nil && $0.episode.ending == nil }) else {
+            return false
+        }
+        waitsUntil = now.advanced(byMicroseconds: limits.reviewEvery)
+        return true
     }
 
     /// The reason for a member's end can become known after that end.
     mutating func takeEndings(from lines: AlarmLines) {
         for episode in ended(in: lines).map(\.episode) where episode.ending != nil {
-            alert.members[episode.series.device]?.ending = episode.ending
+            guard let row = alert.members[episode.series.device] else { continue }
+            let known = IncidentMember(start: row.start, end: row.end, ending: episode.ending)
+            alert.members[episode.series.device] = row.joined(with: known)
         }
     }
 

@@ -211,7 +211,7 @@ struct IncidentBook: Hashable, Sendable {
             }
             let (left, count) = (fleet.open.count, fleet.alert.devices)
             if fleet.tellAt == nil, let end = fleet.endsAt(context.limits), end <= step.moment,
-                !fleet.maySwing(in: lines)
+                !fleet.awaitsSwing(in: lines, context.limits, now: step.moment)
             {
                 fleet.takeEndings(from: lines)
                 if left > 0 { fleet.alert.episode.finding.add(left: left, of: count) }
