@@ -66,12 +66,8 @@ extension SQLDialect {
         return ("faults", "finding", script)
     }
 
-    /// The addition for limits that were broken before a pause.
-    package var pauseColumns: (table: String, column: String, script: String) {
-        let script = """
-            ALTER TABLE alerts ADD COLUMN predates_pause smallint NOT NULL DEFAULT 0;
-            ALTER TABLE faults ADD COLUMN other_since \(timeType);
-            """
-        return ("faults", "other_since", script)
+    /// The addition of a time that may be missing.
+    package func addition(ofTime column: String, to table: String) -> (table: String, column: String, script: String) {
+        (table, column, "ALTER TABLE \(table) ADD COLUMN \(column) \(timeType);")
     }
 }

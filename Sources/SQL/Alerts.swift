@@ -37,7 +37,7 @@ extension SQLStore {
 package enum AlertTable {
     package static let columns = """
         id, kind, cause, device, metric, start, through, peak, ended, score, value, reason, model, model_version, devices,
-        fate, times, priority, limit_since, ending, news_start, news_heard, finding, predates_pause
+        fate, times, priority, limit_since, ending, news_start, news_heard, finding, deferred_start
         """
 
     /// Incidents and system alarms have the device `*`, which a real device may be called too.
@@ -61,11 +61,13 @@ package enum AlertTable {
             ELSE coalesce(alerts.limit_since, excluded.limit_since) END
         """
 
-    /// The assignments of an upsert that join the reason of the end and the last further fault.
+    /// The assignments of an upsert that join the reason of the end, the last deferred fault and the last further one.
     package static let turns =
         """
         ending = CASE WHEN (excluded.through, excluded.ending) > (alerts.through, alerts.ending)
-            THEN excluded.ending ELSE alerts.ending END
+            THEN excluded.ending ELSE alerts.ending END,
+        deferred_start = CASE WHEN excluded.deferred_start > alerts.deferred_start THEN excluded.deferred_start
+            ELSE coalesce(alerts.deferred_start, excluded.deferred_start) END
         """
         + ["news_start", "news_heard"].map { column in
             """
@@ -112,7 +114,7 @@ package enum AlertTable {
             episode, cause: cause, through: row.time(6), devices: Int(clamping: row.int64(14)), fate: fate,
             times: Int(clamping: row.int64(16)), priority: priority)
         alert.news = row.timeIfAny(20).map { Alert.News(start: $0, heard: row.time(21)) }
-        alert.predatesPause = row.int64(23) != 0
+        alert.deferred = row.timeIfAny(23)
         return alert
     }
 }

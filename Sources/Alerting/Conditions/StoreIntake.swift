@@ -122,10 +122,10 @@ struct StoreIntake {
     private func noteBeginning(of fault: AnomalyEpisode, _ book: inout AlarmBook, _ step: inout Step) {
         for (index, var entry) in book.lines[AlertLine(fault)].enumerated() {
             let mayBeUntold = entry.fate == .muted || (entry.fate == .told && entry.alert.times > 1)
-            if mayBeUntold, !entry.alert.predatesPause, entry.isSame(fault),
+            if mayBeUntold, entry.alert.deferred ?? .distantPast < fault.start, entry.isSame(fault),
                 book.context.pauses.interrupt(fault)
             {
-                entry.alert.predatesPause = true
+                entry.alert.deferred = fault.start
             } else if !entry.swing(to: Alert(fault, fate: .unwanted)) {
                 continue
             }

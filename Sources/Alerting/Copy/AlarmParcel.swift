@@ -47,7 +47,7 @@ extension Alert: Packed {
             out.put(member.start, member.end)
             out.put(counts: Int(member.ending?.rawValue ?? .max))
         }
-        out.put(flag: predatesPause)
+        out.put(deferred)
     }
 
     fileprivate init(_ from: inout ByteReader) throws(FormatError) {
@@ -65,7 +65,7 @@ extension Alert: Packed {
             let device = try DeviceID(unchecked: from.text())
             members[device] = try IncidentMember(start: need(from.time()), end: from.time(), ending: from.choice())
         }
-        if !from.isAtEnd { predatesPause = try from.flag() }
+        if !from.isAtEnd { deferred = try from.time() }
     }
 }
 

@@ -87,8 +87,8 @@ package final class DeliveryPlan {
 
     /// Whether the alarm came back just before a pause, and the target has heard nothing since its former end.
     private func hasMissedReturn(_ target: AlertTarget) -> Bool {
-        guard alert.predatesPause, let last = conversations[target.id]?.messages.last else { return false }
-        return last.key.event.isEnd && last.created < alert.through && alert.through <= time
+        guard let deferred = alert.deferred, let last = conversations[target.id]?.messages.last else { return false }
+        return last.key.event.isEnd && last.created < deferred && deferred <= time
     }
 
     private func start(_ occasion: Occasion, for target: AlertTarget) -> Owed {

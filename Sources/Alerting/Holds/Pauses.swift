@@ -41,7 +41,7 @@ package struct Pauses: Hashable, Sendable {
     /// Whether an alarm may have to be sent although it is over, because its limit was also broken outside its pauses.
     /// - Parameter time: Up to when the pause that muted it may have begun, if later than its end.
     func owes(_ entry: AlertEntry, by time: Instant? = nil) -> Bool {
-        guard entry.fate == .muted || entry.alert.predatesPause, entry.episode.isBreach, let end = entry.episode.end
+        guard entry.fate == .muted || entry.alert.deferred != nil, entry.episode.isBreach, let end = entry.episode.end
         else { return false }
         return all(of: entry.episode).contains { $0.since <= time ?? end && entry.episode.start < $0.until }
             && pause(around: entry.written(.muted), through: end) == nil
@@ -60,7 +60,7 @@ package struct Pauses: Hashable, Sendable {
     /// The last of the pauses that cover a fault without a gap. A limit's fault begins before its `for` runs out.
     private func pause(around alert: Alert, through end: Instant) -> Pause? {
         let (pauses, first) = (all(of: alert.episode), alert.episode.start)
-        guard !alert.predatesPause, last(of: pauses, from: first, through: first) != nil else { return nil }
+        guard alert.deferred == nil, last(of: pauses, from: first, through: first) != nil else { return nil }
         // A muted alarm takes up only recurrences that are paused too, so the gaps between them do not count.
         let start = alert.fate == .muted ? alert.through : first
         return last(of: pauses, from: min(start, alert.episode.limitSince ?? start), through: end)

@@ -23,7 +23,7 @@ extension Alert {
         if members != other.members { alert.members.merge(other.members) { $0.joined(with: $1) } }
         alert.times = max(times, other.times)
         alert.priority = max(priority, other.priority)
-        alert.predatesPause = predatesPause || other.predatesPause
+        alert.deferred = [deferred, other.deferred].compactMap(\.self).max()
         if other.fate == .told { alert.fate = .told }
         return alert
     }

@@ -42,8 +42,9 @@ package struct Alert: Hashable, Sendable {
     package var times: Int
     package var priority: AlarmPriority
     package var news: News?
-    /// Whether a limit was broken before the mute or repair that has held the alarm back. It is then sent afterwards.
-    package var predatesPause = false
+    /// The start of the last fault that a mute or repair has held back although its limit was broken before that. It is
+    /// sent afterwards.
+    package var deferred: Instant?
 
     /// The placeholder device of a fleet incident. `kind` distinguishes it from a real device of that name.
     package static let fleetDevice = DeviceID(unchecked: "*")

@@ -19,7 +19,6 @@ enum SQLiteAlerts {
             \(AlertTable.peak),
             devices = max(alerts.devices, excluded.devices), times = max(alerts.times, excluded.times),
             priority = max(alerts.priority, excluded.priority),
-            predates_pause = max(alerts.predates_pause, excluded.predates_pause),
             \(AlertTable.limitSince), \(AlertTable.turns),
             fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                 THEN excluded.fate ELSE alerts.fate END,
@@ -70,6 +69,6 @@ enum SQLiteAlerts {
         try statement.bind(orNull: alert.news?.start.microseconds, 21)
         try statement.bind(orNull: alert.news?.heard.microseconds, 22)
         try statement.bind(episode.fields, 23)
-        try statement.bind(Int64(alert.predatesPause ? 1 : 0), 24)
+        try statement.bind(orNull: alert.deferred?.microseconds, 24)
     }
 }

@@ -293,6 +293,8 @@ enum SQLiteMigrations {
         MemberTable.addition(.sqlite),
         StoreProof.addition(.sqlite), ImportTable.addition(.sqlite), PlantSchema.addition(.sqlite),
         SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite), SQLDialect.sqlite.receiptColumns,
-        SQLDialect.sqlite.findingColumns, MemberTable.endings, SQLDialect.sqlite.pauseColumns,
+        SQLDialect.sqlite.findingColumns, MemberTable.endings,
+        SQLDialect.sqlite.addition(ofTime: "other_since", to: "faults"),
+        SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"),
     ]
 }

@@ -140,6 +140,22 @@ import Testing
         #expect(counts == [0, 0, back.messages, 0])
     }
 
+    @Test(arguments: [false, true]) func aDeferredFaultLetsNoLaterOneOutOfItsHold(isMute: Bool) {
+        var bench = AlertBench.sender()
+        func look(after seconds: Double, _ holds: [Range<Double>], faults: [AnomalyEpisode] = []) -> Int {
+            bench.wait(seconds)
+            Self.hold(holds, isMute: isMute, faults: faults, &bench)
+            return bench.deliverAll().count
+        }
+        var thaw = Self.episode(100, 500, value: 9)
+        #expect(look(after: 550, [0..<600]) == 0 && Self.sent(&bench, [thaw]) == [])
+        thaw.limitSince = Self.episode(-1).start
+        #expect(look(after: 200, [0..<600], faults: [thaw]) == 2)
+        let holds = [0..<600, 1_000..<2_000.0]
+        #expect(look(after: 900, holds) == 0 && Self.sent(&bench, [Self.episode(1_100, 1_500, value: 9)]) == [])
+        #expect((0..<3).map { _ in look(after: 500, holds) } == [0, 0, 0])
+    }
+
     /// The hold begins at second 0. A milder limit is broken at `first`, and a graver one 200 seconds later.
     @Test(arguments: [false, true], [(-1, 100), (-1, 300), (1, 100), (1, 300)] as [(Int64, Int64)])
     func aSecondLimitHidesNoThawFromBeforeAHold(isMute: Bool, mild: (first: Int64, wait: Int64)) {

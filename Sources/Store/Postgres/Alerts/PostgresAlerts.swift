@@ -35,12 +35,12 @@ enum PostgresAlerts {
                 given.model_version, given.devices, given.fate, given.times, given.priority,
                 CASE WHEN given.has_limit THEN given.limit_since END, given.ending,
                 CASE WHEN given.has_news THEN given.news_start END, CASE WHEN given.has_news THEN given.news_heard END,
-                given.finding, given.predates_pause
+                given.finding, CASE WHEN given.is_deferred THEN given.deferred_start END
             FROM unnest($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18, $19,
-                $20, $21, $22, $23, $24, $25, $26, $27) AS given (
+                $20, $21, $22, $23, $24, $25, $26, $27, $28) AS given (
                 id, kind, cause, device, metric, start, through, peak, over, ended, score, value, reason, model,
                 model_version, devices, fate, times, priority, has_limit, limit_since, ending, has_news, news_start,
-                news_heard, finding, predates_pause)
+                news_heard, finding, is_deferred, deferred_start)
             WHERE NOT given.\(AlertTable.isOfDevice) OR NOT EXISTS (
                 SELECT FROM tombstones WHERE tombstones.device = given.device AND tombstones.time >= given.through)
             ORDER BY given.id
@@ -53,7 +53,6 @@ enum PostgresAlerts {
                 \(AlertTable.peak),
                 devices = greatest(alerts.devices, excluded.devices), times = greatest(alerts.times, excluded.times),
                 priority = greatest(alerts.priority, excluded.priority),
-                predates_pause = greatest(alerts.predates_pause, excluded.predates_pause),
                 \(AlertTable.limitSince), \(AlertTable.turns),
                 fate = CASE WHEN excluded.fate = \(Alert.Fate.told.rawValue)
                     THEN excluded.fate ELSE alerts.fate END,
@@ -73,7 +72,8 @@ enum PostgresAlerts {
                 .bools(episodes.map { $0.limitSince != nil }), .times(episodes.map { $0.limitSince ?? .epoch }),
                 .int16s(episodes.map { Int16($0.ending?.rawValue ?? 0) }), .bools(alerts.map { $0.news != nil }),
                 .times(alerts.map { $0.news?.start ?? .epoch }), .times(alerts.map { $0.news?.heard ?? .epoch }),
-                .byteStrings(episodes.map(\.fields)), .int16s(alerts.map { $0.predatesPause ? 1 : 0 }),
+                .byteStrings(episodes.map(\.fields)), .bools(alerts.map { $0.deferred != nil }),
+                .times(alerts.map { $0.deferred ?? .epoch }),
             ])
     }
 

@@ -285,6 +285,8 @@ enum PostgresMigrations {
         JournalTable.addition(.postgres), Outline.addition, StoreProof.addition(.postgres),
         ImportTable.addition(.postgres), PlantSchema.addition(.postgres), SQLDialect.postgres.turnColumns,
         ActTable.addition(.postgres), SQLDialect.postgres.receiptColumns,
-        SQLDialect.postgres.findingColumns, MemberTable.endings, SQLDialect.postgres.pauseColumns,
+        SQLDialect.postgres.findingColumns, MemberTable.endings,
+        SQLDialect.postgres.addition(ofTime: "other_since", to: "faults"),
+        SQLDialect.postgres.addition(ofTime: "deferred_start", to: "alerts"),
     ]
 }
