@@ -67,7 +67,7 @@ struct AlarmBook: Hashable, Sendable {
         if context.isPaused(entry.alert, at: step.time) {
             entry.fate = .muted
             lines.add(entry, limits, &step)
-            if !resume(from: episode.start, in: line, &step) { noteMuted(entry, &step) }
+            if !resume(from: episode.start, in: line, &step) { step.store(muted: entry) }
             return
         }
         incidents.place(&entry, from: source, in: &lines, context, &step)
@@ -159,7 +159,7 @@ struct AlarmBook: Hashable, Sendable {
             if alert.cause == .system { context.causes = context.causes.filter { $0.id != alert.id } + [alert] }
             let line = AlertLine(alert.episode)
             var entry = AlertEntry(alert, alert.fate.entryFate, touched: step.moment)
-            entry.isRestored = true
+            entry.restoredThrough = alert.through
             if line.kind == .fleet {
                 incidents.restore(alert, in: &lines, step)
             } else if let known = lines[line].firstIndex(where: { $0.episode.id == alert.id }) {
@@ -198,18 +198,13 @@ struct AlarmBook: Hashable, Sendable {
         let hold = hold(on: entry, step)
         let fate = hold?.fate ?? .told
         entry.fate = fate.entryFate
-        guard fate != .muted else { return noteMuted(entry, &step) }
+        guard fate != .muted else { return step.store(muted: entry) }
         step.store(entry.written(fate))
         if case .leader = hold {
             entry.isPart = true
             step.effects.append(.note(.joined(entry.written(fate))))
         }
         follow(entry, isNews: true, &step)
-    }
-
-    private func noteMuted(_ entry: AlertEntry, _ step: inout Step) {
-        step.store(entry.written(.muted))
-        step.effects.append(.note(.muted(entry.written(.muted))))
     }
 
     /// Merges the unreported episode with this start into the alarm that it continues, if there is one.

@@ -169,6 +169,7 @@ extension AlertEntry {
             if isOver { step.store(self) }
         }
         if fate.written != nil, row.fate == .told { fate = .told }
+        if row.through > alert.through { knownSince = step.moment }
         // The row may lag. Of equal scores, the sender has the newer words of a condition and the newer state.
         let isNewer = !episode.strand.isInReadings || (episode.namesState && episode.outranks(row.episode))
         alert = isNewer ? row.joined(with: alert) : alert.joined(with: row)

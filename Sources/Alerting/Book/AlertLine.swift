@@ -15,11 +15,14 @@ struct AlertLine: Hashable, Comparable, Sendable {
     }
 
     /// The lines of a series whose episodes cannot outlast this row.
-    static func ended(by row: LiveReading) -> [AlertLine] {
+    /// - Parameter hasLimits: Without limits and a model, no `normal` verdict will come.
+    static func ended(by row: LiveReading, hasLimits: Bool) -> [AlertLine] {
         let series = row.series
         let silences =
             row.isSignOfLife ? [AlertLine(series, .silence), AlertLine(series, .silence, .silenceOfSeries)] : []
-        return row.metric.verdict.result == .normal ? silences + [AlertLine(series, .anomaly)] : silences
+        let result = row.metric.verdict.result
+        return result == .normal || (result == .learning && !hasLimits && row.isSignOfLife)
+            ? silences + [AlertLine(series, .anomaly)] : silences
     }
 
     var group: AlertGroup { AlertGroup(metric: series.metric, kind: kind) }
@@ -92,8 +95,8 @@ struct AlertEntry: Hashable, Sendable {
     var hasVaried = false
     /// When the live feed last showed the fault of a watched series to last, and with which start.
     var standing: Standing?
-    /// Whether an earlier sender began the alarm.
-    var isRestored = false
+    /// If an earlier sender began the alarm: its `through` when this one took it up.
+    var restoredThrough: Instant?
     var falseEnd: FalseEnd?
     /// Since when the live readings are beyond a limit on the other side.
     var oppositeSince: Instant?
@@ -114,6 +117,7 @@ struct AlertEntry: Hashable, Sendable {
         get { alert.episode }
         set { alert.episode = newValue }
     }
+    var isRestored: Bool { restoredThrough != nil }
     var isOver: Bool { episode.end != nil }
     /// Whether this is a zero-length silence, cancelled by a late reading.
     var isVoid: Bool { episode.end == alert.through }

@@ -31,6 +31,12 @@ struct Step {
 
     mutating func store(_ alert: Alert) { changes.append(.row(alert)) }
 
+    mutating func store(muted entry: AlertEntry) {
+        let alert = entry.written(.muted)
+        store(alert)
+        effects.append(.note(.muted(alert)))
+    }
+
     /// Does nothing if the entry has no row of its own.
     mutating func store(_ entry: AlertEntry) { if let fate = entry.fate.written { store(entry.written(fate)) } }
 }

@@ -147,12 +147,14 @@ enum FeedIntake {
     static func ends(shownBy rows: [LiveReading], _ book: AlarmBook, now: Moment) -> [AnomalyEpisode] {
         guard book.lines.count > 0 else { return [] }
         return LiveReading.rows(rows, of: book.lines.keys.map(\.series)).flatMap { row in
-            AlertLine.ended(by: row).flatMap { book.lines[$0] }.compactMap { entry -> AnomalyEpisode? in
+            let lines = AlertLine.ended(by: row, hasLimits: !book.context.valueLimits.limits(of: row.series).isEmpty)
+            return lines.flatMap { book.lines[$0] }.compactMap { entry -> AnomalyEpisode? in
                 let (through, time) = (entry.alert.through, row.metric.time)
                 // An older row may also come from a feed that lags behind the store.
                 let isBehind =
                     entry.episode.isWatchedFault && through.microseconds(since: time) > ReadingAge.lateMin
-                    && (entry.isRestored || now.microseconds(since: entry.knownSince) > book.limits.standsFor)
+                    && (entry.restoredThrough == through
+                        || now.microseconds(since: entry.knownSince) > book.limits.standsFor)
                 guard !entry.isOver, !entry.stands(at: now, book.limits),
                     entry.episode.isWatchedFault || isWatched(device: entry.episode, book),
                     time > through || isBehind

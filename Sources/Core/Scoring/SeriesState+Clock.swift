@@ -104,9 +104,8 @@ extension SeriesState {
         }
         let later = max(other, stored.vigil?.timeBeforeStep ?? other)
         if later > time { keepVigil { $0.timeBeforeStep = later } }
-        // Only a watched series has a span to recheck, or a breach.
-        guard let first = vigil?.rechecks.last?.firstSeen ?? (isLive && limits.isBreached ? time : nil),
-            !stored.verdict.isLate
+        // The next round drops the span of a series that has no limit.
+        guard let first = vigil?.rechecks.last?.firstSeen ?? (isLive ? time : nil), !stored.verdict.isLate
         else { return }
         let open = stored.vigil?.rechecks.last
         if other > time {

@@ -39,6 +39,13 @@ struct Vigil: Hashable, Sendable {
     /// The spans that wait to be compared with the store, the present one last.
     var rechecks: [Recheck] = []
 
+    /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older
+    /// readings would seem to end its fault.
+    /// - Parameter heard: When it arrived, by the present clock.
+    fileprivate func corrected(_ time: Instant, heard: Instant) -> Instant? {
+        timeBeforeStep.flatMap { time < $0 && $0 < heard ? heard : nil }
+    }
+
     /// The time from a reading's arrival until its `for` runs out.
     /// - Parameter left: What was left of the `for` at the time of the reading.
     fileprivate static func wait(_ left: Int64, heldFor: Int64) -> Int64 {
@@ -210,7 +217,8 @@ extension SeriesState {
         if let broken = limits.take(value, at: time, until: until, known, usual: usual), broken.isNew {
             let wasAnomaly = verdict.result == .anomaly
             amend(verdict(on: value, at: time, breaking: broken.limit, isLate: false))
-            watched.faults = [AnomalyEpisode(broken, in: series, value, at: time, verdict)]
+            let start = isAwaited ? nil : vigil?.corrected(time, heard: wall.advanced(byMicroseconds: -waited))
+            watched.faults = [AnomalyEpisode(broken, in: series, value, at: start ?? time, verdict)]
             watched.faults[0].isFurther = wasAnomaly
         }
         if limits != before { unsaved.noteNews() }

@@ -44,6 +44,24 @@ private struct Hearings {
     }
 }
 
+/// What the newest row of a quiet series says that the sender cannot learn from the store.
+private struct QuietRow {
+    let isBroken: Bool
+    /// Whether it came after the clock went back.
+    let isBehind: Bool
+    let isRepeated: Bool
+
+    init(of state: SeriesState, at time: Instant) {
+        isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate
+        isBehind = state.vigil?.timeBeforeStep ?? time > time
+        // The store cannot show that a fault is over if the clock went back, or if the reading is unscored.
+        let hidesEnd = !state.limits.isBreached && (isBehind || state.vigil?.isFound == true)
+        // A value whose `for` still runs is stored as normal, but must keep a recovery from being told.
+        let waits = state.limits.isBreached && !state.isAwaited
+        isRepeated = isBroken || ((hidesEnd || waits) && !state.verdict.isLate && state.vigil?.silence == nil)
+    }
+}
+
 /// Finds the faults that no reading shows: a `for` that runs out, and a watched series that falls silent.
 extension SlotCore {
     /// The time between two rounds, in microseconds.
@@ -103,16 +121,10 @@ extension SlotCore {
         let isQuiet = now.microseconds(since: state.heardAt) >= SeriesState.backlogGrace
         if isRound, isQuiet { faults.news.quiet[name] = MissedReadings(of: state, at: noticed).searchAfter }
         if isRound, let after = state.recheckAfter { faults.news.quiet[name] = after }
+        let row = QuietRow(of: state, at: time)
         // The row of a silent device would tell the feed that the device is back.
-        let isBroken = state.verdict.result == .anomaly && state.limits.isBreached && !state.verdict.isLate
-        // The store cannot show that a fault is over if the clock went back, or if the reading is unscored.
-        let isBehind = state.vigil?.timeBeforeStep ?? time > time
-        let isHidden =
-            (isBehind || state.vigil?.isFound == true) && !state.verdict.isLate && !state.limits.isBreached
-            && state.vigil?.silence == nil
-        if !state.isSilenceNoticed, !isOutdated,
-            !watched.faults.isEmpty || (isRound && isQuiet && (isBroken || isHidden)),
-            !state.isAwaited || (isBroken && isBehind)
+        if !state.isSilenceNoticed, !isOutdated, !watched.faults.isEmpty || (isRound && isQuiet && row.isRepeated),
+            !state.isAwaited || (row.isBroken && row.isBehind)
                 || hearings.of(name.device, in: open)?.mayBeSilent(at: noticed) != true
         {
             faults.news.rows.append(LiveReading(state, of: name, at: time, repeatedAt: noticed))

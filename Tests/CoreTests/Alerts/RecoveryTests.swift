@@ -36,6 +36,19 @@ struct RecoveryTests {
         #expect(told.last?.has("priority", #""high""#) == true && !told.dropFirst().contains(where: isRecovery))
     }
 
+    @Test func aSwingWhoseRowTheFeedLostIsNoRecovery() {
+        var site = SiteBench(Self.limit(for: 300))
+        site.sender.core.valueLimits = site.owner.models.limits
+        for _ in 0..<9 { site.hear(12, for: 50) }
+        site.hear(4)
+        site.owner.hear(-5)
+        site.owner.rows = []
+        let told =
+            (0..<9).flatMap { _ in site.pass(exchange(&site.owner.rows, with: []), for: 10) }
+            + (0..<9).flatMap { _ in site.hear(-5, for: 50) }
+        #expect(told.first?.has("ended_because", #""swung""#) == true)
+    }
+
     @Test func aSwingThatTheDetectorSeesFirstIsNoRecovery() {
         var site = SiteBench(Self.limit(for: 300))
         site.sender.core.valueLimits = site.owner.models.limits

@@ -11,6 +11,7 @@ struct FaultBench {
     /// The wall clock minus `now`.
     var offset: Int64 = 1_800_000_000
     var faults: [AnomalyEpisode] = []
+    var rows: [LiveReading] = []
     var silences: [Silence] = []
     var ends: [SilenceEnd] = []
     var quiet: [Series: Instant] = [:]
@@ -71,6 +72,7 @@ struct FaultBench {
             silences += slot.takeSilences(moment, noticed: time(), atMost: 9)
             let news = slot.takeFaults(moment, noticed: time(), limits: models.limits)
             faults += news.faults
+            rows += news.rows
             quiet.merge(news.quiet) { $1 }
         }
     }

@@ -8,6 +8,14 @@ struct OracleOrderJudge {
 
     mutating func note(stored key: AlertDelivery.Key, at age: Int) { unposted[key] = age }
 
+    /// Whether the alarm's first high message has another id, has failed, and waits for its next attempt.
+    private static func isTried(before key: AlertDelivery.Key, in store: OracleStore) -> Bool {
+        store.deliveries.contains {
+            $0.key != key && $0.key.alert == key.alert && $0.key.target == key.target && !$0.key.event.isEnd
+                && $0.priority == .high && $0.state == .pending && $0.attempts > 0
+        }
+    }
+
     mutating func check(posted key: AlertDelivery.Key, in world: OracleWorld) {
         let (age, store) = (world.age, world.store)
         unposted[key] = nil
@@ -22,6 +30,7 @@ struct OracleOrderJudge {
             since < age && other.target == key.target && other.event == .start
                 && store.alarms[other.alert]?.isOver == false
                 && store.deliveries.contains { $0.key == other && $0.priority == .high }
+                && !Self.isTried(before: other, in: store)
         }
         world.expect(passed.isEmpty, "a high alarm waits behind a lower one", key.deliveryID)
     }
