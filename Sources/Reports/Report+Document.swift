@@ -139,7 +139,7 @@ extension Report {
     private func spanNotes(_ say: Language) -> [String] {
         [
             say("The clock of the edge node seems to have changed, so readings in this span may have wrong times"),
-            say("Presumed values: the edge node never confirmed what Starling repeated in this span"),
+            say("Presumed values: the edge node confirmed some repetitions in this span late or never"),
             say("A Sparkplug birth may have been missed, so these values may be outdated or of another metric"),
         ]
     }

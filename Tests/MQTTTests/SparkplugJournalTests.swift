@@ -57,6 +57,13 @@ struct SparkplugJournalTests {
         #expect(try await write(.strike, 1..<2, to: journal) == (size < 5_000 ? 1 : 0))
     }
 
+    @Test func theNotesOfAQuietEdgeNodeJoinWithinAnHour() async throws {
+        let (journal, hour) = (Journal(), Int64(3_600_000_000))
+        let (soon, late) = (hour..<hour + 1, 3 * hour..<4 * hour)
+        _ = try await write(.unconfirmed, 10..<20, soon, late, to: journal)
+        #expect(await journal.spans == [10..<soon.upperBound, late])
+    }
+
     @Test func takingBackANoteSparesOnlyItsOwnSpan() async throws {
         let journal = Journal()
         _ = try await write(.unverified, 10..<20, to: journal)

@@ -79,6 +79,9 @@ struct SparkplugStrikeTests {
     @Test(arguments: ["death", "birth", "lost session", "gap while away", "gap"])
     func aLossCanBeOfAnyAge(event: String) throws {
         var bench = try steady(for: 910)
+        let quiet = bench.reader.sparkplug.corrections(bench.now)
+        #expect(quiet.map(\.kind) == [.unconfirmed])
+        bench.reader.sparkplug.settle(quiet)
         if event == "death" { bench.send("NDEATH", value(0, at: 0)) }
         if event == "birth" { bench.send("NBIRTH", value(3, at: 910)) }
         if event.contains(" ") { try bench.changeReader(after: 3_600, hasSession: event != "lost session") }

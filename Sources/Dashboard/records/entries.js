@@ -49,8 +49,8 @@ export function textOf({ kind, type, to, text, note, reason }) {
   if (to && text === "The clock of the edge node seems to have changed, so readings in this span may have wrong times") {
     return t("The clock of the edge node seems to have changed, so readings in this span may have wrong times");
   }
-  if (to && text === "Presumed values: the edge node never confirmed what Starling repeated in this span") {
-    return t("Presumed values: the edge node never confirmed what Starling repeated in this span");
+  if (to && text === "Presumed values: the edge node confirmed some repetitions in this span late or never") {
+    return t("Presumed values: the edge node confirmed some repetitions in this span late or never");
   }
   return text ?? note ?? reason;
 }

@@ -6,6 +6,8 @@ enum SparkplugJournal {
     /// With this many strikes about the last 31 days, the reader adds no more. With as many notes, it widens a device's
     /// note of those days instead of adding one. The span is in microseconds.
     private static let share: (count: Int, span: Int64) = (JournalEntry.answerMax / 2, 31 * 86_400_000_000)
+    /// Notes of presumed values join across so many microseconds. A quiet edge node would else get hundreds a day.
+    private static let presumedReach: Int64 = 3_600_000_000
     private static let author = "Starling"
     /// How long the reader waits before it tries a full journal again.
     static let fullPause = Duration.seconds(60)
@@ -21,7 +23,7 @@ enum SparkplugJournal {
         case .strike: "Sparkplug messages may have been lost or late, so these values may have been outdated"
         case .disputed, .unverified:
             "A Sparkplug birth may have been missed, so these values may be outdated or of another metric"
-        case .unconfirmed: "Presumed values: the edge node never confirmed what Starling repeated in this span"
+        case .unconfirmed: "Presumed values: the edge node confirmed some repetitions in this span late or never"
         case .shifted: "The clock of the edge node seems to have changed, so readings in this span may have wrong times"
         }
     }
@@ -50,7 +52,8 @@ enum SparkplugJournal {
             let entry = entry(for: one, at: time)
             guard entry.kind == .note || mayStrike else { return index }
             var near = JournalQuery(entry.kind, in: one.span.upperBound..<entry.span.upperBound)
-            if entry.kind == .note { near.from = one.span.lowerBound.advanced(byMicroseconds: -noteReach) }
+            let reach = max(noteReach, one.kind == .unconfirmed ? presumedReach : 0)
+            if entry.kind == .note { near.from = one.span.lowerBound.advanced(byMicroseconds: -reach) }
             (near.device, near.metric, near.author, near.withWithdrawn) = (one.device, one.metric, author, true)
             guard let lacking = lacking(of: entry, among: try await journal.journal(near)) else { continue }
             guard try await journal.add(lacking) != nil else { return index }

@@ -24,6 +24,8 @@ extension Sparkplug {
     private static let troublesMax = 20
     /// Maximum number of requests for a rebirth in one call of `chores`.
     private static let commandsMax = 10
+    /// How many of them may be checks of quiet edge nodes. Every host on the broker has to read the answers.
+    private static let checksMax = 2
     /// Maximum number of corrections that are written at a time.
     static let correctionsMax = 200
     /// Dead edge nodes are kept only while there are fewer edge nodes than this.
@@ -59,9 +61,7 @@ extension Sparkplug {
             edge.chores(at: present, &news, now)
             if edge.timeline.hasUnsavedCredit { unsavedCredit.insert(name) }
             if mayCommand, !listening.isStarting, chores.commands.count < Self.commandsMax, edge.rebirths.ask(now) {
-                let topic = "\(Self.namespace)/\(name.replacing("/", with: "/NCMD/"))"
-                chores.commands.append(
-                    Publication(topic, SparkplugPayload.rebirth(at: UInt64(clamping: time.microseconds / 1_000))))
+                chores.commands.append(Self.request(to: name, at: time))
             }
             size += edge.devices.values.reduce(0) { $0 + $1.size }
             // A dead edge node is kept for its last `bdSeq`, its clock and its pauses, unless it takes the place of a living one.
@@ -70,6 +70,9 @@ extension Sparkplug {
             } else {
                 news.unsaved.insert(name)
             }
+        }
+        if mayCommand, present != nil {
+            chores.commands += checks(room: Self.commandsMax - chores.commands.count, at: time, now)
         }
         let meaning = exchange(&news.meaning, with: Meaning())
         let overdue = news.missing.filter { now.microseconds(since: $0.value) >= Self.missingMax }
@@ -84,14 +87,42 @@ extension Sparkplug {
         return chores
     }
 
-    /// Values that cannot be named would else vanish while their device seems alive.
+    private static func request(to name: String, at time: Instant) -> Publication {
+        Publication(
+            "\(namespace)/\(name.replacing("/", with: "/NCMD/"))",
+            SparkplugPayload.rebirth(at: UInt64(clamping: time.microseconds / 1_000)))
+    }
+
+    /// Asks the edge nodes whose repetitions have waited longest. Only a birth shows a lost change that nothing follows.
+    private mutating func checks(room: Int, at time: Instant, _ now: Moment) -> [Publication] {
+        var due: [(wait: Int64, name: String)] = []
+        for (name, edge) in edges where !edge.rebirths.isWanted {
+            let wait = edge.timeline.unproven.wait(at: time)
+            if wait >= SparkplugUnproven.waitMax { due.append((wait, name)) }
+        }
+        due.sort { ($1.wait, $0.name) < ($0.wait, $1.name) }
+        return due.prefix(min(room, Self.checksMax)).map { _, name in
+            edges[name]?.rebirths.check(now)
+            edges[name]?.timeline.unproven.isBeingChecked = true
+            return Self.request(to: name, at: time)
+        }
+    }
+
+    /// Values that cannot be named, and a lost change that nothing follows, would else vanish while their device seems alive.
     var troubles: [Trouble] {
-        edges.filter { $0.value.devices.values.contains(where: \.lacksBirth) }.keys.sorted().prefix(Self.troublesMax)
-            .map {
+        let unnamed = edges.filter { $0.value.devices.values.contains(where: \.lacksBirth) }.keys.sorted()
+        let quiet = edges.filter { $0.value.timeline.unproven.wait(at: listening.last) >= SparkplugEdge.presumptionMax }
+        return unnamed.prefix(Self.troublesMax).map {
+            Trouble(
+                .broker, of: Trouble.subject(naming: $0), .medium, after: Self.patience,
+                "Values of the Sparkplug edge node \($0) are not stored, because its birth was missed. "
+                    + "Add sparkplug-rebirth to the broker's topics, or restart that edge node")
+        }
+            + Set(quiet.keys).subtracting(unnamed).sorted().prefix(Self.troublesMax).map {
                 Trouble(
                     .broker, of: Trouble.subject(naming: $0), .medium, after: Self.patience,
-                    "Values of the Sparkplug edge node \($0) are not stored, because its birth was missed. "
-                        + "Add sparkplug-rebirth to the broker's topics, or restart that edge node")
+                    "The Sparkplug edge node \($0) has confirmed no value for six hours, so a lost change would go unnoticed. "
+                        + "Let it send a counter, or add sparkplug-rebirth to the broker's topics")
             }
     }
 
@@ -103,6 +134,9 @@ extension Sparkplug {
         }
         // These come again and again, so they must not hold up the others.
         for edge in edges.values { edge.timeline.credit.collectOpen(into: &corrections, limit: Self.correctionsMax) }
+        for edge in edges.values {
+            edge.timeline.unproven.collectOpen(into: &corrections, limit: Self.correctionsMax, at: listening.last)
+        }
         return corrections
     }
 

@@ -31,9 +31,13 @@ struct SparkplugClock: Sendable {
     /// A lag is the clock's once it has stayed within `jitter` for one of these times.
     private static let steady: (afterJump: Int64, otherwise: Int64) = (3_000_000, 60_000_000)
     private static let jitter: Int64 = 1_000_000
+    /// No steady delay is taken to be longer. A clock that is further behind was never set.
+    private static let delayMax: Int64 = 86_400_000_000
 
     /// How far the clock was ahead when it was last measured.
     private(set) var lead: Int64?
+    /// The greatest lead since the clock was last right or reset. A delay can only lower the lead.
+    private var peak: Int64 = 0
     /// The sender's time of its last message.
     private(set) var last: Instant?
     /// The time of the last message whose stamp was believed. No later message was sent before it.
@@ -64,6 +68,12 @@ struct SparkplugClock: Sendable {
 
     /// Whether the last message is known to have waited on its way, so that more may follow.
     var isCatchingUp: Bool { lag != nil && lag?.jump == nil }
+
+    /// The steady delay that would give the same stamps as the measured clock, if it exceeds `doubtMax`.
+    var possibleDelay: Int64? {
+        guard let lead else { return nil }
+        return [-lead, peak - lead].filter { $0 > Self.doubtMax && $0 <= Self.delayMax }.max()
+    }
 
     /// The node's time for one of the sender's.
     func corrected(_ time: Instant) -> Instant { Instant(microseconds: time.microseconds - (lead ?? 0)) }
@@ -140,6 +150,7 @@ struct SparkplugClock: Sendable {
                 return !hasChanged && lag?.jump == nil && (!hasMissed || late <= Self.doubtMax)
             }
             lead = isRight ? 0 : offset
+            if isRight || !(0...Self.delayMax).contains(peak - offset) { peak = lead ?? 0 }
         }
         (lead, lag, trust) = (lead ?? 0, nil, .measured)
         return true
@@ -172,13 +183,13 @@ struct SparkplugClock: Sendable {
         [
             "lead": .whole(lead), "last": .whole(last?.microseconds), "earliest": .whole(earliest?.microseconds),
             "trust": .text((isMeasured && isInDoubt ? .unproven : trust).rawValue),
-            "delayed": .whole(delayedAt?.microseconds),
+            "delayed": .whole(delayedAt?.microseconds), "peak": .whole(peak),
         ]
     }
 
     init(_ tree: JSONTree?) {
         (lead, last, earliest) = (tree?["lead"]?.span, tree?["last"]?.instant, tree?["earliest"]?.instant)
         trust = tree?["trust"]?.text.flatMap(Trust.init) ?? .unproven
-        delayedAt = tree?["delayed"]?.instant
+        (delayedAt, peak) = (tree?["delayed"]?.instant, tree?["peak"]?.span ?? lead ?? 0)
     }
 }

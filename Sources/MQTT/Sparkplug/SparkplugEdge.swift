@@ -8,7 +8,7 @@ struct SparkplugEdge: Sendable {
     /// After a longer time without a reader, devices no longer count as alive.
     private static let interruptionMax: Int64 = 60_000_000
     /// For how long a device counts as alive without a message, once its death may have been lost.
-    private static let presumptionMax: Int64 = 21_600_000_000
+    static let presumptionMax: Int64 = 21_600_000_000
     /// After this long without a message, none is taken to be on its way.
     private static let quietMin: Int64 = 2_000_000
 
@@ -253,6 +253,7 @@ struct SparkplugEdge: Sendable {
         if news.meaning.samples.count < PayloadValues.samplesMax / 2 { follow(order.expire(now), &news, now) }
         // A message that has waited since before the interruption says nothing about it.
         if !isHeard, confirmed.take() != nil { return disconnect() }
+        if time != nil, rebirths.hasStayedQuiet(now) { warn(.quiet, &news) }
         let isUnanswered = time != nil && rebirths.isUnanswered(now)
         doubt(&news, now) {
             isUnanswered || $0.presumedSince.map { now.microseconds(since: $0) > Self.presumptionMax } == true

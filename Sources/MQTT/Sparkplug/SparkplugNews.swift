@@ -4,7 +4,7 @@ import Telemetry
 /// What edge nodes leave for the reader to do.
 struct SparkplugNews: Sendable {
     enum Warning {
-        case gap, lostSession, unconfirmed, sessionEnd, late, clock, shifted
+        case gap, lostSession, unconfirmed, sessionEnd, late, clock, shifted, quiet
     }
 
     var meaning = Meaning()
@@ -29,6 +29,11 @@ struct SparkplugNews: Sendable {
                 ("connection", "was interrupted, so \(doubt). Steady values pause until the next message: \(remedy)")
             case .sessionEnd:
                 ("session", "has ended, so \(doubt): if that was not planned, check the edge node's connection")
+            case .quiet:
+                (
+                    "heartbeat",
+                    "has not come for 5 minutes, so \(doubt): let the edge node send a counter every few seconds"
+                )
             case .late:
                 (
                     "message",

@@ -12,8 +12,20 @@ struct SparkplugRebirths: Sendable {
     private var unansweredSince: Moment?
     /// Whether a message has shown that the edge node lives, since the last reason to doubt it.
     private var isHeard = false
+    private var quietSince: Moment?
 
-    mutating func hear() { (unansweredSince, isHeard) = (nil, true) }
+    mutating func hear() { (unansweredSince, quietSince, isHeard) = (nil, nil, true) }
+
+    /// True once for each `SparkplugUnproven.waitMax` without a message.
+    mutating func hasStayedQuiet(_ now: Moment) -> Bool {
+        let isDue = now.microseconds(since: quietSince ?? now) >= SparkplugUnproven.waitMax
+        if isDue || quietSince == nil { quietSince = now }
+        return isDue
+    }
+
+    /// Call this when the reader asks only because the edge node is quiet. The pauses start again, because such checks
+    /// must not delay the request after a gap.
+    mutating func check(_ now: Moment) { (isWanted, asked) = (true, (now, Self.pauses.lowerBound)) }
 
     /// Call this when the edge node may have died unseen.
     mutating func wantSignOfLife() { (isWanted, unansweredSince, isHeard) = (true, nil, false) }

@@ -29,12 +29,16 @@ struct SparkplugRecentTimes: Sendable {
             && abs(message.receivedAt.microseconds(since: unsettledAt)) >= Self.steadyMin
     }
 
+    mutating func include(_ time: Instant?, of id: DeviceID?) {
+        if let id, devices.count < SparkplugUncheckedTimes.devicesMax, devices.insert(id).inserted { noted = nil }
+        if let time { run.join(SparkplugRun(at: time)) }
+    }
+
     /// - Returns: Whether the message shows that the times may be off by more than any reading may be.
     mutating func add(
         _ message: SparkplugMessage, at time: Instant?, _ finding: SparkplugClock.Finding, by clock: SparkplugClock
     ) -> Bool {
-        if devices.count < SparkplugUncheckedTimes.devicesMax, devices.insert(message.device).inserted { noted = nil }
-        if let time { run.join(SparkplugRun(at: time)) }
+        include(time, of: message.device)
         if finding != .fits { unsettledAt = message.receivedAt }
         if finding == .unclear, time != nil { hasWaited = true }
         guard finding == .changed, hasWaited || clock.hasChanged || clock.lead != lead, let sent = message.sent else {

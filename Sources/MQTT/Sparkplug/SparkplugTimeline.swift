@@ -42,9 +42,17 @@ struct SparkplugTimeline: Sendable {
         return credit.give(to: devices, unheard: unheard, session: session?.number)
     }
 
+    /// If an edge node has sent only births and the answer to a check is lost, the next `seq` fits again.
+    private mutating func checkForMissedAnswer(before message: SparkplugMessage, among devices: SparkplugDevices) {
+        guard unproven.isBeingChecked, message.payload.seq == UInt8(truncatingIfNeeded: devices.count),
+            unproven.wait(at: message.receivedAt) >= SparkplugUnproven.waitMax
+        else { return }
+        _ = giveCredit(to: devices, at: message.receivedAt, in: nil)
+    }
+
     /// Call this for the edge node's birth or death.
     mutating func endSession(with message: SparkplugMessage) {
-        unproven.doubtAll(unlessReborn: message.beginsSession)
+        unproven.endSession(isReborn: message.beginsSession)
         // An absence just before the message explains any `bdSeq`.
         credit.endSession(with: interruption.isOpen ? nil : message)
     }
@@ -61,6 +69,7 @@ struct SparkplugTimeline: Sendable {
     mutating func date(_ message: SparkplugMessage, among devices: SparkplugDevices, _ news: inout SparkplugNews)
         -> Instant?
     {
+        checkForMissedAnswer(before: message, among: devices)
         let (id, former, time) = (message.device, clock, message.isPresent ? clock.time(of: message) : nil)
         mayBeStraggler = false
         if message.topic.kind == .data { unproven.noteChange(of: id) }
@@ -82,6 +91,7 @@ struct SparkplugTimeline: Sendable {
                 message, at: time, clock.finding(after: former), of: devices.keys, withValues: unsaved.seen, &news)
             unchecked.checkRecent(
                 message, at: time, by: clock, after: former, of: devices.keys, withValues: unsaved.seen)
+            unchecked.checkDelay(at: message.receivedAt, by: clock, after: former, among: devices)
         } else if let time {
             unproven.prove(until: time)
         }
@@ -104,6 +114,7 @@ struct SparkplugTimeline: Sendable {
     ) {
         let start = values.samples.count
         device.read(message, at: time, by: clock, into: &values, now)
+        unchecked.checkDelay(of: values.samples[start...])
         if message.topic.kind == .birth {
             if let time { unproven.noteBirth(of: device, at: time) }
             if let since = unsaved.absence.stored { credit.keepForfeit(of: device.id, since: since) }

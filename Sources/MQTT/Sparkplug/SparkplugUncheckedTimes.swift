@@ -11,6 +11,8 @@ struct SparkplugUncheckedTimes: Sendable {
     private var span: ClosedRange<Instant>?
     private var devices: Set<DeviceID> = []
     private var recent: SparkplugRecentTimes?
+    /// The times since the clock has fallen behind, of the devices that have values.
+    private var behind: SparkplugRecentTimes?
     /// The spans that a message has contradicted, until the journal has their notes.
     private var shifted: [DeviceID: ClosedRange<Instant>] = [:]
 
@@ -57,6 +59,32 @@ struct SparkplugUncheckedTimes: Sendable {
         note(span, on: recent.devices.intersection(withValues))
     }
 
+    /// Notes all times for as long as the clock seems behind, because a steady delay gives the same stamps.
+    mutating func checkDelay(
+        at arrival: Instant, by clock: SparkplugClock, after former: SparkplugClock, among present: SparkplugDevices
+    ) {
+        let delay = clock.possibleDelay
+        if behind == nil, let delay, let lead = clock.lead {
+            let start = max(arrival.advanced(byMicroseconds: -delay), former.earliest ?? .distantPast)
+            behind = SparkplugRecentTimes(SparkplugRun(at: start), of: present.withMetrics, lead: lead, at: arrival)
+        }
+        // The message proves the repetitions of all devices.
+        behind?.include(arrival, of: nil)
+        noteDelay()
+        if delay == nil { behind = nil }
+    }
+
+    /// Call this for a message's readings. They can be of a new device, or historical.
+    mutating func checkDelay(of samples: ArraySlice<Sample>) {
+        guard behind != nil else { return }
+        for sample in samples { behind?.include(sample.time, of: sample.series.device) }
+        noteDelay()
+    }
+
+    private mutating func noteDelay() {
+        if let span = behind?.takeNote(), let behind { note(span, on: behind.devices) }
+    }
+
     private mutating func note(_ span: ClosedRange<Instant>, on devices: Set<DeviceID>) {
         for id in devices where shifted.count < Self.devicesMax || shifted[id] != nil {
             let old = shifted[id] ?? span
@@ -86,6 +114,7 @@ struct SparkplugUncheckedTimes: Sendable {
         return [
             "from": .whole(span?.lowerBound.microseconds), "to": .whole(span?.upperBound.microseconds),
             "devices": .array(devices.map { .text($0.text) }), "shifted": .array(notes), "recent": recent?.tree,
+            "behind": behind?.tree,
         ]
     }
 
@@ -97,7 +126,7 @@ struct SparkplugUncheckedTimes: Sendable {
         for one in (tree?["shifted"]?.elements ?? []).prefix(Self.devicesMax) {
             if let id = one["id"]?.text.flatMap({ DeviceID($0) }) { shifted[id] = read(one) }
         }
-        recent = SparkplugRecentTimes(tree?["recent"])
+        (recent, behind) = (SparkplugRecentTimes(tree?["recent"]), SparkplugRecentTimes(tree?["behind"]))
         let names = (tree?["devices"]?.elements ?? []).prefix(Self.devicesMax)
         (span, devices) = (read(tree), Set(names.compactMap { $0.text.flatMap { DeviceID($0) } }))
     }

@@ -8,7 +8,7 @@ struct SparkplugCorrection: Hashable, Sendable {
         case strike
         /// No reading of one series in the span counts, because a birth may have been missed.
         case disputed
-        /// A note says that values stay although nothing has proved them.
+        /// A note says that values stay although nothing has proved them in time.
         case unconfirmed
         /// A note says that a birth may have been missed, although nothing has shown that.
         case unverified
@@ -32,10 +32,18 @@ struct SparkplugUnproven: Sendable {
         /// A hash of the values. A birth that has the same ones spares the readings.
         var digest: UInt64?
         var doubtedAt: Moment?
+        /// What the journal's note covers while the readings are open.
+        var covered: SparkplugRun?
+        /// Whether only the answer to a check has put the readings in doubt.
+        var isChecked = false
+
+        var whole: SparkplugRun? { runs.reduce(noted, SparkplugRun.joined) }
 
         var isEmpty: Bool { runs.isEmpty && noted == nil }
 
         mutating func note(_ run: SparkplugRun?) { noted = SparkplugRun.joined(noted, run) }
+
+        mutating func spare() { (noted, runs) = (whole, []) }
 
         mutating func add(_ run: SparkplugRun) {
             runs.append(run)
@@ -63,6 +71,8 @@ struct SparkplugUnproven: Sendable {
         }
     }
 
+    /// How long readings wait for their proof before they get a note, and their edge node a check.
+    static let waitMax: Int64 = 300_000_000
     /// How long a strike waits for a birth that makes it needless.
     private static let patience: Int64 = 10_000_000
     /// Maximum number of runs for one device, and of devices whose strikes wait.
@@ -73,8 +83,16 @@ struct SparkplugUnproven: Sendable {
     private var doubted: [DeviceID: Readings] = [:]
     /// No open reading is older.
     private var oldest = Instant.distantPast
+    private var drift = SparkplugDrift()
+    /// Whether the reader has asked for a birth only because the edge node was quiet.
+    var isBeingChecked = false
 
     init() {}
+
+    /// For how long the oldest open reading has waited for its proof.
+    func wait(at time: Instant) -> Int64 {
+        open.values.lazy.compactMap(\.whole?.first).min().map { time.microseconds(since: $0) } ?? 0
+    }
 
     var hasDoubts: Bool { !doubted.isEmpty }
 
@@ -104,11 +122,12 @@ struct SparkplugUnproven: Sendable {
         var (readings, id) = (readings, device)
         if doubted[id] == nil, doubted.count >= Self.devicesMax {
             // The devices beyond the limit share a note on their edge node.
-            for run in exchange(&readings.runs, with: []) { readings.note(run) }
+            readings.spare()
             (id, readings.digest) = (DeviceID(unchecked: Sparkplug.edge(of: device.text)), nil)
         }
         var all = doubted[id] ?? Readings()
         (all.digest, all.doubtedAt) = (unlessReborn && all.runs.isEmpty ? readings.digest : nil, nil)
+        all.isChecked = readings.isChecked && all.runs.isEmpty
         for run in readings.runs { all.add(run) }
         all.note(readings.noted)
         doubted[id] = all
@@ -124,6 +143,13 @@ struct SparkplugUnproven: Sendable {
     /// Call this when `seq` can no longer prove the open readings.
     mutating func doubtAll(unlessReborn: Bool) {
         for id in Array(open.keys) { doubt(id, unlessReborn: unlessReborn) }
+        isBeingChecked = false
+    }
+
+    /// Call this for the edge node's birth or death.
+    mutating func endSession(isReborn: Bool) {
+        for id in Array(open.keys) { open[id]?.isChecked = isReborn && isBeingChecked }
+        doubtAll(unlessReborn: isReborn)
     }
 
     /// A message may have undone a lost change, so a birth with the former values no longer proves anything.
@@ -145,9 +171,13 @@ struct SparkplugUnproven: Sendable {
 
     /// Adds the corrections that are due, until there are `limit`. They stay due until they are settled.
     mutating func collect(into corrections: inout [SparkplugCorrection], limit: Int, _ now: Moment) {
-        for (id, readings) in doubted {
+        for (id, var readings) in doubted {
             if readings.doubtedAt == nil { doubted[id]?.doubtedAt = now }
             guard now.microseconds(since: readings.doubtedAt ?? now) >= Self.patience else { continue }
+            if exchange(&readings.isChecked, with: false), let time = readings.runs.last?.last {
+                if drift.explainsDifference(of: id, at: time) { readings.spare() }
+                doubted[id] = readings
+            }
             for run in readings.runs where corrections.count < limit {
                 corrections.append(SparkplugCorrection(kind: .strike, device: id, span: run.span))
             }
@@ -157,7 +187,18 @@ struct SparkplugUnproven: Sendable {
         }
     }
 
+    /// Adds the notes on readings that have long waited for a message. It may never come.
+    func collectOpen(into corrections: inout [SparkplugCorrection], limit: Int, at time: Instant) {
+        for (id, readings) in open where corrections.count < limit {
+            guard let whole = readings.whole, time.microseconds(since: whole.first) >= Self.waitMax,
+                let span = whole.note(beyond: readings.covered)
+            else { continue }
+            corrections.append(SparkplugCorrection(kind: .unconfirmed, device: id, span: span))
+        }
+    }
+
     mutating func settle(_ correction: SparkplugCorrection) {
+        if correction.kind == .unconfirmed { open[correction.device]?.covered = SparkplugRun(over: correction.span) }
         guard var rest = doubted[correction.device] else { return }
         if correction.kind == .strike {
             rest.runs.removeAll { $0.span == correction.span }
@@ -175,11 +216,11 @@ struct SparkplugUnproven: Sendable {
                 all.map {
                     [
                         "id": .text($0.text), "runs": .array($1.runs.map(\.tree)), "digest": .whole($1.digest),
-                        "noted": $1.noted?.tree,
+                        "noted": $1.noted?.tree, "covered": $1.covered?.tree,
                     ]
                 })
         }
-        return ["open": list(open), "doubted": list(doubted)]
+        return ["open": list(open), "doubted": list(doubted), "drift": drift.tree]
     }
 
     init(_ tree: JSONTree?) {
@@ -191,9 +232,10 @@ struct SparkplugUnproven: Sendable {
                     all[id, default: Readings(digest: one["digest"]?.bits)].add(run)
                 }
                 if let noted = SparkplugRun(one["noted"]) { all[id, default: Readings()].note(noted) }
+                all[id]?.covered = SparkplugRun(one["covered"])
             }
             return all
         }
-        (open, doubted) = (read("open"), read("doubted"))
+        (open, doubted, drift) = (read("open"), read("doubted"), SparkplugDrift(tree?["drift"]))
     }
 }

@@ -96,8 +96,8 @@ extension Language {
             "Sparkplug-Nachrichten gingen vielleicht verloren oder kamen zu spät, daher waren diese Werte womöglich veraltet",
         "The clock of the edge node seems to have changed, so readings in this span may have wrong times":
             "Die Uhr des Edge-Nodes wurde wohl verstellt, daher haben Messwerte in dieser Spanne womöglich falsche Zeiten",
-        "Presumed values: the edge node never confirmed what Starling repeated in this span":
-            "Vermutete Werte: Der Edge-Node hat nie bestätigt, was Starling in dieser Spanne wiederholt hat",
+        "Presumed values: the edge node confirmed some repetitions in this span late or never":
+            "Vermutete Werte: Der Edge-Node hat manche Wiederholungen in dieser Spanne spät oder nie bestätigt",
         "A Sparkplug birth may have been missed, so these values may be outdated or of another metric":
             "Eine Sparkplug-Birth-Nachricht wurde vielleicht verpasst, daher sind diese Werte womöglich veraltet oder gehören zu einer anderen Messgröße",
         "The readings in this span were struck out": "Die Messwerte in dieser Spanne wurden gestrichen",

@@ -69,6 +69,10 @@ extension Language {
             "Prüfen Sie den Datenträger, und löschen Sie diesen Ordner, wenn die Seite „System“ keine verwaisten Messwerte zeigt",
         "Values of the Sparkplug edge node {} are not stored, because its birth was missed":
             "Werte des Sparkplug-Edge-Nodes {} werden nicht gespeichert, weil seine Anmeldung (Birth) verpasst wurde",
+        "The Sparkplug edge node {} has confirmed no value for six hours, so a lost change would go unnoticed":
+            "Der Sparkplug-Edge-Node {} hat seit sechs Stunden keinen Wert bestätigt, daher bliebe eine verlorene Änderung unbemerkt",
+        "Let it send a counter, or add sparkplug-rebirth to the broker's topics":
+            "Lassen Sie ihn einen Zähler senden, oder ergänzen Sie sparkplug-rebirth in den Topics des Brokers",
         "Outdated Sparkplug values stay in the history, because too many were struck out":
             "Veraltete Sparkplug-Werte bleiben im Verlauf, weil zu viele gestrichen wurden",
         "Check the connections and clocks of the edge nodes": "Prüfen Sie die Verbindungen und Uhren der Edge-Nodes",

@@ -40,6 +40,8 @@ struct SparkplugJudge {
     private static let slack = (rightClock: 12, wrongClock: 37)
     /// Within how many seconds with a journal a reading needs its mark, if a birth was missed before it.
     private static let markPatience = 2
+    /// The same for a repetition after a lost change that no message follows.
+    private static let silencePatience = 302
 
     private var sent: [SimulatedEdge.Sent] = []
     private var hidden: [SimulatedEdge.Sent] = []
@@ -163,6 +165,10 @@ struct SparkplugJudge {
             let isShifted = isNamed && !isClockRight && error <= reading.clockChange
             // A mark mends only what the reader could not know, because limits have seen the reading by then.
             if isUnseen && isStruck || isShifted && (isStruck || reading.marks[.shifted] != nil) { continue }
+            if isUnseen, isMarkedInSilence(reading) {
+                verdict.counts["notedInSilence", default: 0] += 1
+                continue
+            }
             if isMarkedForMissedBirth(reading, stored: stored) { continue }
             if isNamed, isCalledShifted(reading, from: truth, by: error) { continue }
             verdict.faults.append(
@@ -179,6 +185,12 @@ struct SparkplugJudge {
             }
         }
         return verdict
+    }
+
+    /// A note is enough only if no message has ever followed the lost one.
+    private func isMarkedInSilence(_ reading: Reading) -> Bool {
+        hidden.contains { $0.number == reading.hidden?.number }
+            && reading.marks[.unconfirmed] ?? .max <= reading.round + Self.silencePatience
     }
 
     /// A note is enough until the next birth moves an alias that was in use, or changes a value that no data has replaced.
@@ -240,11 +252,7 @@ struct SparkplugJudge {
             verdict.counts["missing", default: 0] += missing.count
             let end = deadline(after: [message]) ?? deadline(after: sent[message.number...])
             if !isHarmless, signs.has(.missing, series, from: message.at, to: end ?? .max) { continue }
-            if !isHarmless, end == nil {
-                verdict.counts["lostAsTheRunEnds", default: 0] += missing.count
-            } else {
-                verdict.faults.append("\(series), sent at \(message.at), is missing without a sign")
-            }
+            verdict.faults.append("\(series), sent at \(message.at), is missing without a sign")
         }
     }
 }

@@ -15,6 +15,8 @@ struct SparkplugWorld {
 
     private static let faultyTime = 20..<1_200
     private static let length = 1_700
+    /// For how much longer the edge node stays silent if its last message is lost.
+    private static let silence = 400
 
     private var random: SeededGenerator
     private let faults: [Fault]
@@ -31,6 +33,8 @@ struct SparkplugWorld {
     private var absence: (fault: Fault, until: Int)?
     /// The fault that hits the next message.
     private var armed: Fault?
+    private let losesLastChange: Bool
+    private var end = Self.length
 
     /// Whether the store fails for a while before each crash.
     private let losesStore: Bool
@@ -49,6 +53,7 @@ struct SparkplugWorld {
         (mayAsk, changeEvery) = (random.draw(below: 2) == 0, [1, 3, 10, 60][random.draw(below: 4)])
         edge = SimulatedEdge(seed: random.next(), usesAliases: random.draw(below: 4) > 0)
         (self.random, reader) = (random, try Interpreter())
+        losesLastChange = faults.contains(.loss) && !seed.isMultiple(of: 2)
         queuesInCrash = seed % 3 != 1
         if seed % 5 > 2 { edge.clockLead = -3 }
         if faults.contains(.clockStep) { stepClock() }
@@ -60,7 +65,7 @@ struct SparkplugWorld {
 
     mutating func run() throws -> SparkplugJudge.Verdict {
         // The births that answer a request in the last second must still reach the reader.
-        while now < Self.length || !edge.outbox.isEmpty {
+        while now < end || !edge.outbox.isEmpty {
             edge.now = now
             if Self.faultyTime.contains(now), random.draw(below: 60) == 0,
                 let fault = faults.randomElement(using: &random)
@@ -76,8 +81,11 @@ struct SparkplugWorld {
             if edge.isAlive, random.draw(below: changeEvery) == 0 || now == Self.length - 100, now < Self.length - 60 {
                 edge.change()
             }
-            // Only a further message or the death can show a loss.
-            if edge.isAlive, now == Self.length - 70, judge.awaitsMessage { edge.change() }
+            if edge.isAlive, now == Self.length - 60, losesLastChange {
+                armed = .loss
+                edge.change()
+            }
+            if now == Self.length - 59, judge.awaitsMessage { end += Self.silence }
             if hidesBirths, edge.isAlive, absence?.fault == .unqueuedRestart, absence?.until == now,
                 let seq = lastRead.seq, seq >= 2, Int(seq) < now - lastRead.at
             {
@@ -154,7 +162,11 @@ struct SparkplugWorld {
         if storeOutage == nil { judge.record.write(corrections) }
         reader.sparkplug.settle(corrections)
         // Not every request is answered.
-        if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 { edge.sendBirths() }
+        if !chores.commands.isEmpty, edge.isAlive, random.draw(below: 3) > 0 {
+            edge.sendBirths()
+            // The strikes that follow from the answer need their time.
+            end = max(end, now + 15)
+        }
         save(isFinal: false)
         for sent in queue.prefix(50) {
             judge.noteArrival(of: sent, at: now)
