@@ -16,7 +16,8 @@ package struct PlantParcel: Sendable {
 
     package func encode(into writer: inout ByteWriter) {
         func write(_ key: FactKey, _ value: FactValue) {
-            for text in [key.kind, key.subject, key.metric, key.field, value.text] { writer.write(string: text) }
+            for text in key.texts { writer.write(string: text) }
+            writer.write(string: value.text)
         }
         writer.write(sequence)
         writer.writeVarint(facts.count)
