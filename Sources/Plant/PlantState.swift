@@ -75,10 +75,6 @@ package struct PlantState: Sendable {
         }
     }
 
-    func successor(of key: FactKey, _ value: FactValue, atLeast version: Int64 = 0) -> Fact {
-        Fact(key, value, after: facts[key], atLeast: version)
-    }
-
     /// - Returns: The facts that were news.
     @discardableResult
     package mutating func merge(_ offered: [Fact]) -> [Fact] {

@@ -29,6 +29,14 @@ import Testing
         await #expect(throws: PlantRefusal.self) { try await site.move("A/Cellar", to: path) }
     }
 
+    @Test func aChangeReachesTheStoreInTheOrderOfItsKeys() {
+        let keys = (0..<16).map { FactKey("k\($0 / 8)", "\($0 / 4 % 2)", metric: "\($0 / 2 % 2)", field: "\($0 % 2)") }
+        var draft = PlantDraft(of: site.plant, by: "anna", at: .epoch)
+        for key in keys.reversed() { draft.set([key: FactValue([("a", "b")])]) }
+        let parcel = draft.parcel(as: 1)
+        #expect(parcel.facts.map(\.key) == keys && parcel.changes.flatMap(\.edits).map(\.key) == keys)
+    }
+
     @Test func aMoveWaitsForOlderNodes() throws {
         var draft = PlantDraft(of: site.plant, by: "anna", at: .epoch, hasOlderNodes: true)
         #expect(throws: PlantRefusal.self) { try draft.move(place: try site.id(of: "B"), to: "C") }

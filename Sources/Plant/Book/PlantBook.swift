@@ -97,11 +97,11 @@ package actor PlantBook {
 
     /// The wall clock in an id only orders changes that did not know of each other, as before and after a restore.
     private func commit(_ draft: PlantDraft, at clock: PlantChange.ID) async throws(StoreError) -> Bool {
-        let versions = draft.keys.compactMap { draft.before.facts[$0]?.version }
-        let tick = max(draft.tick.microseconds, PlantChange.tick(of: versions.max() ?? 0) + 1)
+        let old = draft.replacedFacts
+        let tick = max(draft.tick.microseconds, PlantChange.tick(of: old.map(\.version).max() ?? 0) + 1)
         let parcel = draft.parcel(as: PlantChange.id(at: tick, salt: Int64(truncatingIfNeeded: random.next())))
         guard !parcel.isEmpty else { return true }
-        let replaced = parcel.facts.reduce(0) { $0 &+ (draft.before.facts[$1.key]?.digest ?? 0) }
+        let replaced = old.reduce(0) { $0 &+ $1.digest }
         return try await storing.pass { () async throws(StoreError) in
             guard let new = try await store.commit(parcel, at: clock, replacing: replaced) else { return false }
             if new.sequence &- 1 == copy.sequence { copy.sequence = new.sequence }

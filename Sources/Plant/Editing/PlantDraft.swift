@@ -28,8 +28,8 @@ package struct PlantDraft: Sendable {
     /// Whether the edit has checked the author's rights itself, because it reaches further than they could by hand.
     package var isVouchedFor = false
     private var touched: Set<FactKey> = []
-    /// Those of `touched` that have not got their first value back.
-    private var changed: Set<FactKey> = []
+    /// Those of `touched` that have not got their first value back. A look-up in a large plant is slow, so both ends are here.
+    private var changed: [FactKey: (old: Fact?, new: FactValue)] = [:]
     private var followers: Set<FactKey> = []
 
     package init(of plant: PlantState, by author: String?, at time: Instant, hasOlderNodes: Bool = false) {
@@ -47,11 +47,15 @@ package struct PlantDraft: Sendable {
     }
 
     package mutating func set(_ values: [FactKey: FactValue]) {
-        let facts = values.compactMap { plant[$0.key] == $0.value ? nil : plant.successor(of: $0.key, $0.value) }
+        let facts: [Fact] = values.compactMap { key, value in
+            let old = plant.facts[key]
+            return old?.value ?? .removed == value ? nil : Fact(key, value, after: old)
+        }
         touched.formUnion(facts.map(\.key))
         followers.subtract(facts.map(\.key))
         for fact in plant.merge(facts) {
-            if before[fact.key] == fact.value { changed.remove(fact.key) } else { changed.insert(fact.key) }
+            let old = before.facts[fact.key]
+            changed[fact.key] = old?.value ?? .removed == fact.value ? nil : (old, fact.value)
         }
     }
 
@@ -66,20 +70,25 @@ package struct PlantDraft: Sendable {
     package var ownEdits: [PlantChange.Edit] { edits.filter { !followers.contains($0.key) } }
 
     /// In no order.
-    package var edits: [PlantChange.Edit] {
-        keys.map { PlantChange.Edit($0, from: before[$0].withoutSecret, to: plant[$0].withoutSecret) }
+    package var edits: [PlantChange.Edit] { keys.compactMap(edit) }
+
+    private func edit(of key: FactKey) -> PlantChange.Edit? {
+        changed[key].map { .init(key, from: $0.old?.value.withoutSecret ?? .removed, to: $0.new.withoutSecret) }
     }
 
     var ownKeys: [FactKey] { keys.filter { !followers.contains($0) } }
-    var keys: [FactKey] { Array(changed) }
+    var keys: [FactKey] { Array(changed.keys) }
+    var replacedFacts: [Fact] { changed.values.compactMap(\.old) }
 
-    /// What to store, as the change with this id.
+    /// What to store, as the change with this id. It is ordered by key, so that a store visits each of its pages once.
     package func parcel(as id: PlantChange.ID) -> PlantParcel {
-        let facts = keys.map { before.successor(of: $0, plant[$0], atLeast: author == nil ? 0 : id) }
+        let (keys, least) = (keys.sorted(), author == nil ? 0 : id)
+        let facts = keys.compactMap { key in changed[key].map { Fact(key, $0.new, after: $0.old, atLeast: least) } }
         guard let author, !facts.isEmpty else { return PlantParcel(facts) }
         var change = PlantChange(id, at: time, by: author)
         (change.since, change.reason, change.undoes) = (since, reason, undoes)
-        change.edits = edits.filter { $0.key != .origin && $0.key.kind != WatchPage.kind && !$0.onlyFitsLimits }
+        let told = keys.filter { $0 != .origin && $0.kind != WatchPage.kind }
+        change.edits = told.compactMap(edit).filter { !$0.onlyFitsLimits }
         return PlantParcel(facts, changes: [change])
     }
 }

@@ -27,7 +27,11 @@ package struct FactKey: Hashable, Comparable, Sendable {
     }
 
     package static func < (one: FactKey, other: FactKey) -> Bool {
-        one.texts.lexicographicallyPrecedes(other.texts, by: ByteOrder.precedes)
+        func order(_ one: String, _ other: String) -> Bool? {
+            ByteOrder.areEqual(one, other) ? nil : ByteOrder.precedes(one, other)
+        }
+        return order(one.kind, other.kind) ?? order(one.subject, other.subject) ?? order(one.metric, other.metric)
+            ?? ByteOrder.precedes(one.field, other.field)
     }
 }
 
