@@ -42,6 +42,42 @@ struct SharedWatchTests {
         #expect(part.count == 7)
     }
 
+    @Test mutating func consentChangesOnlyItsOwnEntriesOnRecord() {
+        shop.write {
+            $0.name(.name, "Ice", of: "e")
+            $0.phone("other", "only device Ice")
+        }
+        shop.wait()
+        shop.request { $0.phone("phone", "22:00-06:00: nothing") }
+        let record = shop.plant.facts.all(of: "watch").map(\.value)
+        #expect(record.flatMap { $0.list("device_id") }.sorted() == ["a", "b1", "b2", "c", "chest", "d", "e"])
+        for page in record {
+            let hours = page["device_id"] == "e" ? "0-10080" : "360-1320*7"
+            #expect(page.list("anybody") == [hours, hours] && page.list("hours").last == "360-1320*7")
+        }
+        shop.watch = LossWatch()
+        #expect(shop.wait().isEmpty)
+        shop.write { $0.phone("phone", "sun: nothing") }
+        #expect(shop.wait().count == 1)
+    }
+
+    @Test func aValueIsCutOnlyBeforeWholeNames() {
+        let sections = [FactValue([("a", "x\nb=y\\"), ("ab", "b=")]), FactValue([("b", "")]), FactValue([("a", "ä")])]
+        let whole = FactValue(joining: [FactValue([("c", "")]), .removed] + sections)
+        #expect(whole.members.map(\.name) == ["c", "a", "ab", "b", "a"])
+        let found = whole.sections(startingAt: ["a", "b"])
+        #expect(found.map(\.name) == ["a", "b", "a"] && found.map(\.value) == sections)
+        #expect(FactValue.removed.sections(startingAt: ["a"]).isEmpty)
+    }
+
+    @Test func dailyHoursAreStoredOnce() {
+        let nights = Week([0..<360, 1_320..<1_800, 2_760..<3_240, 4_200..<4_680, 7_080..<7_560])
+        #expect(nights.stored == "0-360 1320-1800*3 7080-7560" && Week(stored: nights.stored) == nights)
+        #expect(Week(stored: "1380-1440*999999999999999999").texts == ["23:00-24:00"])
+        let far = "20-9223372036854775799"
+        #expect(Week(stored: "* 1*2-3 4-5*0 6-7* 8-9*x \(far)*7").stored == "4-5 6-7 8-9 \(far)")
+    }
+
     @Test func weeksAgreeWithRangeSets() {
         var random = SeededGenerator(seed: 1)
         func spans() -> [Range<Int>] {

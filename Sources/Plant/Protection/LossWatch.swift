@@ -78,11 +78,11 @@ package struct LossWatch: Sendable {
     /// - Returns: How many pages it has compared.
     @discardableResult
     package mutating func look(at protection: Protection, seen: Set<Metric>, time: Instant) -> Int {
-        var protection = protection
+        var (protection, codec) = (protection, WatchPage.Codec())
         plan(protection, urgent: alarms.accept(seen))
         var (devicesCount, pagesCount) = (0, 0)
         while devicesCount < Self.devicesPerLook, let key = due.popLast() {
-            if revise(key, &protection, time) != nil { unsaved.insert(key) }
+            if revise(codec.page(key, of: protection.plant), &protection, time) != nil { unsaved.insert(key) }
             (devicesCount, pagesCount) = (devicesCount + (devices[key]?.count ?? 1), pagesCount + 1)
         }
         let known = Set(troubles.map(\.key))
@@ -100,8 +100,11 @@ package struct LossWatch: Sendable {
     /// - Returns: The watch to go on with once the draft is stored.
     package func save(into draft: inout PlantDraft, hearing: any Hearing) -> LossWatch {
         var (next, protection, count) = (self, Protection(draft.plant, hearing: hearing), 0)
+        var codec = WatchPage.Codec()
         for key in unsaved.sorted() where count < Self.devicesPerSave {
-            if let page = next.revise(key, &protection, draft.time) { draft.set(page) }
+            if let page = next.revise(codec.page(key, of: protection.plant), &protection, draft.time) {
+                draft.set([key: codec.value(of: page)])
+            }
             next.unsaved.remove(key)
             next.versions[key] = draft.plant.facts[key]?.version
             count += devices[key]?.count ?? 1
@@ -146,10 +149,9 @@ package struct LossWatch: Sendable {
 
     /// Notes the losses of a page.
     /// - Returns: The page as it should be; nil if it is.
-    private mutating func revise(_ key: FactKey, _ protection: inout Protection, _ time: Instant) -> WatchPage? {
-        let plant = protection.plant
-        let old = WatchPage(key, plant[key])
-        var (new, found) = (WatchPage(key, .removed), [Series: LossAlarms.Noted]())
+    private mutating func revise(_ old: WatchPage, _ protection: inout Protection, _ time: Instant) -> WatchPage? {
+        let (plant, key) = (protection.plant, old.key)
+        var (new, found) = (WatchPage(key: key), [Series: LossAlarms.Noted]())
         for series in (devices[key] ?? []).flatMap({ protection.series(of: $0, in: inventory) }) {
             let cover = protection.cover(of: series)
             if !cover.isEmpty { new.entries[series] = WatchPage.Entry(cover: cover) }

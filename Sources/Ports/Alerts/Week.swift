@@ -56,17 +56,31 @@ package struct Week: Hashable, Sendable {
         [minute / 60, minute % 60].map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
     }
 
-    /// Such as `0-360 1320-1800`.
+    /// Such as `0-360 1320-1800*6`, where the second span comes on six days in a row.
     package var stored: String {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(spans.count * "10080-10080 ".utf8.count)
-        for span in spans {
+        var rest = spans[...]
+        while let span = rest.popFirst() {
+            var days = 1
+            while let next = rest.first, next == Self.span(span, daysLater: days) {
+                (rest, days) = (rest.dropFirst(), days + 1)
+            }
             if !bytes.isEmpty { bytes.append(UInt8(ascii: " ")) }
             Self.write(span.lowerBound.magnitude, to: &bytes)
             bytes.append(UInt8(ascii: "-"))
             Self.write(span.upperBound.magnitude, to: &bytes)
+            guard days > 1 else { continue }
+            bytes.append(UInt8(ascii: "*"))
+            Self.write(days.magnitude, to: &bytes)
         }
         return String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// - Returns: nil beyond the end of the week.
+    private static func span(_ span: Range<Int>, daysLater days: Int) -> Range<Int>? {
+        guard span.upperBound <= (dayNames.count - days) * minutesPerDay else { return nil }
+        return span.lowerBound + days * minutesPerDay..<span.upperBound + days * minutesPerDay
     }
 
     private static func write(_ number: UInt, to bytes: inout [UInt8]) {
@@ -78,11 +92,15 @@ package struct Week: Hashable, Sendable {
     package init(stored: String) {
         var (text, spans) = (stored, [Range<Int>]())
         text.withUTF8 { bytes in
-            for word in bytes.split(separator: UInt8(ascii: " ")) {
+            for whole in bytes.split(separator: UInt8(ascii: " ")) {
+                let star = whole.firstIndex(of: UInt8(ascii: "*"))
+                let word = whole[..<(star ?? whole.endIndex)]
                 guard let dash = word.firstIndex(of: UInt8(ascii: "-")), let start = Self.number(word[..<dash]),
                     let end = Self.number(word[(dash + 1)...]), start < end
                 else { continue }
                 spans.append(start..<end)
+                guard let star, let days = Self.number(whole[(star + 1)...]), days > 1 else { continue }
+                spans += (1..<min(days, Self.dayNames.count)).compactMap { Self.span(start..<end, daysLater: $0) }
             }
         }
         self.init(spans)

@@ -22,6 +22,7 @@ package struct FactValue: ByteText {
     /// Leaves out the members without a text.
     package init(_ members: [(name: String, text: String?)]) {
         var bytes: [UInt8] = []
+        bytes.reserveCapacity(members.reduce(0) { $0 + $1.name.utf8.count + ($1.text?.utf8.count ?? 0) + 2 })
         for case (let name, var text?) in members {
             if !bytes.isEmpty { bytes.append(Self.feed) }
             bytes += name.utf8
@@ -29,6 +30,30 @@ package struct FactValue: ByteText {
             text.withUTF8 { Self.escape($0, into: &bytes) }
         }
         text = String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// The members of all, in turn.
+    package init(joining sections: [FactValue]) {
+        text = sections.filter { !$0.isRemoved }.map(\.text).joined(separator: "\n")
+    }
+
+    /// Cuts the value before each member that has one of these names, and leaves out what precedes the first.
+    package func sections(startingAt names: [String]) -> [(name: String, value: FactValue)] {
+        let marks = names.map { Array("\($0)=".utf8) }
+        var text = text
+        return text.withUTF8 { bytes in
+            var starts: [(mark: Int, index: Int)] = []
+            for index in bytes.indices where index == 0 || bytes[index - 1] == Self.feed {
+                if let mark = marks.firstIndex(where: { bytes[index...].starts(with: $0) }) {
+                    starts.append((mark, index))
+                }
+            }
+            let ends = starts.dropFirst().map { $0.index - 1 } + [bytes.count]
+            return zip(starts, ends).map { start, end in
+                let own = UnsafeBufferPointer(rebasing: bytes[start.index..<end])
+                return (names[start.mark], FactValue(unchecked: String(decoding: own, as: UTF8.self)))
+            }
+        }
     }
 
     private static func escape(_ text: UnsafeBufferPointer<UInt8>, into bytes: inout [UInt8]) {
