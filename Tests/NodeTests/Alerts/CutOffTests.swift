@@ -1,0 +1,127 @@
+import Alerting
+import Logging
+import Pipeline
+import PlantKit
+import Platform
+import Ports
+import ServiceLifecycle
+import Synchronization
+import Telemetry
+import Testing
+
+@testable import Node
+
+extension NodeTests.Receiver {
+    fileprivate func ids(of device: String) -> [AlertID] { taken.map(\.key.alert).filter { $0.text.hasPrefix(device) } }
+}
+
+/// Alarms of a node that has lost its store, or its way to a receiver.
+@Suite(.timeLimit(.minutes(2))) struct CutOffTests {
+    private static let metric = Metric(unchecked: "t")
+    private let store = MemoryStore()
+    private let logger = Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }
+
+    /// The node keeps its copies of the plant and of the alarms in the folder.
+    private func run(
+        _ name: String = "n0", in folder: TemporaryFolder, telling phone: NodeTests.Receiver,
+        network: Node.Networking? = nil, _ body: (Node) async throws -> Void
+    ) async throws {
+        var (random, limits) = (SystemRandomNumberGenerator(), AlertLimits())
+        limits.holdBack = 0
+        let (log, _) = try IngestLog.open(
+            directory: folder.path, settings: IngestLog.Settings(limitBytes: 8 << 20), newID: LogID(using: &random))
+        var settings = Node.Settings(
+            name: name, httpAddress: "", gossipAddress: "", version: "test", inactiveAfter: .seconds(60))
+        settings.dataDirectory = folder.path
+        let node = Node(
+            settings: settings, log: log, store: store, incarnation: 1, neighbourhood: network,
+            telling: AlertSending(limits: limits, poster: phone), logger: logger)
+        let group = ServiceGroup(services: [node], logger: logger)
+        async let running: Void = group.run()
+        try await until { node.status.unreadiness == nil }
+        try await body(node)
+        await group.triggerGracefulShutdown()
+        try await running
+    }
+
+    private func setLimit(on node: Node) async throws {
+        let limit = AlarmLimit(id: "l", metric: Self.metric, low: nil, high: 8, patience: 0)
+        _ = try await node.plantKeeper.put(limit, by: "anna")
+    }
+
+    private func report(_ value: Double, of device: String = "tank", to node: Node) async throws {
+        let (series, now) = (Series(device: DeviceID(unchecked: device), metric: Self.metric), SystemClock().instant)
+        try await node.intake.accept(
+            ReadingBatch(receivedAt: now, readings: [Reading(series: series, time: now, value: value)]))
+    }
+
+    /// A sender that has just begun may miss a single reading, and then hears of it only in the owner's next round.
+    private func warm(_ device: String, on node: Node, until isDone: () -> Bool) async throws {
+        while !isDone() {
+            try await report(9, of: device, to: node)
+            let next = SystemClock().moment.advanced(byMicroseconds: 500_000)
+            try await until { isDone() || SystemClock().moment >= next }
+        }
+    }
+
+    private func alarmsOfTank(on node: Node) async throws -> [Alarm] {
+        try await node.alarmList.alarms(AlarmQuery(limit: 10), in: [.open, .acknowledged, .unseen])
+            .filter { $0.alert.episode.series.device.text == "tank" }
+    }
+
+    @Test func withoutTheStoreAnAlarmIsListedSeenAndEndedOverARestart() async throws {
+        let (folder, before, after) = (try TemporaryFolder(), NodeTests.Receiver(), NodeTests.Receiver())
+        var id: AlertID = ""
+        try await run(in: folder, telling: before) { node in
+            try await setLimit(on: node)
+            try await warm("tank", on: node) { !before.ids(of: "tank").isEmpty }
+            id = before.ids(of: "tank")[0]
+            try await until { store.content.withLock { $0.alerting.deliveries.values.first?.state == .delivered } }
+            try await until { await node.status.cluster().ledger.pending == 0 }
+            store.content.withLock { $0.isAway = true }
+            try #require(try await alarmsOfTank(on: node).map(\.id) == [id])
+            _ = try await node.actions.act(.acknowledge, on: id, by: "anna", note: "", rev: nil)
+        }
+        try await run(in: folder, telling: after) { node in
+            defer { store.content.withLock { $0.isAway = false } }
+            try await warm("vat", on: node) { !after.ids(of: "vat").isEmpty }
+            try await report(9, to: node)
+            // Once a later alarm is told, the sender has dealt with the tank.
+            try await warm("well", on: node) { !after.ids(of: "well").isEmpty }
+            try #require(after.ids(of: "tank") == [])
+            let listed = try await alarmsOfTank(on: node)
+            try #require(listed.map(\.id) == [id] && listed[0].acknowledgement?.by == "anna")
+            try await report(4, to: node)
+            try await until {
+                let found = try await node.alarmList.alarms(AlarmQuery(id: id, limit: 1), in: Set(Alarm.State.allCases))
+                return found.first?.isOver == true
+            }
+        }
+    }
+
+    @Test func aPeerSendsWhatTheAlertingNodeCannot() async throws {
+        let (names, folders) = (["n0", "n1"], try [TemporaryFolder(), TemporaryFolder()])
+        let sender = Ring(names.map { Owner(name: $0, incarnation: 1) }).owner(of: Standing.alertSlot)
+        let (closed, open) = (NodeTests.Receiver(), NodeTests.Receiver())
+        closed.answers.withLock { $0 = Array(repeating: .unanswered(reason: "no route"), count: 100) }
+        let phones = names.map { $0 == sender?.name ? closed : open }
+        var networks: [Node.Networking] = []
+        for (name, folder) in zip(names, folders) {
+            let ports = try await LoopbackPorts.bind(name, incarnation: 1, version: "test", logger: logger)
+            networks.append(
+                Node.Networking(
+                    transport: ports.transport, system: ports.system, address: ports.address,
+                    seeds: networks.map(\.address), file: FlockFile(dataDirectory: folder.path)))
+        }
+        try await run(names[0], in: folders[0], telling: phones[0], network: networks[0]) { first in
+            try await run(names[1], in: folders[1], telling: phones[1], network: networks[1]) { second in
+                for node in [first, second] {
+                    try await until { await node.status.cluster().ring.members.count == 2 }
+                    try await setLimit(on: node)
+                }
+                try await warm("tank", on: first) { !open.ids(of: "tank").isEmpty || closed.ids(of: "tank").count > 2 }
+                #expect(!open.ids(of: "tank").isEmpty)
+            }
+        }
+    }
+}
