@@ -11,6 +11,9 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         var rows: [LogID: Checkpoint] = [:]
         var readings: [Reading: Verdict] = [:]
         var latest: [Series: LatestRow] = [:]
+        /// Tests fill these two; commits do not.
+        var unscored: [UnscoredSpan] = []
+        var devices: [DeviceID: DeviceRow] = [:]
         var models: [Metric: [ModelRow]] = [:]
         var modelsRevision: UInt64 = 1
         var shadowScores: [ShadowScore] = []
@@ -145,6 +148,14 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         try await series(in: slots).reduce(into: [:]) { $0[Slot(of: $1.series.device), default: 0] += 1 }
     }
 
+    func unscoredSpans(after id: Int64, limit: Int) async throws(StoreError) -> [UnscoredSpan] {
+        try access { Array($0.unscored.filter { $0.id > id }.prefix(limit)) }
+    }
+
+    func forget(unscored spans: [UnscoredSpan]) async throws(StoreError) {
+        try access { $0.unscored.removeAll(where: spans.contains) }
+    }
+
     func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]] {
         try access { $0.latest.filter { series.contains($0.key) }.mapValues(\.state) }
     }
@@ -196,7 +207,7 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
 
     func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] { [] }
     func devices(after: DeviceID?, limit: Int) async throws(StoreError) -> [DeviceRow] { [] }
-    func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? { nil }
+    func device(_ device: DeviceID) async throws(StoreError) -> DeviceRow? { content.withLock { $0.devices[device] } }
 
     func delete(_ device: DeviceID, isKnown: Bool) async throws(StoreError) -> Instant? {
         try access { content in

@@ -66,6 +66,12 @@ package protocol ReadingStore: Sendable {
     /// Their number in each slot that has any.
     func seriesCounts(in slots: [Slot]) async throws(StoreError) -> [Slot: Int]
 
+    /// The spans that commits have noted, in the order of their ids.
+    func unscoredSpans(after id: Int64, limit: Int) async throws(StoreError) -> [UnscoredSpan]
+
+    /// Removes these spans, except those to which a commit has added since.
+    func forget(unscored spans: [UnscoredSpan]) async throws(StoreError)
+
     /// The `LatestRow.state` of each of these series that has one.
     func states(of series: [Series]) async throws(StoreError) -> [Series: [UInt8]]
 

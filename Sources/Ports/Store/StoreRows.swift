@@ -144,3 +144,17 @@ package struct ListedSeries: Hashable, Sendable {
         (self.series, self.firstSeen, self.lastHeard) = (series, firstSeen, lastHeard)
     }
 }
+
+/// The times of a series' readings that were stored `unscored`, and that no owner has looked at since.
+package struct UnscoredSpan: Hashable, Sendable {
+    /// The store's number of the series.
+    package let id: Int64
+    package let series: Series
+    package let times: ClosedRange<Instant>
+    /// How many commits have added to it.
+    package let revision: Int64
+
+    package init(id: Int64, _ series: Series, times: ClosedRange<Instant>, revision: Int64) {
+        (self.id, self.series, self.times, self.revision) = (id, series, times, revision)
+    }
+}

@@ -296,5 +296,6 @@ enum SQLiteMigrations {
         SQLDialect.sqlite.findingColumns, MemberTable.endings,
         SQLDialect.sqlite.addition(ofTime: "other_since", to: "faults"),
         SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"),
+        UnscoredTable.addition,
     ]
 }

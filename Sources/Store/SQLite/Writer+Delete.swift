@@ -37,6 +37,7 @@ extension Writer {
             "DELETE FROM latest WHERE series IN (SELECT id FROM series WHERE device = ?)",
             "DELETE FROM silences WHERE series IN (SELECT id FROM series WHERE device = ?)",
             "DELETE FROM shadow_scores WHERE series IN (SELECT id FROM series WHERE device = ?)",
+            "DELETE FROM unscored_spans WHERE series IN (SELECT id FROM series WHERE device = ?)",
             "DELETE FROM series WHERE device = ?",
             "DELETE FROM devices WHERE id = ?",
         ] {

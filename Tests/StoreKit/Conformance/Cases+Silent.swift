@@ -17,6 +17,7 @@ extension ConformanceCase {
         .init("a kept device is not pruned until it is released or has reported", keptFromPruner),
         .init("the states of many series are read at once", statesOfSeries),
         .init("the series of slots are listed and counted without a state too", seriesOfSlots),
+        .init("unscored readings are noted until an owner has seen them all", unscoredSpans),
     ]
 
     /// Makes devices report at strictly increasing times and returns those times.
@@ -110,6 +111,24 @@ extension ConformanceCase {
         #expect(try await store.seriesCounts(in: slots) == [slots[0]: 2, slots[1]: 1])
         #expect(try await store.series(in: slots).map(\.series).sorted() == Array(all.prefix(3)))
         #expect(try await store.seriesCounts(in: []) == [:])
+    }
+
+    private static func unscoredSpans(_ store: any Store) async throws {
+        let (one, other) = (Make.series("a"), Make.series("b"))
+        try await store.append(Make.readings(one, 0..<1))
+        #expect(try await store.unscoredSpans(after: .min, limit: 9) == [])
+        try await store.append(Make.readings(one, 3..<6), verdicts: [.unscored, .unscored, Make.normal])
+        try await store.append(Make.readings(other, 7..<8), verdicts: [.unscored])
+        let seen = try await store.unscoredSpans(after: .min, limit: 9)
+        try #require(seen.map(\.series) == [one, other])
+        #expect(seen.map(\.times) == [Make.time(3)...Make.time(4), Make.time(7)...Make.time(7)])
+        #expect(try await store.unscoredSpans(after: seen[0].id, limit: 9) == [seen[1]])
+
+        try await store.append(Make.readings(one, 1..<2), verdicts: [.unscored])
+        try await store.forget(unscored: seen)
+        #expect(try await store.unscoredSpans(after: .min, limit: 9).map(\.times) == [Make.time(1)...Make.time(4)])
+        _ = try await store.delete(one.device)
+        #expect(try await store.unscoredSpans(after: .min, limit: 9) == [])
     }
 
     private static func byRhythm(_ store: any Store) async throws {

@@ -72,7 +72,9 @@ struct PostgresCommitStep {
         row.damaged &+= transaction.damaged
         let removal = Outline.removal(for: rows, now: flock.time(0, 2))
         late = removal.series
-        let changes = ReadingCounts.statements(counts) + removal.statements
+        let unscored = rows.filter { $0.result == ScoreResult.unscored.rawValue }
+        let notes = UnscoredTable.noting(unscored.map { ($0.series, $0.time.microseconds) }, .postgres)
+        let changes = ReadingCounts.statements(counts) + removal.statements + notes.map(Link.Statement.init(shared:))
         let ending = changes + [.init(shared: CheckpointTable.write(row)), .init("COMMIT")]
         try Link.checkCommitted(try link.pipeline(ending).last)
         return row
