@@ -42,11 +42,16 @@ extension LateJoin {
                 return { asksPeers in
                     let age = node.clock.moment.microseconds(since: begin)
                     guard await node.ingest.backlog() <= age else { return false }
-                    let answers = await peers.ask(asksPeers ? peers.owners : [], within: Peers.timeout) {
-                        try await peers.overview(of: $0).status().backlog
-                    }
-                    return answers.missing.isEmpty && answers.given.allSatisfy { $0.answer <= age }
+                    return asksPeers ? await peers.backlog() ?? .max <= age : true
                 }
             })
+    }
+}
+
+extension Peers {
+    /// The age of the other owners' oldest unstored reading, in microseconds; nil if one does not answer.
+    func backlog() async -> Int64? {
+        let answers = await ask(owners, within: Self.timeout) { try await self.overview(of: $0).status().backlog }
+        return answers.missing.isEmpty ? answers.given.map(\.answer).max() ?? 0 : nil
     }
 }

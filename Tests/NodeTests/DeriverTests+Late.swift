@@ -69,12 +69,21 @@ extension DeriverTests {
     @Test func aCallFailsOnceNobodyKeepsItsLateRows() async {
         await #expect(throws: ScoringError.stopped) {
             try await Self.scoring().whenLocal { owner in
-                let node = Task { await Deriving.keepLateRows(on: owner) { _ in } }
+                let node = Task { await Deriving.keepLateRows(on: owner) { _ in true } }
                 node.cancel()
                 await node.value
                 _ = try await owner.score(Self.lateCall(to: owner))
             }
         }
+    }
+
+    @Test(arguments: [false, true]) func theOperandOfARefusedRowIsLeftUnscored(isKept: Bool) async throws {
+        let results = try await Self.scoring().whenLocal { owner in
+            let node = Task { await Deriving.keepLateRows(on: owner) { _ in isKept } }
+            defer { node.cancel() }
+            return Array(try await owner.score(Self.lateCall(to: owner)).answer.verdicts.results)
+        }
+        #expect(results == [.learning, isKept ? .learning : .unscored])
     }
 
     @Test func anAnswerWaitsUntilItsLateRowsAreKept() async throws {
@@ -88,7 +97,10 @@ extension DeriverTests {
                 await owner.flush()
                 let states = owner.slot(of: Self.sum.device).series
                 #expect(states?[Self.series("b")]?.isChanged == true, "a saved state would hide the rows from a repeat")
-                await Deriving.keepLateRows(on: owner) { rows in kept.withLock { $0.add(rows) } }
+                await Deriving.keepLateRows(on: owner) { rows in
+                    kept.withLock { $0.add(rows) }
+                    return true
+                }
             }
             defer { node.cancel() }
             _ = try await owner.score(call)

@@ -67,7 +67,7 @@ import Testing
     @Test func rowsWithoutAPlaceAreAnAlarmUntilTheBookFindsOne() async throws {
         store.content.withLock { $0.isAway = true }
         let book = await start(refusing)
-        await book.add(late)
+        #expect(await !book.add(late))
         let unkept = await book.unkept
         let trouble = try #require(unkept.troubles(at: .epoch).first)
         #expect(trouble.key.text == "disk[loss derived n0]" && trouble.patience == 0)
@@ -79,6 +79,7 @@ import Testing
         let trying = Task { await book.keepTrying() }
         defer { trying.cancel() }
         try await until { unkept.isEmpty }
+        #expect(await book.add(LateRows()))
         #expect(await start(refusing).take().series == late.series)
     }
 

@@ -92,7 +92,7 @@ import Testing
             "Handlers": 2_799,
             "IngestCore": 1_397,
             "MembershipCore": 820,
-            "Scoring": 1_021,
+            "Scoring": 1_011,
             "SeriesState": 957,
             "SlotCore": 914,
             "World": 1_512,

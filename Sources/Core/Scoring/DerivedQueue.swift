@@ -1,4 +1,4 @@
-import Ports
+package import Ports
 package import Telemetry
 
 /// The derived readings on their way into their owner's log, with their verdicts, and the work that needs the store.
@@ -26,6 +26,8 @@ package struct DerivedQueue: Sendable {
     private var late = LateRows()
     /// The devices whose late rows are not on disk yet, each with the round of writing that takes them.
     private var unkept: [DeviceID: Int] = [:]
+    /// The late rows that disk and store have refused. Only memory has them.
+    private var refused = LateRows()
     private var rounds = (begun: 0, done: 0)
     private var seams: [Series: DerivedSeam] = [:]
     private var hurriesUntil = Moment(microseconds: .min)
@@ -47,9 +49,48 @@ package struct DerivedQueue: Sendable {
             // A late result may outdate another of its time, and those that follow it.
             if verdict.isLate, !isHistory { rows.add(reading.time...reading.time, of: reading.series, to: \.outdated) }
         }
+        add(rows)
+        return unwoven
+    }
+
+    /// Has the store give the results of an operand's readings that came in no call.
+    package mutating func add(
+        found times: ClosedRange<Instant>, of operand: Series, _ names: NameCatalogue, at wall: Instant
+    ) {
+        let (first, last) = (times.lowerBound, times.upperBound)
+        let liveFrom = wall.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)
+        var rows = LateRows()
+        for series in Self.results(of: operand, names) {
+            // Older results are logged as history, and raise no alarm.
+            if first < liveFrom { rows.outdated[series] = first...min(last, liveFrom) }
+            if last >= liveFrom { rows.live[series] = max(first, liveFrom)...last }
+        }
+        add(rows)
+    }
+
+    private static func results(of operand: Series, _ names: NameCatalogue) -> [Series] {
+        (names.formulas[operand.device] ?? [:]).filter { $0.value.operands.contains(operand.metric) }
+            .map { Series(device: operand.device, metric: $0.key) }.filter { names.roles.role(of: $0) != .dropped }
+    }
+
+    private mutating func add(_ rows: LateRows) {
         late.add(rows)
         for series in rows.series { unkept[series.device] = rounds.begun + 1 }
-        return unwoven
+    }
+
+    /// Answers `unscored` for the operands of refused rows. The origin's log then keeps what this node cannot, because its
+    /// commit notes an `UnscoredSpan`.
+    package func leavingRefusedUnscored(_ answer: ScoreAnswer, to call: ScoreCall, _ names: NameCatalogue)
+        -> ScoreAnswer
+    {
+        guard refused != LateRows() else { return answer }
+        let spans = call.series.map { Self.results(of: $0, names).flatMap(refused.spans(of:)) }
+        var verdicts = VerdictBatch()
+        for (index, place) in zip(answer.indices(in: call), 0..<answer.verdicts.count) {
+            let isRefused = spans[Int(call.seriesIndices[index])].contains { $0.contains(call.times[index]) }
+            verdicts.append(isRefused ? .unscored : answer.verdicts[place])
+        }
+        return ScoreAnswer(verdicts: verdicts, moved: answer.moved)
     }
 
     private mutating func add(_ judged: Judged, isHistory: Bool) {
@@ -71,6 +112,11 @@ package struct DerivedQueue: Sendable {
     /// call can find them again after a crash. So the origin must get no answer, and the store no newer state.
     package func lateRound(of device: DeviceID) -> Int? { unkept[device] }
 
+    /// Whether the rows that follow from the operand would outlast a crash.
+    package func hasKept(resultsOf operand: Series, _ names: NameCatalogue) -> Bool {
+        Self.results(of: operand, names).allSatisfy { unkept[$0.device] == nil && refused.spans(of: $0).isEmpty }
+    }
+
     package func hasKept(round: Int) -> Bool { round <= rounds.done }
 
     /// Pass the result to `finish` afterwards.
@@ -84,7 +130,9 @@ package struct DerivedQueue: Sendable {
         return exchange(&late, with: LateRows())
     }
 
-    package mutating func finishLate() {
+    /// - Parameter rows: Those of this round, if they were refused. A save that succeeds includes all earlier rows.
+    package mutating func finishLate(refused rows: LateRows? = nil) {
+        if let rows { refused.add(rows) } else { refused = LateRows() }
         rounds.done = rounds.begun
         unkept = unkept.filter { !hasKept(round: $0.value) }
     }

@@ -16,6 +16,8 @@ package struct LateRows: Equatable, Sendable {
 
     package var series: Set<Series> { Set(live.keys).union(history.keys).union(outdated.keys) }
 
+    func spans(of series: Series) -> [ClosedRange<Instant>] { [live, history, outdated].compactMap { $0[series] } }
+
     package mutating func add(_ other: Self) {
         live.merge(other.live, uniquingKeysWith: Self.joined)
         history.merge(other.history, uniquingKeysWith: Self.joined)

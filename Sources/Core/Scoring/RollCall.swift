@@ -21,7 +21,7 @@ package struct RollCall: Sendable {
     package var hasAbsent: Bool { !absent.isEmpty }
 
     /// - Returns: nil unless this node owns the slot and has loaded it.
-    private static func states(of slot: SlotCore) -> SeriesStates? {
+    static func states(of slot: SlotCore) -> SeriesStates? {
         slot.holder == .me && !slot.awaitsRows ? slot.series : nil
     }
 

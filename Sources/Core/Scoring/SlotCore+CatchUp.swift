@@ -2,7 +2,7 @@ package import Detection
 package import Ports
 package import Telemetry
 
-/// Compares watched series with the store, which may have readings that missed their owner: no owner was reached, or the one
+/// Compares series with the store, which may have readings that missed their owner: no owner was reached, or the one
 /// that was died before it saved its state.
 extension SlotCore {
     /// How many stored readings `catchUp` takes at a time.
@@ -10,7 +10,7 @@ extension SlotCore {
 
     /// Scores the stored readings that are newer than a series' state, and checks older ones again.
     /// - Parameters:
-    ///   - after: The time that `FaultNews.quiet` gave.
+    ///   - after: The time that `FaultNews.quiet` or `Doubts` gave.
     ///   - points: The first stored readings after it, also those of the clock's future.
     /// - Returns: The silences that ended.
     package mutating func catchUp(

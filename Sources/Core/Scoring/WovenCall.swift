@@ -60,10 +60,8 @@ package struct WovenCall: Sendable {
     /// - Parameter derived: Takes the index in `call` and the verdict of each derived reading.
     func unweave(_ answer: ScoreAnswer, derived: (Int, Verdict) -> Void) -> ScoreAnswer {
         guard !made.results.isEmpty else { return answer }
-        let moved = Set(answer.moved.map(\.slot))
-        let scored = call.parts.filter { !moved.contains($0.slot) }.flatMap(\.readings)
         var verdicts = VerdictBatch()
-        for (index, place) in zip(scored, 0..<answer.verdicts.count) {
+        for (index, place) in zip(answer.indices(in: call), 0..<answer.verdicts.count) {
             if call.isDerived(index) {
                 derived(index, answer.verdicts[place])
             } else {
@@ -71,5 +69,13 @@ package struct WovenCall: Sendable {
             }
         }
         return ScoreAnswer(verdicts: verdicts, moved: answer.moved)
+    }
+}
+
+extension ScoreAnswer {
+    /// The indices of the call's readings that the verdicts belong to.
+    func indices(in call: ScoreCall) -> [Int] {
+        let moved = Set(moved.map(\.slot))
+        return call.parts.filter { !moved.contains($0.slot) }.flatMap(\.readings)
     }
 }

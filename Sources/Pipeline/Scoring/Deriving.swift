@@ -16,7 +16,7 @@ package struct Deriving: Sendable {
     /// Signals the node to log the queue. Repeated signals are coalesced.
     package let orders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     /// The same for the queue's late rows, which go to disk.
-    private let lateOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+    let lateOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     /// Whether `keepLateRows` has ended.
     private var isClosed = false
 
@@ -49,7 +49,12 @@ package struct Deriving: Sendable {
             if owner.deriving.isClosed, !owner.deriving.queue.hasKept(round: round) { throw ScoringError.stopped }
             try await owner.pause()
         }
-        return answer
+        return owner.deriving.queue.leavingRefusedUnscored(answer, to: call, owner.names)
+    }
+
+    static func note(found times: ClosedRange<Instant>, of operand: Series, on owner: isolated Scoring) {
+        owner.deriving.queue.add(found: times, of: operand, owner.names, at: owner.clock.instant)
+        if owner.deriving.queue.lateRound(of: operand.device) != nil { owner.deriving.lateOrders.continuation.yield() }
     }
 
     static func retract(_ retraction: Retraction, on owner: isolated Scoring) async -> Bool {
@@ -68,16 +73,18 @@ package struct Deriving: Sendable {
     }
 
     /// Hands late rows to `keep` until the task is cancelled, and releases the answers that have waited for them.
-    /// - Parameter keep: Must limit its own wait, as `LateBook` does.
-    package static func keepLateRows(on owner: isolated Scoring, _ keep: @Sendable (LateRows) async -> Void) async {
-        for await _ in owner.deriving.lateOrders.stream {
-            await keep(owner.deriving.queue.takeLate())
-            owner.deriving.queue.finishLate()
-            owner.waits.wake()
-        }
-        await keep(owner.deriving.queue.takeLate())
-        owner.deriving.queue.finishLate()
+    /// - Parameter keep: Must limit its own wait, as `LateBook` does. Returns false if the rows were refused.
+    package static func keepLateRows(on owner: isolated Scoring, _ keep: @Sendable (LateRows) async -> Bool) async {
+        for await _ in owner.deriving.lateOrders.stream { await keepRound(on: owner, keep) }
+        await keepRound(on: owner, keep)
         owner.deriving.isClosed = true
+        owner.waits.wake()
+    }
+
+    private static func keepRound(on owner: isolated Scoring, _ keep: @Sendable (LateRows) async -> Bool) async {
+        let rows = owner.deriving.queue.takeLate()
+        let isKept = await keep(rows)
+        owner.deriving.queue.finishLate(refused: isKept ? nil : rows)
         owner.waits.wake()
     }
 }

@@ -66,17 +66,7 @@ extension Scoring {
             guard let series = faults.queue.popFirst(), let after = faults.quiet.removeValue(forKey: series) else {
                 return
             }
-            let from = after.advanced(byMicroseconds: 1)
-            guard
-                let points = try? await store.history(
-                    of: series, from: from, to: .distantFuture, after: nil, limit: SlotCore.pointsMax)
-            else { continue }
-            let index = Int(Slot(of: series.device).number)
-            let ended = slots[index].catchUp(
-                series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
-            if !points.isEmpty { noteChange(in: index) }
-            for end in ended { hearAgain(end) }
-            noticeFaults(in: index)
+            try? await MissedSearch.compare(series, after: after, on: self)
         }
     }
 }

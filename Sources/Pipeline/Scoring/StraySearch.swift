@@ -50,14 +50,11 @@ package struct StraySearch {
         var doneCount = 0
         for stray in strays {
             let row = saved[stray.series]
-            guard let points = row == nil ? try? await newest(of: stray.series, on: owner) : [],
-                let ended = RollCall.adopt(
-                    stray, saved: row, points, into: &owner.slots[index], &owner.models, now: owner.clock.moment,
-                    at: owner.clock.instant)
-            else { continue }
-            doneCount += 1
-            owner.noteChange(in: index)
-            for end in ended { owner.hearAgain(end) }
+            guard let points = row == nil ? try? await newest(of: stray.series, on: owner) : [] else { continue }
+            let isTaken = MissedSearch.take(points, of: stray.series, on: owner) { slot, models, clock in
+                RollCall.adopt(stray, saved: row, points, into: &slot, &models, now: clock.moment, at: clock.instant)
+            }
+            if isTaken { doneCount += 1 }
         }
         owner.noticeFaults(in: index)
         return doneCount == strays.count
