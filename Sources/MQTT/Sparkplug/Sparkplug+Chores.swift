@@ -120,7 +120,7 @@ extension Sparkplug {
         }
             + Set(quiet.keys).subtracting(unnamed).sorted().prefix(Self.troublesMax).map {
                 Trouble(
-                    .broker, of: Trouble.subject(naming: $0), .medium, after: Self.patience,
+                    .broker, of: Trouble.subject(naming: $0), .low, after: Self.patience,
                     "The Sparkplug edge node \($0) has confirmed no value for six hours, so a lost change would go unnoticed. "
                         + "Let it send a counter, or add sparkplug-rebirth to the broker's topics")
             }
