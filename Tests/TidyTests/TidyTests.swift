@@ -94,7 +94,7 @@ import Testing
             "MembershipCore": 820,
             "Scoring": 1_011,
             "SeriesState": 957,
-            "SlotCore": 914,
+            "SlotCore": 908,
             "World": 1_512,
         ])
 

@@ -295,7 +295,6 @@ enum SQLiteMigrations {
         SQLDialect.sqlite.turnColumns, ActTable.addition(.sqlite), SQLDialect.sqlite.receiptColumns,
         SQLDialect.sqlite.findingColumns, MemberTable.endings,
         SQLDialect.sqlite.addition(ofTime: "other_since", to: "faults"),
-        SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"),
-        UnscoredTable.addition,
+        SQLDialect.sqlite.addition(ofTime: "deferred_start", to: "alerts"), UnscoredTable.addition,
     ]
 }
