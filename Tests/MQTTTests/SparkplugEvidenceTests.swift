@@ -215,6 +215,28 @@ struct SparkplugEvidenceTests {
         #expect(start().left.isEmpty)
     }
 
+    @Test(arguments: [false, true], [false, true])
+    func anOlderDoubtCoversWhatAReaderCannotSave(isNewReader: Bool, isReborn: Bool) throws {
+        var bench = try quiet(for: 10)
+        try bench.changeReader(after: 90)
+        for _ in 0..<20 { bench.send("NDATA", stamp(100), metric(nil, 1, 1)) }
+        bench.wait(10)
+        // This absence is too short to hide a birth.
+        if isNewReader {
+            try bench.changeReader(after: 4)
+        } else {
+            bench.seconds += 4
+            bench.reader.sparkplug.resume(hasSession: true, at: bench.time, bench.now)
+        }
+        let queued = try #require(bench.send("NDATA", stamp(112), metric(nil, 1, 0)).samples.first?.time)
+        if isReborn { bench.send("NBIRTH", stamp(114), metric("door", 1, 0), metric("leak", 2, 0)) }
+        let strikes = bench.reader.sparkplug.unsavedDoubts().filter { $0.kind == .disputed }
+        #expect(strikes.compactMap(\.metric?.text).sorted() == ["door", "leak"])
+        #expect(queued < bench.time && strikes.allSatisfy { $0.span.lowerBound == queued })
+        bench.wait(0)
+        #expect(bench.reader.sparkplug.unsavedDoubts().isEmpty)
+    }
+
     @Test func aStrikeCoversTheCopyOfAMessage() throws {
         var bench = try quiet(for: 10)
         try bench.changeReader(after: 90)

@@ -54,7 +54,7 @@ extension Sparkplug {
             edge.resume(listening, &news, now)
             if mayHaveOverflowed, !edge.isFresh(at: time) {
                 edge.timeline.interruption.noteOverflow()
-                edge.timeline.unsaved.noteAbsence(until: time)
+                edge.timeline.noteAbsence(until: time)
                 news.unsaved.insert(name)
                 edge.suspend(&news, now)
             }

@@ -8,6 +8,8 @@ struct SparkplugAbsences: Sendable {
         let unheard: SparkplugRun
         /// The times of the readings up to the next absence.
         var readings: SparkplugRun?
+        /// Those of them that the next reader may be unable to load or infer.
+        var unsaved: SparkplugRun?
         var hasHiddenSession = false
     }
 
@@ -28,6 +30,7 @@ struct SparkplugAbsences: Sendable {
         if all.count >= Self.countMax {
             let second = all.remove(at: 1)
             all[0].readings = SparkplugRun.joined(all[0].readings, second.readings)
+            all[0].unsaved = SparkplugRun.joined(all[0].unsaved, second.unsaved)
         }
         all.append(Absence(unheard: unheard))
         self.session = session
@@ -36,10 +39,15 @@ struct SparkplugAbsences: Sendable {
     mutating func include(_ run: SparkplugRun) {
         guard let last = all.indices.last else { return }
         all[last].readings = SparkplugRun.joined(all[last].readings, run)
+        all[last].unsaved = SparkplugRun.joined(all[last].unsaved, run)
     }
 
-    /// Keeps the absences that a message has ended since that time.
-    mutating func forget(before time: Instant) { all.removeAll { $0.unheard.last < time } }
+    mutating func markSaved() { for index in all.indices { all[index].unsaved = nil } }
+
+    /// Keeps only the unsaved readings of the absences that a message has ended before that time.
+    mutating func forgetSaved(before time: Instant) {
+        for index in all.indices where all[index].unheard.last < time { all[index].readings = all[index].unsaved }
+    }
 
     /// Call this when data shows that a birth was missed.
     mutating func blameLast() {

@@ -117,7 +117,7 @@ struct SparkplugCredit: Sendable {
         }
     }
 
-    /// What the journal must say if no birth will settle the credit given since that time. Any difference is then possible.
+    /// What the journal must say if no birth will settle the credit used since that time. Any difference is then possible.
     func forfeited(since time: Instant) -> Set<SparkplugCorrection> {
         accounts.keys.reduce(into: due.union(forfeits)) { $0.formUnion(forfeit(of: $1, since: time)) }
     }
@@ -125,12 +125,15 @@ struct SparkplugCredit: Sendable {
     /// Call this before a birth settles credit that the store lacks. The next reader would know of neither.
     mutating func keepForfeit(of id: DeviceID, since time: Instant) { forfeits.formUnion(forfeit(of: id, since: time)) }
 
+    /// Call this while the next reader can load or infer the times of all readings so far.
+    mutating func markSaved() { for id in Array(accounts.keys) { accounts[id]?.absences.markSaved() } }
+
     /// Call this when the store has all absences.
     mutating func dropForfeits() { forfeits = [] }
 
     private func forfeit(of id: DeviceID, since time: Instant) -> Set<SparkplugCorrection> {
         guard var account = accounts[id], account.isUsed else { return [] }
-        account.absences.forget(before: time)
+        account.absences.forgetSaved(before: time)
         guard let times = account.absences.readings else { return [] }
         account.absences.include(SparkplugRun(at: Instant(microseconds: times.last.microseconds | Self.forfeitSlack)))
         let starts = Dictionary(account.birth.seriesNames.map { ($0, times.first) }) { $1 }

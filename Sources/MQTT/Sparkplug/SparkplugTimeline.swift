@@ -174,10 +174,15 @@ struct SparkplugTimeline: Sendable {
         return isUnproven
     }
 
+    /// Until the next save, the store may not show that anyone has read on, under new credit or old.
+    mutating func noteAbsence(until end: Instant) {
+        if unsaved.absence.stored == nil { credit.markSaved() }
+        unsaved.noteAbsence(until: end)
+    }
+
     /// A reader that has crashed may have stored readings after its last saved state.
     /// - Returns: The devices that have gone, but may have come back to that reader.
     mutating func resume(_ listening: SparkplugListening, with devices: SparkplugDevices) -> Set<DeviceID> {
-        unsaved.noteAbsence(until: listening.connectedAt)
         // The crashed reader may have used the aliases after its own absence, and not have saved that.
         if unsaved.isPending, interruption.isOpen { _ = giveCredit(to: devices, at: listening.connectedAt, in: nil) }
         if let absence = listening.interruption { interruption.note(absence, isCrash: unsaved.isPending) }
@@ -188,6 +193,7 @@ struct SparkplugTimeline: Sendable {
         if let start = unsaved.formerSavedAt {
             credit.noteCrash(from: start, to: listening.connectedAt, among: devices)
         }
+        noteAbsence(until: listening.connectedAt)
         let known = devices.withMetrics
         if let run = unsaved.resume(at: listening.connectedAt, sureAt: clock.earliest, known: known) {
             for id in known {
