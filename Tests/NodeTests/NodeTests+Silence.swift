@@ -68,6 +68,10 @@ extension NodeTests {
             for device in devices { try await Self.say(["humidity", "temperature"], 1, to: node, device: device) }
         }
         store.content.withLock { content in
+            for (reading, verdict) in exchange(&content.readings, with: [:]) {
+                let time = reading.time.advanced(byMicroseconds: -secondsAgo * 1_000_000)
+                content.readings[Reading(series: reading.series, time: time, value: reading.value)] = verdict
+            }
             content.latest = content.latest.mapValues { row in
                 LatestRow(
                     series: row.series, time: row.time.advanced(byMicroseconds: -secondsAgo * 1_000_000),
