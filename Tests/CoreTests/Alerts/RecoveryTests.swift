@@ -43,9 +43,10 @@ struct RecoveryTests {
         site.hear(4)
         site.owner.hear(-5)
         site.owner.rows = []
-        let told =
-            (0..<9).flatMap { _ in site.pass(exchange(&site.owner.rows, with: []), for: 10) }
-            + (0..<9).flatMap { _ in site.hear(-5, for: 50) }
+        // An owner makes no round while its ticks leap.
+        site.owner.wait(45)
+        site.sender.wait(45)
+        let told = site.pass(site.owner.rows, for: 50) + (0..<9).flatMap { _ in site.hear(-5, for: 50) }
         #expect(told.first?.has("ended_because", #""swung""#) == true)
     }
 
