@@ -26,12 +26,19 @@ final class LatestReader: LatestService {
     /// A busy peer needs longer than `Peers.timeout` for a large part of the fleet: this much for each device, up to a limit.
     private static let patiencePerDevice = Duration.microseconds(500)
     private static let patienceMax = Duration.seconds(2)
+    /// For more devices than these, the owners list all of theirs. This leaves them room for other calls.
+    private static let namedDevicesMax = 256
 
     /// Queries all owners concurrently. Slots that none covers fall back to the store's `latest` rows.
     func latest(_ query: LatestQuery) async -> LatestAnswer {
+        if let devices = query.devices, devices.count > Self.namedDevicesMax {
+            var fleet = query
+            (fleet.devices, fleet.limit) = (nil, nil)
+            return await latest(fleet).only(devices, limit: query.limit)
+        }
         let now = clock.moment
         let (known, partSize) = latestCache.withLock { ($0.entry(for: query, now: now), $0.partSize) }
-        let needed = Self.patiencePerDevice * (query.device == nil ? min(partSize, query.limit ?? .max) : 1)
+        let needed = Self.patiencePerDevice * (query.devices?.count ?? min(partSize, query.limit ?? .max))
         let patience = max(Peers.timeout, min(needed, Self.patienceMax))
         let (peers, owner) = (peers, standing.owner)
         async let others = peers.ask(peers.owners, within: patience) { owner in
@@ -59,8 +66,8 @@ final class LatestReader: LatestService {
         let answer = await answer(to: query, from: entry.parts.values.map(\.reply), missing: answers.missing)
         // Rows read from the store cannot be revalidated, so such an answer is not cached.
         entry.answer = answer.isWhole ? answer.answer : nil
-        // An answer about one device is cheap, and would push out that about the fleet.
-        if query.since == nil, query.device == nil { latestCache.withLock { $0.keep(entry, for: query) } }
+        // An answer about a few devices is cheap, and would push out that about the fleet.
+        if query.since == nil, query.devices == nil { latestCache.withLock { $0.keep(entry, for: query) } }
         return answer.answer
     }
 
@@ -70,14 +77,14 @@ final class LatestReader: LatestService {
         var parts = replies.map(\.devices)
         var warm = SlotSet()
         for reply in replies { warm.formUnion(reply.warm) }
-        let cold = (query.device.map { [Slot(of: $0)] } ?? warm.missing.slots).filter { !warm.contains($0) }
+        let cold = (query.slots ?? warm.missing.slots).filter { !warm.contains($0) }
         if cold.isEmpty {
             return (LatestAnswer(gathering: parts, missing: [], limit: query.limit), missing.isEmpty)
         }
         let fill = await fills.rows(in: cold, within: Self.fillPatience)
         if let fill { parts.append(devices(of: fill.rows, query)) }
         let ring = standing.ring
-        var owners = Set((fill?.lacking ?? cold).map { ring.owner(of: $0)?.name ?? standing.owner.name })
+        var owners = Set((fill?.lacking ?? Set(cold)).map { ring.owner(of: $0)?.name ?? standing.owner.name })
         if fill == nil { owners.formUnion(missing.map(\.name)) }
         return (LatestAnswer(gathering: parts, missing: Array(owners), limit: query.limit), false)
     }

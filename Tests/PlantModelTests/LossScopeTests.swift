@@ -56,10 +56,10 @@ struct LossScopeTests {
         #expect(compared { $0.phone("phone", "only low") } == ["Big box", "box"])
     }
 
-    @Test func oneListStandsInForQuestionsThatFail() async {
+    @Test func severalDevicesAreOneQuestion() async {
         struct Busy: LatestService {
             func latest(_ query: LatestQuery) async -> LatestAnswer {
-                LatestAnswer(devices: [], missing: query.device == nil ? [] : ["other"])
+                LatestAnswer(devices: [], missing: query.devices?.count == 2 ? [] : ["other"])
             }
         }
         let answers = await SeriesListing.answers(for: [ProtectedShop.chest, DeviceID(unchecked: "box")], from: Busy())

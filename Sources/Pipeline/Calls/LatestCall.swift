@@ -52,7 +52,26 @@ package struct LatestCall: Hashable, Sendable, WireValue {
         self.query = query
     }
 
-    func allPages(_ ask: (LatestCall) async throws -> LatestReply) async throws -> LatestReply {
+    /// The wire has room for one device, so each of several gets a call of its own.
+    func wholeReply(_ ask: @escaping @Sendable (LatestCall) async throws -> LatestReply) async throws -> LatestReply {
+        guard let devices = query.devices, devices.count != 1 else { return try await allPages(ask) }
+        return try await withThrowingTaskGroup(of: LatestReply.self) { group in
+            var single = query
+            for device in devices {
+                single.device = device
+                group.addTask { [single] in try await ask(LatestCall(query: single)) }
+            }
+            var whole = LatestReply(devices: [], warm: SlotSet(), version: 0, validFor: 0)
+            for try await reply in group {
+                whole.devices += reply.devices
+                whole.warm.formUnion(reply.warm)
+            }
+            whole.devices = Array(whole.devices.sorted { $0.device < $1.device }.prefix(max(0, query.limit ?? .max)))
+            return whole
+        }
+    }
+
+    private func allPages(_ ask: (LatestCall) async throws -> LatestReply) async throws -> LatestReply {
         var (rest, whole) = (query, try await ask(self))
         for _ in 1..<LatestReply.pagesMax where whole.isCut {
             rest.after = whole.devices.last?.device

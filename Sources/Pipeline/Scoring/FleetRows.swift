@@ -20,7 +20,7 @@ struct FleetRows {
 
     /// Whether the query selects by nothing but a range of device ids.
     static func answers(_ query: LatestQuery) -> Bool {
-        query.device == nil && query.metric == nil && query.result == nil && query.since == nil
+        query.devices == nil && query.metric == nil && query.result == nil && query.since == nil
     }
 
     mutating func invalidate(slot index: Int) { built[index] = Built() }

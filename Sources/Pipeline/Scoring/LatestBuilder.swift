@@ -66,7 +66,7 @@ package struct LatestBuilder {
     private func collect(_ slot: SeriesStates, into entries: inout [Entry], _ rows: inout Rows) {
         for (series, state) in slot {
             guard let time = state.time else { continue }
-            if let device = query.device, series.device != device { continue }
+            if query.devices?.contains(series.device) == false { continue }
             if let after = query.after, series.device <= after { continue }
             let isSilent = state.isSilent(at: now)
             if !isSilent { rows.expire(after: state.silentAfter - now.microseconds(since: state.lastHeard)) }

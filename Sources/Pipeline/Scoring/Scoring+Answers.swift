@@ -22,7 +22,7 @@ extension Scoring {
                 slots[index].series.map { ($0, !slots[index].awaitsRows) }
             }
         }
-        let asked = call.query.device.map { [slots[Int(Slot(of: $0).number)]] } ?? slots
+        let asked = call.query.slots?.map { slots[Int($0.number)] } ?? slots
         let rows = builder.rows(from: asked.lazy.compactMap(\.series))
         return LatestReply(
             devices: rows.devices,
@@ -44,7 +44,7 @@ extension Scoring {
         let call = LatestCall(query: query, known: known?.version)
         // A local call needs no paging.
         if let whole = await whenLocal({ $0.answer(call) }) { return whole }
-        return try await call.allPages { try await latest($0) }
+        return try await call.wholeReply { try await self.latest($0) }
     }
 
     package distributed func forecasts(_ call: ForecastCall) async throws -> ForecastReply {

@@ -3,7 +3,8 @@ package import Telemetry
 package struct LatestQuery: Hashable, Sendable {
     /// Whether to include devices that have not reported within `inactive-after`.
     package var all = false
-    package var device: DeviceID?
+    /// Nil for all.
+    package var devices: Set<DeviceID>?
     package var metric: Metric?
     package var result: ScoreResult?
     package var limit: Int?
@@ -14,6 +15,15 @@ package struct LatestQuery: Hashable, Sendable {
     package var since: Instant?
 
     package init() {}
+
+    /// The device, if the query names exactly one.
+    package var device: DeviceID? {
+        get { devices?.count == 1 ? devices?.first : nil }
+        set { devices = newValue.map { [$0] } }
+    }
+
+    /// The slots of `devices`.
+    package var slots: [Slot]? { devices.map { Set($0.map(Slot.init(of:))).sorted() } }
 }
 
 package struct LatestAnswer: Hashable, Sendable {
@@ -66,8 +76,9 @@ package struct LatestAnswer: Hashable, Sendable {
         return counts
     }
 
-    package func only(_ wanted: Set<DeviceID>) -> LatestAnswer {
-        LatestAnswer(devices: devices.filter { wanted.contains($0.device) }, missing: missing)
+    package func only(_ wanted: Set<DeviceID>, limit: Int?) -> LatestAnswer {
+        let kept = devices.filter { wanted.contains($0.device) }.prefix(max(0, limit ?? .max))
+        return LatestAnswer(devices: Array(kept), missing: missing)
     }
 }
 
