@@ -41,8 +41,6 @@ actor LateBook {
     /// What this run's record holds; nil after a write that may have failed.
     private var recorded: LateRows? = LateRows()
     private var warned = LateRows()
-    /// Whether the last save that failed had no answer from disk or store. That may be load, which must change no verdict.
-    private var isOnlySlow = false
     private var saving: Task<Void, Never>?
 
     /// - Parameter warn: Takes the series whose rows are in neither place.
@@ -73,11 +71,11 @@ actor LateBook {
         }
     }
 
-    /// - Returns: false while the book's rows are refused.
+    /// - Returns: false while only memory has the book's rows.
     @discardableResult func add(_ rows: LateRows) async -> Bool {
         waiting.add(rows)
         if rows != LateRows() { await save() }
-        return unkept.isEmpty || isOnlySlow
+        return unkept.isEmpty
     }
 
     /// Call `finish` afterwards.
@@ -124,7 +122,6 @@ actor LateBook {
             unkept.clear()
         } catch {
             recorded = nil
-            isOnlySlow = isOnDisk == nil && error == Impatience.late
             if unkept.isEmpty || rest != warned { warn(rest.series) }
             warned = rest
             unkept.note(rest, isRefused: isOnDisk == false)

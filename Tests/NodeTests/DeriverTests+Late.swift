@@ -53,13 +53,14 @@ extension DeriverTests {
         #expect(bench.sums.last?.time == last?.time)
     }
 
-    private static func lateCall(to owner: isolated Scoring) -> ScoreCall {
+    private static func lateCall(to owner: isolated Scoring, isHistory: Bool = false) -> ScoreCall {
         let slot = Slot(of: Self.sum.device)
         owner.use(Self.names)
         for event in [SlotCore.Event.owned(from: nil), .warmed([], [])] { _ = owner.handle(event, in: slot) }
         var call = ScoreCall(origin: LogID(high: 1, low: 1), writer: WriterID(1), number: CallNumber(1))
         for one in Self.readings("a", [9]) + Self.readings("b", [1]) {
             let series = call.add(series: [one.series])
+            if isHistory { call.markAsHistory(call.count) }
             call.append(
                 slot: slot, series: series, time: one.time, value: 1, receivedAt: one.time, position: .start)
         }
@@ -84,6 +85,19 @@ extension DeriverTests {
             return Array(try await owner.score(Self.lateCall(to: owner)).answer.verdicts.results)
         }
         #expect(results == [.learning, isKept ? .learning : .unscored])
+    }
+
+    @Test func historyKeepsItsVerdictsAndWaitsUntilItsRowsHaveAPlace() async throws {
+        let tries = Atomic(0)
+        let results = try await Self.scoring().whenLocal { owner in
+            let node = Task {
+                await Deriving.keepLateRows(on: owner) { _ in tries.add(1, ordering: .relaxed).oldValue > 0 }
+            }
+            defer { node.cancel() }
+            return Array(try await owner.score(Self.lateCall(to: owner, isHistory: true)).answer.verdicts.results)
+        }
+        let count = tries.load(ordering: .relaxed)
+        #expect(results == [.learning, .learning] && count > 1)
     }
 
     @Test func anAnswerWaitsUntilItsLateRowsAreKept() async throws {

@@ -64,6 +64,23 @@ import Testing
         #expect(recordsCount == 0 && warnings == [])
     }
 
+    @Test func rowsAreNotKeptIfDiskAndStoreOnlyTimeOut() async {
+        struct Hanging: RecordStore {
+            let hang = AsyncStream.makeStream(of: Void.self)
+            func sourceRecords() -> [SourceRecord.Key: String] { [:] }
+            func put(sourceRecords: [SourceRecord.Key: String]) async { for await _ in hang.stream {} }
+        }
+        let (disk, store) = (Hanging(), Hanging())
+        defer { for one in [disk, store] { one.hang.continuation.finish() } }
+        let file = LateBook.File(read: refusing.read) { _ in
+            await disk.put(sourceRecords: [:])
+            return true
+        }
+        let patience = LateBook.Patience(disk: .milliseconds(10), store: .milliseconds(10))
+        let book = await LateBook(file, store, node: "n0", patience: patience) { _ in }
+        #expect(await !book.add(late))
+    }
+
     @Test func rowsWithoutAPlaceAreAnAlarmUntilTheBookFindsOne() async throws {
         store.content.withLock { $0.isAway = true }
         let book = await start(refusing)

@@ -26,8 +26,9 @@ package struct DerivedQueue: Sendable {
     private var late = LateRows()
     /// The devices whose late rows are not on disk yet, each with the round of writing that takes them.
     private var unkept: [DeviceID: Int] = [:]
-    /// The late rows that disk and store have refused. Only memory has them.
+    /// The late rows that disk and store have refused, or not taken in time. Only memory has them.
     private var refused = LateRows()
+    private var refusedDevices: Set<DeviceID> = []
     private var rounds = (begun: 0, done: 0)
     private var seams: [Series: DerivedSeam] = [:]
     private var hurriesUntil = Moment(microseconds: .min)
@@ -112,9 +113,13 @@ package struct DerivedQueue: Sendable {
     /// call can find them again after a crash. So the origin must get no answer, and the store no newer state.
     package func lateRound(of device: DeviceID) -> Int? { unkept[device] }
 
-    /// Whether the rows that follow from the operand would outlast a crash.
-    package func hasKept(resultsOf operand: Series, _ names: NameCatalogue) -> Bool {
-        Self.results(of: operand, names).allSatisfy { unkept[$0.device] == nil && refused.spans(of: $0).isEmpty }
+    /// Whether the device's late rows would outlast a crash.
+    package func hasKept(rowsOf device: DeviceID) -> Bool { unkept[device] == nil && !refusedDevices.contains(device) }
+
+    /// Whether a call may have its answer. History waits while rows are refused, because load must change no verdict.
+    /// - Parameter round: The latest `lateRound` of its devices.
+    package func mayAnswer(_ call: ScoreCall, after round: Int) -> Bool {
+        hasKept(round: round) && (call.history.isEmpty || !call.series.contains { refusedDevices.contains($0.device) })
     }
 
     package func hasKept(round: Int) -> Bool { round <= rounds.done }
@@ -133,6 +138,7 @@ package struct DerivedQueue: Sendable {
     /// - Parameter rows: Those of this round, if they were refused. A save that succeeds includes all earlier rows.
     package mutating func finishLate(refused rows: LateRows? = nil) {
         if let rows { refused.add(rows) } else { refused = LateRows() }
+        refusedDevices = Set(refused.series.map(\.device))
         rounds.done = rounds.begun
         unkept = unkept.filter { !hasKept(round: $0.value) }
     }

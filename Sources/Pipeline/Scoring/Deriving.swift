@@ -19,6 +19,9 @@ package struct Deriving: Sendable {
     let lateOrders = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
     /// Whether `keepLateRows` has ended.
     private var isClosed = false
+    /// Only a further round of writing shows that refused rows have found a place.
+    private var retry: Task<Void, Never>?
+    private static let retryPause = Duration.seconds(1)
 
     static func score(_ call: ScoreCall, on owner: isolated Scoring) async throws -> ScoreAnswer {
         var stored = StoredOperands(for: call, owner.names)
@@ -43,10 +46,12 @@ package struct Deriving: Sendable {
         if round > 0 { owner.deriving.lateOrders.continuation.yield() }
         let (clock, since) = (owner.clock, owner.clock.moment)
         while owner.deriving.queue.holdsAnswer(through: count, since: since, now: clock.moment)
-            || !owner.deriving.queue.hasKept(round: round)
+            || !owner.deriving.queue.mayAnswer(call, after: round)
         {
             // Without an answer, the origin keeps the readings for the next owner.
-            if owner.deriving.isClosed, !owner.deriving.queue.hasKept(round: round) { throw ScoringError.stopped }
+            if owner.deriving.isClosed, !owner.deriving.queue.mayAnswer(call, after: round) {
+                throw ScoringError.stopped
+            }
             try await owner.pause()
         }
         return owner.deriving.queue.leavingRefusedUnscored(answer, to: call, owner.names)
@@ -86,5 +91,10 @@ package struct Deriving: Sendable {
         let isKept = await keep(rows)
         owner.deriving.queue.finishLate(refused: isKept ? nil : rows)
         owner.waits.wake()
+        owner.deriving.retry?.cancel()
+        guard !isKept else { return }
+        owner.deriving.retry = Task { [orders = owner.deriving.lateOrders.continuation] in
+            if (try? await Task.sleep(for: retryPause)) != nil { orders.yield() }
+        }
     }
 }

@@ -227,7 +227,7 @@ package distributed actor Scoring {
     /// - Returns: false if the store is unavailable.
     private func write(_ rows: [LatestRow]) async -> Bool {
         guard !rows.isEmpty else { return true }
-        let held = Set(rows.filter { deriving.queue.lateRound(of: $0.series.device) != nil }.map(\.series))
+        let held = Set(rows.filter { !deriving.queue.hasKept(rowsOf: $0.series.device) }.map(\.series))
         let unknown = (try? await store.flush(latest: rows.filter { !held.contains($0.series) })).map(held.union)
         // Retry in the next flush: the store was unavailable, the reading is not stored yet, or the row is held.
         let again = rows.filter { unknown?.contains($0.series) ?? true }
