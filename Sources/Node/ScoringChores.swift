@@ -31,17 +31,7 @@ struct ScoringChores {
             group.addTask { await self.trainModels() }
             group.addTask { await self.storeFaults() }
             group.addTask { await self.keepFaults() }
-            group.addTask { await self.scoring.whenLocal { await StraySearch.run(on: $0) } }
-            group.addTask { await self.searchMissed() }
-        }
-    }
-
-    private func searchMissed() async {
-        await scoring.whenLocal { owner in
-            await MissedSearch.run(on: owner) {
-                let own = await ingest.backlog()
-                return await peers.backlog().map { max($0, own) }
-            }
+            group.addTask { await self.scoring.whenLocal { await MissedSearch.run(on: $0) } }
         }
     }
 

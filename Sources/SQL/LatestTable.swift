@@ -8,7 +8,13 @@ package enum LatestTable {
             model_ids.name, model_ids.version, latest.last_heard, latest.usual_interval, latest.state
         """
 
-    package static func row(_ row: some SQLRow) -> LatestRow {
+    /// Takes a row of an outer join of `series` with `latest`.
+    package static func add(_ found: some SQLRow, to saved: inout SavedRows) {
+        guard found.isNull(2) else { return saved.rows.append(row(found)) }
+        saved.lacking.insert(Slot(of: found.series(0, 1).device))
+    }
+
+    private static func row(_ row: some SQLRow) -> LatestRow {
         LatestRow(
             series: row.series(0, 1), time: row.time(2), value: row.double(3),
             verdict: Verdict(result: row.result(5), score: row.double(4), model: row.model(7, 8), isLate: row.bool(6)),

@@ -2,41 +2,30 @@ package import Ports
 import Telemetry
 
 /// The series of slots, whether or not an owner has saved their states.
-extension SQLStore {
-    package func seriesCounts(in slots: [Slot]) async throws(StoreError) -> [Slot: Int] {
-        try await read("counting series") { connection in
-            let sql = "SELECT devices.slot, count(*) \(connection.dialect.seriesOfSlots) GROUP BY devices.slot"
-            let rows = try connection.select(sql, [.list(slots)]) { ($0.int64(0), Int(clamping: $0.int64(1))) }
-            let counts = Dictionary(rows, uniquingKeysWith: max)
-            return slots.reduce(into: [:]) { $0[$1] = counts[Int64($1.number)] }
-        }
-    }
-
-    package func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries] {
-        try await read("listing series") { connection in
-            let columns = "devices.name, series.metric, devices.first_seen, devices.last_heard"
-            return try connection.select("SELECT \(columns) \(connection.dialect.seriesOfSlots)", [.list(slots)]) {
-                ListedSeries($0.series(0, 1), firstSeen: $0.time(2), lastHeard: $0.time(3))
-            }
-        }
-    }
-}
-
-extension SQLValue {
-    fileprivate static func list(_ slots: [Slot]) -> SQLValue {
-        .text(slots.map { String($0.number) }.joined(separator: ","))
-    }
-}
-
-extension SQLDialect {
-    /// The slots are $1.
-    fileprivate var seriesOfSlots: String {
+package enum SlotSeries {
+    /// - Parameter pending: A join that gives `pending.readings`, the count that `series.readings` still lacks.
+    package static func list<Connection: SQLConnection>(
+        _ slots: [Slot], pending: String? = nil, _ connection: Connection
+    ) throws(Connection.Fault) -> [ListedSeries] {
+        let dialect = connection.dialect
+        let isRetired = RetiredDevices.isRetired(dialect)
         let isListed =
-            self == .sqlite
+            dialect == .sqlite
             ? "IN (SELECT value FROM json_each('[' || $1 || ']'))" : "= ANY (string_to_array($1, ',')::integer[])"
-        return """
-            FROM devices \(indexed(by: "devices_by_slot")) CROSS JOIN series
-            WHERE devices.slot \(isListed) AND series.device = devices.id AND NOT \(RetiredDevices.isRetired(self))
+        let sql = """
+            SELECT series.id, devices.name, series.metric,
+                series.readings \(pending == nil ? "" : "+ coalesce(pending.readings, 0)"),
+                devices.first_seen, devices.last_heard, \(isRetired),
+                CASE WHEN \(isRetired) THEN (SELECT time FROM latest WHERE latest.series = series.id) END
+            FROM devices \(dialect.indexed(by: "devices_by_slot")) CROSS JOIN series \(pending ?? "")
+            WHERE devices.slot \(isListed) AND series.device = devices.id
             """
+        return try connection.select(sql, [.text(slots.map { String($0.number) }.joined(separator: ","))]) { row in
+            var one = ListedSeries(
+                id: row.int64(0), row.series(1, 2), readingsCount: row.int64(3), firstSeen: row.time(4),
+                lastHeard: row.time(5))
+            if row.bool(6) { (one.isRetired, one.retiredWith) = (true, row.timeIfAny(7)) }
+            return one
+        }
     }
 }

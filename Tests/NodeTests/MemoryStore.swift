@@ -34,6 +34,8 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         /// Makes the registration of a first model wait.
         var modelsHang = false
         var commits = 0
+        /// How many series `firstTimes` has been asked about.
+        var searchedCount = 0
         var alerting = AlertTables()
         var pruning = VirtualPruneStore(now: Instant(microseconds: 1_800_000_000_000_000))
     }
@@ -132,20 +134,38 @@ final class MemoryStore: ReadingStore, PruneStore, SilenceStore, ModelStore, Ale
         }
     }
 
-    func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow] {
+    func saved(in slots: [Slot]) async throws(StoreError) -> SavedRows {
         await hang()
         let wanted = Set(slots)
-        return try access { $0.latest.values.filter { wanted.contains(Slot(of: $0.series.device)) } }
+        return try access { content in
+            var saved = SavedRows()
+            for series in Set(content.readings.keys.map(\.series)).union(content.latest.keys) {
+                let slot = Slot(of: series.device)
+                guard wanted.contains(slot), content.devices[series.device]?.isRetired != true else { continue }
+                if let row = content.latest[series] { saved.rows.append(row) } else { saved.lacking.insert(slot) }
+            }
+            return saved
+        }
     }
 
     func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries] {
-        let wanted = Set(slots)
-        return try access { Set($0.readings.keys.map(\.series)) }.filter { wanted.contains(Slot(of: $0.device)) }
-            .map { ListedSeries($0, firstSeen: .epoch, lastHeard: .epoch) }
+        let (wanted, content) = (Set(slots), try access { $0 })
+        let counts = Dictionary(content.readings.keys.map { ($0.series, Int64(1)) }, uniquingKeysWith: +)
+        return counts.filter { wanted.contains(Slot(of: $0.key.device)) }.map { series, count in
+            let (id, device) = (Int64(series.hashValue), content.devices[series.device])
+            var one = ListedSeries(
+                id: id, series, readingsCount: count, firstSeen: .epoch, lastHeard: device?.lastHeard ?? .epoch)
+            if device?.isRetired == true { (one.isRetired, one.retiredWith) = (true, content.latest[series]?.time) }
+            return one
+        }
     }
 
-    func seriesCounts(in slots: [Slot]) async throws(StoreError) -> [Slot: Int] {
-        try await series(in: slots).reduce(into: [:]) { $0[Slot(of: $1.series.device), default: 0] += 1 }
+    func firstTimes(after times: [Int64: Instant]) async throws(StoreError) -> [Int64: Instant] {
+        try access { content in
+            content.searchedCount += times.count
+            let all = content.readings.keys.map { (Int64($0.series.hashValue), $0.time) }
+            return Dictionary(all.filter { $1 > times[$0] ?? .distantFuture }, uniquingKeysWith: min)
+        }
     }
 
     func unscoredSpans(after id: Int64, limit: Int) async throws(StoreError) -> [UnscoredSpan] {

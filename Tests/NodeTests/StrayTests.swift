@@ -30,12 +30,12 @@ import Testing
     private func search(times: Int = 2, after events: [SlotCore.Event] = [.warmed([], [])]) async throws
         -> (state: SeriesState?, faults: [Double])
     {
-        let found = try await DeriverTests.scoring(on: store).whenLocal { owner in
+        let found = await DeriverTests.scoring(on: store).whenLocal { owner in
             let limit = AlarmLimit(id: "l", metric: series.metric, low: nil, high: 8, patience: 0)
             owner.use(LimitIndex([limit]), changedIn: [])
             for event in [.owned(from: nil)] + events { _ = owner.handle(event, in: slot) }
-            var search = StraySearch()
-            for _ in 0..<times { _ = try await search.look(on: owner) }
+            var search = MissedSearch()
+            for _ in 0..<times { await search.look(on: owner) }
             return (owner.slot(of: series.device).series?[series], owner.faults.faults.map(\.value))
         }
         return try #require(found)

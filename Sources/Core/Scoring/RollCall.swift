@@ -2,55 +2,164 @@ package import Detection
 package import Ports
 package import Telemetry
 
-/// Finds strays: stored series of which their owner has no state (docs/develop/decisions/0042).
+/// Finds the series of which the store has readings that their owner cannot account for, however those came there
+/// (docs/develop/decisions/0042). It goes by each series' count of readings, which the commits of all releases keep.
 package struct RollCall: Sendable {
-    private struct Counts: Equatable {
-        let stored: Int
-        let held: Int
+    /// A series to compare with the store. It comes up again until it is passed to `settle`.
+    package struct Question: Sendable {
+        package let listed: ListedSeries
+        /// Whether the owner has no state of it.
+        package var isStray = true
+        /// Only later readings matter. If nil, the series is adopted whatever its readings.
+        package var after: Instant?
+        /// Set if the count shows readings that another owner may have scored: the latest time that they can have.
+        fileprivate var foreignThrough: Instant?
+
+        /// Drops the verdicts of other owners, because `MissedReadings` takes a verdict for this owner's own. They stay
+        /// if a reading from the future shows that a fast clock was corrected.
+        package func asMissed(_ points: [HistoryPoint]) -> [HistoryPoint] {
+            guard let foreignThrough, points.allSatisfy({ $0.time <= foreignThrough }) else { return points }
+            return points.map { HistoryPoint(time: $0.time, value: $0.value, score: 0, result: .unscored) }
+        }
     }
 
-    /// The numbers of each slot's series when it last had no strays. Equal numbers alone would prove nothing, because an
-    /// owner also holds series that are not stored.
-    private var settled: [Slot: Counts] = [:]
-    /// The series that were absent at the last call. One absence may be a hand-over or a deletion that is under way.
-    private var absent: [Slot: Set<Series>] = [:]
+    private enum Presence: Equatable {
+        case held(newest: Instant)
+        case absent, retired
+    }
+
+    /// What the last call knew of a series.
+    private struct Mark {
+        /// The number of stored readings that are accounted for.
+        var count: Int64
+        /// From then on, the series is compared whatever its count.
+        var dueAt = Instant.distantPast
+        var presence: Presence
+    }
+
+    private struct Sheet {
+        /// By `ListedSeries.id`.
+        var marks: [Int64: Mark] = [:]
+        var suspects: Set<Series> = []
+        /// When to call the slot, if no round comes before.
+        var dueAt: Moment?
+    }
+
+    private var sheets = [Sheet?](repeating: nil, count: Slot.count)
+    private var roundsCount = 0
+
+    /// About this many series are listed at once.
+    private static let pageSeries = 50_000
 
     package init() {}
 
-    /// Whether the next call should follow soon.
-    package var hasAbsent: Bool { !absent.isEmpty }
-
     /// - Returns: nil unless this node owns the slot and has loaded it.
-    static func states(of slot: SlotCore) -> SeriesStates? {
+    package static func states(of slot: SlotCore) -> SeriesStates? {
         slot.holder == .me && !slot.awaitsRows ? slot.series : nil
     }
 
-    /// Whether the slot's series must be listed, given their number in the store.
-    package mutating func isDue(_ slot: SlotCore, stored: Int) -> Bool {
-        guard stored > 0, let states = Self.states(of: slot) else {
-            (settled[slot.slot], absent[slot.slot]) = (nil, nil)
-            return false
+    /// Has a series compared without waiting for a round.
+    package mutating func suspect(_ series: Series, now: Moment) {
+        let index = Int(Slot(of: series.device).number)
+        if sheets[index] == nil { sheets[index] = Sheet() }
+        sheets[index]?.suspects.insert(series)
+        sheets[index]?.dueAt = now
+    }
+
+    /// The slots to list and `call` now, in pages.
+    /// - Parameter isRound: Whether to take all of the owner's. A deletion can cancel out a missed reading in a count, so
+    ///   each round also compares all series of one slot.
+    package mutating func due(among slots: [SlotCore], isRound: Bool, now: Moment) -> [[Slot]] {
+        if isRound {
+            roundsCount += 1
+            let turn = roundsCount % Slot.count
+            for id in sheets[turn].map({ Array($0.marks.keys) }) ?? [] { sheets[turn]?.marks[id]?.dueAt = .distantPast }
         }
-        return settled[slot.slot] != Counts(stored: stored, held: states.count)
+        var (pages, room) = ([[Slot]](), 0)
+        for slot in slots {
+            let index = Int(slot.slot.number)
+            if slot.holder != .me { sheets[index] = nil }
+            guard let states = Self.states(of: slot) else { continue }
+            let sheet = sheets[index] ?? Sheet(dueAt: now.advanced(byMicroseconds: SeriesState.backlogGrace))
+            sheets[index] = sheet
+            guard isRound || sheet.dueAt.map({ $0 <= now }) == true else { continue }
+            if room <= 0 { (pages, room) = (pages + [[]], Self.pageSeries) }
+            pages[pages.count - 1].append(slot.slot)
+            room -= max(states.count, sheet.marks.count)
+        }
+        return pages
     }
 
     /// - Parameter listed: All stored series of the slot.
-    /// - Returns: Those that are absent for the second time. Adopt each, or call `retry`.
-    package mutating func strays(among listed: [ListedSeries], in slot: SlotCore) -> [ListedSeries] {
-        let before = absent.removeValue(forKey: slot.slot) ?? []
-        settled[slot.slot] = nil
-        guard let states = Self.states(of: slot) else { return [] }
-        let unknown = listed.filter { states.number(of: $0.series) == nil }
-        let strays = unknown.filter { before.contains($0.series) }
-        if strays.count < unknown.count {
-            absent[slot.slot] = Set(unknown.map(\.series))
-        } else {
-            settled[slot.slot] = Counts(stored: listed.count, held: states.count)
+    package mutating func call(_ listed: [ListedSeries], in slot: SlotCore, now: Moment, at wall: Instant) -> [Question]
+    {
+        let index = Int(slot.slot.number)
+        guard let states = Self.states(of: slot), let old = sheets[index] else { return [] }
+        var (sheet, questions) = (Sheet(marks: Dictionary(minimumCapacity: listed.count)), [Question]())
+        for one in listed {
+            let (known, isSuspect) = (old.marks[one.id], old.suspects.contains(one.series))
+            let number = states.number(of: one.series)
+            let presence: Presence =
+                number.map { .held(newest: states[at: $0]?.time ?? .distantPast) }
+                ?? (one.isRetired ? .retired : .absent)
+            let isAwaited = number.flatMap { states[at: $0]?.isAwaited } ?? true
+            var mark = Self.mark(after: known, presence, stored: one.readingsCount, isAwaited: isAwaited)
+            if isSuspect { mark.dueAt = .distantPast }
+            sheet.marks[one.id] = mark
+            // A series that still reports mends its own state.
+            let reports = !isAwaited && known?.presence != presence && !isSuspect
+            guard !reports, mark.count != one.readingsCount || mark.dueAt <= wall else { continue }
+            if let number, let state = states[at: number] {
+                let quietAt = state.heardAt.advanced(byMicroseconds: SeriesState.backlogGrace)
+                if quietAt <= now {
+                    questions.append(Self.question(one, state, hasSurplus: one.readingsCount > mark.count, at: wall))
+                } else if isAwaited || isSuspect {
+                    sheet.dueAt = min(quietAt, sheet.dueAt ?? quietAt)
+                }
+            } else if one.isRetired {
+                // Without a saved time, the last readings before the retirement may come from a fast clock.
+                let unsaved = isSuspect ? .epoch : one.lastHeard.advanced(byMicroseconds: Alert.aheadMax)
+                questions.append(Question(listed: one, after: one.retiredWith ?? unsaved))
+            } else if known?.presence == .absent {
+                questions.append(Question(listed: one))
+            } else {
+                // One absence may be a hand-over or a deletion that is under way.
+                sheet.dueAt = now
+            }
         }
-        return strays
+        sheets[index] = sheet
+        return questions
     }
 
-    package mutating func retry(_ slot: Slot) { settled[slot] = nil }
+    /// A state that has advanced here accounts for one reading, so a slow series costs no search.
+    private static func mark(after known: Mark?, _ presence: Presence, stored: Int64, isAwaited: Bool) -> Mark {
+        guard let known else { return Mark(count: isAwaited ? stored : 1, presence: presence) }
+        guard known.presence != presence else { return known }
+        guard !isAwaited, case .held(let old) = known.presence, case .held(let new) = presence, old < new else {
+            return Mark(count: stored, presence: presence)
+        }
+        return Mark(count: min(known.count &+ 1, stored), dueAt: known.dueAt, presence: presence)
+    }
+
+    private static func question(_ listed: ListedSeries, _ state: SeriesState, hasSurplus: Bool, at wall: Instant)
+        -> Question
+    {
+        var question = Question(listed: listed, isStray: false, after: MissedReadings(of: state, at: wall).searchAfter)
+        if hasSurplus, let time = state.time, question.after == time, !state.isBeforeStep(at: wall) {
+            let lead = min(max(0, time.microseconds(since: state.lastHeard)), Alert.aheadMax)
+            question.foreignThrough = wall.advanced(byMicroseconds: lead + ReadingAge.aheadMin)
+        }
+        return question
+    }
+
+    /// - Parameter first: The time of the first later reading, if there is one. One from the future waits for its time.
+    package mutating func settle(_ question: Question, first: Instant?, at wall: Instant) {
+        let (listed, pending) = (question.listed, first.flatMap { $0 >= wall ? $0 : nil })
+        if let pending, let through = question.foreignThrough, pending <= through { return }
+        let index = Int(Slot(of: listed.series.device).number)
+        sheets[index]?.marks[listed.id]?.count = listed.readingsCount
+        sheets[index]?.marks[listed.id]?.dueAt = pending ?? .distantFuture
+    }
 
     /// Gives a stray the state that another owner has saved, or else one from its stored readings.
     /// - Returns: The silences that ended; nil if the slot cannot take it now.
@@ -68,8 +177,8 @@ package struct RollCall: Sendable {
         if let saved { return open.take([saved], but: slot.tombstones, now) }
         let found = FoundReadings(name: name, points: points, received: min(stray.firstSeen, wall)...wall)
         let ended = found.judge(in: &slot, &open, &models, now, at: wall)
-        // An old reading must not bring its device out of hiding.
-        open.series[name]?.isHeard = points.contains { $0.time > stray.lastHeard }
+        // An old reading must not bring its device out of hiding, unless it is new since a retirement.
+        open.series[name]?.isHeard = points.contains { stray.isRetired || $0.time > stray.lastHeard }
         return ended
     }
 }

@@ -10,7 +10,7 @@ extension SlotCore {
 
     /// Scores the stored readings that are newer than a series' state, and checks older ones again.
     /// - Parameters:
-    ///   - after: The time that `FaultNews.quiet` or `Doubts` gave.
+    ///   - after: The time that `FaultNews.quiet` or `RollCall` gave.
     ///   - points: The first stored readings after it, also those of the clock's future.
     /// - Returns: The silences that ended.
     package mutating func catchUp(

@@ -5,39 +5,71 @@ import Platform
 import Ports
 import Telemetry
 
-/// Drives an owner's `Doubts`, and scores the stored readings that it has missed.
+/// Drives an owner's `RollCall`, and scores the stored readings that it has missed.
 package struct MissedSearch {
-    /// Gives the age of the flock's oldest unstored reading in microseconds; nil if that is unknown.
-    package typealias Backlog = @Sendable () async -> Int64?
-
-    private var doubts = Doubts()
+    private var roll = RollCall()
     /// The spans that had to stay at the last look. Their formulas have been told.
     private var waiting: Set<UnscoredSpan> = []
 
-    private static let pause = Duration.seconds(5)
+    private static let pause = Duration.seconds(2)
+    /// The pause between two rounds in microseconds. Within it, listing takes a hundredth of the time.
+    private static let roundPause: ClosedRange<Int64> = 4_000_000...30_000_000
+    private static let firstRoundAfter: Int64 = 5_000_000
+    private static let pausePerListing: Int64 = 100
     private static let spansPerPage = 500
-    /// A look begins no further slot once it has compared this many inherited series and retired devices.
-    private static let inheritedPerLook = 1_000
+    private static let questionsPerQuery = 1_000
 
     /// Runs until it is cancelled.
-    package static func run(on owner: isolated Scoring, backlog: Backlog) async {
-        var search = MissedSearch()
+    package static func run(on owner: isolated Scoring) async {
+        var (search, roundAt) = (MissedSearch(), owner.clock.moment.advanced(byMicroseconds: firstRoundAfter))
         while owner.listens, (try? await Task.sleep(for: pause)) != nil {
             guard owner.store.isReachable else { continue }
-            try? await search.lookAtUnscored(on: owner)
-            try? await search.lookAtInherited(on: owner, now: owner.clock.moment, backlog: backlog)
+            let isRound = roundAt <= owner.clock.moment
+            let wait = await search.look(on: owner, isRound: isRound)
+            if isRound { roundAt = owner.clock.moment.advanced(byMicroseconds: wait) }
         }
     }
 
-    mutating func lookAtUnscored(on owner: isolated Scoring) async throws {
+    /// What the store fails to give holds up nothing else, and comes up again in the next round.
+    /// - Returns: The pause that should follow a round.
+    @discardableResult mutating func look(on owner: isolated Scoring, isRound: Bool = true) async -> Int64 {
+        try? await readSpans(on: owner)
+        var spent: Int64 = 0
+        for page in roll.due(among: owner.slots, isRound: isRound, now: owner.clock.moment) where Self.mayAsk(owner) {
+            let begin = owner.clock.moment
+            guard let listed = try? await owner.store.series(in: page) else { continue }
+            let places = Dictionary(grouping: listed.indices) { Slot(of: listed[$0].series.device) }
+            var questions: [RollCall.Question] = []
+            for slot in page {
+                questions += roll.call(
+                    (places[slot] ?? []).map { listed[$0] }, in: owner.slots[Int(slot.number)],
+                    now: owner.clock.moment, at: owner.clock.instant)
+            }
+            spent += owner.clock.moment.microseconds(since: begin)
+            // Stores keep the readings of neighbouring series together.
+            let order = questions.indices.sorted { questions[$0].listed.id < questions[$1].listed.id }
+            var saved: [Slot: [Series: LatestRow]] = [:]
+            for start in stride(from: 0, to: order.count, by: Self.questionsPerQuery) where Self.mayAsk(owner) {
+                await answer(order[start...].prefix(Self.questionsPerQuery).map { questions[$0] }, &saved, on: owner)
+            }
+        }
+        return min(max(spent * Self.pausePerListing, Self.roundPause.lowerBound), Self.roundPause.upperBound)
+    }
+
+    private static func mayAsk(_ owner: isolated Scoring) -> Bool { !Task.isCancelled && owner.store.isReachable }
+
+    /// Formulas need every unscored operand, also one that is older than its series' state.
+    private mutating func readSpans(on owner: isolated Scoring) async throws {
         var (page, staying) = ([UnscoredSpan](), Set<UnscoredSpan>())
         repeat {
             page = try await owner.store.unscoredSpans(after: page.last?.id ?? .min, limit: Self.spansPerPage)
             var done: [UnscoredSpan] = []
-            for span in page {
-                guard let isSettled = try await Self.settle(span, on: owner) else { continue }
-                if !waiting.contains(span) { Deriving.note(found: span.times, of: span.series, on: owner) }
-                if isSettled, owner.deriving.queue.hasKept(resultsOf: span.series, owner.names) {
+            for span in page where RollCall.states(of: owner.slot(of: span.series.device)) != nil {
+                if !waiting.contains(span) {
+                    roll.suspect(span.series, now: owner.clock.moment)
+                    Deriving.note(found: span.times, of: span.series, on: owner)
+                }
+                if owner.deriving.queue.hasKept(rowsOf: span.series.device) {
                     done.append(span)
                 } else {
                     staying.insert(span)
@@ -46,78 +78,59 @@ package struct MissedSearch {
             if !done.isEmpty { try await owner.store.forget(unscored: done) }
         } while page.count == Self.spansPerPage
         waiting = staying
-        // Only a further round of writing shows that refused rows have found a place.
-        if !staying.isEmpty { owner.deriving.lateOrders.continuation.yield() }
     }
 
-    /// A state that takes a found reading counts as inherited, so the rest of a long span follows that way.
-    /// - Returns: Whether the series' state needs the span no longer; nil if it is not this owner's.
-    private static func settle(_ span: UnscoredSpan, on owner: isolated Scoring) async throws -> Bool? {
-        let (device, wall) = (span.series.device, owner.clock.instant)
-        switch Doubts.step(for: span, in: owner.slot(of: device), now: owner.clock.moment, at: wall) {
-        case nil: return nil
-        case .forget: return true
-        case .wait: return false
-        case .compare: try await compare(span.series, on: owner)
-        case .lookAmongRetired: try await revive(device, margin: 0, on: owner)
-        }
-        return span.times.upperBound < wall
-    }
-
-    mutating func lookAtInherited(on owner: isolated Scoring, now: Moment, backlog: Backlog) async throws {
-        var room = Self.inheritedPerLook
-        for pass in Doubts.Pass.allCases {
-            var through = now.advanced(byMicroseconds: -pass.delay)
-            let due = owner.slots.indices.filter {
-                doubts.inherited(in: owner.slots[$0], pass, through: through, now: now) != .nothing
+    private mutating func answer(
+        _ questions: [RollCall.Question], _ saved: inout [Slot: [Series: LatestRow]], on owner: isolated Scoring
+    ) async {
+        let times = questions.reduce(into: [Int64: Instant]()) { $0[$1.listed.id] = $1.after }
+        guard let firsts = try? await owner.store.firstTimes(after: times) else { return }
+        let wall = owner.clock.instant
+        for question in questions where Self.mayAsk(owner) {
+            let first = firsts[question.listed.id]
+            var isDone: Bool? = true
+            if question.isStray, first != nil || question.after == nil {
+                isDone = try? await Self.adopt(question, &saved, on: owner)
+            } else if let after = question.after, first != nil {
+                isDone = try? await Self.compare(question.listed.series, after: after, for: question, on: owner)
             }
-            guard !due.isEmpty, let lag = pass == .last ? await backlog() : 0 else { continue }
-            through = min(through, through.advanced(byMicroseconds: -max(0, lag)))
-            let retired = Dictionary(grouping: owner.retired.devices, by: Slot.init(of:))
-            for index in due where room > 0 {
-                let slot = owner.slots[index].slot
-                let inherited = doubts.inherited(in: owner.slots[index], pass, through: through, now: now)
-                let devices = inherited.includesRetired ? retired[slot] ?? [] : []
-                for series in inherited.series { try await Self.compare(series, on: owner) }
-                // The last readings before a retirement may come from a fast clock.
-                for device in devices { try await Self.revive(device, margin: Alert.aheadMax, on: owner) }
-                room -= inherited.series.count + devices.count
-                doubts.finish(pass, in: slot, through: through)
-            }
+            if isDone == true { roll.settle(question, first: first, at: wall) }
         }
     }
 
-    /// - Parameter after: The time that `FaultNews.quiet` gave, if any.
-    static func compare(_ series: Series, after: Instant? = nil, on owner: isolated Scoring) async throws {
-        let index = Int(Slot(of: series.device).number)
-        let start = owner.slots[index].series?[series].map { Doubts.searchStart(of: $0, at: owner.clock.instant) }
-        guard let after = after ?? start, let points = try await points(of: series, after: after, on: owner) else {
-            return
+    /// - Returns: false if the slot cannot take readings now.
+    static func compare(
+        _ series: Series, after: Instant, for question: RollCall.Question? = nil, on owner: isolated Scoring
+    ) async throws -> Bool {
+        let from = after.advanced(byMicroseconds: 1)
+        let stored = try await owner.store.history(
+            of: series, from: from, to: .distantFuture, after: nil, limit: SlotCore.pointsMax)
+        let points = question?.asMissed(stored) ?? stored
+        return take(points, of: series, on: owner) { slot, models, clock in
+            guard RollCall.states(of: slot) != nil else { return nil }
+            return slot.catchUp(series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
         }
-        take(points, of: series, on: owner) { slot, models, clock in
-            slot.catchUp(series, after: after, points, now: clock.moment, at: clock.instant, models: &models)
-        }
-        owner.noticeFaults(in: index)
     }
 
-    /// Scores what a retired device has sent since it was last heard. The next flush then ends its retirement.
-    private static func revive(_ device: DeviceID, margin: Int64, on owner: isolated Scoring) async throws {
-        guard owner.retired.devices.contains(device), let row = try await owner.store.device(device), row.isRetired
-        else { return }
-        let after = row.lastHeard.advanced(byMicroseconds: margin)
-        for series in row.metrics.map({ Series(device: device, metric: $0) }) {
-            guard let points = try await points(of: series, after: after, on: owner), !points.isEmpty else { continue }
-            let listed = ListedSeries(series, firstSeen: row.firstSeen, lastHeard: row.lastHeard)
-            take(points, of: series, on: owner) { slot, models, clock in
-                RollCall.adopt(listed, saved: nil, points, into: &slot, &models, now: clock.moment, at: clock.instant)
-            }
+    /// If the device is retired, the next flush ends that.
+    /// - Parameter saved: The rows of the slots that have been read for other strays.
+    private static func adopt(
+        _ question: RollCall.Question, _ saved: inout [Slot: [Series: LatestRow]], on owner: isolated Scoring
+    ) async throws -> Bool {
+        let (stray, slot) = (question.listed, Slot(of: question.listed.series.device))
+        if saved[slot] == nil {
+            saved[slot] = Dictionary(try await owner.store.latest(in: [slot]).map { ($0.series, $0) }) { $1 }
         }
-        owner.noticeFaults(in: Int(Slot(of: device).number))
+        let row = saved[slot]?[stray.series]
+        let points = row == nil ? try await newest(of: stray.series, after: question.after ?? .epoch, on: owner) : []
+        return take(points, of: stray.series, on: owner) { slot, models, clock in
+            RollCall.adopt(stray, saved: row, points, into: &slot, &models, now: clock.moment, at: clock.instant)
+        }
     }
 
     /// Lets a slot score stored readings, and has the formulas follow those that it took.
     /// - Parameter score: Returns the silences that ended; nil if the slot cannot take readings now.
-    @discardableResult static func take(
+    private static func take(
         _ points: [HistoryPoint], of series: Series, on owner: isolated Scoring,
         score: (inout SlotCore, inout ModelRegistry, SystemClock) -> [SilenceEnd]?
     ) -> Bool {
@@ -130,21 +143,26 @@ package struct MissedSearch {
         if let newest, let first = points.first(where: { $0.time > before ?? .distantPast })?.time, first <= newest {
             Deriving.note(found: first...newest, of: series, on: owner)
         }
+        if owner.slots[index].hasFaults { owner.noticeFaults(in: index) }
         return true
     }
 
-    /// - Returns: nil if the store fails for this series alone, which must not hold up the others.
-    private static func points(of series: Series, after: Instant, on owner: isolated Scoring) async throws
-        -> [HistoryPoint]?
+    /// The last readings of a series. A store reads only forwards, so this tries the last day first.
+    private static func newest(of series: Series, after: Instant, on owner: isolated Scoring) async throws
+        -> [HistoryPoint]
     {
-        try Task.checkCancellation()
-        let from = after.advanced(byMicroseconds: 1)
-        do throws(StoreError) {
-            return try await owner.store.history(
-                of: series, from: from, to: .distantFuture, after: nil, limit: SlotCore.pointsMax)
-        } catch {
-            guard error.code == .unknownSeries || error.cause == .damage else { throw error }
-            return nil
+        var points: [HistoryPoint] = []
+        let start = after.advanced(byMicroseconds: 1)
+        let dayAgo = owner.clock.instant.advanced(byMicroseconds: -ReadingBatch.bufferedAgeMax)
+        for from in [max(start, dayAgo), start] where points.isEmpty {
+            var page: [HistoryPoint]
+            repeat {
+                try Task.checkCancellation()
+                page = try await owner.store.history(
+                    of: series, from: from, to: .distantFuture, after: points.last, limit: SlotCore.pointsMax)
+                points = (points + page).suffix(SlotCore.pointsMax)
+            } while page.count == SlotCore.pointsMax
         }
+        return points
     }
 }

@@ -66,7 +66,7 @@ extension Scoring {
             guard let series = faults.queue.popFirst(), let after = faults.quiet.removeValue(forKey: series) else {
                 return
             }
-            try? await MissedSearch.compare(series, after: after, on: self)
+            _ = try? await MissedSearch.compare(series, after: after, on: self)
         }
     }
 }

@@ -58,13 +58,13 @@ package protocol ReadingStore: Sendable {
     func flush(latest rows: [LatestRow]) async throws(StoreError) -> [Series]
 
     /// The `latest` rows of these slots, from which a new owner warms up. Retired devices have none.
-    func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow]
+    func saved(in slots: [Slot]) async throws(StoreError) -> SavedRows
 
-    /// The series of these slots, with or without a `latest` row. Retired devices have none.
+    /// All series of these slots, also those without a `latest` row and those of retired devices.
     func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries]
 
-    /// Their number in each slot that has any.
-    func seriesCounts(in slots: [Slot]) async throws(StoreError) -> [Slot: Int]
+    /// The time of the first later reading, for each series that has one. The keys are `ListedSeries.id`s.
+    func firstTimes(after times: [Int64: Instant]) async throws(StoreError) -> [Int64: Instant]
 
     /// The spans that commits have noted, in the order of their ids.
     func unscoredSpans(after id: Int64, limit: Int) async throws(StoreError) -> [UnscoredSpan]
@@ -139,6 +139,8 @@ package protocol ReadingStore: Sendable {
 
 extension ReadingStore {
     package var troubles: [StoreTrouble] { [] }
+
+    package func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow] { try await saved(in: slots).rows }
 
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int

@@ -136,13 +136,29 @@ package struct DeviceRow: Hashable, Sendable {
 
 /// A stored series, with the times of its device by the store's clock.
 package struct ListedSeries: Hashable, Sendable {
+    /// The store's number of the series.
+    package let id: Int64
     package let series: Series
+    package var readingsCount: Int64
     package let firstSeen: Instant
     package let lastHeard: Instant
+    package var isRetired = false
+    /// The time in the `latest` row that a retired device has left.
+    package var retiredWith: Instant?
 
-    package init(_ series: Series, firstSeen: Instant, lastHeard: Instant) {
-        (self.series, self.firstSeen, self.lastHeard) = (series, firstSeen, lastHeard)
+    package init(id: Int64, _ series: Series, readingsCount: Int64, firstSeen: Instant, lastHeard: Instant) {
+        (self.id, self.series, self.readingsCount) = (id, series, readingsCount)
+        (self.firstSeen, self.lastHeard) = (firstSeen, lastHeard)
     }
+}
+
+/// What owners have saved of some slots.
+package struct SavedRows: Sendable {
+    package var rows: [LatestRow] = []
+    /// The slots with a stored series that has no row yet.
+    package var lacking: Set<Slot> = []
+
+    package init() {}
 }
 
 /// The times of a series' readings that were stored `unscored`, and that no owner has looked at since.

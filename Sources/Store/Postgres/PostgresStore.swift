@@ -239,17 +239,19 @@ package final class PostgresStore: ReadingStore, ModelStore, AlertStore, FaultSt
         }
     }
 
-    package func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow] {
+    package func saved(in slots: [Slot]) async throws(StoreError) -> SavedRows {
         var rest = Set(slots).sorted()[...]
-        var rows: [LatestRow] = []
+        var saved = SavedRows()
         while !rest.isEmpty {
             let part = rest.prefix(PostgresLimits.slotsPerQuery)
-            rows += try await use(reader, "reading latest rows", isRead: true) { link throws(Failure) in
+            let more = try await use(reader, "reading latest rows", isRead: true) { link throws(Failure) in
                 try PostgresLatest.read(part, link)
             }
+            saved.rows += more.rows
+            saved.lacking.formUnion(more.lacking)
             rest = rest.dropFirst(part.count)
         }
-        return rows
+        return saved
     }
 
     package func tombstones(in slots: [Slot], limit: Int) async throws(StoreError) -> [Tombstone] {

@@ -22,6 +22,7 @@ struct SQLiteCommitRow {
 struct SQLiteCommitRows {
     private(set) var rows: [SQLiteCommitRow] = []
     private(set) var reasons: [String] = []
+    private(set) var unscored: [(series: Int64, time: Int64)] = []
 
     init(reserving count: Int) {
         rows.reserveCapacity(count)
@@ -47,6 +48,7 @@ struct SQLiteCommitRows {
             }
             let reason = verdicts.reasons.isEmpty ? nil : verdicts.reasons[index]
             if let reason { reasons.append(reason) }
+            if verdicts.results[index] == .unscored { unscored.append((id, readings.times[index].microseconds)) }
             // Adding 0 to the value turns −0 into 0.
             rows.append(
                 SQLiteCommitRow(

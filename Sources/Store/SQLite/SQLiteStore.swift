@@ -149,13 +149,13 @@ package final class SQLiteStore: ReadingStore, ModelStore, AlertStore, FaultStor
         }
     }
 
-    package func latest(in slots: [Slot]) async throws(StoreError) -> [LatestRow] {
+    package func saved(in slots: [Slot]) async throws(StoreError) -> SavedRows {
         try await read("reading latest rows") { connection in
             let select = try connection.prepare(SQLiteLatest.ofSlots)
             try select.bind("[" + slots.map { String($0.number) }.joined(separator: ",") + "]", 1)
-            var rows: [LatestRow] = []
-            while try select.step() { rows.append(LatestTable.row(select)) }
-            return rows
+            var saved = SavedRows()
+            while try select.step() { LatestTable.add(select, to: &saved) }
+            return saved
         }
     }
 

@@ -140,8 +140,7 @@ private struct SQLiteCommitStep {
         refusals += rows.takeUnstorable().map { Refusal(row: $0.row, reason: $0.reason) }
         let count = rows.rows.count
         rows.sortWithoutDuplicates()
-        let unscored = rows.rows.filter { $0.result == .unscored }.map { ($0.series, $0.time) }
-        for note in UnscoredTable.noting(unscored, .sqlite) { try connection.run(note.sql, note.values) }
+        for note in UnscoredTable.noting(rows.unscored, .sqlite) { try connection.run(note.sql, note.values) }
         let layout = try tables.layout(beforeStoring: count)
         var counts = PackedCounts()
         if layout.writesBlocks {

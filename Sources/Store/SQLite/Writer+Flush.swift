@@ -97,7 +97,7 @@ enum SQLiteLatest {
         SELECT \(LatestTable.columns)
         FROM devices
         CROSS JOIN series ON series.device = devices.id
-        CROSS JOIN latest ON latest.series = series.id
+        LEFT JOIN latest ON latest.series = series.id
         LEFT JOIN model_ids ON model_ids.id = latest.model
         WHERE devices.id IN (
             SELECT id FROM devices INDEXED BY devices_by_slot WHERE slot IN (SELECT value FROM json_each(?)))

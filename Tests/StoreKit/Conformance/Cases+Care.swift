@@ -34,6 +34,8 @@ extension ConformanceCase {
             try await store.note([silence], ended: [])
         }
         #expect(retired == ["a", "b", "c"])
+        let listed = try await store.series(in: [Slot(of: series[0].device)])
+        #expect(listed.map(\.isRetired) == [true] && listed.map(\.retiredWith) == [Make.time(0)])
         #expect(try await store.deletions() == 1)
         #expect(try await store.latest(in: series.map { Slot(of: $0.device) }) == [])
         #expect(try await store.wholeHistory(of: series[0]).count == 1)

@@ -108,9 +108,21 @@ extension ConformanceCase {
         try await store.append(all.map { Make.reading($0, 0) })
         try await store.flush(latest: [Make.latest(all[0], 0)])
         let slots = ["a", "b", "unknown"].map { Slot(of: DeviceID(unchecked: $0)) }
-        #expect(try await store.seriesCounts(in: slots) == [slots[0]: 2, slots[1]: 1])
-        #expect(try await store.series(in: slots).map(\.series).sorted() == Array(all.prefix(3)))
-        #expect(try await store.seriesCounts(in: []) == [:])
+        try await store.append([0, 1, 2].map { Make.reading(all[0], $0) })
+        #expect(try await store.saved(in: slots).lacking == [slots[0], slots[1]])
+        let listed = try await store.series(in: slots).sorted { $0.series < $1.series }
+        try #require(listed.map(\.series) == Array(all.prefix(3)))
+        #expect(listed.map(\.readingsCount) == [3, 1, 1] && !listed.contains(where: \.isRetired))
+        #expect(try await store.series(in: []) == [])
+
+        let ids = listed.map(\.id)
+        let firsts = try await store.firstTimes(after: [
+            ids[0]: Make.time(0), ids[1]: Make.time(0), ids[2]: .distantPast,
+        ])
+        #expect(firsts == [ids[0]: Make.time(1), ids[2]: Make.time(0)])
+        #expect(try await store.firstTimes(after: [:]) == [:])
+        try await store.flush(latest: [Make.latest(all[2], 0)])
+        #expect(try await store.saved(in: slots).lacking == [slots[0]])
     }
 
     private static func unscoredSpans(_ store: any Store) async throws {

@@ -29,6 +29,7 @@ struct PostgresCommitRows {
     private(set) var rows: [PostgresCommitRow] = []
     private(set) var duplicates: UInt64 = 0
     private(set) var refused: [RefusedRow] = []
+    private(set) var unscored: [(series: Int64, time: Int64)] = []
 
     init(reserving count: Int) {
         rows.reserveCapacity(count)
@@ -68,6 +69,7 @@ struct PostgresCommitRows {
                 refused.append(RefusedRow(batch: number, index: index, reason: reason))
                 continue
             }
+            if verdicts.results[index] == .unscored { unscored.append((id, time.microseconds)) }
             rows.append(
                 PostgresCommitRow(
                     // Adding zero normalizes −0 to 0.

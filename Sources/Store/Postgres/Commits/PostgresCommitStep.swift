@@ -19,6 +19,7 @@ struct PostgresCommitStep {
     private var refusedByServer = 0
     /// The rows to insert, sorted by primary key.
     private var rows: [PostgresCommitRow] = []
+    private var unscored: [(series: Int64, time: Int64)] = []
 
     init(_ transaction: StoreTransaction, on link: Link, cutsScores: Bool = false) {
         self.cutsScores = cutsScores
@@ -72,8 +73,7 @@ struct PostgresCommitStep {
         row.damaged &+= transaction.damaged
         let removal = Outline.removal(for: rows, now: flock.time(0, 2))
         late = removal.series
-        let unscored = rows.filter { $0.result == ScoreResult.unscored.rawValue }
-        let notes = UnscoredTable.noting(unscored.map { ($0.series, $0.time.microseconds) }, .postgres)
+        let notes = UnscoredTable.noting(unscored, .postgres)
         let changes = ReadingCounts.statements(counts) + removal.statements + notes.map(Link.Statement.init(shared:))
         let ending = changes + [.init(shared: CheckpointTable.write(row)), .init("COMMIT")]
         try Link.checkCommitted(try link.pipeline(ending).last)
@@ -133,6 +133,7 @@ struct PostgresCommitStep {
         }
         if cutsScores { rows.cutScores() }
         rows.sortAndDeduplicate()
+        unscored = rows.unscored
         duplicates = rows.duplicates
         refused = rows.refused
         self.rows = rows.rows

@@ -16,6 +16,21 @@ struct HistoryQuery: Sendable {
         return start..<max(start, to)
     }
 
+    /// One window of `ReadingStore.firstTimes`.
+    static func firstTimes(after times: [Int64: Instant], in part: Range<Instant>, _ link: Link) throws(Failure)
+        -> [(Int64, Instant)]
+    {
+        let rows = try link.query(
+            """
+            SELECT asked.series, later.time FROM unnest($1, $2) AS asked (series, time), LATERAL (
+                SELECT time FROM readings
+                WHERE series = asked.series AND time > asked.time AND time >= $3 AND time < $4
+                ORDER BY time LIMIT 1) AS later
+            """,
+            [.int64s(Array(times.keys)), .times(Array(times.values)), .time(part.lowerBound), .time(part.upperBound)])
+        return rows.indices.map { (rows.int64($0, 0), rows.time($0, 1)) }
+    }
+
     /// The readings in one window of the range.
     func points(of id: Int64, in part: Range<Instant>, limit: Int, _ link: Link) throws(Failure) -> [HistoryPoint] {
         guard limit > 0, !part.isEmpty else { return [] }

@@ -89,16 +89,16 @@ enum PostgresLatest {
             """, [.int64s(devices.sorted())])
     }
 
-    static func read(_ slots: ArraySlice<Slot>, _ link: Link) throws(Failure) -> [LatestRow] {
+    static func read(_ slots: ArraySlice<Slot>, _ link: Link) throws(Failure) -> SavedRows {
         let rows = try link.query(
             """
             SELECT \(LatestTable.columns)
             FROM devices
             JOIN series ON series.device = devices.id
-            JOIN latest ON latest.series = series.id
+            LEFT JOIN latest ON latest.series = series.id
             LEFT JOIN model_ids ON model_ids.id = latest.model
             WHERE devices.slot = ANY ($1) AND NOT \(RetiredDevices.isRetired(.postgres))
             """, [.int32s(slots.map { Int32($0.number) })])
-        return rows.indices.map { LatestTable.row(rows[$0]) }
+        return rows.indices.reduce(into: SavedRows()) { LatestTable.add(rows[$1], to: &$0) }
     }
 }

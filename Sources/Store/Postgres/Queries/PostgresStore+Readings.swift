@@ -24,6 +24,27 @@ extension PostgresStore {
         return points
     }
 
+    package func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries] {
+        let join = "LEFT JOIN (WITH \(ReadingCounts.pending) TABLE pending) AS pending ON pending.series = series.id"
+        return try await read("listing series", on: .search) { try SlotSeries.list(slots, pending: join, $0) }
+    }
+
+    package func firstTimes(after times: [Int64: Instant]) async throws(StoreError) -> [Int64: Instant] {
+        let (doing, chunks) = ("looking for newer readings", chunks)
+        let map = try await use(historian, doing, isRead: true) { link throws(Failure) in try chunks.map(link) }
+        var found: [Int64: Instant] = [:]
+        for window in map.windows(in: (times.values.min() ?? .distantFuture)..<(.distantFuture)) {
+            try Self.goOn()
+            let open = times.filter { found[$0.key] == nil && $0.value < window.range.upperBound }
+            guard !open.isEmpty else { continue }
+            let more = try await use(historian, doing, isRead: true) { link throws(Failure) in
+                try HistoryQuery.firstTimes(after: open, in: window.range, link)
+            }
+            found.merge(more, uniquingKeysWith: min)
+        }
+        return found
+    }
+
     package func anomalies(_ query: AnomalyQuery) async throws(StoreError) -> [AnomalyRow] {
         let chunks = chunks
         let map = try await use(searcher, "reading anomalies", isRead: true) { link throws(Failure) in

@@ -29,6 +29,24 @@ extension SQLiteStore {
         }
     }
 
+    package func series(in slots: [Slot]) async throws(StoreError) -> [ListedSeries] {
+        try await read("listing series") { connection in
+            var listed = try SlotSeries.list(slots, connection)
+            let pending = try PendingCounts.sums(connection)
+            for index in listed.indices { listed[index].readingsCount &+= pending[listed[index].id] ?? 0 }
+            return listed
+        }
+    }
+
+    package func firstTimes(after times: [Int64: Instant]) async throws(StoreError) -> [Int64: Instant] {
+        try await scanning("looking for newer readings") { tables in
+            // In the order of the series, a part that many of them share is unpacked once.
+            try times.sorted { $0.key < $1.key }.reduce(into: [:]) { found, one in
+                found[one.key] = try tables.first(of: one.key, after: one.value.microseconds) { _ in true }
+            }
+        }
+    }
+
     /// A block that is no wider than two of the chart's points gives only its extremes and its anomalies.
     package func outline(
         of series: Series, from: Instant, to: Instant, points: Int
