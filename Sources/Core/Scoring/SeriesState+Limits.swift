@@ -30,6 +30,8 @@ struct Vigil: Hashable, Sendable {
     var timeBeforeStep: Instant?
     /// Whether the owner's own clock has shown that time to be of the future. The state then replaces a stored one.
     var hasStepped = false
+    /// The owner's clock at the arrival of the newest reading, while there is a `timeBeforeStep`.
+    private var arrivedAt: Instant?
     /// Whether a state from another owner has been here while the clock was not behind it.
     var precededStep = false
     /// Where the search for readings begins that came after the clock went behind the newest one.
@@ -39,11 +41,18 @@ struct Vigil: Hashable, Sendable {
     /// The spans that wait to be compared with the store, the present one last.
     var rechecks: [Recheck] = []
 
+    /// Drops what was noted about the reading before.
+    fileprivate mutating func takeReading(at arrival: Instant?) {
+        (heldFor, silence, behind) = (0, nil, nil)
+        (precededStep, searchFloor, isFound) = (false, nil, false)
+        arrivedAt = timeBeforeStep == nil ? nil : arrival
+    }
+
     /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older
     /// readings would seem to end its fault.
     /// - Parameter heard: When it arrived, by the present clock.
     fileprivate func corrected(_ time: Instant, heard: Instant) -> Instant? {
-        timeBeforeStep.flatMap { time < $0 && $0 < heard ? heard : nil }
+        timeBeforeStep.flatMap { max(time, arrivedAt ?? time) < $0 && $0 < heard ? heard : nil }
     }
 
     /// The time from a reading's arrival until its `for` runs out.
@@ -113,12 +122,7 @@ extension SeriesState {
         _ reading: Arrival, after held: Double, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
         _ now: Moment
     ) -> LimitWatch.Broken? {
-        if hasVigil {
-            keepVigil {
-                ($0.heldFor, $0.silence, $0.behind) = (0, nil, nil)
-                ($0.precededStep, $0.searchFloor, $0.isFound) = (false, nil, false)
-            }
-        }
+        if hasVigil { keepVigil { $0.takeReading(at: reading.arrivedAt) } }
         let known = index.limits(of: series)
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }

@@ -81,6 +81,22 @@ import Testing
         #expect(owner.faults.count == 1)
     }
 
+    @Test(arguments: [true, false]) func aFaultMovesOnlyIfTheClockWasCorrectedAfterItsReading(isAfter: Bool) {
+        var owner = FaultBench(for: 300)
+        owner.hear(4)
+        owner.wait(10)
+        owner.offset -= 120
+        owner.hear(4)
+        owner.wait(10)
+        let stamp = owner.time()
+        if isAfter { owner.hear(9) }
+        owner.offset += 120
+        if !isAfter { owner.hear(9, ago: 120) }
+        let arrival = owner.time()
+        owner.wait(310)
+        #expect(owner.faults.map(\.start) == [isAfter ? arrival : stamp])
+    }
+
     @Test(arguments: [("t", 1), ("unwatched", 0)]) func aWatchedSeriesIsMissedWhileItsDeviceGoesOn(
         metric: String, count: Int
     ) {
