@@ -100,7 +100,7 @@ package struct AlertCore: Hashable, Sendable {
         get { book.context.names }
         set { book.context.names = newValue }
     }
-    /// The value limits, which give a silence its priority. The driver keeps them current too.
+    /// The value limits, which give a silence its priority. The driver keeps them current once it has the plant.
     package var valueLimits: LimitIndex {
         get { book.context.valueLimits }
         set { book.context.valueLimits = newValue }

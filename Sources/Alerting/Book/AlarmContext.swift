@@ -5,7 +5,8 @@ import Telemetry
 struct AlarmContext: Hashable, Sendable {
     var settings: AlertSettings
     var names = NameCatalogue()
-    var valueLimits = LimitIndex()
+    var valueLimits = LimitIndex() { didSet { knowsLimits = true } }
+    private var knowsLimits = false
     var activeDevices = 0
     var sendingSince = Instant.distantPast
     /// The troubles that may explain silences.
@@ -41,6 +42,9 @@ struct AlarmContext: Hashable, Sendable {
     func isPaused(_ alert: Alert, at time: Instant) -> Bool {
         pauses.hold(on: Alarm(alert), isKnown: false, heard: time, at: time) != nil
     }
+
+    /// A node that has no plant yet must not take a limit for removed.
+    func isUnguarded(_ series: Series) -> Bool { knowsLimits && valueLimits.limits(of: series).isEmpty }
 
     func isDropped(_ line: AlertLine) -> Bool { line.kind == .anomaly && names.roles.role(of: line.series) == .dropped }
 

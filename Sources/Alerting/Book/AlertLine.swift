@@ -15,13 +15,13 @@ struct AlertLine: Hashable, Comparable, Sendable {
     }
 
     /// The lines of a series whose episodes cannot outlast this row.
-    /// - Parameter hasLimits: Without limits and a model, no `normal` verdict will come.
-    static func ended(by row: LiveReading, hasLimits: Bool) -> [AlertLine] {
+    /// - Parameter isUnguarded: Without limits and a model, no `normal` verdict will come.
+    static func ended(by row: LiveReading, isUnguarded: Bool) -> [AlertLine] {
         let series = row.series
         let silences =
             row.isSignOfLife ? [AlertLine(series, .silence), AlertLine(series, .silence, .silenceOfSeries)] : []
         let result = row.metric.verdict.result
-        return result == .normal || (result == .learning && !hasLimits && row.isSignOfLife)
+        return result == .normal || (result == .learning && isUnguarded && row.isSignOfLife)
             ? silences + [AlertLine(series, .anomaly)] : silences
     }
 

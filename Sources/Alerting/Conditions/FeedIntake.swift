@@ -147,7 +147,7 @@ enum FeedIntake {
     static func ends(shownBy rows: [LiveReading], _ book: AlarmBook, now: Moment) -> [AnomalyEpisode] {
         guard book.lines.count > 0 else { return [] }
         return LiveReading.rows(rows, of: book.lines.keys.map(\.series)).flatMap { row in
-            let lines = AlertLine.ended(by: row, hasLimits: !book.context.valueLimits.limits(of: row.series).isEmpty)
+            let lines = AlertLine.ended(by: row, isUnguarded: book.context.isUnguarded(row.series))
             return lines.flatMap { book.lines[$0] }.compactMap { entry -> AnomalyEpisode? in
                 let (through, time) = (entry.alert.through, row.metric.time)
                 // An older row may also come from a feed that lags behind the store.

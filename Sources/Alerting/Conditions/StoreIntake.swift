@@ -159,7 +159,7 @@ struct StoreIntake {
                     book.end(entry, at: step.time, because: .unwatched, saying: .retirement, &step)
                 } else if book.context.isDropped(line) {
                     book.end(entry, at: step.time, because: .unwatched, &step)
-                } else if line.strand == .silenceOfSeries, book.context.valueLimits.limits(of: line.series).isEmpty,
+                } else if line.strand == .silenceOfSeries, book.context.isUnguarded(line.series),
                     !entry.stands(at: step.moment, book.limits), entry.episode.finding.kind == .silence
                 {
                     book.end(entry, at: step.time, because: .unwatched, saying: .removalOfLimit, &step)

@@ -200,7 +200,7 @@ actor Alerts {
 
     private func step(_ event: AlertCore.Event) {
         let plant = node.plant.plant
-        (core.names, core.valueLimits) = (plant.names, plant.limitIndex)
+        if plant.isKnown { (core.names, core.valueLimits) = (plant.names, plant.limitIndex) }
         for effect in core.handle(event, now: node.clock.moment, at: node.clock.instant) {
             switch effect {
             case .look(let request): ordersInput.yield(.look(request))

@@ -36,6 +36,18 @@ struct RecoveryTests {
         #expect(told.last?.has("priority", #""high""#) == true && !told.dropFirst().contains(where: isRecovery))
     }
 
+    @Test(arguments: [true, false]) func onlyASenderWithThePlantTakesALimitForRemoved(hasPlant: Bool) {
+        var site = SiteBench(Self.limit())
+        site.hear(12, for: 600)
+        if hasPlant { site.sender.core.valueLimits = LimitIndex() }
+        let verdict = Verdict(result: .learning, score: 0, model: .none, isLate: false)
+        let row = LatestMetric(
+            metric: Metric(unchecked: "t"), value: 12, verdict: verdict, time: site.owner.time(), isSilent: false)
+        let ends = site.sender.core.ends(
+            shownBy: [LiveReading(device: SlotBench.device, metric: row)], now: site.sender.now)
+        #expect(ends.count == (hasPlant ? 1 : 0))
+    }
+
     @Test func aSwingWhoseRowTheFeedLostIsNoRecovery() {
         var site = SiteBench(Self.limit(for: 300))
         site.sender.core.valueLimits = site.owner.models.limits
