@@ -14,8 +14,6 @@ struct AlarmActions: ActionService {
     let peers: Peers
     private let clock = SystemClock()
 
-    /// Maximum number of a device's rows searched for duplicates of an alarm.
-    private static let twinsMax = 1_000
     /// Timeout for sending feedback to an owner, which writes to the store before it replies.
     private static let lessonPatience = Duration.seconds(3)
 
@@ -80,9 +78,7 @@ struct AlarmActions: ActionService {
     /// Merges duplicate rows that two senders wrote for one alarm, so that an action applies to what the operator saw.
     /// - Returns: the merged alert, if the row changed.
     private func mergeDuplicates(of alarm: Alarm) async throws(StoreError) -> Alert? {
-        let episode = alarm.alert.episode
-        let rows = try await desk.alarms(
-            AlarmQuery(from: episode.start, device: episode.series.device, kind: episode.kind, limit: Self.twinsMax))
+        let rows = try await desk.rows(beside: alarm.alert.episode)
         let row = rows.first { $0.id == alarm.id }
         guard let shown = Alarm.listed(rows, []).first(where: { $0.id == alarm.id }), shown.alert != row?.alert else {
             return nil

@@ -34,12 +34,23 @@ struct AlarmList: AlarmListService {
             found.removeAll { fittings.isOfShelf($0.alert.episode) }
         }
         if query.acceptedSince != nil { found = try await reopenable(found, at: now) }
+        if query.id != nil, let alarm = found.first, alarm.end(at: now) == nil {
+            found += try await successors(of: alarm.alert.episode)
+        }
         let own = try await desk.shelvings(at: now, in: plantKeeper)
         let shelvings = try await own + members.shelvings().filter(plantKeeper.names.holds)
         let byDevice = Dictionary(grouping: own, by: \.device)
         for index in found.indices { found[index].shelvings = byDevice[found[index].alert.episode.series.device] ?? [] }
-        let alarms = Alarm.listed(found, shelvings).filter { states.contains($0.state(at: now)) }
+        let alarms = Alarm.listed(found, shelvings).filter {
+            states.contains($0.state(at: now)) && query.id ?? $0.id == $0.id
+        }
         return Alarm.inOrder(alarms, at: now)
+    }
+
+    /// The later alarms of an ended episode's series. The first of them cuts its off-delay short.
+    private func successors(of episode: AnomalyEpisode) async throws(StoreError) -> [Alarm] {
+        guard let end = episode.end else { return [] }
+        return try await desk.rows(beside: episode).filter { $0.id != episode.id && $0.alert.episode.start >= end }
     }
 
     func detailed(_ alarms: [Alarm]) async -> [Alarm] {

@@ -69,6 +69,21 @@ extension NodeTests.Receiver {
             .filter { $0.alert.episode.series.device.text == "tank" }
     }
 
+    @Test func anAlarmThatAnotherHasReplacedIsOverAlsoByItsID() async throws {
+        let (folder, phone) = (try TemporaryFolder(), NodeTests.Receiver())
+        try await run(in: folder, telling: phone) { node in
+            let limit = AlarmLimit(id: "l", metric: Self.metric, low: 0, high: 8, patience: 0)
+            _ = try await node.plantKeeper.put(limit, by: "anna")
+            try await warm("tank", on: node) { !phone.ids(of: "tank").isEmpty }
+            try await report(-5, to: node)
+            try await until { Set(phone.ids(of: "tank")).count == 2 }
+            let id = phone.ids(of: "tank")[0]
+            try await until { phone.ids(of: "tank").count { $0 == id } > 1 }
+            let over = try await node.alarmList.alarms(AlarmQuery(id: id, limit: 1), in: [.unseen, .ended])
+            #expect(over.map(\.id) == [id])
+        }
+    }
+
     @Test func withoutTheStoreAnAlarmIsListedSeenAndEndedOverARestart() async throws {
         let (folder, before, after) = (try TemporaryFolder(), NodeTests.Receiver(), NodeTests.Receiver())
         var id: AlertID = ""

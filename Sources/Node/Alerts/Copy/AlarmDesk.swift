@@ -15,6 +15,8 @@ final class AlarmDesk: Sendable {
     static let shelvingsMax = 10_000
     /// Maximum number of rows searched for the parts of incidents.
     private static let partsMax = 10_000
+    /// Maximum number of a device's rows searched for duplicates of an alarm.
+    private static let twinsMax = 1_000
 
     let courier: AlarmCourier
     private let home: AlarmHome
@@ -74,6 +76,12 @@ final class AlarmDesk: Sendable {
             if found.isEmpty, isDoubtful { throw StoreError(.unavailable, "the copy lacks this alarm") }
             return found
         }
+    }
+
+    /// The rows of an episode's device and kind, from its start on.
+    func rows(beside episode: AnomalyEpisode) async throws(StoreError) -> [Alarm] {
+        try await alarms(
+            AlarmQuery(from: episode.start, device: episode.series.device, kind: episode.kind, limit: Self.twinsMax))
     }
 
     /// Those of single alarms, and of planned work. The node's plant is fresh afterwards.
