@@ -114,7 +114,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [(30, true), (290, false)])
+    @Test(arguments: [30, 290], [true, false])
     func theReadingOfAClockThatWasFastDoesNotReturn(ahead: Int64, looksBetween: Bool) async {
         await DeriverTests.scoring(on: store).whenLocal { owner in
             inherit(on: owner)

@@ -14,12 +14,16 @@ package struct RollCall: Sendable {
         package var after: Instant?
         /// Set if the count shows readings that another owner may have scored: the latest time that they can have.
         fileprivate var foreignThrough: Instant?
+        /// See `Vigil.fastThrough`.
+        fileprivate var ownThrough = Instant.distantPast
 
         /// Drops the verdicts of other owners, because `MissedReadings` takes a verdict for this owner's own. They stay
         /// if a reading from the future shows that a fast clock was corrected.
         package func asMissed(_ points: [HistoryPoint]) -> [HistoryPoint] {
             guard let foreignThrough, points.allSatisfy({ $0.time <= foreignThrough }) else { return points }
-            return points.map { HistoryPoint(time: $0.time, value: $0.value, score: 0, result: .unscored) }
+            return points.map {
+                $0.time <= ownThrough ? $0 : HistoryPoint(time: $0.time, value: $0.value, score: 0, result: .unscored)
+            }
         }
     }
 
@@ -148,6 +152,7 @@ package struct RollCall: Sendable {
         if hasSurplus, let time = state.time, question.after == time, !state.isBeforeStep(at: wall) {
             let lead = min(max(0, time.microseconds(since: state.lastHeard)), Alert.aheadMax)
             question.foreignThrough = wall.advanced(byMicroseconds: lead + ReadingAge.aheadMin)
+            question.ownThrough = state.vigil?.fastThrough ?? time
         }
         return question
     }

@@ -32,6 +32,8 @@ struct Vigil: Hashable, Sendable {
     var hasStepped = false
     /// The owner's clock at the arrival of the newest reading, while there is a `timeBeforeStep`.
     private var arrivedAt: Instant?
+    /// The last timestamp of a device's fast clock, until the corrected clock has passed it.
+    private(set) var fastThrough: Instant?
     /// Whether a state from another owner has been here while the clock was not behind it.
     var precededStep = false
     /// Where the search for readings begins that came after the clock went behind the newest one.
@@ -42,10 +44,12 @@ struct Vigil: Hashable, Sendable {
     var rechecks: [Recheck] = []
 
     /// Drops what was noted about the reading before.
-    fileprivate mutating func takeReading(at arrival: Instant?) {
+    fileprivate mutating func take(_ reading: SeriesState.Arrival, after time: Instant?) {
         (heldFor, silence, behind) = (0, nil, nil)
         (precededStep, searchFloor, isFound) = (false, nil, false)
-        arrivedAt = timeBeforeStep == nil ? nil : arrival
+        arrivedAt = timeBeforeStep == nil ? nil : reading.arrivedAt
+        let latest = max(time ?? .distantPast, fastThrough ?? .distantPast)
+        fastThrough = latest > reading.time ? latest : nil
     }
 
     /// The true time of a reading from a clock that was behind and is right again. At the reading's own time, older
@@ -122,7 +126,7 @@ extension SeriesState {
         _ reading: Arrival, after held: Double, of series: Series, _ index: LimitIndex, _ watched: inout Watched,
         _ now: Moment
     ) -> LimitWatch.Broken? {
-        if hasVigil { keepVigil { $0.takeReading(at: reading.arrivedAt) } }
+        if hasVigil || reading.time < time ?? reading.time { keepVigil { [time] in $0.take(reading, after: time) } }
         let known = index.limits(of: series)
         if !known.isEmpty { followTrend(reading, known) }
         if !known.isEmpty, !reading.isHistory { suspectGap(before: reading) }
