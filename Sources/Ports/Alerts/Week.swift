@@ -58,34 +58,21 @@ package struct Week: Hashable, Sendable {
 
     /// Such as `0-360 1320-1800*6`, where the second span comes on six days in a row.
     package var stored: String {
-        var bytes: [UInt8] = []
-        bytes.reserveCapacity(spans.count * "10080-10080 ".utf8.count)
-        var rest = spans[...]
+        var (words, rest) = ([String](), spans[...])
         while let span = rest.popFirst() {
             var days = 1
             while let next = rest.first, next == Self.span(span, daysLater: days) {
                 (rest, days) = (rest.dropFirst(), days + 1)
             }
-            if !bytes.isEmpty { bytes.append(UInt8(ascii: " ")) }
-            Self.write(span.lowerBound.magnitude, to: &bytes)
-            bytes.append(UInt8(ascii: "-"))
-            Self.write(span.upperBound.magnitude, to: &bytes)
-            guard days > 1 else { continue }
-            bytes.append(UInt8(ascii: "*"))
-            Self.write(days.magnitude, to: &bytes)
+            words.append(String(span.lowerBound) + "-" + String(span.upperBound) + (days > 1 ? "*" + String(days) : ""))
         }
-        return String(decoding: bytes, as: UTF8.self)
+        return words.joined(separator: " ")
     }
 
     /// - Returns: nil beyond the end of the week.
     private static func span(_ span: Range<Int>, daysLater days: Int) -> Range<Int>? {
         guard span.upperBound <= (dayNames.count - days) * minutesPerDay else { return nil }
         return span.lowerBound + days * minutesPerDay..<span.upperBound + days * minutesPerDay
-    }
-
-    private static func write(_ number: UInt, to bytes: inout [UInt8]) {
-        if number >= 10 { write(number / 10, to: &bytes) }
-        bytes.append(UInt8(ascii: "0") + UInt8(number % 10))
     }
 
     /// Leaves out the words that are no span.
@@ -107,11 +94,6 @@ package struct Week: Hashable, Sendable {
     }
 
     private static func number(_ digits: Slice<UnsafeBufferPointer<UInt8>>) -> Int? {
-        var number = 0
-        for byte in digits {
-            guard case let digit = Int(byte &- UInt8(ascii: "0")), digit < 10, number < .max / 10 else { return nil }
-            number = number * 10 + digit
-        }
-        return digits.isEmpty ? nil : number
+        UInt(String(decoding: digits, as: UTF8.self)).flatMap { Int(exactly: $0) }
     }
 }
