@@ -75,8 +75,13 @@ struct PlantRows<Connection: SQLConnection> {
         guard !parcel.isEmpty else { return }
         head.sequence &+= 1
         head.clock = parcel.changes.reduce(head.clock) { max($0, $1.id) }
-        for fact in parcel.facts { head.digest &+= fact.digest - (old[fact.key]?.digest ?? 0) }
-        let rows = parcel.facts.map { $0.key.texts + [$0.value.text, String($0.version), String($0.digest)] }
+        let rows = parcel.facts.map { fact in
+            let (key, digest) = (fact.key, fact.digest)
+            head.digest &+= digest - (old[key]?.digest ?? 0)
+            return [
+                key.kind, key.subject, key.metric, key.field, fact.value.text, String(fact.version), String(digest),
+            ]
+        }
         for part in SQLValue.parts(of: rows) {
             // Without a WHERE, SQLite would take the ON for that of a join.
             try connection.run(

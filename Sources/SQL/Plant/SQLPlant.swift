@@ -6,6 +6,8 @@ import Telemetry
 package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
     /// Enough transactions to take over all names that a release can hold.
     private static var adoptionsMax: Int { 1_000 }
+    /// The most of SQLite's pages that a change keeps in memory until it is committed.
+    private static var cacheKibibytes: Int { 64 * 1_024 }
 
     private let store: Base
 
@@ -30,7 +32,7 @@ package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
     package func commit(_ parcel: PlantParcel, at clock: PlantChange.ID, replacing: Int64) async throws(StoreError)
         -> PlantHead?
     {
-        try await store.write("changing the plant") { connection in
+        try await write("changing the plant") { connection in
             var rows = try PlantRows(locking: connection)
             let old = try rows.facts(parcel.facts.map(\.key))
             guard rows.head.clock == clock, old.digest == replacing, try !rows.hasReleasedWrites() else { return nil }
@@ -41,7 +43,7 @@ package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
     }
 
     package func merge(_ parcel: PlantParcel) async throws(StoreError) {
-        try await store.write("completing the plant") { connection in
+        try await write("completing the plant") { connection in
             var rows = try PlantRows(locking: connection)
             try rows.recount()
             // The node offers its copy again once those writes are taken over.
@@ -54,6 +56,20 @@ package struct SQLPlant<Base: SQLStore & ReadingStore>: PlantStore {
             guard !lost.facts.isEmpty else { return }
             let reason = "a node's copy: the store had lost settings, which are set again"
             try connection.audit(.setup, job: AuditRow.operatorJob, reason, nil)
+        }
+    }
+
+    /// A wide change touches pages all over three tables. If they outgrow its cache, SQLite writes and reads them twice.
+    private func write<Value: Sendable>(
+        _ doing: String, _ body: @escaping @Sendable (Base.Connection) throws -> Value
+    ) async throws(StoreError) -> Value {
+        try await store.write(doing) { connection in
+            guard connection.dialect == .sqlite, let usual = try connection.int64("PRAGMA cache_size") else {
+                return try body(connection)
+            }
+            try connection.run("PRAGMA cache_size = -\(Self.cacheKibibytes)", [])
+            defer { _ = try? connection.run("PRAGMA cache_size = \(usual)", []) }
+            return try body(connection)
         }
     }
 

@@ -37,6 +37,26 @@ import Testing
         await store.close()
     }
 
+    @Test func onlyAChangeOfThePlantHasTheLargeCache() async throws {
+        let store = try await folder.prepared()
+        try await store.write("watching the cache") {
+            try $0.execute(
+                """
+                CREATE TEMP TABLE sizes (size); CREATE TEMP TRIGGER sized AFTER INSERT ON plant_facts
+                BEGIN INSERT INTO sizes SELECT * FROM pragma_cache_size; END
+                """)
+        }
+        for id in ["a", "b", "c"] {
+            let fact = Fact(FactKey("shift", id), FactValue([("a", "b")]), version: 1)
+            #expect(try await store.plant.commit(PlantParcel([fact]), at: 0, replacing: 0) != nil)
+        }
+        let sizes = try await store.write("reading the sizes") {
+            try $0.select("SELECT * FROM sizes UNION ALL SELECT * FROM pragma_cache_size", []) { Int(-$0.int64(0)) }
+        }
+        #expect(sizes == [65_536, 65_536, 65_536, SQLiteLimits.writerCacheKibibytes])
+        await store.close()
+    }
+
     @Test func everyWaitingReadEndsWhenTheStoreCloses() async throws {
         let store = try await folder.prepared()
         let count = 100 * SQLiteLimits.readersCountMax
