@@ -42,6 +42,38 @@ struct SharedWatchTests {
         #expect(part.count == 7)
     }
 
+    @Test mutating func neighboursThatOneChangeTreatsDifferentlyLoseTheirOwn() {
+        shop.write { $0.limit("yard", place: "Yard") }
+        let draft = shop.write {
+            $0.name(.place, "cellar", of: "a")
+            for device in ["b1", "e"] { $0.name(.place, "Yard", of: device) }
+            $0.name(.role(ProtectedShop.air), "dropped", of: "c")
+            let scope = Mute.Scope(device: DeviceID(unchecked: "d"), metric: nil)
+            $0.set(Mute(scope: scope, since: .epoch, until: nil, reason: ""))
+            $0.set([FactKey("unknown kind", ""): FactValue([("a", "b")])])
+        }
+        var search = DraftLosses(draft, hearing: shop.hearing)
+        let told = search.find(in: shop.inventory).map { "\($0.series.device) \($0.cuts[0].what.rawValue)" }
+        #expect(told == ["b1 no_limit", "c idle_limit", "d nobody", "e no_limit"])
+    }
+
+    @Test mutating func aLimitCountsEachOfItsSeries() {
+        shop.write {
+            $0.set(AlarmLimit(id: "own", metric: ProtectedShop.air, devices: GlobPattern("b*"), low: nil, high: 0))
+            $0.limit("all", place: nil)
+            $0.name(.place, "cellar", of: "c")
+            $0.name(.place, "Yard", of: "d")
+        }
+        let metrics = ["air", "door"].map {
+            LatestMetric(metric: Metric(unchecked: $0), value: 0, verdict: .unscored, time: .epoch, isSilent: false)
+        }
+        let devices = shop.inventory.sortedDevices.map {
+            LatestDevice(device: $0, time: .epoch, isSilent: false, metrics: metrics)
+        }
+        let counts = shop.plant.coveredCounts(in: [LatestAnswer(devices: devices, missing: [])])
+        #expect(counts == ["all": 7, "cold": 6, "own": 2])
+    }
+
     @Test mutating func consentChangesOnlyItsOwnEntriesOnRecord() {
         shop.write {
             $0.name(.name, "Ice", of: "e")

@@ -14,8 +14,8 @@ package struct RuleHearing: Hearing {
     private let audience: Audience
     package let revision: Int
     private var selecting = SelectorIndex<Int>()
-    /// The selectors that ask for more than a place and a metric.
-    private var singling = SelectorIndex<Selector>()
+    /// The selectors that ask for more than a place and a metric; nil if none does.
+    private var singling: SelectorIndex<Selector>?
     /// The positions of the rules, by the name of their receiver.
     private let positions: [String?: [Int]]
     private var known = Memo<Standing, [Hearer: Week]>()
@@ -26,10 +26,12 @@ package struct RuleHearing: Hearing {
         for (position, rule) in audience.rules.enumerated() {
             if let selector = rule.selector { selecting.add(position, for: selector) }
         }
+        var singling = SelectorIndex<Selector>()
         for selector in audience.rules.compactMap(\.selector) + [Selector(devices: audience.filter.devices)]
         where selector.devices?.contains(.all) == false || !selector.labels.isEmpty {
             singling.add(selector, for: selector)
         }
+        self.singling = singling.isEmpty ? nil : singling
     }
 
     package mutating func hearers(of series: Series, _ priority: AlarmPriority, names: NameCatalogue) -> [Hearer: Week]
@@ -43,7 +45,7 @@ package struct RuleHearing: Hearing {
     }
 
     package func singlesOut(_ series: Series, names: NameCatalogue) -> Bool {
-        guard !singling.isEmpty else { return false }
+        guard let singling else { return false }
         var isSingled = false
         singling.forEach(covering: series.metric, of: names.subject(ofAlarm: series.device)) { _ in isSingled = true }
         return isSingled

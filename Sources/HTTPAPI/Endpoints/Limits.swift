@@ -45,7 +45,7 @@ extension Handlers {
     /// The number of known series that each limit covers, by its id.
     func covers(of limits: [AlarmLimit], in plant: PlantState) async -> [String: Int] {
         let answers = await SeriesListing.answers(for: plant.devices(under: limits), from: node.readings)
-        return answers.reduce([:]) { $1.counts(under: plant.limitIndex).merging($0, uniquingKeysWith: +) }
+        return plant.coveredCounts(in: answers)
     }
 
     private static func limitID(of call: Call) throws(Problem) -> String {

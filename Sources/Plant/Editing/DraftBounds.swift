@@ -32,7 +32,13 @@ extension PlantDraft {
         if keys.contains(where: { $0.kind == Mute.kind }) {
             try check("mutes", Mute.countMax) { $0.mutes.values.count { $0.isInForce(at: time) } }
         }
-        for device in Set(keys.filter { $0.kind == NameEntry.kind }.map { DeviceID(unchecked: $0.subject) }) {
+        let labels = keys.filter {
+            guard $0.kind == NameEntry.kind, case .label? = NameField(metric: $0.metric, field: $0.field) else {
+                return false
+            }
+            return true
+        }
+        for device in Set(labels.map { DeviceID(unchecked: $0.subject) }) {
             try check("labels on one device", NameLimits.labelsMax) { $0.names[device].labels.count }
         }
     }

@@ -29,7 +29,7 @@ package struct PlantDraft: Sendable {
     package var isVouchedFor = false
     private var touched: Set<FactKey> = []
     /// Those of `touched` that have not got their first value back. A look-up in a large plant is slow, so both ends are here.
-    private var changed: [FactKey: (old: Fact?, new: FactValue)] = [:]
+    private(set) var changed: [FactKey: (old: Fact?, new: FactValue)] = [:]
     private var followers: Set<FactKey> = []
 
     package init(of plant: PlantState, by author: String?, at time: Instant, hasOlderNodes: Bool = false) {
@@ -47,16 +47,18 @@ package struct PlantDraft: Sendable {
     }
 
     package mutating func set(_ values: [FactKey: FactValue]) {
-        let facts: [Fact] = values.compactMap { key, value in
+        var facts: [Fact] = []
+        changed.reserveCapacity(values.count)
+        for (key, value) in values {
             let old = plant.facts[key]
-            return old?.value ?? .removed == value ? nil : Fact(key, value, after: old)
+            guard old?.value ?? .removed != value else { continue }
+            let (fact, first) = (Fact(key, value, after: old), before.facts[key])
+            touched.insert(key)
+            followers.remove(key)
+            if fact.outdates(old) { changed[key] = first?.value ?? .removed == value ? nil : (first, value) }
+            facts.append(fact)
         }
-        touched.formUnion(facts.map(\.key))
-        followers.subtract(facts.map(\.key))
-        for fact in plant.merge(facts) {
-            let old = before.facts[fact.key]
-            changed[fact.key] = old?.value ?? .removed == fact.value ? nil : (old, fact.value)
-        }
+        plant.merge(facts)
     }
 
     /// Lets settings keep their meaning after a place or a device got a new name. The author needs no right for that.

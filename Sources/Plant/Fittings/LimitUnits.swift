@@ -108,8 +108,9 @@ extension PlantDraft {
 extension PlantChange.Edit {
     /// Whether `fitLimits` alone has made it. Such an edit is no part of the history, so it hinders no undo.
     var onlyFitsLimits: Bool {
+        guard key.kind == FittingRecord.kind else { return false }
         let notes: Set = ["converted_limit", "unconverted_limit", "left_limit"]
-        return key.kind == FittingRecord.kind && old.without(notes) == new.without(notes)
+        return old.without(notes) == new.without(notes)
     }
 }
 

@@ -22,9 +22,13 @@ extension PlantDraft {
             }
             return known[text] ?? text
         }
-        let placed = plant.census.devices(in: old).compactMap { plant.facts[NameEntry($0, .place, "").key] }
-        var following: [FactKey: FactValue] = [:]
-        for fact in placed + plant.factsBesideNames {
+        var (following, shared) = ([FactKey: FactValue](), Memo<FactValue, FactValue>())
+        for device in plant.census.devices(in: old) {
+            let key = NameEntry(device, .place, "").key
+            let value = plant[key]
+            if case let new = shared(value, { value.withPaths(of: key, moved) }), new != value { following[key] = new }
+        }
+        for fact in plant.factsBesideNames {
             if case let new = fact.value.withPaths(of: fact.key, moved), new != fact.value { following[fact.key] = new }
         }
         if undoes == nil, path.contains(","), !from.contains(",") { try refuseComma(in: following.keys) }

@@ -42,9 +42,14 @@ struct Cover: Hashable, Sendable {
 
     var isEmpty: Bool { parts.isEmpty }
 
-    func union(_ other: Cover) -> Cover { Cover(parts + other.parts) }
+    func union(_ other: Cover) -> Cover {
+        guard !isEmpty else { return other }
+        return other.subtracting(self).isEmpty ? self : Cover(parts + other.parts)
+    }
 
-    func filter(_ isKept: (Watch) -> Bool) -> Cover { Cover(parts.filter { isKept($0.watch) }) }
+    func filter(_ isKept: (Watch) -> Bool) -> Cover {
+        parts.allSatisfy { isKept($0.watch) } ? self : Cover(parts.filter { isKept($0.watch) })
+    }
 
     func subtracting(_ other: Cover) -> Cover {
         var (rest, theirs) = ([Part](), other.parts[...])

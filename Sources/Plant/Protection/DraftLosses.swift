@@ -3,6 +3,13 @@ package import Telemetry
 
 /// Finds what a draft leaves unguarded. It looks only at the series that the edits can concern.
 package struct DraftLosses: Sendable {
+    /// What a draft does to a series. Those with the same passage lose the same.
+    private struct Passage: Hashable, Sendable {
+        let old: Likeness
+        let new: Likeness
+        let isMuted: Bool
+    }
+
     private var before: Protection
     private var after: Protection
     /// Without the settings that only follow a new name, which nobody means to change.
@@ -24,7 +31,9 @@ package struct DraftLosses: Sendable {
         let endangered = draft.before.devices(heardUnder: before.hearing.selectors(endangeredBy: after.hearing))
         devices = endangered.map { Set($0.flatMap(relatives) + borrowed) }
         if devices != nil { add(devices(underEditedLimitsOf: draft)) }
-        for key in draft.keys where devices != nil { add(devices(of: key)) }
+        for (key, values) in draft.changed where devices != nil {
+            add(devices(of: key, from: values.old?.value ?? .removed, to: values.new))
+        }
     }
 
     private mutating func add(_ more: [DeviceID]?) {
@@ -41,13 +50,12 @@ package struct DraftLosses: Sendable {
         return draft.before.devices(under: narrowed).map { $0 + draft.before.devices(withValidRangesUnder: moved) }
     }
 
-    private func devices(of key: FactKey) -> [DeviceID]? {
+    private func devices(of key: FactKey, from old: FactValue, to new: FactValue) -> [DeviceID]? {
         switch key.kind {
         case NameEntry.kind:
             guard let field = NameField(metric: key.metric, field: key.field) else { return [] }
             if case .roleRule = field { return nil }
-            return field.canEndWatches(from: before.plant[key], to: after.plant[key])
-                ? [DeviceID(unchecked: key.subject)] : []
+            return field.canEndWatches(from: old, to: new) ? [DeviceID(unchecked: key.subject)] : []
         case Mute.kind:
             guard let mute = after.plant.mutes[key], mute.until == nil else { return [] }
             return mute.scope.device.map { [$0] }
@@ -59,40 +67,63 @@ package struct DraftLosses: Sendable {
 
     /// The device, and those that it replaces or is replaced by.
     private func relatives(of device: DeviceID) -> [DeviceID] {
-        [device] + [before, after].flatMap { $0.fittings.relatives(of: device) }
+        if before.fittings[device].isEmpty, after.fittings[device].isEmpty { return [device] }
+        return [device] + before.fittings.relatives(of: device) + after.fittings.relatives(of: device)
     }
 
     package mutating func find(in inventory: Inventory) -> [Loss] {
-        var (losses, meant) = ([Loss](), Memo<Cover, Cover>())
+        var (losses, meant, alike) = ([Loss](), Memo<Cover, Cover>(), Memo<Passage, Range<Int>>())
         let mutes =
             edited.contains { $0.kind == Mute.kind }
             ? (old: EndlessMutes(before.plant), new: EndlessMutes(after.plant)) : nil
         for device in devices?.sorted() ?? inventory.sortedDevices {
             for series in before.series(of: device, in: inventory) {
-                let former = before.cover(of: series)
-                guard !former.isEmpty else { continue }
-                var loss = after.loss(of: former, by: series, in: inventory)
-                if let back = handBack(loss) {
-                    (loss.intended, loss.cover) = (loss.cover, Cover())
-                    losses += back.cover.isEmpty ? [loss] : [loss, back]
+                let isMuted = mutes.map { $0.new.cover(series) && !$0.old.cover(series) } ?? false
+                let passage = passage(of: series, isMuted: isMuted)
+                if let passage, let known = alike[passage] {
+                    for index in known { losses.append(losses[index].repeated(for: series)) }
                     continue
                 }
-                if before.formula(of: series) != nil, after.formula(of: series) == nil {
-                    loss = Loss(series, former, isUnfed: true)
-                }
-                if borrowed.contains(device) { loss.cover = former }
-                if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
-                // The old sensor may still guard, but it is known already that the new one will not.
-                if loss.isUnfed, !loss.handedOver.isEmpty { loss.cover = former }
-                loss.intended = intended(of: loss, &meant)
-                if let mutes, mutes.new.cover(series), !mutes.old.cover(series) {
-                    let muted = former.filter { $0.hearer != .page }.subtracting(loss.cover)
-                    (loss.cover, loss.intended) = (loss.cover.union(muted), loss.intended.union(muted))
-                }
-                if !loss.cover.isEmpty || !loss.handedOver.isEmpty { losses.append(loss) }
+                let first = losses.count
+                losses += find(of: series, isMuted: isMuted, in: inventory, &meant)
+                if let passage { _ = alike.keep(first..<losses.count, for: passage) }
             }
         }
         return losses
+    }
+
+    /// - Returns: nil if the series can lose something that its like do not.
+    private func passage(of series: Series, isMuted: Bool) -> Passage? {
+        guard withdrawn == nil, borrowed.isEmpty, before.formula(of: series) == nil,
+            let old = before.likeness(of: series), let new = after.likeness(of: series)
+        else { return nil }
+        return Passage(old: old, new: new, isMuted: isMuted)
+    }
+
+    /// - Parameter isMuted: Whether the draft mutes the series without an end.
+    private mutating func find(
+        of series: Series, isMuted: Bool, in inventory: Inventory, _ meant: inout Memo<Cover, Cover>
+    ) -> [Loss] {
+        let former = before.cover(of: series)
+        guard !former.isEmpty else { return [] }
+        var loss = after.loss(of: former, by: series, in: inventory)
+        if let back = handBack(loss) {
+            (loss.intended, loss.cover) = (loss.cover, Cover())
+            return back.cover.isEmpty ? [loss] : [loss, back]
+        }
+        if before.formula(of: series) != nil, after.formula(of: series) == nil {
+            loss = Loss(series, former, isUnfed: true)
+        }
+        if borrowed.contains(series.device) { loss.cover = former }
+        if before.heir(of: series) != after.heir(of: series) { loss.handedOver = former }
+        // The old sensor may still guard, but it is known already that the new one will not.
+        if loss.isUnfed, !loss.handedOver.isEmpty { loss.cover = former }
+        loss.intended = intended(of: loss, &meant)
+        if isMuted {
+            let muted = former.filter { $0.hearer != .page }.subtracting(loss.cover)
+            (loss.cover, loss.intended) = (loss.cover.union(muted), loss.intended.union(muted))
+        }
+        return loss.cover.isEmpty && loss.handedOver.isEmpty ? [] : [loss]
     }
 
     /// What the old sensor lacks of the watches that an undo takes from the new one; nil if no sensor gets them back.

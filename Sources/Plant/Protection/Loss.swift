@@ -34,6 +34,13 @@ package struct Loss: Sendable {
         (origin, self.series, self.cover, self.isUnfed) = (series, series, cover, isUnfed)
     }
 
+    /// The same loss of another series. Neither may have fittings.
+    func repeated(for other: Series) -> Loss {
+        var loss = Loss(other, cover, isUnfed: isUnfed)
+        loss.intended = intended
+        return loss
+    }
+
     /// A lost limit stands for its receivers too.
     package var cuts: [Cut] {
         var (cuts, gone, named) = ([Cut](), Set<String>(), Set<String>())

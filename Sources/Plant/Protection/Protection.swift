@@ -54,17 +54,17 @@ package struct Protection: Sendable {
     /// Mutes do not count here, so that what a series loses while it is muted is noticed too.
     mutating func cover(of series: Series) -> Cover {
         guard !plant.limitIndex.isEmpty, !series.device.isOfDemo else { return Cover() }
-        let cover = sharedCover(of: series) ?? ownCover(of: series)
-        return cover.isEmpty || isDropped(series) ? Cover() : cover
+        guard let likeness = likeness(of: series) else { return isDropped(series) ? Cover() : ownCover(of: series) }
+        return alike[likeness] ?? alike.keep(ownCover(of: series), for: likeness)
     }
 
-    /// - Returns: nil if a fitting or a receiver's rule sets the series apart from its like.
-    private mutating func sharedCover(of series: Series) -> Cover? {
-        guard fittings[series.device].isEmpty, !hearing.singlesOut(series, names: plant.names) else { return nil }
-        let likeness = Likeness(
-            place: plant.names.places[series.device], metric: series.metric,
-            patterns: plant.limitPatterns.fitting(series), valid: plant.names.roles.validRange(of: series))
-        return alike[likeness] ?? alike.keep(ownCover(of: series), for: likeness)
+    /// Series with the same likeness have the same cover.
+    /// - Returns: nil if a fitting, a receiver's rule or a lack of real readings sets the series apart from its like.
+    func likeness(of series: Series) -> Likeness? {
+        guard !series.device.isOfDemo, !isDropped(series), !hearing.singlesOut(series, names: plant.names) else {
+            return nil
+        }
+        return Likeness(of: series, in: plant)
     }
 
     private mutating func ownCover(of series: Series) -> Cover {
@@ -117,14 +117,6 @@ package struct Protection: Sendable {
         if let high = limit.high, high < valid?.high ?? .infinity { bounds.append(.high) }
         return bounds
     }
-}
-
-/// All that decides which bounds guard a series without fittings. Whatever else a limit may select by belongs here too.
-private struct Likeness: Hashable, Sendable {
-    let place: Place?
-    let metric: Metric
-    let patterns: [GlobPattern]
-    let valid: ValidRange?
 }
 
 /// What one limit gives to a series.

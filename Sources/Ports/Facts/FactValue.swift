@@ -111,5 +111,7 @@ package struct FactValue: ByteText {
     package func mapped(_ text: (Member) -> String?) -> FactValue { FactValue(members.map { ($0.name, text($0)) }) }
 
     /// The value as history keeps it: an empty member shows that there was a secret.
-    package var withoutSecret: FactValue { mapped { $0.name == Self.secret ? "" : $0.text } }
+    package var withoutSecret: FactValue {
+        members.contains { $0.name == Self.secret } ? mapped { $0.name == Self.secret ? "" : $0.text } : self
+    }
 }

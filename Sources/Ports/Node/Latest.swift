@@ -63,19 +63,6 @@ package struct LatestAnswer: Hashable, Sendable {
         self.init(devices: devices, missing: missing)
     }
 
-    /// How many of the series each limit covers, by its id. Sensors that were taken out do not count.
-    package func counts(under index: LimitIndex) -> [String: Int] {
-        var counts: [String: Int] = [:]
-        for one in devices where !index.fittings.isTakenOut(one.device, lastHeard: one.time) {
-            for metric in one.metrics {
-                for limit in index.limits(of: Series(device: one.device, metric: metric.metric)) {
-                    counts[limit.id, default: 0] += 1
-                }
-            }
-        }
-        return counts
-    }
-
     package func only(_ wanted: Set<DeviceID>, limit: Int?) -> LatestAnswer {
         let kept = devices.filter { wanted.contains($0.device) }.prefix(max(0, limit ?? .max))
         return LatestAnswer(devices: Array(kept), missing: missing)
