@@ -14,6 +14,7 @@ import sqlite3
 import statistics
 import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 
 from live.node import Node, free_port, temporary_node
 from live.waiting import wait_until
@@ -137,11 +138,27 @@ def measure_edits(node: Node, other: Node, options: argparse.Namespace) -> None:
         print(f"GET {path}: {statistics.median(times):.3f} s")
 
 
+def report_wide(what: str, request: Callable[[], object], has_arrived: Callable[[], bool]) -> None:
+    """The answer also waits for the author's node to record the consent, so the edit can be in force before it."""
+    with ThreadPoolExecutor() as pool:
+        answered = pool.submit(seconds, request)
+        spread = seconds(lambda: wait_until(what, lambda: has_arrived() or (answered.done() and answered.exception())))
+        print(f"{what}: on both nodes in {spread:.2f} s, answered in {answered.result():.2f} s")
+
+
 def measure_wide_edits(node: Node, other: Node) -> None:
     """Each of these concerns a tenth of the devices, or all."""
     region = next(one["id"] for one in json.loads(node.ask("GET", "/places")) if one["path"] == "Region 0")
-    report("a region is renamed", [seconds(lambda: edit(node, other, f"/places/{region}", {"name": "North"}))])
-    report("all devices lose a phone at night", [seconds(lambda: edit_rules(node, other, "phone", ["night: nothing"]))])
+    report_wide(
+        "a region is renamed",
+        lambda: node.ask("PATCH", f"/places/{region}", b'{"name":"North"}'),
+        lambda: all(b"North" in one.ask("GET", "/devices/d0") for one in (other, node)),
+    )
+    report_wide(
+        "all devices lose a phone at night",
+        lambda: put_receiver(node, "phone", ["night: nothing"]),
+        lambda: all(b"night: nothing" in one.ask("GET", "/receivers") for one in (other, node)),
+    )
     # The plant may have as many limits as a node allows.
     node.ask("DELETE", "/limits/l0")
     limits: list[dict[str, str | float]] = [{"type": "t", "high": 30.5 + n} for n in range(EDITS)]
