@@ -115,6 +115,20 @@ struct SparkplugQuietTests {
         #expect(door.bench.reader.sparkplug.troubles == [])
     }
 
+    @Test func theWaitIsThatOfTheOldestOpenReading() {
+        let times = (0...3).map { Interpreter.receivedAt.advanced(byMicroseconds: $0) }
+        let ids = (0...2).map { DeviceID(unchecked: "g/e/\($0)") }
+        var unproven = SparkplugUnproven()
+        for (id, time) in zip(ids, times) { unproven.add(SparkplugRun(at: time), of: id, digest: nil) }
+        #expect(unproven.wait(at: times[3]) == 3 && SparkplugUnproven(unproven.tree).wait(at: times[3]) == 3)
+        unproven.doubt(ids[0])
+        #expect(unproven.wait(at: times[3]) == 2)
+        unproven.prove(until: times[1])
+        #expect(unproven.wait(at: times[3]) == 1)
+        unproven.doubtAll(unlessReborn: false)
+        #expect(unproven.wait(at: times[3]) == 0)
+    }
+
     @Test func theNextReaderNotesWhatItNoLongerRepeats() throws {
         var door = try Door()
         door.run(until: 100)

@@ -81,8 +81,8 @@ struct SparkplugUnproven: Sendable {
 
     private var open: [DeviceID: Readings] = [:]
     private var doubted: [DeviceID: Readings] = [:]
-    /// No open reading is older.
-    private var oldest = Instant.distantPast
+    /// The time of the oldest open reading.
+    private var oldest: Instant?
     private var drift = SparkplugDrift()
     /// Whether the reader has asked for a birth only because the edge node was quiet.
     var isBeingChecked = false
@@ -90,8 +90,12 @@ struct SparkplugUnproven: Sendable {
     init() {}
 
     /// For how long the oldest open reading has waited for its proof.
-    func wait(at time: Instant) -> Int64 {
-        open.values.lazy.compactMap(\.whole?.first).min().map { time.microseconds(since: $0) } ?? 0
+    func wait(at time: Instant) -> Int64 { time.microseconds(since: oldest ?? time) }
+
+    private mutating func findOldest() { oldest = open.values.lazy.compactMap(\.whole?.first).min() }
+
+    private mutating func close(_ id: DeviceID) {
+        if open.removeValue(forKey: id)?.whole?.first == oldest { findOldest() }
     }
 
     var hasDoubts: Bool { !doubted.isEmpty }
@@ -100,21 +104,21 @@ struct SparkplugUnproven: Sendable {
         var readings = open.removeValue(forKey: id) ?? Readings()
         readings.extend(by: run)
         readings.digest = digest
-        (open[id], oldest) = (readings, min(oldest, run.first))
+        (open[id], oldest) = (readings, min(oldest ?? run.first, run.first))
     }
 
     /// Call this when `seq` shows that no message up to that time is missing.
     mutating func prove(until time: Instant) {
-        guard !open.isEmpty, time >= oldest else { return }
+        guard let oldest, time >= oldest else { return }
         open = open.compactMapValues { $0.part(after: time) }
-        oldest = open.values.flatMap(\.runs).map(\.first).min() ?? .distantFuture
+        findOldest()
     }
 
     /// Call this when the device's values may have changed before its open readings.
     /// - Parameter sure: The time up to which they have not.
     mutating func doubt(_ id: DeviceID, after sure: Instant = .distantPast, unlessReborn: Bool = false) {
         guard let unsure = open[id]?.part(after: sure) else { return }
-        open[id] = nil
+        close(id)
         queue(unsure, of: id, unlessReborn: unlessReborn)
     }
 
@@ -142,6 +146,8 @@ struct SparkplugUnproven: Sendable {
 
     /// Call this when `seq` can no longer prove the open readings.
     mutating func doubtAll(unlessReborn: Bool) {
+        // This spares `close` a search for each device.
+        oldest = nil
         for id in Array(open.keys) { doubt(id, unlessReborn: unlessReborn) }
         isBeingChecked = false
     }
@@ -189,6 +195,7 @@ struct SparkplugUnproven: Sendable {
 
     /// Adds the notes on readings that have long waited for a message. It may never come.
     func collectOpen(into corrections: inout [SparkplugCorrection], limit: Int, at time: Instant) {
+        guard wait(at: time) >= Self.waitMax else { return }
         for (id, readings) in open where corrections.count < limit {
             guard let whole = readings.whole, time.microseconds(since: whole.first) >= Self.waitMax,
                 let span = whole.note(beyond: readings.covered)
@@ -237,5 +244,6 @@ struct SparkplugUnproven: Sendable {
             return all
         }
         (open, doubted, drift) = (read("open"), read("doubted"), SparkplugDrift(tree?["drift"]))
+        findOldest()
     }
 }
