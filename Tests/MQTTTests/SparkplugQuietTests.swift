@@ -24,6 +24,23 @@ struct SparkplugQuietTests {
             bench.send(kind, stamp, SparkplugTests().metric("door", type: 4, value))
         }
 
+        /// Sends data every 20 s, with a `seq` of its own making.
+        /// - Returns: The fields of the warnings.
+        @discardableResult
+        mutating func chatter(until end: Int64, mayCommand: Bool = false, seq: (UInt64) -> UInt64?) -> Set<String> {
+            var fields: Set<String> = []
+            while bench.seconds < end {
+                run(until: bench.seconds + 20, mayCommand: mayCommand)
+                let payload =
+                    SparkplugTests.field(1, UInt64(bench.time.microseconds / 1_000))
+                    + SparkplugTests.field(3, seq(UInt64(bench.seconds / 20)))
+                let meaning = bench.reader.meaning(
+                    of: MQTTMessage("spBv1.0/g/NDATA/e", payload), receivedAt: bench.time, bench.now)
+                fields.formUnion(meaning.values.unstored.entries.map(\.field))
+            }
+            return fields
+        }
+
         mutating func run(until end: Int64, mayCommand: Bool = true) {
             while bench.seconds < end {
                 bench.wait(1, mayCommand: mayCommand)
@@ -127,6 +144,60 @@ struct SparkplugQuietTests {
         #expect(unproven.wait(at: times[3]) == 1)
         unproven.doubtAll(unlessReborn: false)
         #expect(unproven.wait(at: times[3]) == 0)
+    }
+
+    @Test(arguments: ["constant", "absent", "partly absent"])
+    func aSeqThatDoesNotCountProvesNothing(kind: String) throws {
+        func seq(_ count: UInt64) -> UInt64? {
+            kind == "constant" ? 0 : kind == "absent" || count % 2 == 1 ? nil : count / 2
+        }
+        var door = try Door()
+        #expect(door.chatter(until: 400, seq: seq) == ["seq"])
+        #expect(door.spans(.unconfirmed) == [20...439])
+        let saved = door.bench.reader.sparkplug.edges["g/e"]?.timeline.unproven.tree
+        door.bench.reader.sparkplug.edges["g/e"]?.timeline.unproven = SparkplugUnproven(saved)
+        door.run(until: 425, mayCommand: false)
+        door.send("NDEATH")
+        door.run(until: 440, mayCommand: false)
+        #expect(door.spans(.strike) == [401...420] && door.spans(.unconfirmed).last == 20...420)
+    }
+
+    @Test(arguments: [0, 2, 100] as [UInt64]) func aSeqThatSticksOrLeapsEndsTheRepetitions(step: UInt64) throws {
+        var door = try Door()
+        door.chatter(until: 100) { 1 + ($0 - 1) * step }
+        #expect(door.bench.wait(60) == ["sparkplug_online=1.0"])
+    }
+
+    @Test(arguments: [true, false]) func withoutSeqALostChangeIsFetchedOrAnAlarmFollows(mayCommand: Bool) throws {
+        var door = try Door()
+        door.value = 1
+        door.chatter(until: 400, mayCommand: mayCommand) { _ in nil }
+        if mayCommand { return #expect(door.asked == [320] && door.bench.wait(30).contains("door=1.0")) }
+        door.bench.seconds = 21_600
+        door.chatter(until: 21_640) { _ in nil }
+        #expect(door.bench.reader.sparkplug.troubles.count == 1)
+    }
+
+    @Test func withoutSeqValuesThatComeAgainNeedNoCheck() throws {
+        var door = try Door()
+        for count: Int64 in 1...10 {
+            door.run(until: count * 60)
+            door.bench.seq = 0
+            door.send("NDATA")
+        }
+        #expect(door.asked == [] && door.spans(.strike) == [])
+        #expect(door.spans(.unconfirmed) == (1...9).map { (count: Int64) in (count * 60 - 30)...(count * 60) })
+    }
+
+    @Test func withoutSeqADeadDeviceWaitsForNoProof() throws {
+        var door = try Door()
+        door.bench.send("NBIRTH")
+        for (kind, end) in [("DBIRTH", 70), ("DDEATH", 500)] as [(String, Int64)] {
+            door.bench.seq = 0
+            door.send(kind)
+            door.run(until: end)
+        }
+        #expect(door.asked == [] && door.spans(.unconfirmed) == [30...60])
     }
 
     @Test func theNextReaderNotesWhatItNoLongerRepeats() throws {

@@ -112,17 +112,19 @@ extension Sparkplug {
     var troubles: [Trouble] {
         let unnamed = edges.filter { $0.value.devices.values.contains(where: \.lacksBirth) }.keys.sorted()
         let quiet = edges.filter { $0.value.timeline.unproven.wait(at: listening.last) >= SparkplugEdge.presumptionMax }
+        let askForBirth: Wording = "Add sparkplug-rebirth to the broker's topics, or restart that edge node"
+        let askForCounter: Wording = "Let it send a counter, or add sparkplug-rebirth to the broker's topics"
         return unnamed.prefix(Self.troublesMax).map {
             Trouble(
                 .broker, of: Trouble.subject(naming: $0), .medium, after: Self.patience,
                 "Values of the Sparkplug edge node \($0) are not stored, because its birth was missed. "
-                    + "Add sparkplug-rebirth to the broker's topics, or restart that edge node")
+                    + askForBirth)
         }
             + Set(quiet.keys).subtracting(unnamed).sorted().prefix(Self.troublesMax).map {
                 Trouble(
                     .broker, of: Trouble.subject(naming: $0), .low, after: Self.patience,
                     "The Sparkplug edge node \($0) has confirmed no value for six hours, so a lost change would go unnoticed. "
-                        + "Let it send a counter, or add sparkplug-rebirth to the broker's topics")
+                        + (quiet[$0]?.timeline.unproven.isCounted == true ? askForCounter : askForBirth))
             }
     }
 

@@ -68,6 +68,11 @@ struct SparkplugDevice: Sendable {
         }
     }
 
+    /// Whether messages have brought every value that is held within so many microseconds.
+    func hasSentAll(within span: Int64, _ now: Moment) -> Bool {
+        held.values.allSatisfy { $0.heardAt.map { now.microseconds(since: $0) <= span } == true }
+    }
+
     /// - Parameter time: When the message was sent, by the node's clock; nil if that is unknown.
     mutating func read(
         _ message: SparkplugMessage, at time: Instant?, by clock: SparkplugClock, into values: inout PayloadValues,

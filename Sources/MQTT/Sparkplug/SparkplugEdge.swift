@@ -98,7 +98,7 @@ struct SparkplugEdge: Sendable {
         }
         checkCount(before: message, &news, now)
         if timeline.credit.refute(by: message, among: devices) { lose(.lostSession, aliases: true, &news, now) }
-        let time = timeline.date(message, among: devices, &news)
+        let time = timeline.date(message, in: order, among: devices, &news)
         let mayBeDead = session.mayHaveEnded(after: message, at: time)
         let mayBeOutdated = timeline.mayHaveLostSuccessors(of: message, at: time)
         (confirmed, hasDoubts) = mayBeOutdated ? (nil, true) : ((now, time), hasDoubts)
@@ -111,7 +111,7 @@ struct SparkplugEdge: Sendable {
         if kind != .data || known?.isSure == false { news.changed.insert(id) }
         if kind != .data, let gone = known.take() { newest = max(newest, gone.newest) }
         news.meaning.availability[id] = kind == .death ? false : nil
-        guard kind != .death else { return }
+        guard kind != .death else { return timeline.unproven.noteDeath(of: id) }
         if kind == .data, known == nil { rebirths.isWanted = true }
         var device =
             known.take()

@@ -4,7 +4,7 @@ import Telemetry
 /// What edge nodes leave for the reader to do.
 struct SparkplugNews: Sendable {
     enum Warning {
-        case gap, lostSession, unconfirmed, sessionEnd, late, clock, shifted, quiet
+        case gap, uncounted, lostSession, unconfirmed, sessionEnd, late, clock, shifted, quiet
     }
 
     var meaning = Meaning()
@@ -24,6 +24,8 @@ struct SparkplugNews: Sendable {
         let (field, reason) =
             switch warning {
             case .gap: ("seq", "has skipped messages, so \(doubt): \(remedy)")
+            case .uncounted:
+                ("seq", "does not count, so a lost change would go unnoticed: let the edge node number its messages")
             case .lostSession: ("alias", "may have changed with a missed birth, so \(doubt): \(remedy)")
             case .unconfirmed:
                 ("connection", "was interrupted, so \(doubt). Steady values pause until the next message: \(remedy)")

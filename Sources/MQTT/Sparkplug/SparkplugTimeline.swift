@@ -12,6 +12,8 @@ struct SparkplugTimeline: Sendable {
     private var unchecked = SparkplugUncheckedTimes()
     /// Whether the last message was stamped before the one before it. It may be a straggler that fits `seq` by chance.
     private var mayBeStraggler = false
+    /// Whether data of this session has come without `seq`. That of other messages would not show the loss of such data.
+    private var lacksSeq = false
 
     init() {}
 
@@ -50,6 +52,15 @@ struct SparkplugTimeline: Sendable {
         _ = giveCredit(to: devices, at: message.receivedAt, in: nil)
     }
 
+    private mutating func checkSeq(of message: SparkplugMessage, in order: SparkplugOrder, _ news: inout SparkplugNews)
+    {
+        let (hasSeq, wasCounted) = (message.payload.seq != nil, unproven.isCounted)
+        lacksSeq = !message.beginsSession && (lacksSeq || !hasSeq && message.topic.kind == .data)
+        unproven.isCounted = message.beginsSession || order.isCounting && hasSeq && !lacksSeq
+        // The first message that a reader hears cannot count yet.
+        if !wasCounted, !unproven.isCounted { news.warn(.uncounted, of: [message.device]) }
+    }
+
     /// Call this for the edge node's birth or death.
     mutating func endSession(with message: SparkplugMessage) {
         unproven.endSession(isReborn: message.beginsSession)
@@ -66,9 +77,11 @@ struct SparkplugTimeline: Sendable {
 
     /// Call this for the messages in the order of `seq`.
     /// - Returns: When the message was sent; nil if that cannot be known.
-    mutating func date(_ message: SparkplugMessage, among devices: SparkplugDevices, _ news: inout SparkplugNews)
-        -> Instant?
-    {
+    mutating func date(
+        _ message: SparkplugMessage, in order: SparkplugOrder, among devices: SparkplugDevices,
+        _ news: inout SparkplugNews
+    ) -> Instant? {
+        checkSeq(of: message, in: order, &news)
         checkForMissedAnswer(before: message, among: devices)
         let (id, former, time) = (message.device, clock, message.isPresent ? clock.time(of: message) : nil)
         mayBeStraggler = false
@@ -122,6 +135,7 @@ struct SparkplugTimeline: Sendable {
         } else {
             credit.note(data: message, readBy: device.birth, as: values.samples[start...])
         }
+        unproven.noteValues(of: device, at: message.receivedAt, now)
         if device.hasMetrics || device.lacksBirth { unsaved.meet(device.id) }
         guard mayBeStraggler else { return }
         for time in Set(values.samples[start...].compactMap(\.time)).sorted() {
@@ -165,7 +179,10 @@ struct SparkplugTimeline: Sendable {
             values.samples += samples
             var times = Set(samples.lazy.filter { $0.series.metric != SparkplugDevice.lifeMetric }.compactMap(\.time))
             for time in times { credit.note(SparkplugRun(at: time), of: id) }
-            if let proven, !mayBeStraggler { times.remove(proven) }
+            if let proven, !mayBeStraggler, times.remove(proven) != nil, !unproven.isCounted {
+                unproven.add(uncounted: proven, of: id)
+                isUnproven = true
+            }
             for time in times.sorted() {
                 unproven.add(SparkplugRun(at: time), of: id, digest: device.valuesDigest)
             }
@@ -235,7 +252,7 @@ struct SparkplugTimeline: Sendable {
     var tree: JSONTree {
         [
             "clock": clock.tree, "unchecked": unchecked.tree, "unproven": unproven.tree, "unsaved": unsaved.tree,
-            "interruption": interruption.tree, "credit": credit.tree,
+            "interruption": interruption.tree, "credit": credit.tree, "lacksSeq": .boolean(lacksSeq),
         ]
     }
 
@@ -243,6 +260,6 @@ struct SparkplugTimeline: Sendable {
         (clock, unchecked) = (SparkplugClock(tree?["clock"]), SparkplugUncheckedTimes(tree?["unchecked"]))
         (unproven, unsaved) = (SparkplugUnproven(tree?["unproven"]), SparkplugUnsaved(tree?["unsaved"]))
         interruption = SparkplugInterruption(tree?["interruption"])
-        credit = SparkplugCredit(tree?["credit"])
+        (credit, lacksSeq) = (SparkplugCredit(tree?["credit"]), tree?["lacksSeq"] == .boolean(true))
     }
 }

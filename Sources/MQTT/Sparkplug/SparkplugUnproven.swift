@@ -27,7 +27,7 @@ struct SparkplugCorrection: Hashable, Sendable {
 struct SparkplugUnproven: Sendable {
     private struct Readings {
         var runs: [SparkplugRun] = []
-        /// The span of the readings that get a note and no strike: those beyond the limits, or spared by a birth.
+        /// The span of the readings that get a note and no strike: beyond the limits, uncounted, or spared by a birth.
         var noted: SparkplugRun?
         /// A hash of the values. A birth that has the same ones spares the readings.
         var digest: UInt64?
@@ -86,6 +86,8 @@ struct SparkplugUnproven: Sendable {
     private var drift = SparkplugDrift()
     /// Whether the reader has asked for a birth only because the edge node was quiet.
     var isBeingChecked = false
+    /// While `seq` does not count, the time of the last message. Readings before it stay open, but get no strike.
+    private var uncountedUntil: Instant?
 
     init() {}
 
@@ -107,8 +109,33 @@ struct SparkplugUnproven: Sendable {
         (open[id], oldest) = (readings, min(oldest ?? run.first, run.first))
     }
 
-    /// Call this when `seq` shows that no message up to that time is missing.
+    /// Whether `seq` would show a lost message.
+    var isCounted: Bool {
+        get { uncountedUntil == nil }
+        set { uncountedUntil = newValue ? nil : uncountedUntil ?? .distantPast }
+    }
+
+    /// Adds a repetition at the time of a message whose `seq` does not count.
+    mutating func add(uncounted time: Instant, of id: DeviceID) {
+        open[id, default: Readings()].note(SparkplugRun(at: time))
+        oldest = min(oldest ?? time, time)
+    }
+
+    /// Without `seq`, the wait ends in a note once the device has sent all its values again.
+    mutating func noteValues(of device: SparkplugDevice, at time: Instant, _ now: Moment) {
+        guard !isCounted, let whole = open[device.id]?.whole,
+            device.hasSentAll(within: time.microseconds(since: whole.first), now)
+        else { return }
+        close(device.id)
+        queue(Readings(noted: whole), of: device.id, unlessReborn: false)
+    }
+
+    /// Without `seq`, no later message would end the wait of a dead device.
+    mutating func noteDeath(of id: DeviceID) { if !isCounted { doubt(id) } }
+
+    /// Call this when `seq` shows no missing message up to that time.
     mutating func prove(until time: Instant) {
+        guard isCounted else { return uncountedUntil = time }
         guard let oldest, time >= oldest else { return }
         open = open.compactMapValues { $0.part(after: time) }
         findOldest()
@@ -117,7 +144,11 @@ struct SparkplugUnproven: Sendable {
     /// Call this when the device's values may have changed before its open readings.
     /// - Parameter sure: The time up to which they have not.
     mutating func doubt(_ id: DeviceID, after sure: Instant = .distantPast, unlessReborn: Bool = false) {
-        guard let unsure = open[id]?.part(after: sure) else { return }
+        guard var unsure = open[id]?.part(after: sure) else { return }
+        if let uncountedUntil {
+            unsure.note(open[id]?.whole)
+            unsure.runs = unsure.runs.compactMap { $0.part(after: uncountedUntil) }
+        }
         close(id)
         queue(unsure, of: id, unlessReborn: unlessReborn)
     }
@@ -227,7 +258,10 @@ struct SparkplugUnproven: Sendable {
                     ]
                 })
         }
-        return ["open": list(open), "doubted": list(doubted), "drift": drift.tree]
+        return [
+            "open": list(open), "doubted": list(doubted), "drift": drift.tree,
+            "uncounted": .whole(uncountedUntil?.microseconds),
+        ]
     }
 
     init(_ tree: JSONTree?) {
@@ -244,6 +278,7 @@ struct SparkplugUnproven: Sendable {
             return all
         }
         (open, doubted, drift) = (read("open"), read("doubted"), SparkplugDrift(tree?["drift"]))
+        uncountedUntil = tree?["uncounted"]?.instant
         findOldest()
     }
 }
