@@ -200,6 +200,18 @@ struct SparkplugQuietTests {
         #expect(door.asked == [] && door.spans(.unconfirmed) == [30...60])
     }
 
+    @Test(arguments: [670, 900] as [Int64]) func anEdgeNodeThatStopsAnsweringFallsSilent(deafUntil: Int64) throws {
+        var door = try Door()
+        door.run(until: 400)
+        door.answers = false
+        door.run(until: deafUntil)
+        door.answers = true
+        door.run(until: 900)
+        #expect(door.bench.silent == (deafUntil == 900 ? ["g/e"] : []))
+        door.run(until: 1_200)
+        #expect(door.bench.wait(30) == ["door=0.0", "sparkplug_online=1.0"])
+    }
+
     @Test func theNextReaderNotesWhatItNoLongerRepeats() throws {
         var door = try Door()
         door.run(until: 100)

@@ -48,7 +48,7 @@ struct SparkplugEdge: Sendable {
     mutating func take(_ message: SparkplugMessage, _ news: inout SparkplugNews, _ now: Moment) {
         news.unsaved.insert(name)
         if message.isOfEdge, message.topic.kind == .death { return bury(message, &news, now) }
-        rebirths.hear()
+        rebirths.hear(isRebirth: message.beginsSession && !devices.isEmpty, now)
         isHeard = true
         if order.hasGap { timeline.clock.preview(message) }
         follow(order.take(message, isOfEndedSession: session.isStale(birth: message, now), now), &news, now)

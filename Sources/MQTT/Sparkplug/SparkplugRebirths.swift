@@ -13,8 +13,14 @@ struct SparkplugRebirths: Sendable {
     /// Whether a message has shown that the edge node lives, since the last reason to doubt it.
     private var isHeard = false
     private var quietSince: Moment?
+    /// Whether the edge node has answered a request since its last check.
+    private var hasAnswered = false
 
-    mutating func hear() { (unansweredSince, quietSince, isHeard) = (nil, nil, true) }
+    /// - Parameter isRebirth: Whether the message is the birth of an edge node that has not died.
+    mutating func hear(isRebirth: Bool, _ now: Moment) {
+        (unansweredSince, quietSince, isHeard) = (nil, nil, true)
+        if isRebirth, let asked, now.microseconds(since: asked.at) < Self.pauses.lowerBound { hasAnswered = true }
+    }
 
     /// True once for each `SparkplugUnproven.waitMax` without a message.
     mutating func hasStayedQuiet(_ now: Moment) -> Bool {
@@ -25,7 +31,10 @@ struct SparkplugRebirths: Sendable {
 
     /// Call this when the reader asks only because the edge node is quiet. The pauses start again, because such checks
     /// must not delay the request after a gap.
-    mutating func check(_ now: Moment) { (isWanted, asked) = (true, (now, Self.pauses.lowerBound)) }
+    mutating func check(_ now: Moment) {
+        (isWanted, asked) = (true, (now, Self.pauses.lowerBound))
+        if exchange(&hasAnswered, with: false) { unansweredSince = now }
+    }
 
     /// Call this when the edge node may have died unseen.
     mutating func wantSignOfLife() { (isWanted, unansweredSince, isHeard) = (true, nil, false) }
