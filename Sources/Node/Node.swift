@@ -123,8 +123,8 @@ package final class Node: Service, SourceNode {
         publisher = Publisher(owner: standing.owner, store: store, scoring: scoring, peers: peers)
         archive = Archive(store: store, desk: desk, plantKeeper: plantKeeper, localClock: settings.wallClock)
         records = JournalKeeper(
-            store: store, eraser: eraser, scoring: scoring, peers: peers, plantKeeper: plantKeeper, archive: archive,
-            intake: reception)
+            store: store, eraser: eraser, journalGuard: drivers.storeGuard?.journal, scoring: scoring, peers: peers,
+            plantKeeper: plantKeeper, archive: archive, intake: reception)
         deliveryRole = Deliveries(
             standing: standing, store: store, desk: desk, plantKeeper: plantKeeper, telling: telling,
             audience: drivers.audience, errands: drivers.errands, localCopy: drivers.localCopy)

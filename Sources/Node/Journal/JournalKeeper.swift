@@ -11,6 +11,7 @@ import Telemetry
 struct JournalKeeper: JournalService {
     let store: any Store
     let eraser: Eraser
+    let journalGuard: JournalGuard?
     let scoring: Scoring
     let peers: Peers
     let plantKeeper: PlantKeeper
@@ -33,12 +34,17 @@ struct JournalKeeper: JournalService {
         var random = SystemRandomNumberGenerator()
         if entry.kind != .note || entry.id.isEmpty { entry.id = JournalEntry.id(using: &random) }
         guard try await store.add(entry) else { return nil }
+        await journalGuard?.note(entry)
         try await restudy(after: entry)
         return entry
     }
 
     func withdraw(_ entry: JournalEntry, by name: String) async throws(StoreError) {
         try await store.withdraw(entry.id, Alarm.Remark(by: name, at: clock.instant, note: ""))
+        var query = JournalQuery(entry.kind)
+        (query.id, query.withWithdrawn) = (entry.id, true)
+        // The given entry has today's names, and not the stored ones.
+        for stored in try await store.journal(query) { await journalGuard?.note(stored) }
         try await restudy(after: entry)
     }
 

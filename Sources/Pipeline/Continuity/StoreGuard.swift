@@ -18,6 +18,7 @@ package final class StoreGuard: TroubleSource {
     private static let peerPatience = Duration.seconds(2)
 
     let watch: StoreWatch
+    package let journal: JournalGuard
     private let node: String
     private let store: any ContinuityStore
     private let log: IngestLog
@@ -27,9 +28,10 @@ package final class StoreGuard: TroubleSource {
     /// Nil for a store that cannot step back.
     package init?(node: String, store: any Store, log: IngestLog, clock: LocalClock, logger: Logger) {
         let isFile = store.kind.name == "sqlite"
+        let folder = WatchFolder(beside: log, logger: logger)
+        journal = JournalGuard(store: store, folder: folder)
         guard let store = store.continuity else { return nil }
         state = Mutex(State(split: StoreSplit(isFile: isFile)))
-        let folder = WatchFolder(beside: log, logger: logger)
         let (memory, deeds) = folder.open()
         watch = StoreWatch(node: node, store: store, home: folder, memory: memory, deeds: deeds)
         (self.node, self.store, self.log, self.clock) = (node, store, log, clock)
@@ -57,10 +59,12 @@ package final class StoreGuard: TroubleSource {
             let view = try? await watch.look()
             let alarm = await watch.alarm
             state.withLock { ($0.alarm, $0.marks) = (alarm, view?.marks ?? $0.marks) }
-            guard let mark = view?.marks[node] else { continue }
+            guard let view, let mark = view.marks[node] else { continue }
             try? await watch.shareDeeds()
+            await journal.look(in: view.flock, since: mark.since)
             await show(MarkCall(node: node, count: mark.count, since: mark.since), to: peers)
         } while (try? await Task.sleep(for: Self.lookPeriod)) != nil
+        await journal.save()
         await watch.save()
     }
 

@@ -10,7 +10,8 @@ import Upkeep
 extension StoreMemory: WireValue {}
 extension Deed: WireValue {}
 
-/// Keeps the memory of a `StoreWatch` in the data folder: the file `mark`, and a file in `deeds` for each deed.
+/// Keeps the memory of a `StoreWatch` in the data folder: the file `mark`, and in `deeds` a file for each deed
+/// and one for the `JournalTrail`.
 struct WatchFolder: StoreWatchHome {
     let ingestLog: IngestLog
     let logger: Logger
@@ -24,12 +25,23 @@ struct WatchFolder: StoreWatchHome {
 
     private var mark: ValueFile<StoreMemory> { ValueFile(path: ingestLog.folder.path + "/mark") }
     private var deedsPath: String { ingestLog.folder.path + "/deeds" }
+    private var journal: ValueFile<JournalTrail> { ValueFile(path: deedsPath + "/journal") }
     private func file(_ id: Deed.ID) -> ValueFile<Deed> { ValueFile(path: "\(deedsPath)/\(id)") }
 
     /// Blocks while it reads what the last run has left.
     func open() -> (memory: StoreMemory?, deeds: Set<Deed.ID>) {
         let names = (try? FileManager.default.contentsOfDirectory(atPath: deedsPath)) ?? []
         return (mark.read(), Set(names.compactMap { Deed.ID($0) }))
+    }
+
+    /// Blocks like `open`.
+    func openJournal() -> JournalTrail { journal.read() ?? JournalTrail() }
+
+    func save(_ trail: JournalTrail) {
+        write(.warning) {
+            try DataFolder.make(deedsPath)
+            try journal.write(trail)
+        }
     }
 
     func save(_ memory: StoreMemory) {

@@ -38,18 +38,28 @@ extension Serial {
         }
 
         /// The last node accepts readings and stops. Then a person deletes them, and one device reports again.
+        /// The person strikes its first new reading.
         private func deleteBehindTheLastNode(of flock: FlockProcess) throws {
             let (first, last) = (flock.running[0], flock.nodes.count - 1)
             for device in ["tank", "scrap"] { try post(device, 2, to: flock.running[last]) }
             _ = try flock.stop(last)
+            try ask(first, "POST", "/notes", #"{"device_id":"scrap","text":"rusty"}"#)
             try ask(first, "DELETE", history("tank"))
             try ask(first, "DELETE", "/devices/scrap")
+            try post("tank", 4, to: first)
+            let answer = try JSONSerialization.jsonObject(with: Data(first.get(history("tank")).body)) as? [String: Any]
+            let time = try #require((answer?["points"] as? [[String: Any]])?.last?["timestamp"] as? String)
+            let span = #""from":"\#(time)","to":"\#(time)""#
+            try ask(first, "POST", "/history/strike", #"{"device_id":"tank","type":"level",\#(span),"reason":"dry"}"#)
+            try ask(first, "POST", "/notes", #"{"device_id":"tank","text":"rinsed"}"#)
             try post("tank", 3, to: first)
         }
 
         private func expectDeletions(in flock: FlockProcess) throws {
             try wait(for: "seen marks on alarms may be gone if they were made between 2", flock)
             #expect(try flock.settledLedgers().allSatisfy { $0.isClosed && $0.damaged == 0 && $0.lost == 0 })
+            try wait(for: "rinsed", in: "/notes", flock)
+            #expect(try !flock.running[0].get("/notes").text.contains("rusty"))
             #expect(try values(of: "tank", at: flock.running[0]) == [3])
             #expect(try flock.running[0].get("/devices/scrap").status == 404)
         }
