@@ -93,7 +93,7 @@ import Testing
             "IngestCore": 1_397,
             "MembershipCore": 820,
             "Scoring": 1_011,
-            "SeriesState": 952,
+            "SeriesState": 953,
             "SlotCore": 908,
             "World": 1_512,
         ])

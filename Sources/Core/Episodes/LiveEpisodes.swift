@@ -69,7 +69,9 @@ package struct LiveEpisodes: Hashable, Sendable {
             case .normal:
                 guard let last = open.removeValue(forKey: series) else { continue }
                 changed[series] = nil
-                ended.append(last.with(end: reading.metric.time))
+                // An episode without a length would count as one that never was.
+                let time = reading.metric.time
+                ended.append(last.with(end: time.advanced(byMicroseconds: time == last.start ? 1 : 0)))
             case .learning, .unscored: continue
             }
         }

@@ -37,9 +37,10 @@ package struct Derivation: Sendable {
         }
 
         /// - Parameter isKept: Whether other operands may look for the reading later.
-        mutating func take(_ value: Double, of place: Int, at time: Instant, isKept: Bool) {
+        mutating func take(_ value: Double, of place: Int, at time: Instant, isKept: Bool, isHistory: Bool) {
             if isKept { runs[place].add((time, value), newest: known[place].map { ($0.time, $0.value) }) }
-            guard known[place]?.time ?? .distantPast < time else { return }
+            let newest = known[place]?.time ?? .distantPast
+            guard newest < time || (newest == time && !isHistory) else { return }
             var operand = known[place] ?? Operand(time: time, value: value)
             (operand.time, operand.value) = (time, value)
             known[place] = operand
@@ -184,7 +185,7 @@ package struct Derivation: Sendable {
                 if let span = partners.outdated(by: value, of: place, at: time, isHistory: isHistory) {
                     late.add(span, of: series, to: \.outdated)
                 }
-                partners.take(value, of: place, at: time, isKept: !isHistory && own.count < count)
+                partners.take(value, of: place, at: time, isKept: !isHistory && own.count < count, isHistory: isHistory)
             }
             if values.count < count,
                 found.indices.allSatisfy({ found[$0] != nil || partners.isComplete($0, at: time, after: before) })

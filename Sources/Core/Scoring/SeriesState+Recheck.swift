@@ -29,6 +29,14 @@ struct Recheck: Hashable, Sendable {
         if isBehindStep, gapEnds.last != time { gapEnds = gapEnds.suffix(Self.gapEndsMax - 1) + [time] }
     }
 
+    /// The store keeps no order among the values of one time. At `from`, `limits` shows which of them has held.
+    func withoutReplaced(_ points: [HistoryPoint], _ known: [AlarmLimit]) -> [HistoryPoint] {
+        let first = points.prefix { $0.time == from }
+        guard first.count > 1, !first.contains(where: { $0.result == .unscored }) else { return points }
+        let held = first.filter { point in known.contains { !$0.holds(point.value) } == limits.isBreached }
+        return held.isEmpty ? points : held + points.dropFirst(first.count)
+    }
+
     /// Whether a stored reading may date from before the clock went back from `step`.
     func mayBeOlder(_ point: HistoryPoint, thanStepFrom step: Instant?) -> Bool {
         !isBeforeStep && point.result != .unscored && point.time < min(through, step ?? .distantPast)
@@ -163,7 +171,7 @@ extension SeriesState {
         var (faults, atMark, watch) = ([AnomalyEpisode](), span.limits, span.limits)
         var last: HistoryPoint?
         let step = vigil?.timeBeforeStep
-        for point in points {
+        for point in span.withoutReplaced(points, known) {
             // A clock that went back puts its readings among older ones, which must not interrupt a missed breach.
             if last?.result == .unscored, span.mayBeOlder(point, thanStepFrom: step) { continue }
             if let last, watch.isBreached {

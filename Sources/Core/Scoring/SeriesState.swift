@@ -72,6 +72,8 @@ package struct SeriesState: Hashable, Sendable {
         var isHistory: Bool
         /// The owner's wall clock, if the driver supplies it.
         let arrivedAt: Instant?
+        /// See `ScoreCall.replacements`. Such a reading stays late, which has the former value deleted.
+        var isCorrection = false
 
         /// The age at receipt, in microseconds.
         var lag: Int64 { receivedAt.microseconds(since: time) }
@@ -92,6 +94,7 @@ package struct SeriesState: Hashable, Sendable {
         package let verdict: Verdict
         /// Whether the reading is newer than all before it.
         let isNewest: Bool
+        var isReplacement = false
         var isFirst = false
         /// Whether the series stays out of its device's panel.
         var isApart = false
@@ -124,9 +127,10 @@ package struct SeriesState: Hashable, Sendable {
         var watched = Watched()
         if isLate {
             let verdict = judge(late: reading, of: series, &models, now)
-            let broken =
-                passesOver(late: verdict) ? nil : check(late: reading, of: series, models.limits, &watched, now)
-            return Judged(verdict: broken ?? verdict, isNewest: false, watched: watched)
+            if passesOver(late: verdict) { return Judged(verdict: verdict, isNewest: false) }
+            let replaces = Replacement.isDue(for: reading, in: self)
+            let broken = replaces ? nil : check(late: reading, of: series, models.limits, &watched, now)
+            return Judged(verdict: broken ?? verdict, isNewest: false, isReplacement: replaces, watched: watched)
         }
         if reading.isHistory || _past.hasValue { followImport(&reading) }
         let wasBreached = limits.isBreached

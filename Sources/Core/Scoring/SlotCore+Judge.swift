@@ -44,11 +44,9 @@ extension SlotCore {
         given.reserveCapacity(given.count + part.readings.count)
         var ended: [SilenceEnd] = []
         // The cache is usually empty because most calls are not retries. It and the call are both in log order.
-        let knownCount = given.count
-        let asker = CallOrigin(writer: call.writer, call: call.number)
-        var next = 0
+        let (knownCount, asker) = (given.count, CallOrigin(writer: call.writer, call: call.number))
         open.fetchStates(of: call, part)
-        var row = ContextRow()
+        var (next, row) = (0, ContextRow())
         for index in part.readings {
             let position = call.positions[index]
             while next < knownCount, given[next].position < position { next += 1 }
@@ -66,11 +64,12 @@ extension SlotCore {
                 given[told].asker = given[told].asker.following(asker)
                 continue
             }
-            let arrival = SeriesState.Arrival(
+            var arrival = SeriesState.Arrival(
                 time: reading.time, value: reading.value, receivedAt: call.receivedAt[index],
                 isHistory: call.isHistory(index), arrivedAt: call.arrivedAt)
+            arrival.isCorrection = call.replacements.contains(index)
             let verdict = judge(reading, arrival, &open, &models, &ended, now, row)
-            if call.replacements.contains(index) { Replacement(reading, verdict).apply(to: &open, &faults, models) }
+            if arrival.isCorrection { Replacement(reading, verdict).apply(to: &open, &faults, models) }
             reply(verdict)
             given.append(CachedVerdict(position: position, reading: reading, verdict: verdict, asker: asker))
         }
@@ -101,6 +100,7 @@ extension SlotCore {
             judged = open.series[at: number]?.judge(arrival, of: series, &models, now: now)
         }
         guard let judged else { return .unscored }
+        if judged.isReplacement { return Replacement(reading, judged.verdict).apply(to: &open, &faults, models) }
         let verdict = judged.isNewest ? open.judgeTogether(reading, judged, row) : judged.verdict
         if judged.watched.due != nil || !judged.watched.faults.isEmpty {
             faults.take(open.settled(judged.watched, after: verdict, row))

@@ -126,9 +126,9 @@ extension DerivedTests {
         #expect(faults(after: 50) == (value > 2_000 ? [value] : []))
     }
 
-    @Test func anOperandsSecondValueOfOneTimeReplacesNothing() throws {
+    @Test func anOperandsSecondValueOfOneTimeReplacesTheFirst() throws {
         var bench = try holdingB()
         for value in [1.0, 2] { correct("b", to: value, in: &bench) }
-        #expect(["b", "sum"].map { bench.owner.core.series?[Self.series($0)]?.value } == [1, 1_221])
+        #expect(["b", "sum"].map { bench.owner.core.series?[Self.series($0)]?.value } == [2, 1_222])
     }
 }

@@ -46,14 +46,15 @@ struct SlotCoreTests {
     }
 
     @Test func aLateReadingIsJudgedAndMarkedAndMovesNothing() throws {
-        var core = openSlot()
-        var models = Self.trainedModels()
+        var (core, models) = (openSlot(), Self.trainedModels())
         _ = core.handle(Self.score(1, [(100, 21)]), now: now, models: &models)
         let detector = try #require(core.series?[Self.series]).detector
         let verdicts = Self.verdicts(
-            core.handle(Self.score(2, [(50, 99), (100, 22)], from: 1), now: now, models: &models))
+            core.handle(Self.score(2, [(50, 99), (99, 22)], from: 1), now: now, models: &models))
         #expect(verdicts.map(\.isLate) == [true, true])
         #expect(core.series?[Self.series]?.value == 21)
+        _ = core.handle(Self.score(3, [(100, 22)], from: 3), now: now, models: &models)
+        #expect(core.series?[Self.series]?.value == 22, "a second value of one time holds, and teaches nothing")
         #expect(core.series?[Self.series]?.detector == detector)
     }
 
