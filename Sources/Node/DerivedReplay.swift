@@ -65,6 +65,9 @@ struct DerivedReplay {
     /// Whether the formula gives this stored reading.
     func confirms(_ point: HistoryPoint) -> Bool { row(from: point.time).contains { values[$0] == point.value } }
 
+    /// Whether the owner would have derived just this reading.
+    func derives(_ point: HistoryPoint) -> Bool { rows.contains(point.time) && values[point.time] == point.value }
+
     /// - Parameter stored: The derived series, from before the span to after it.
     func mending(of stored: [HistoryPoint], in span: ClosedRange<Instant>) -> Mending {
         let inside = times.filter { span.contains($0) }

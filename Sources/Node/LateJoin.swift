@@ -92,13 +92,19 @@ struct LateJoin: Sendable {
         return false
     }
 
-    /// The last readings before a time. A store reads only forwards, so this bisects how far back they begin.
     private func points(of series: Series, before time: Instant) async throws -> [HistoryPoint] {
+        try await Self.points(of: series, before: time, in: page)
+    }
+
+    /// The last readings before a time. A store reads only forwards, so this bisects how far back they begin.
+    static func points<Failure>(
+        of series: Series, before time: Instant, in page: (Series, Instant, Int) async throws(Failure) -> [HistoryPoint]
+    ) async throws(Failure) -> [HistoryPoint] {
         var (near, far, found) = (1.0, Double(Int64.max / 4), [HistoryPoint]())
         for search in 0..<Self.searchesMax {
             let back = search == 0 ? far : (near * far).squareRoot()
             let from = max(.epoch, time.advanced(byMicroseconds: -Int64(back)))
-            let points = try await page(of: series, from: from, limit: Self.leadIn.upperBound).filter { $0.time < time }
+            let points = try await page(series, from, Self.leadIn.upperBound).filter { $0.time < time }
             if points.count == Self.leadIn.upperBound { far = back } else { (near, found) = (back, points) }
             if Self.leadIn.contains(found.count) || near == far { break }
         }

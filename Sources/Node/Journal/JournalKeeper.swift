@@ -81,15 +81,43 @@ struct JournalKeeper: JournalService {
     func delete(_ choice: ReadingChoice, by name: String) async throws(StoreError) -> Int {
         let (series, from, to) = (choice.series, choice.range.lowerBound, choice.range.upperBound)
         guard try await !store.history(of: series, from: from, to: to, after: nil, limit: 1).isEmpty else { return 0 }
-        let which = choice.keys.map { "\($0.count) listed" } ?? "all"
+        try await noteDeletion(
+            of: choice.keys.map { "\($0.count) listed" } ?? "all", series, in: choice.range, by: name)
+        try await deleteResults(of: choice, by: name)
+        let count = try await eraser.delete(choice, at: intake.receiptTime())
+        await store.sweep(for: DeviceDesk.sweepOnDelete)
+        return count
+    }
+
+    /// Derived readings go before their operands, because a repeat after a crash needs those to find them.
+    private func deleteResults(of choice: ReadingChoice, by name: String) async throws(StoreError) {
+        let (names, device) = (plantKeeper.names, choice.series.device)
+        for metric in (names.formulas[device] ?? [:]).keys {
+            let search = OrphanSearch(choice: choice, series: Series(device: device, metric: metric), names: names) {
+                [store] series, from, limit async throws(StoreError) in
+                try await store.history(of: series, from: from, to: .distantFuture, after: nil, limit: limit)
+            }
+            var notedUntil = Instant.distantPast
+            try await search.run { orphans async throws(StoreError) in
+                if notedUntil < orphans.range.upperBound {
+                    notedUntil = max(orphans.range.upperBound, choice.range.upperBound)
+                    let span = orphans.range.lowerBound..<notedUntil
+                    try await noteDeletion(of: "the dependent", orphans.series, in: span, by: name)
+                }
+                _ = try await eraser.delete(orphans, at: intake.receiptTime())
+            }
+        }
+    }
+
+    private func noteDeletion(of which: String, _ series: Series, in span: Range<Instant>, by name: String)
+        async throws(StoreError)
+    {
+        let (from, to) = (span.lowerBound, span.upperBound)
         try await store.note(
             .drop, of: series.device,
             reason: "\(name): deletes \(which) readings of \(series.metric) from \(from) to \(to)")
         var entry = JournalEntry(.deletion, Alarm.Remark(by: name, at: clock.instant, note: ""))
-        (entry.device, entry.metric, entry.span) = (series.device, series.metric, choice.range)
+        (entry.device, entry.metric, entry.span) = (series.device, series.metric, span)
         _ = try await add(entry)
-        let count = try await eraser.delete(choice, at: intake.receiptTime())
-        await store.sweep(for: DeviceDesk.sweepOnDelete)
-        return count
     }
 }
