@@ -1,5 +1,5 @@
 package import Ports
-import Telemetry
+package import Telemetry
 
 /// The table `imports`, with a row for each part of an import.
 ///
@@ -33,6 +33,17 @@ package enum ImportTable {
         func rows(_ store: some SQLStore) -> any ImportNotes { ImportRows(store: store, marksMax: marksMax) }
         guard let store = store as? any SQLStore else { return nil }
         return rows(store)
+    }
+
+    /// The open rows within a span that found any of these marks, oldest first.
+    package static func rows(finding marks: Set<UInt64>, within span: ClosedRange<Instant>, in store: any ReadingStore)
+        async throws(StoreError) -> [ImportRow]
+    {
+        func rows(_ store: some SQLStore) async throws(StoreError) -> [ImportRow] {
+            try await ImportRows(store: store, marksMax: marksMax).rows(finding: marks, within: span)
+        }
+        guard let store = store as? any SQLStore else { return [] }
+        return try await rows(store)
     }
 
     /// Writes the row and its deed. A later version of the row stays.
@@ -103,14 +114,31 @@ private struct ImportRows<Database: SQLStore>: ImportNotes {
         }
     }
 
+    func rows(finding marks: Set<UInt64>, within span: ClosedRange<Instant>) async throws(StoreError) -> [ImportRow] {
+        try await store.read("reading the notes of other imports", on: .search) { connection in
+            try connection.select(
+                """
+                SELECT found, series, deed, part, start, finish FROM imports
+                WHERE marks > 0 AND closed = 0 AND finish >= $1 AND start <= $2 ORDER BY deed
+                """, [.time(span.lowerBound), .time(span.upperBound)]
+            ) { stored -> ImportRow? in
+                let (found, start) = (Self.hashes(in: stored), stored.time(4))
+                guard found.contains(where: marks.contains) else { return nil }
+                var row = ImportRow(id: stored.int64(2), part: stored.text(3), span: start...max(start, stored.time(5)))
+                (row.series, row.found) = (Set(Self.hashes(in: stored, at: 1)), Set(found))
+                return row
+            }.compactMap(\.self)
+        }
+    }
+
     private static func note(of part: String, _ connection: Database.Connection) throws -> ImportNote? {
         try connection.select("SELECT found, closed FROM imports WHERE part = $1", [.text(part)]) {
             $0.bool(1) ? ImportNote.closed : .open(found: Set(hashes(in: $0)))
         }.first
     }
 
-    private static func hashes(in row: some SQLRow) -> [UInt64] {
-        (row.isNull(0) ? [] : row.bytes(0)).withUnsafeBytes { bytes in
+    private static func hashes(in row: some SQLRow, at column: Int32 = 0) -> [UInt64] {
+        (row.isNull(column) ? [] : row.bytes(column)).withUnsafeBytes { bytes in
             (0..<bytes.count / 8).map {
                 UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: 8 * $0, as: UInt64.self))
             }

@@ -22,10 +22,12 @@ struct ImportBook {
     private let caller: Caller
     private let readings: any ReadingStore
     private let notes: any ImportNotes
+    private let finders: HTTPSettings.ImportFinders
 
     init(on handlers: Handlers, for caller: Caller) throws(Problem) {
         guard let imports = handlers.settings.imports else { throw .notFound("this node keeps no notes of imports") }
         (self.handlers, self.caller, readings, notes) = (handlers, caller, imports.readings, imports.notes)
+        finders = imports.finders
     }
 
     /// The flock's ledger, once the store has the readings that were accepted more than `waited` microseconds ago.
@@ -61,8 +63,9 @@ struct ImportBook {
         do {
             let hashes = Dictionary(stored.map { ($0.series, ImportPart.seed(of: $0.series)) }) { first, _ in first }
             let known = try await notes.note(of: part.id, span: part.span, series: hashes)
+            let (heirs, shared) = try await heirs(of: stored, known, within: part.span)
             for one in stored {
-                let added = Self.added(of: one, known)
+                let added = Self.added(of: one, known).subtracting(one.keys.filter { shared.contains($0.key) }.values)
                 done.kept += one.keys.count - added.count
                 guard !added.isEmpty else { continue }
                 done.deleted += try await handlers.node.records.delete(
@@ -72,13 +75,31 @@ struct ImportBook {
             case .unknown: done.isNoted = false
             case .open where Self.warning(ledger) != nil && stored.count(where: \.isWhole) < part.series.count:
                 done.warning = "a stopped node may hold more readings of this import, so start that node"
-            case .open: try await note(part, found: nil)
+            case .open:
+                // In the other order, a repeat after a crash would delete the shared readings.
+                try await note(part, found: nil)
+                for heir in heirs { try await put(heir) }
             case .closed: break
             }
         } catch {
             throw handlers.problem(of: error)
         }
         return done
+    }
+
+    /// Each reading that the part added and other imports found passes to one of them, as if that had added it.
+    /// - Returns: Their new rows, and the marks of those readings.
+    private func heirs(of stored: [Stored], _ note: ImportNote, within span: ClosedRange<Instant>)
+        async throws(StoreError) -> ([ImportRow], Set<UInt64>)
+    {
+        guard case .open(let found) = note else { return ([], []) }
+        let added = Set(stored.flatMap(\.keys.keys)).subtracting(found)
+        var (heirs, rest) = ([ImportRow](), added)
+        for var row in try await finders(added, span) where !row.found.isDisjoint(with: rest) {
+            (row.found, rest) = (row.found.subtracting(rest), rest.subtracting(row.found))
+            heirs.append(row)
+        }
+        return (heirs, added.subtracting(rest))
     }
 
     private static func added(of stored: Stored, _ note: ImportNote) -> Set<ReadingChoice.Key> {
@@ -94,9 +115,15 @@ struct ImportBook {
 
     /// - Parameter found: nil once the part is undone.
     private func note(_ part: ImportPart, found: Set<UInt64>?) async throws(StoreError) {
-        let id = Deed.id(at: handlers.node.receiptTime(), salt: .random(in: 0 ... .max))
-        var row = ImportRow(id: id, part: part.id, span: part.span)
+        var row = ImportRow(id: 0, part: part.id, span: part.span)
         if let found { (row.series, row.found) = (Set(part.series.map { ImportPart.seed(of: $0.series) }), found) }
+        try await put(row)
+    }
+
+    /// Writes the row as a new version.
+    private func put(_ row: ImportRow) async throws(StoreError) {
+        var row = row
+        row.id = Deed.id(at: handlers.node.receiptTime(), salt: .random(in: 0 ... .max))
         row = try await notes.put(row)
         await handlers.settings.witness?.keep(.note(row))
     }

@@ -96,7 +96,10 @@ struct ImportCommand: AsyncParsableCommand {
         undo.takesAllEqual = allEqual
         let done = try await undo.perform()
         StandardOutput.put("Deleted \(done.deleted) of the \(files.extent.count) readings in the files.")
-        if done.kept > 0 { StandardOutput.put("Kept \(done.kept) that this import is not known to have added.") }
+        if done.kept > 0 {
+            StandardOutput.put(
+                "Kept \(done.kept) that this import is not known to have added, or that another import brought too.")
+        }
         if let warning = done.warning { throw Failure("\(warning). Then run the command again") }
         if done.kept > 0, !done.announced {
             let advice =

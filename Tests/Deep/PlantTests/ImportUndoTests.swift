@@ -39,6 +39,22 @@ extension Serial {
             #expect(try run("--undo", "--device", "e", "--all-equal").contains("Deleted 2 of"))
         }
 
+        @Test func sharedReadingsGoWithTheLastImportThatBroughtThem() throws {
+            let folder = try TemporaryFolder()
+            let node = try NodeProcess.ready(at: Nodes.place(in: folder))
+            func run(flow: Int, _ options: String...) throws -> String {
+                let text = "time,flow,ret\n" + (0..<3).map { "\(1_700_000_000 + 60 * $0),\(flow),50\n" }.joined()
+                let command = ["import", "--url", "127.0.0.1:\(node.port)", try folder.write(text, to: "d.csv")]
+                return try ChildProcess.run(Programs.starling(), command + options).output
+            }
+            for order in [[700, 70, 7], [700, 7, 70], [7, 70, 700]] {
+                for flow in [700, 70, 7, 700] { #expect(try run(flow: flow).contains("imported 6")) }
+                for (flow, count) in zip(order, [3, 3, 6]) {
+                    #expect(try run(flow: flow, "--undo").contains("Deleted \(count) of"))
+                }
+            }
+        }
+
         @Test(.needs(.releasedData), .needs(.xz)) func anImportOfTheLastReleaseGoesAndLiveReadingsStay() throws {
             let flock = try FlockProcess(1, folder: TemporaryFolder())
             let (old, new) = (flock.folder.file("old"), try Programs.starling())

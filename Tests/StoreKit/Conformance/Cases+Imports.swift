@@ -23,6 +23,8 @@ extension ConformanceCase {
         try await put("a", found: [1, 2, .max])
         try await put("a", found: [1, 5, .max])
         #expect(try await note("a") == .open(found: [1, .max]))
+        #expect(try await ImportTable.rows(finding: [1], within: span, in: store) == [written[2]])
+        #expect(try await ImportTable.rows(finding: [2], within: span, in: store).isEmpty)
         #expect(try await note("other") == .unknown(firstHeard: [:]))
         try await put("a", found: nil)
         #expect(try await note("a") == .closed)

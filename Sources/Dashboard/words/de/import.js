@@ -3,7 +3,7 @@
 export const files = {
   "The readings that the import of this file added are deleted. Devices stay.": "Die Messwerte, die der Import dieser Datei hinzugefügt hat, werden gelöscht. Die Geräte bleiben.",
   " The node has no note of this import. Use the same options as for the import. The command starling import --undo --all-equal deletes these readings whoever sent them.": " Der Knoten hat diesen Import nicht vermerkt. Verwenden Sie dieselben Optionen wie beim Import. Der Befehl starling import --undo --all-equal löscht diese Messwerte, gleich wer sie gesendet hat.",
-  " Kept {} that this import is not known to have added.": " Behalten, weil nicht nachweislich aus diesem Import: {}.",
+  " Kept {} that this import is not known to have added, or that another import brought too.": " Behalten, weil nicht nachweislich allein aus diesem Import: {}.",
   "Stopped: {}. When that is mended, run it again.": "Angehalten: {}. Starten Sie erneut, wenn das behoben ist.",
   "Interrupted after {} of {}. Run it again to be sure that it is complete{}.": "Unterbrochen bei {} (insgesamt {}). Starten Sie erneut, damit sicher nichts fehlt{}.",
   "reading": "Messwert",
