@@ -71,10 +71,20 @@ struct EntryTraits {
 
     static func sensor(of entry: JSONTree) -> String? { sensorKeys.lazy.compactMap { entry[$0]?.shown }.first }
 
+    /// A number that tells the entry from others, but is so long that parsing has lost its last digits.
+    static func roundedID(of entry: JSONTree) -> JSONTree? {
+        entry.members.first { member in
+            guard case .number(let number) = member.value, number.ulp > 1 else { return false }
+            return roles[plain(member.key)] != nil && !textKeys.contains(plain(member.key))
+        }?.value
+    }
+
+    private static func plain(_ key: String) -> String { key.lowercased().filter { $0 != "_" } }
+
     /// - Parameter isNamed: Whether the entry's metrics are named after its `sensor`.
     init(_ entry: JSONTree, isNamed: Bool) {
         let members = entry.members.map {
-            (key: $0.key, plain: $0.key.lowercased().filter { $0 != "_" }, value: $0.value)
+            (key: $0.key, plain: Self.plain($0.key), value: $0.value)
         }
         isBare = members.contains { $0.plain.hasSuffix("value") || Self.bareKeys.contains($0.plain) }
         let first = Self.sensorKeys.first { entry[$0]?.shown != nil }

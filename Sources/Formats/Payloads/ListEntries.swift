@@ -31,12 +31,15 @@ struct ListEntries {
     private let portCounts: [String: Int]
     private let isLog: Bool
 
-    /// - Parameter isLog: Whether the entries are past readings of one time. Equal ones are then of one sensor.
-    init(_ items: [JSONTree], isLog: Bool = false) {
+    /// - Parameters:
+    ///   - isLog: Whether the entries are past readings of one time. Equal ones are then of one sensor.
+    ///   - times: The entries' own times, which show whether a name that comes twice is one sensor.
+    init(_ items: [JSONTree], isLog: Bool = false, times: [Instant?] = []) {
         let sensors = items.map(EntryTraits.sensor)
         let counts = Dictionary(sensors.compactMap { $0.map { ($0, 1) } }, uniquingKeysWith: +)
-        let isNamed = counts.count == items.count
-        self.isLog = isLog
+        let hasRepeats = counts.count < items.count && !sensors.contains(nil) && Self.areRepeats(items, at: times)
+        let isNamed = counts.count == items.count || hasRepeats
+        self.isLog = isLog || hasRepeats
         names = isNamed ? sensors.compactMap(\.self) : nil
         ownNames = sensors.map { $0.flatMap { counts[$0] == 1 ? $0 : nil } }
         traits = zip(items, sensors).map { EntryTraits($0, isNamed: isNamed || isLog && $1 != nil) }
@@ -54,6 +57,17 @@ struct ListEntries {
                 columns[member.key] = column
             }
         }
+    }
+
+    /// Whether the entries that share a name are readings of one sensor at several times.
+    private static func areRepeats(_ items: [JSONTree], at times: [Instant?]) -> Bool {
+        let groups = Dictionary(grouping: zip(items, times)) { EntryTraits.sensor(of: $0.0) }.values
+        return !groups.isEmpty
+            && groups.filter { $0.count > 1 }.allSatisfy { group in
+                let (entries, times) = (Set(group.map(\.0)), Set(group.map(\.1)))
+                return !times.contains(nil) && (times.count > 1 || entries.count == 1)
+                    && Set(entries.map { EntryTraits($0, isNamed: true).description }).count == 1
+            }
     }
 
     /// Whether no two entries could be taken for each other.

@@ -71,14 +71,17 @@ struct PayloadWalk {
         switch node {
         case .object(let members):
             let serial = sender.form == .tasmota && spot.path.count == 1 ? node["Id"]?.text : nil
-            let unit = node["unit"]?.text
+            let notes = ObjectNotes(node, receivedAt: receivedAt)
+            // Elsewhere a time may be that of an event, such as the last restart.
+            let isReading = spot.path.isEmpty ? spot.time == nil : notes.hasValue || Self.hasLogName(spot)
+            let spot = isReading ? dated(spot, by: notes) : spot
             for member in members {
                 var inner = spot.inside(member.key)
                 inner.serial = serial
-                if member.key == "value" { inner.unit = unit }
-                visit(member.value, at: inner)
+                visit(member, with: notes, at: inner)
             }
         case .array(let items) where isLog(items, at: spot): visit(log: items, at: spot)
+        case .array(let items) where isUnevenLog(items, at: spot): visit(log: items, at: spot, wasList: true)
         case .array([]) where spot.path.last.map(KeyWords.isFault) == true && sender.name(at: spot.path) != nil:
             // The first fault of the list would else hold for ever.
             take(.text("none"), at: spot.inside("0"))
@@ -87,31 +90,61 @@ struct PayloadWalk {
         }
     }
 
+    private mutating func visit(_ member: JSONTree.Member, with notes: ObjectNotes, at spot: Spot) {
+        if notes.disowns(member.key), isFreeForm(spot) {
+            return leave(.unread, member.value, at: spot, "has a bad quality, says its sender: check the sensor")
+        }
+        var spot = spot
+        spot.unit = notes.unit(of: member.key)
+        visit(member.value, at: spot)
+    }
+
+    /// Whether a user's program or decoder has shaped this part, so that no maker's manual explains it.
+    private func isFreeForm(_ spot: Spot) -> Bool {
+        [.plain, .ttn, .chirpstack].contains(sender.form) && sender.name(at: spot.path + ["value"]) != nil
+    }
+
+    private mutating func dated(_ spot: Spot, by notes: ObjectNotes) -> Spot {
+        guard notes.time != nil || notes.isTooOld, isFreeForm(spot) else { return spot }
+        var spot = spot
+        spot.time = notes.time ?? spot.time
+        if notes.isTooOld {
+            let reason = "has a time more than \(ObjectNotes.ageDaysMax) days ago, which is ignored: check the clock"
+            leave(.warning, .null, at: spot, reason)
+        }
+        return spot
+    }
+
+    private mutating func warnOfRoundedIDs(in items: [JSONTree], at list: Spot) {
+        guard let id = items.lazy.compactMap(EntryTraits.roundedID).first, isFreeForm(list) else { return }
+        leave(.warning, id, at: list, "has an id too long for a number, so sensors may mix: send it in quotes")
+    }
+
     /// The order of the entries may change from one message to the next, and others may come between them.
     private mutating func visit(list items: [JSONTree], at spot: Spot) {
-        var entries = ListEntries(items)
+        warnOfRoundedIDs(in: items, at: spot)
+        let notes = items.map { ObjectNotes($0, receivedAt: receivedAt) }
+        var entries = ListEntries(items, times: isFreeForm(spot) ? notes.map(\.time) : [])
         let nested = items.flatMap { item -> [JSONTree] in if case .array(let inner) = item { inner } else { [] } }
         let isOnlyGrouped = nested.allSatisfy { !$0.members.isEmpty } && ListEntries(nested).areDistinct
         for (index, item) in items.enumerated() {
-            var entry = spot.inside("\(index)")
+            var entry = dated(spot, by: notes[index]).inside("\(index)")
             if let names = entries.names {
                 (entry.path, entry.formerPath) = (spot.path + [names[index]], entry.formerPath ?? entry.path)
             }
             if case .array = item, isOnlyGrouped { entry.entry = spot.asList }
             if item.members.isEmpty { visit(item, at: entry) }
-            let unit = item["unit"]?.text
             for member in item.members {
                 var inner = entry.inside(member.key)
                 inner.entry = spot.asList.entry(entries.identify(member.key, at: index)).inside(member.key)
                 inner.entry?.locate(member.key, at: index, of: entries, list: spot.path)
-                if member.key == "value" { inner.unit = unit }
-                visit(member.value, at: inner)
+                visit(member, with: notes[index], at: inner)
             }
         }
     }
 
-    private static func timeKey(of entry: JSONTree) -> String? {
-        entry.members.first { Sender.timeKeys.contains($0.key.lowercased()) }?.key
+    private static func hasLogName(_ spot: Spot) -> Bool {
+        spot.path.last.map { logKeys.contains($0.lowercased()) } ?? true
     }
 
     /// Whether the list holds readings with times of their own. Nameless entries of one time are several sensors.
@@ -119,14 +152,32 @@ struct PayloadWalk {
         guard !items.isEmpty, sender.form != .tasmota, sender.name(at: spot.path + ["value"]) != nil else {
             return false
         }
-        let times = items.compactMap { item in Self.timeKey(of: item).flatMap { item[$0] } }
+        let times = items.compactMap(ObjectNotes.statedTime)
         return times.count == items.count
             && (items.count == 1 || Set(times).count > 1 || EntryTraits.sensor(of: items[0]) != nil)
     }
 
+    /// Whether the list is a log of nameless entries, although some lack a time or all share one.
+    /// A key that comes twice at one time shows several sensors.
+    private func isUnevenLog(_ items: [JSONTree], at spot: Spot) -> Bool {
+        guard Self.hasLogName(spot), isFreeForm(spot) else { return false }
+        let timed = items.filter { ObjectNotes.timeKey(of: $0) != nil }
+        guard !timed.isEmpty, timed.allSatisfy({ ObjectNotes($0, receivedAt: receivedAt).time != nil }) else {
+            return false
+        }
+        var seen: Set<[JSONTree?]> = []
+        return items.allSatisfy { item in
+            let (key, time) = (ObjectNotes.timeKey(of: item), ObjectNotes.statedTime(of: item))
+            return !item.members.isEmpty && EntryTraits(item, isNamed: true).marks.isEmpty
+                && item.members.allSatisfy { $0.key == key || seen.insert([time, .text($0.key)]).inserted }
+        }
+    }
+
     /// Only entries of one time show that they are different sensors.
-    private mutating func visit(log items: [JSONTree], at spot: Spot) {
-        func time(_ item: JSONTree) -> JSONTree? { Self.timeKey(of: item).flatMap { item[$0] } }
+    /// - Parameter wasList: Whether release 0.3 named the values by their positions.
+    private mutating func visit(log items: [JSONTree], at spot: Spot, wasList: Bool = false) {
+        warnOfRoundedIDs(in: items, at: spot)
+        let time = ObjectNotes.statedTime
         var moments = Dictionary(grouping: items, by: time).mapValues {
             (entries: ListEntries($0, isLog: true), next: 0)
         }
@@ -134,7 +185,7 @@ struct PayloadWalk {
             guard var moment = moments.removeValue(forKey: time(item)) else { continue }
             let traits = moment.entries.traits[moment.next]
             let isToldByName = !traits.isBare && traits.marks.map(\.text) == [EntryTraits.sensor(of: item) ?? ""]
-            visit(entry: item, index, at: spot) { key in
+            visit(entry: item, index, at: spot, wasList: wasList) { key in
                 traits.marks.isEmpty || isToldByName ? nil : moment.entries.identify(key, at: moment.next)
             }
             moment.next += 1
@@ -143,17 +194,19 @@ struct PayloadWalk {
     }
 
     private mutating func visit(
-        entry: JSONTree, _ index: Int, at list: Spot, identify: (String) -> ListEntries.Identity?
+        entry: JSONTree, _ index: Int, at list: Spot, wasList: Bool, identify: (String) -> ListEntries.Identity?
     ) {
-        let timeKey = Self.timeKey(of: entry) ?? ""
-        guard let time = PayloadTime(entry[timeKey], receivedAt: receivedAt).instant else {
+        let (timeKey, stated) = (ObjectNotes.timeKey(of: entry), ObjectNotes.statedTime(of: entry))
+        let time = PayloadTime(stated, receivedAt: receivedAt).instant
+        guard time != nil || stated == nil else {
             return leave(
                 .unread, entry, at: list,
                 "has past readings with a wrong time: set the clock, and send epochs or a zone",
-                sample: entry[timeKey]?.shown)
+                sample: stated?.shown)
         }
-        let isNamed = !(list.path.last.map { Self.logKeys.contains($0.lowercased()) } ?? true)
-        var spot = Spot(path: isNamed ? list.path : list.path.dropLast(), time: time)
+        let isNamed = !Self.hasLogName(list)
+        let notes = ObjectNotes(entry, receivedAt: receivedAt)
+        var spot = Spot(path: isNamed ? list.path : list.path.dropLast(), time: time ?? list.time)
         // Lists such as `data` and `history` fill the same metrics.
         let paths = list.entry ?? EntryPaths(list: spot.path)
         if let sensor = EntryTraits.sensor(of: entry) {
@@ -163,6 +216,7 @@ struct PayloadWalk {
         for member in entry.members {
             var inner = spot.inside(member.key)
             inner.entry = identify(member.key).map { paths.entry($0).inside(member.key) }
+            if wasList { inner.formerPath = list.path + ["\(index)", member.key] }
             // Beside a sensor's name, `type` says what happened.
             let isName = EntryTraits.sensorKeys.contains(member.key) && (member.key != "type" || isNamedByType)
             let isKey = member.key == timeKey || spot.formerPath != nil && isName
@@ -170,7 +224,7 @@ struct PayloadWalk {
             if isKey {
                 leave(.dropped, member.value, at: inner, Self.noMeasurement)
             } else {
-                visit(member.value, at: inner)
+                visit(member, with: notes, at: inner)
             }
         }
     }
