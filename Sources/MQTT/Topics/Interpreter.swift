@@ -114,7 +114,8 @@ extension PayloadValues {
     fileprivate mutating func add(_ entities: [Entity], from payload: JSONTree, isRead: Bool) {
         guard let first = entities.first else { return }
         var places = Dictionary(zip(samples.map(\.series), samples.indices)) { first, _ in first }
-        let time = samples.first?.time
+        // Some values may be past readings, so only the latest time can be that of the message.
+        let time = samples.contains { $0.time == nil } ? nil : samples.compactMap(\.time).max()
         var used: Set<[String]> = []
         for entity in entities {
             if let place = places[entity.series] {
