@@ -5,8 +5,8 @@ import Telemetry
 
 /// A reference model of a slot's state, simpler than the real code: each reading is applied once, in reply order.
 ///
-/// Only a reading newer than the last one of its series changes the state. An applied reading is never newer than the
-/// last, so it cannot be applied twice. The model moves between owners along with the real state.
+/// Only a reading newer than the last one of its series teaches the detector, so none can teach it twice. Of the values
+/// of the newest time, the one received last holds. The model moves between owners along with the real state.
 struct SlotReferenceModel {
     struct Expected {
         var time: Instant?
@@ -16,6 +16,10 @@ struct SlotReferenceModel {
         var detector = DetectorState()
 
         var age: ReadingAge? { time.map { ReadingAge(time: $0, heard: lastHeard) } }
+
+        func yields(to reading: Reading, receivedAt: Instant) -> Bool {
+            time == reading.time && lastHeard <= receivedAt
+        }
     }
 
     private(set) var series: [Series: Expected] = [:]
@@ -90,18 +94,31 @@ struct SlotReferenceModel {
         defer { series[reading.series] = expected }
         let isLate = isNothingNew(reading, receivedAt: receivedAt)
         expected.lastHeard = max(expected.lastHeard, receivedAt)
-        return Self.judge(reading, isLate: isLate, by: model, &expected)
+        var verdict = Self.judge(reading, isLate: isLate, by: model, &expected)
+        if isLate, expected.yields(to: reading, receivedAt: receivedAt) {
+            verdict.isLate = false
+            (expected.value, expected.verdict) = (reading.value, verdict)
+        }
+        return verdict
     }
 
-    /// Whether the reading is late, so that it only updates its series' `lastHeard`.
+    /// Whether the reading is no newer than the last, so that the detector learns nothing from it.
     func isNothingNew(_ reading: Reading, receivedAt: Instant) -> Bool {
         let age = ReadingAge(time: reading.time, heard: receivedAt)
         return series[reading.series]?.age.map { !age.isNewer(than: $0) } ?? false
     }
 
     /// Handles a reading that was scored before, perhaps by a state that a newer one has since replaced. Whether its
-    /// verdict is cached or it is rescored as late, it only updates `lastHeard`.
-    mutating func hearAgain(_ name: Series, at time: Instant, as actual: SeriesState?) {
+    /// verdict is cached or it is rescored as late, it teaches nothing.
+    /// - Parameter mayRescore: Whether its cached verdict may be gone. It can then become the value of its time again.
+    mutating func hearAgain(_ reading: Reading, at time: Instant, as actual: SeriesState?, mayRescore: Bool) {
+        let name = reading.series
+        if mayRescore, let actual, actual.value == reading.value,
+            series[name]?.yields(to: reading, receivedAt: time) == true
+        {
+            series[name]?.value = actual.value
+            series[name]?.verdict = actual.verdict
+        }
         guard let heard = series[name]?.lastHeard, let actual, actual.lastHeard == time, time > heard else { return }
         series[name]?.lastHeard = time
     }

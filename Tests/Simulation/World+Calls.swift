@@ -134,7 +134,7 @@ extension World {
                 let isHeld = reference.answers.holds(
                     number, at: .init(origin: arrival.log, position: call.positions[index]))
                 if isHeld || isNothingNew {
-                    reference.hearAgain(name, at: receivedAt, as: state.series?[name])
+                    reference.hearAgain(reading, at: receivedAt, as: state.series?[name], mayRescore: isNothingNew)
                     continue
                 }
                 let expected = reference.count(reading, receivedAt: receivedAt, by: model)
