@@ -66,6 +66,12 @@ import Testing
         #expect(stored == ["d t=4.5", "d t.state=\(word)", "d t=4.6", "d t.state=ok"])
     }
 
+    @Test(arguments: [("8988228066612345671", 1), (#""8988228066612345671""#, 0), ("71234561", 0)])
+    func aDeviceIDThatLosesDigitsGetsAWarning(id: String, count: Int) async throws {
+        try await ask(.post, "/ingest/json", #"{"device_id":\#(id),"t":4}"#)
+        #expect(stored.count == 1 && listed(.warning).count == count)
+    }
+
     @Test func offContinuesASwitchButIsNoTemperature() async throws {
         try await ask(.post, "/ingest/json", #"{"device_id":"d","pump":1,"t":"4 °C"}"#)
         try await ask(.post, "/ingest/json", #"{"device_id":"d","pump":"off","t":"off"}"#)

@@ -74,8 +74,7 @@ struct EntryTraits {
     /// A number that tells the entry from others, but is so long that parsing has lost its last digits.
     static func roundedID(of entry: JSONTree) -> JSONTree? {
         entry.members.first { member in
-            guard case .number(let number) = member.value, number.ulp > 1 else { return false }
-            return roles[plain(member.key)] != nil && !textKeys.contains(plain(member.key))
+            member.value.isRounded && roles[plain(member.key)] != nil && !textKeys.contains(plain(member.key))
         }?.value
     }
 

@@ -73,6 +73,10 @@ package struct WebhookParser: Sendable {
         let sender = Sender(form, device: name)
         var values = PayloadValues(payload, from: sender, receivedAt: receivedAt)
         values.origin = sender.origin(of: payload)
+        if let key = Self.deviceKeys.first(where: { message[$0]?.isRounded == true && message[$0]?.shown == name }) {
+            let reason = "is too long for a number, so devices may mix: send it in quotes"
+            values.unstored.add(Rejection(.warning, of: device, field: key, reason: reason))
+        }
         // A station's clock may be unset until it has reached its time server, and it reads no answer.
         if values.hasWrongTime, kind != .ecowitt, !values.samples.isEmpty {
             let reason = "must be RFC 3339 or an epoch, after 2000 and at most 5 minutes ahead: set the sender's clock"
